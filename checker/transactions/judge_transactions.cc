@@ -101,6 +101,12 @@ class TransactionJudge {
   }
 
   void judge_registers() {
+    // A database that promises real time promises it for each register as well.
+    OrderSources in_time = options_.claims;
+    in_time.linearizable_keys = in_time.are_promised = true;
+    const bool is_serial = arrives_serially(log_, versions_, in_time);
+    // An order in real time contradicts no claim about sessions or real time.
+    if (is_serial && judgement_.oddities.empty() && options_.claims.given.empty()) return;
     const RegisterOrder order(log_, versions_, options_.claims);
     for (const RegisterOrder::Contradiction& one : order.contradictions()) {
       add(Anomaly::cyclic_versions);
@@ -110,10 +116,7 @@ class TransactionJudge {
                                      .expected = {versions_.value(one.one)},
                                      .read = {versions_.value(one.other)}});
     }
-    // A database that promises real time promises it for each register as well.
-    OrderSources in_time = options_.claims;
-    in_time.linearizable_keys = in_time.are_promised = true;
-    if (arrives_serially(log_, versions_, in_time)) return;
+    if (is_serial) return;
     const Dependencies in_real_time(log_, versions_, RegisterOrder(log_, versions_, in_time));
     const Dependencies dependencies(log_, versions_, order);
     for (Cycle& cycle : find_cycles(log_, dependencies)) add(std::move(cycle));

@@ -1,6 +1,7 @@
 #include "checker/transactions/register_order.h"
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 
 namespace ordeal::checker {
@@ -14,35 +15,49 @@ constexpr std::uint64_t never = TransactionTimes::never;
 
 // What a transaction first found in a register, and what it last left there.
 struct Touch {
-  ObjectId object;
   TransactionId transaction;
   Version found, left;
 };
 
-// Sorted by object, and within each object in the order of the log.
-std::vector<Touch> touches_of(const TransactionLog& log) {
-  std::vector<Touch> touches;
-  for (TransactionId id = 0; id < log.size(); ++id) {
-    if (!log.happened(id)) continue;
-    const std::size_t begin = touches.size();
-    for (const Entry& entry : log.entries(id)) {
-      if (!log.is_register(entry.object) && entry.kind != Access::Kind::read) continue;
-      if (!entry.external || entry.word == no_version) continue;
+bool touches_a_register(const TransactionLog& log, const Entry& entry) {
+  const bool is_register = entry.kind == Access::Kind::read || log.is_register(entry.object);
+  return is_register && entry.external && entry.word != no_version;
+}
+
+// The touches of each object, in the order of the log.
+class Touches {
+ public:
+  explicit Touches(const TransactionLog& log) : begin_(log.objects() + 1, 0) {
+    for_each_entry(log, [&](TransactionId, const Entry& entry) { ++begin_[entry.object + 1]; });
+    std::partial_sum(begin_.begin(), begin_.end(), begin_.begin());
+    end_ = begin_;
+    touches_.resize(begin_.back());
+    for_each_entry(log, [&](TransactionId id, const Entry& entry) {
       const auto version = static_cast<Version>(entry.word);
-      const auto same = log.repeats(id)
-                            ? std::find_if(touches.begin() + static_cast<std::ptrdiff_t>(begin), touches.end(),
-                                           [&](const Touch& one) { return one.object == entry.object; })
-                            : touches.end();
-      if (same == touches.end()) {
-        touches.push_back({.object = entry.object, .transaction = id, .found = version, .left = version});
+      std::uint32_t& end = end_[entry.object];
+      if (end == begin_[entry.object] || touches_[end - 1].transaction != id) {
+        touches_[end++] = {.transaction = id, .found = version, .left = version};
       } else if (entry.kind == Access::Kind::write) {
-        same->left = version;
+        touches_[end - 1].left = version;
+      }
+    });
+  }
+
+  std::span<const Touch> of(ObjectId id) const { return {touches_.data() + begin_[id], end_[id] - begin_[id]}; }
+
+ private:
+  static void for_each_entry(const TransactionLog& log, const auto& visit) {
+    for (TransactionId id = 0; id < log.size(); ++id) {
+      if (!log.happened(id)) continue;
+      for (const Entry& entry : log.entries(id)) {
+        if (touches_a_register(log, entry)) visit(id, entry);
       }
     }
   }
-  std::stable_sort(touches.begin(), touches.end(), [](const Touch& a, const Touch& b) { return a.object < b.object; });
-  return touches;
-}
+
+  std::vector<std::uint32_t> begin_, end_;  // by object
+  std::vector<Touch> touches_;
+};
 
 // Determines the order of one register's versions.
 class ObjectOrder {
@@ -50,12 +65,12 @@ class ObjectOrder {
   ObjectOrder(const TransactionLog& log, const Versions& versions, const OrderSources& sources)
       : log_(log), versions_(versions), sources_(sources) {}
 
-  std::optional<Contradiction> add(std::span<const Touch> touches, std::vector<Pair>& pairs) {
-    const ObjectId id = touches.front().object;
+  std::optional<Contradiction> find(ObjectId id, std::span<const Touch> touches, std::vector<Pair>& pairs) {
     const Versions::Object& object = versions_.objects()[id];
     first_ = object.first;
     initial_ = object.initial;
-    const std::size_t begin = pairs.size();
+    pairs.clear();
+    if (touches.empty()) return std::nullopt;
     for (const Touch& touch : touches) {
       if (touch.found != touch.left) pairs.emplace_back(touch.left, touch.found);
     }
@@ -66,7 +81,7 @@ class ObjectOrder {
     if (sources_.linearizable_keys) wrong = add_real_time(touches, object.count, pairs);
     if (sources_.are_promised) return std::nullopt;
     const bool claims = pairs.size() > certain;
-    if (!wrong && claims) wrong = cycle({pairs.data() + begin, pairs.size() - begin}, object.count);
+    if (!wrong && claims) wrong = cycle(pairs, object.count);
     if (!wrong) return std::nullopt;
     pairs.resize(certain);
     return Contradiction{.object = id, .one = wrong->first, .other = wrong->second};
@@ -203,23 +218,20 @@ class ObjectOrder {
 }  // namespace
 
 RegisterOrder::RegisterOrder(const TransactionLog& log, const Versions& versions, const OrderSources& sources) {
-  const std::vector<Touch> touches = touches_of(log);
-  if (touches.empty()) return;
-  std::vector<Pair> pairs;
+  const Touches touches(log);
   ObjectOrder order(log, versions, sources);
-  for (std::size_t begin = 0, end = 0; begin < touches.size(); begin = end) {
-    while (end < touches.size() && touches[end].object == touches[begin].object) ++end;
-    if (const auto wrong = order.add({touches.data() + begin, end - begin}, pairs)) contradictions_.push_back(*wrong);
-  }
-  std::sort(pairs.begin(), pairs.end());
-  pairs.erase(std::unique(pairs.begin(), pairs.end()), pairs.end());
   first_.assign(versions.size() + 1, 0);
-  before_.reserve(pairs.size());
-  for (const auto& [later, earlier] : pairs) {
-    ++first_[later + 1];
-    before_.push_back(earlier);
+  std::vector<Pair> pairs;
+  for (ObjectId id = 0; id < log.objects(); ++id) {  // versions are numbered object by object
+    if (const auto wrong = order.find(id, touches.of(id), pairs)) contradictions_.push_back(*wrong);
+    std::sort(pairs.begin(), pairs.end());
+    pairs.erase(std::unique(pairs.begin(), pairs.end()), pairs.end());
+    for (const auto& [later, earlier] : pairs) {
+      ++first_[later + 1];
+      before_.push_back(earlier);
+    }
   }
-  for (std::size_t v = 1; v < first_.size(); ++v) first_[v] += first_[v - 1];
+  std::partial_sum(first_.begin(), first_.end(), first_.begin());
 }
 
 }  // namespace ordeal::checker

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <set>
 #include <unordered_map>
@@ -29,6 +30,7 @@ class Walk {
         effect_(log.size(), 0),
         before_step_(log.size(), 0) {
     for (const Versions::Object& object : versions.objects()) held_.push_back(object.initial);
+    changes_.reserve(log.size() + versions.size());
   }
 
   // Lets them take effect in the order of their returns.
@@ -64,7 +66,9 @@ class Walk {
 
   // A change that can be undone: an object held another version, or (without an object) a transaction took effect.
   struct Change {
-    std::optional<ObjectId> object;
+    static constexpr ObjectId no_object = std::numeric_limits<ObjectId>::max();
+
+    ObjectId object;
     std::uint32_t before;  // the former version; or the transaction
   };
 
@@ -96,7 +100,7 @@ class Walk {
     states_[id] = outcome == Outcome::done ? State::done : State::open;
     if (outcome != Outcome::done) return outcome;
     effect_[id] = step_;
-    changes_.push_back({.object = std::nullopt, .before = id});
+    changes_.push_back({.object = Change::no_object, .before = id});
     for (const Entry& entry : log_.entries(id)) {
       const bool reads = entry.kind == Access::Kind::read && entry.external;
       if (reads && held_[entry.object] != entry.word) lose(static_cast<Version>(entry.word), held_[entry.object]);
@@ -222,8 +226,8 @@ class Walk {
   void go_back(TransactionId step) {
     for (; changes_.size() > before_step_[step]; changes_.pop_back()) {
       const Change& change = changes_.back();
-      if (change.object) {
-        held_[*change.object] = change.before;
+      if (change.object != Change::no_object) {
+        held_[change.object] = change.before;
       } else {
         states_[change.before] = State::open;
       }
