@@ -164,6 +164,7 @@ INSTANTIATE_TEST_SUITE_P(
         Shipped{"zookeeper-sync", {"java", "/usr/share/java/zookeeper.jar"}, {"nemesis.interval=2s"}, {0, 1, 2}},
         Shipped{"nats", {"nats-server"}, {"nemesis.interval=2s"}, {0, 1, 2}},
         Shipped{"nats-cas", {"nats-server"}, {}, {0, 1, 2}},
+        Shipped{"nats-queue", {"nats-server"}, {"nemesis.interval=2s"}, {0, 1, 2}},
         Shipped{"consul", {"consul"}, {"nemesis.interval=2s"}, {0, 1, 2}},
         Shipped{"mongodb",
                 {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
