@@ -38,16 +38,41 @@ bool is_able(const workloads::WorkloadSpec& workload, const std::string& read_mo
   });
 }
 
-// All possible workloads. Half of the runs get the one that combines several. A register without compare-and-set is for
-// clients that lack it, and the only choice for an adapter that was not asked what it can do.
-std::vector<workloads::WorkloadSpec> possible_workloads(const Plan& plan, const Target& target) {
+// Beside the usual ones, each workload that the clients can do takes part in half of the mixes.
+struct DrawnMix {
+  workloads::MixedSpec& mixed;
+  const Target& target;
+  nemesis::Draw& draw;
+
+  void read_mode(auto) {}
+  void number(const workloads::About&, auto) {}
+  void mix(const workloads::Shares<workloads::MixedSpec>& shares) {
+    if (!is_able(mixed, "linearizable", target)) mixed.counter_share = 0;
+    for (const auto& one : shares) {
+      int& share = mixed.*one.share;
+      if (share > 0 || draw.heads()) continue;
+      share = 1;
+      if (!is_able(mixed, "linearizable", target)) share = 0;
+    }
+  }
+};
+
+// All possible workloads. The one that combines several comes most often, since it shows in one run what each of them
+// would. A register without compare-and-set is for clients that lack it, and the only choice for an adapter that was
+// not asked what it can do.
+std::vector<workloads::WorkloadSpec> possible_workloads(const Plan& plan, const Target& target, nemesis::Draw& draw) {
   const int readers = plan.clients >= 2 * plan.nodes ? plan.nodes : plan.clients / 5;  // one reader at every node
   std::vector<workloads::WorkloadSpec> possible{workloads::RegisterSpec{.cas_share = 0, .readers = readers}};
   if (target.client.kind == ClientKind::adapter && target.client.operations.empty()) return possible;
   workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
     Spec spec;
     if constexpr (requires { spec.readers; }) spec.readers = readers;
-    const std::size_t times = std::is_same_v<Spec, workloads::MixedSpec> ? 5 : 1;
+    std::size_t times = std::is_same_v<Spec, workloads::WatchSpec> ? 4 : 1;  // no mix has watches
+    if constexpr (std::is_same_v<Spec, workloads::MixedSpec>) {
+      DrawnMix drawn{spec, target, draw};
+      Spec::describe(drawn);
+      times = 12;
+    }
     possible.insert(possible.end(), times, spec);
   });
   std::erase_if(possible, [&](const auto& workload) { return !is_able(workload, "linearizable", target); });
@@ -73,7 +98,7 @@ void draw_read_mode(const Target& target, nemesis::Draw& draw, workloads::Worklo
 void draw_workload(Plan& plan, const Target& target) {
   nemesis::Draw draw(*plan.seed ^ workload_stream);
   const std::string stands_for_its_own = workloads::own_checks_of(plan.workload).front();
-  const std::vector<workloads::WorkloadSpec> possible = possible_workloads(plan, target);
+  const std::vector<workloads::WorkloadSpec> possible = possible_workloads(plan, target, draw);
   if (!possible.empty()) plan.workload = possible[draw.below(possible.size())];
   draw_read_mode(target, draw, plan.workload);
   if (plan.rate <= 0) plan.rate = rates[draw.below(rates.size())];

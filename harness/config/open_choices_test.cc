@@ -180,7 +180,7 @@ TEST(DrawOpenChoices, AnyWorkloadIsEachOfThemInTurnWithItsOwnCheck) {
   Target target;
   std::map<std::string_view, int> drawn;
   std::set<std::string> read_modes;
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+  for (std::uint64_t seed = 0; seed < 600; ++seed) {
     Plan plan = plan_with_any_workload(seed);
     EXPECT_TRUE(plan.any_workload);
     EXPECT_EQ(parse_plan(to_yaml(plan), "plan.yaml", {}), plan);
@@ -204,6 +204,19 @@ TEST(DrawOpenChoices, AWorkloadThatTheClientsCannotDoIsNotDrawn) {
     draw_open_choices(plan, target);
     EXPECT_NO_THROW(require_client_for(plan.workload, target, "x.yaml"));
   }
+}
+
+TEST(DrawOpenChoices, AMixHasWhatTheClientsCanDo) {
+  Target target;
+  target.client.kind = ClientKind::etcd_v3;
+  std::set<std::string> checks;
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    Plan plan = plan_with_any_workload(seed);
+    draw_open_choices(plan, target);
+    if (workloads::name_of(plan.workload) == "mixed") checks.insert(plan.checks.begin(), plan.checks.end());
+  }
+  EXPECT_THAT(checks, testing::IsSupersetOf({"linearizable", "txn", "queue", "bank"}));
+  EXPECT_FALSE(checks.contains("counter"));
 }
 
 TEST(ParsePlan, AnyWorkloadHasNoOptions) {
