@@ -204,9 +204,9 @@ void DiskInjector::lose(const Node& node, bool torn, std::uint64_t draw, Finding
   findings.count("names_dropped", losses.names);
   if (losses.files > 0 || losses.names > 0) {
     findings.saw_effect();
-    std::vector<Loss> lost = losses.what;
+    std::vector<Loss> lost = without_scratch_files(losses.what);
     for (Loss& one : lost) one.node = node;
-    findings.note(words_of(lost));
+    findings.note(lost.empty() ? node + " lost only files that it had removed" : words_of(lost));
     std::ranges::stable_sort(lost, std::greater(), &Loss::age);
     if (lost.size() > most_losses) lost.resize(most_losses);
     findings.lost(lost);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cassert>
+#include <iterator>
+#include <map>
 
 namespace ordeal::nemesis {
 
@@ -19,6 +21,32 @@ std::string to_string(const Loss& loss) {
       return fmt::format("that {} became {}", loss.former, loss.file);
   }
   return loss.file;
+}
+
+std::vector<Loss> without_scratch_files(const std::vector<Loss>& losses) {
+  std::map<std::string_view, std::pair<const Loss*, const Loss*>> changes;  // of each name the first and the last
+  for (const Loss& loss : losses) {
+    if (loss.what == Loss::What::bytes) continue;
+    auto& [first, last] = changes.try_emplace(loss.file, &loss, &loss).first->second;
+    if (loss.age > first->age) first = &loss;
+    if (loss.age < last->age) last = &loss;
+  }
+  const auto is_of_scratch = [&](const Loss& loss) {
+    if (loss.what == Loss::What::bytes) return loss.bytes == 0 && loss.file.ends_with(" (deleted)");
+    const auto [first, last] = changes.at(loss.file);
+    return loss.what != Loss::What::renamed && first->what == Loss::What::created && last->what == Loss::What::removed;
+  };
+  std::vector<Loss> others;
+  std::ranges::remove_copy_if(losses, std::back_inserter(others), is_of_scratch);
+  return others;
+}
+
+std::string name_below(std::string_view folder, std::string_view path) {
+  const std::string whole = std::string(folder) + "/";
+  for (std::size_t at = 0; at != std::string::npos; at = whole.find('/', at + 1)) {
+    if (path.starts_with(whole.substr(at))) return std::string(path.substr(whole.size() - at));
+  }
+  return std::string(path);
 }
 
 std::string words_of(const std::vector<Loss>& losses) {

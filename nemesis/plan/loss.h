@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "nemesis/plan/selector.h"
@@ -28,6 +29,13 @@ struct Loss {
 };
 
 std::string to_string(const Loss& loss);  // "12 bytes of raft.db", "that raft.db was created"
+
+// Without the losses that no server can notice, since they are of files that it had made and removed again.
+std::vector<Loss> without_scratch_files(const std::vector<Loss>& losses);
+
+// The name of a file below `folder`. Of a file that was opened through the mounts of a node that has ended, the kernel
+// tells only the part of `path` below its mount point: /data/wal for /home/data/wal.
+std::string name_below(std::string_view folder, std::string_view path);
 
 // "n1 lost 12 bytes of raft.db, that raft.db was created and 3 more"; all must be of one node, and at least one.
 std::string words_of(const std::vector<Loss>& losses);
