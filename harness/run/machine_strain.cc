@@ -18,27 +18,34 @@ constexpr nanoseconds bearable_wait = 5ms;
 constexpr nanoseconds bearable_lateness = 200ms;
 // Each of the two by itself counts only if it is much worse: a few turns may be late by chance, and so may a timer.
 constexpr nanoseconds certain_wait = 50ms, suspicious_lateness = 50ms;
-constexpr std::uint64_t least_turns = 10;  // fewer prove nothing
+constexpr nanoseconds bearable_queueing = 800ms;  // such a thread works at a fifth of its speed
+constexpr std::uint64_t least_turns = 10;         // fewer prove nothing
+
+bool turns_come_late(const Strain& strain) {
+  return (strain.wait > bearable_wait && strain.late > suspicious_lateness) || strain.wait > certain_wait ||
+         strain.late > bearable_lateness;
+}
 
 }  // namespace
 
 Strain strain_between(const ProcessorShares& before, const ProcessorShares& after, nanoseconds late) {
-  nanoseconds waited{0};
+  nanoseconds waited{0}, queued{0};
   std::uint64_t turns = 0;
   for (const auto& [thread, now] : after) {
     const auto then = before.find(thread);
     if (then == before.end() || now.turns < then->second.turns) continue;
     waited += std::max(now.waited - then->second.waited, nanoseconds(0));
+    queued = std::max(queued, now.waited - then->second.waited);
     turns += now.turns - then->second.turns;
   }
   // A thread that is still waiting has had no turn yet.
-  if (turns < least_turns && waited < 1s) return {.wait = nanoseconds(0), .late = late};
-  return {.wait = waited / static_cast<std::int64_t>(std::max<std::uint64_t>(turns, 1)), .late = late};
+  if (turns < least_turns && waited < 1s) return {.wait = nanoseconds(0), .late = late, .queued = queued};
+  return {
+      .wait = waited / static_cast<std::int64_t>(std::max<std::uint64_t>(turns, 1)), .late = late, .queued = queued};
 }
 
 bool is_too_much(const Strain& strain) {
-  return (strain.wait > bearable_wait && strain.late > suspicious_lateness) || strain.wait > certain_wait ||
-         strain.late > bearable_lateness;
+  return turns_come_late(strain) || strain.queued > bearable_queueing;
 }
 
 int bearable_nodes(int nodes, const Strain& strain) {
@@ -50,6 +57,10 @@ int bearable_nodes(int nodes, const Strain& strain) {
 }
 
 std::string words_of(const Strain& strain, int nodes) {
+  if (!turns_come_late(strain)) {
+    return fmt::format("the machine was overloaded: a node with work to do waited for a processor for {} of a second",
+                       duration_text(std::min<nanoseconds>(strain.queued, 1s)));
+  }
   return fmt::format(
       "the machine was overloaded: a node waited {} for each turn on a processor, and timers of ordeal itself were up "
       "to {} late; beside what else runs on it, it bears about {} such nodes, not {}",

@@ -8,6 +8,9 @@
 //   the same beside a hundred more nodes                   8 to 60 ms       nobody is elected for long, and the nodes
 //                                                                           are not to blame
 //
+// The kernel prefers threads that sleep much, so that mean can be small while a thread with much to do hardly runs: a
+// JVM that starts in a second takes twenty-five. Hence it also counts how much of a second a single thread waited.
+//
 // A node that the nemesis has stopped or starved is not ready to run, so that time is not counted.
 
 #pragma once
@@ -29,12 +32,13 @@ struct ProcessorShare {
 using ProcessorShares = std::map<pid_t, ProcessorShare>;
 
 struct Strain {
-  std::chrono::nanoseconds wait{0};  // how long a node's thread waited for its turn, on average
-  std::chrono::nanoseconds late{0};  // how late the harness' own timer was, at most
+  std::chrono::nanoseconds wait{0};    // how long a node's thread waited for its turn, on average
+  std::chrono::nanoseconds late{0};    // how late the harness' own timer was, at most
+  std::chrono::nanoseconds queued{0};  // all waits of one thread together, at most
   bool operator==(const Strain&) const = default;
 };
 
-// What happened between two looks. Threads that did not exist at both do not count.
+// What happened between two looks, a second apart. Threads that did not exist at both do not count.
 Strain strain_between(const ProcessorShares& before, const ProcessorShares& after, std::chrono::nanoseconds late);
 
 bool is_too_much(const Strain& strain);

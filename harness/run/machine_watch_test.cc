@@ -40,6 +40,12 @@ TEST(MachineStrain, IsWhatANodeWaitsForEachTurnOnAProcessor) {
        true},
       {"a few turns came late, and no timer", {{7, {0s, 0}}}, {{7, {300ms, 20}}}, 15ms, 15ms, false},
       {"turns and timers came late", {{7, {0s, 0}}}, {{7, {300ms, 20}}}, 80ms, 15ms, true},
+      {"a busy thread hardly runs, beside one that sleeps much",
+       {{7, {0s, 0}}, {8, {0s, 0}}},
+       {{7, {900ms, 30}}, {8, {0s, 270}}},
+       9ms,
+       3ms,
+       true},
       {"the harness itself is late", {}, {}, 700ms, 0ms, true},
   };
   for (const Case& one : cases) {
@@ -58,7 +64,7 @@ TEST(MachineStrain, SaysHowManyNodesTheMachineBears) {
 }
 
 TEST(MachineStrain, SurvivesTheHistory) {
-  const Strain strain{.wait = 400ms, .late = 7ms};
+  const Strain strain{.wait = 400ms, .late = 7ms, .queued = 900ms};
   EXPECT_EQ(strain_of(machine_event(strain)), strain);
   EXPECT_FALSE(strain_of(stage_event(stage::healed)));
 }

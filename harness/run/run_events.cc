@@ -194,7 +194,8 @@ Event machine_event(const Strain& strain) {
                                    {"affects", too_much ? Map{{"everything", true}} : Map()},
                                    {"overloaded", too_much},
                                    {"wait_ns", std::int64_t{strain.wait.count()}},
-                                   {"late_ns", std::int64_t{strain.late.count()}}});
+                                   {"late_ns", std::int64_t{strain.late.count()}},
+                                   {"queued_ns", std::int64_t{strain.queued.count()}}});
 }
 
 std::optional<std::string> stage_of(const Event& event) {
@@ -269,7 +270,8 @@ std::optional<NodeRecovery> recovery_of(const Event& event) {
 std::optional<Strain> strain_of(const Event& event) {
   if (!is(event, "machine")) return std::nullopt;
   return Strain{.wait = std::chrono::nanoseconds(number_of(event.value, "wait_ns")),
-                .late = std::chrono::nanoseconds(number_of(event.value, "late_ns"))};
+                .late = std::chrono::nanoseconds(number_of(event.value, "late_ns")),
+                .queued = std::chrono::nanoseconds(number_of(event.value, "queued_ns"))};
 }
 
 }  // namespace ordeal::harness
