@@ -11,7 +11,8 @@
 //   invoke: {at: L2, read: linearizable, ...}
 //   heal: c1                                               or the cut lasts a while longer
 //
-// No particular answers are demanded. Whatever they are, the history is judged.
+// No particular answers are demanded, except that a write succeeds when all has healed. Whatever they are, the
+// history is judged.
 
 #pragma once
 

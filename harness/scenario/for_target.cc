@@ -151,7 +151,7 @@ std::vector<std::string> why_not_playable(const Scenario& scenario, const Target
     return !words.empty() && !words.contains(target.name) && !words.contains(other_targets);
   };
   if (silent(scenario.arguments) || silent(scenario.joining)) {
-    add(fmt::format("it does not say with which arguments {} is to be started", target.name));
+    add(fmt::format("the scenario needs special settings, and its `arguments` name none for {}", target.name));
   }
   for (const auto& [knob, choice] : scenario.knobs) {
     const auto choices = target.knobs.find(knob);
@@ -168,7 +168,8 @@ std::vector<std::string> why_not_playable(const Scenario& scenario, const Target
       add(fmt::format("line {}: a client of {} {}", step.line, target.name, why));
     }
     if (call->bytes > 0 && !writes_long_numbers(target.client)) {
-      add(fmt::format("line {}: a client of {} cannot write numbers of so many bytes", step.line, target.name));
+      add(fmt::format("line {}: a client of {} cannot write long values: only those of raftd and http do", step.line,
+                      target.name));
     }
   }
   return reasons;

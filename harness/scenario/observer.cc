@@ -10,6 +10,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "checker/status/leader_claim.h"
 #include "harness/cluster/leader_poller.h"
 #include "harness/cluster/probe.h"
 #include "harness/cluster/reported_status.h"
@@ -33,7 +34,7 @@ std::map<std::string, NodeView> Observer::look(const std::set<std::string>& node
   std::map<std::string, NodeView> views;
   for (const std::string& node : nodes) endpoints.push_back({.node = node, .address = cluster_.endpoint(node)});
   const auto ask_for = [&](const StatusRequest& request, auto take) {
-    for (const StatusAnswer& answer : ask_status(endpoints, request, answer_within, clock_)) {
+    for (const StatusAnswer& answer : ask_status(endpoints, request, answer_within, recorder_)) {
       NodeView& view = views[answer.node];
       if (answer.body.empty()) view.silent = answer.how.empty() ? "an empty answer" : answer.how;
       if (!answer.body.empty()) take(answer.body, view);
@@ -82,7 +83,7 @@ std::map<std::string, Observer::Claim> Observer::claims_of(const std::set<std::s
   return claims;
 }
 
-std::optional<std::string> Observer::leader(const std::set<std::string>& except) const {
+std::optional<std::string> Observer::leader(const std::set<std::string>& except) {
   std::set<std::string> asked;
   for (const std::string& node : cluster_.nodes()) {
     if (!except.contains(node) && !cluster_.processes(node).empty()) asked.insert(node);
@@ -93,6 +94,11 @@ std::optional<std::string> Observer::leader(const std::set<std::string>& except)
     if (!claim.term || (leader && *claim.term <= largest)) continue;
     leader = node;
     largest = *claim.term;
+  }
+  if (leader && largest > recorded_term_) {
+    recorded_term_ = largest;
+    recorder_.record(
+        checker::leader_event({.node = *leader, .leads = true, .term = static_cast<std::int64_t>(largest)}));
   }
   return leader;
 }

@@ -19,15 +19,16 @@ namespace ordeal::harness {
 class Observer {
  public:
   // All must outlive it.
-  Observer(const Target& target, const NodeProcesses& cluster, const Recorder& clock)
-      : target_(target), cluster_(cluster), clock_(clock) {}
+  Observer(const Target& target, const NodeProcesses& cluster, Recorder& recorder)
+      : target_(target), cluster_(cluster), recorder_(recorder) {}
 
   // Asks all these nodes at once. A silent node delays the answer by half a second. Of a target without a status it
   // asks who leads: that shows each node's role, and the term of a leader.
   std::map<std::string, NodeView> look(const std::set<std::string>& nodes, bool status, bool metrics) const;
 
   // Among the running nodes, without `except`, the one that claims to lead with the largest term; nullopt: none does.
-  std::optional<std::string> leader(const std::set<std::string>& except) const;
+  // Records the first leader that it sees in each term: steps act on it sooner than the regular questions show it.
+  std::optional<std::string> leader(const std::set<std::string>& except);
 
  private:
   // What the nodes answer to the question who leads: the term of a leader, or the reason why there is no answer.
@@ -39,7 +40,8 @@ class Observer {
 
   const Target& target_;
   const NodeProcesses& cluster_;
-  const Recorder& clock_;
+  Recorder& recorder_;
+  std::uint64_t recorded_term_ = 0;
 };
 
 // The fields of a status that are numbers, texts, true, false or null; others are left out. nullopt: the text is no

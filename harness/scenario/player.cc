@@ -19,6 +19,9 @@ using checker::Verdict;
 using Clock = std::chrono::steady_clock;
 
 constexpr auto look_again_after = 5ms;
+// Each look costs a connection to every node. A directed test needs its stages at once; a search gains more from the
+// processor time, which goes to other clusters.
+constexpr auto look_again_in_a_search = 30ms;
 
 std::string evidence_text(const nemesis::Evidence& evidence) {
   std::string text;
@@ -62,6 +65,7 @@ ScenarioPlayer::ScenarioPlayer(World world)
 }
 
 void ScenarioPlayer::play(const Scenario& scenario) {
+  searches_ = scenario.explores || !scenario.demands;
   if (watches_wire(scenario, world_.target)) wire_.emplace(world_.cluster, world_.cluster.all_nodes());
   for (const Step& step : scenario.steps) {
     const std::string skip = why_skipped(step, world_.target);
@@ -126,11 +130,13 @@ StepOutcome ScenarioPlayer::play(const Step& step) {
 
 StepOutcome ScenarioPlayer::play_one(const Await& await) {
   const Clock::time_point began = Clock::now(), deadline = began + await.within;
+  const auto longest_pause = searches_ ? look_again_in_a_search : look_again_after;
   for (;;) {
     const Judged judged = std::visit([&](const auto& what) { return look_for(what, began); }, await.what);
     const bool over = Clock::now() > deadline || world_.interrupted();
     if (judged.holds.value_or(false) || !judged.lacking.empty() || over) return judge_waiting(judged, await.within);
-    std::this_thread::sleep_for(look_again_after);
+    std::this_thread::sleep_for(
+        std::clamp<Clock::duration>((Clock::now() - began) / 4, look_again_after, longest_pause));
   }
 }
 
@@ -235,13 +241,18 @@ StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
   const std::string as = "by " + invoke.call.by;  // no name in a scenario contains a blank
   const Clock::time_point deadline = Clock::now() + invoke.call.timeout;
   Call call = invoke.call;
+  // A search does not know who will still lead, so it waits at no single node for long.
+  const bool asks_any_leader = searches_ && call.f == "write" && world_.target.leader;
+  if (asks_any_leader) call.timeout = std::min<Clock::duration>(call.timeout, 2s);
   for (;;) {
     send(as, call);
     const checker::Event completion = callers_.answer(as);
     if (!may_be_asked_again(invoke.expectation, completion) || Clock::now() > deadline || world_.interrupted()) {
       return judge_return(invoke.expectation, completion);
     }
-    if (completion.error == not_leader) call.at = observer_.leader({}).value_or(node(invoke.call.at));
+    if (completion.error == not_leader || asks_any_leader) {
+      call.at = observer_.leader({}).value_or(node(invoke.call.at));
+    }
     std::this_thread::sleep_for(look_again_after);
   }
 }

@@ -67,7 +67,7 @@ class ScenarioPlayer {
   void send(const std::string& as, const Call& call);
   StepOutcome act_on(ProcessAction action, const std::string& node);
 
-  std::optional<std::string> await_successor(const std::string& from, std::chrono::milliseconds within) const;
+  std::optional<std::string> await_successor(const std::string& from, std::chrono::milliseconds within);
   nemesis::Reply ask_for(const Member& member, const std::string& asked, std::chrono::milliseconds within);
 
   std::string node(const std::string& name) const;
@@ -86,6 +86,7 @@ class ScenarioPlayer {
   bool inferred_ = false;                  // a stage was only seen on the wire
   std::set<std::string> doubtful_;         // nodes for which it is unknown whether they were added or removed
   std::set<std::string> removed_;          // nodes that are no longer members but still run
+  bool searches_ = false;                  // the scenario is no directed test
 };
 
 }  // namespace ordeal::harness

@@ -97,8 +97,7 @@ StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {
 }
 
 // Waits until a node other than `from` leads, and returns the leader at that time or at the end of the wait.
-std::optional<std::string> ScenarioPlayer::await_successor(const std::string& from,
-                                                           std::chrono::milliseconds within) const {
+std::optional<std::string> ScenarioPlayer::await_successor(const std::string& from, std::chrono::milliseconds within) {
   const Clock::time_point deadline = Clock::now() + within;
   for (;;) {
     std::optional<std::string> leader = observer_.leader({});

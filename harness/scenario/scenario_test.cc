@@ -136,6 +136,25 @@ TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSa
   }
 }
 
+// A leader that is about to be deposed lists its members without one whose removal was never committed.
+TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
+  const Target target = load_target("etcd", CONFIGS);
+  int doubts = 0;
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    bool in_doubt = false;
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+      const auto* invoke = std::get_if<Invoke>(&step.what);
+      if (invoke != nullptr && invoke->expectation.types == std::vector{checker::EventType::ok}) in_doubt = false;
+      const auto* member = std::get_if<Member>(&step.what);
+      if (member == nullptr) continue;
+      EXPECT_FALSE(in_doubt && member->expect == ChangeReply::done) << "seed " << seed << ", line " << step.line;
+      in_doubt = member->expect == ChangeReply::any;
+      doubts += in_doubt ? 1 : 0;
+    }
+  }
+  EXPECT_GT(doubts, 0);
+}
+
 std::vector<std::string> directed() {
   std::vector<std::string> texts;
   for (const std::string& name : yaml_files(scenarios)) {
@@ -263,7 +282,7 @@ TEST(Scenario, NodesThatAreAddedMayHaveWordsOfTheirOwn) {
   EXPECT_THAT(scenario.arguments, IsEmpty());
   EXPECT_THAT(why_not_playable(scenario, load_target("raftd", CONFIGS)), IsEmpty());
   EXPECT_THAT(why_not_playable(scenario, load_target("etcd", CONFIGS)),
-              Contains(HasSubstr("does not say with which arguments etcd")));
+              Contains(HasSubstr("`arguments` name none for etcd")));
   EXPECT_THROW(parse_scenario("joining: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml"), ConfigError);
 }
 
@@ -281,7 +300,7 @@ TEST(Scenario, IsSkippedOnATargetThatCannotDoWhatItNeeds) {
   const Scenario writes = parse_scenario(with_steps("  - invoke: {at: L, write: 1, bytes: 9KiB}\n"), "x.yaml");
   EXPECT_THAT(why_not_playable(writes, target), IsEmpty());
   target.client.kind = ClientKind::adapter;
-  EXPECT_THAT(why_not_playable(writes, target), ElementsAre(HasSubstr("cannot write numbers of so many bytes")));
+  EXPECT_THAT(why_not_playable(writes, target), ElementsAre(HasSubstr("cannot write long values")));
   target.leader.reset();
   EXPECT_THAT(why_not_playable(asserts, target), ElementsAre(HasSubstr("no leader")));
 }

@@ -82,8 +82,7 @@ class Check {
     require_alive();
     stop();
     say_for_plans();
-    fmt::print("\n{}\n",
-               failed_ ? "Something that the file says does not work; see above." : "All that the file says works.");
+    fmt::print("\n{}\n", failed_ ? "The file or the server is wrong; see above." : "All that the file says works.");
     return static_cast<int>(failed_ ? ExitCode::harness_failure : ExitCode::valid);
   }
 

@@ -140,7 +140,7 @@ TEST_F(TargetsCheck, SaysWhatOfTheFileIsNotTrue) {
   EXPECT_THAT(ended.output, AllOf(HasSubstr("WRONG  status       n1 does not tell role, term"),
                                   HasSubstr("WRONG  members      n1 lists nobody that is a node"),
                                   HasSubstr("ok     register     write 1: ok"),
-                                  HasSubstr("Something that the file says does not work; see above.")));
+                                  HasSubstr("The file or the server is wrong; see above.")));
 }
 
 TEST_F(Compare, RunsTheSamePlanOnEachTargetAndKeepsTheRuns) {
