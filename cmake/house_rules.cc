@@ -53,9 +53,9 @@ const std::vector<Folder> folders = {
 };
 
 // The folders of harness/. Each may include only those before it, so that there are no circles.
-const std::vector<std::string> harness_layers = {"history",  "http",    "check",    "config",   "sandbox", "report",
-                                                 "cluster",  "clients", "children", "hosts",    "run",     "agent",
-                                                 "campaign", "serve",   "mutants",  "scenario", "targets", "cli"};
+const std::vector<std::string> harness_layers = {
+    "history", "http",  "check",    "config", "sandbox", "report",   "cluster", "clients", "children", "hosts",
+    "run",     "agent", "campaign", "serve",  "mutants", "scenario", "shrink",  "targets", "cli"};
 
 // Standard headers that would let a pure folder act. <chrono> is allowed for its durations; its clocks are not.
 const std::set<std::string> acting_headers = {
@@ -121,12 +121,15 @@ void check_our_include(const std::string& where, const Folder& from, const std::
          from.path + " may include " + joined(from.may_include));
 }
 
+// The tests and programs of a pure folder may act.
+bool must_be_pure(const Folder& folder, const std::string& path) {
+  return folder.pure && !path.ends_with("_test.cc") && !path.ends_with("_main.cc") &&
+         path.find("/testing/") == std::string::npos;
+}
+
 void check_library_include(const std::string& where, const Folder& from, const std::string& path,
                            const std::string& include) {
-  if (!from.pure || path.ends_with("_test.cc") || path.find("/testing/") != std::string::npos ||
-      path.find("_main.cc") != std::string::npos) {
-    return;
-  }
+  if (!must_be_pure(from, path)) return;
   const bool json_in_formats = starts_with_path(path, "checker/formats") && include.rfind("boost/json", 0) == 0;
   const bool container = include.rfind("boost/container", 0) == 0 || include.rfind("boost/unordered", 0) == 0;
   const bool foreign =
@@ -172,7 +175,7 @@ void check_lines(const fs::path& file, const std::string& path, const Folder& fo
       }
       continue;
     }
-    if (!folder.pure || path.ends_with("_test.cc") || path.ends_with("_main.cc")) continue;
+    if (!must_be_pure(folder, path)) continue;
     for (const std::string& word : acting_words) {
       if (line.find(word) != std::string::npos) {
         report(where, folder.path + " is pure and must not use " + word, "take the value as an argument");

@@ -1,66 +1,17 @@
-# Each shipped target under each kind of fault alone, for alarms that nobody knows: configs/targets/README.md says which
-# are known, and whose they are. `ordeal campaign each-fault`
+# Shipped targets under each kind of fault alone and under a swarm, for alarms that nobody knows: configs/targets/README.md
+# says which are known, and whose they are. `ordeal campaign each-fault`
 name: each-fault
-seeds: [1]
-budget: 30m
+seeds: [1, 2, 3]
+budget: 2h
+keep: {failures: 100}  # their logs say whose an alarm is
 plans:
-  - {plan: etcd, name: etcd/kill, set: ["nemesis.faults=[kill]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/stop, set: ["nemesis.faults=[stop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/pause, set: ["nemesis.faults=[pause]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/partition, set: ["nemesis.faults=[partition]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/power-failure, set: ["nemesis.faults=[power-failure]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/io-error, set: ["nemesis.faults=[io-error]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/slow-disk, set: ["nemesis.faults=[slow-disk]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/disk-full, set: ["nemesis.faults=[disk-full]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/packets, set: ["nemesis.faults=[packets]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/clock, set: ["nemesis.faults=[clock]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/crash-loop, set: ["nemesis.faults=[crash-loop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: etcd, name: etcd/starve, set: ["nemesis.faults=[starve]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/kill, set: ["nemesis.faults=[kill]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/stop, set: ["nemesis.faults=[stop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/pause, set: ["nemesis.faults=[pause]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/partition, set: ["nemesis.faults=[partition]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/power-failure, set: ["nemesis.faults=[power-failure]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/io-error, set: ["nemesis.faults=[io-error]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/slow-disk, set: ["nemesis.faults=[slow-disk]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/disk-full, set: ["nemesis.faults=[disk-full]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/packets, set: ["nemesis.faults=[packets]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/clock, set: ["nemesis.faults=[clock]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/crash-loop, set: ["nemesis.faults=[crash-loop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: zookeeper-sync, name: zookeeper-sync/starve, set: ["nemesis.faults=[starve]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/kill, set: ["nemesis.faults=[kill]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/stop, set: ["nemesis.faults=[stop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/pause, set: ["nemesis.faults=[pause]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/partition, set: ["nemesis.faults=[partition]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/power-failure, set: ["nemesis.faults=[power-failure]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/io-error, set: ["nemesis.faults=[io-error]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/slow-disk, set: ["nemesis.faults=[slow-disk]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/disk-full, set: ["nemesis.faults=[disk-full]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/packets, set: ["nemesis.faults=[packets]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/clock, set: ["nemesis.faults=[clock]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/crash-loop, set: ["nemesis.faults=[crash-loop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: nats, name: nats/starve, set: ["nemesis.faults=[starve]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/kill, set: ["nemesis.faults=[kill]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/stop, set: ["nemesis.faults=[stop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/pause, set: ["nemesis.faults=[pause]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/partition, set: ["nemesis.faults=[partition]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/power-failure, set: ["nemesis.faults=[power-failure]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/io-error, set: ["nemesis.faults=[io-error]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/slow-disk, set: ["nemesis.faults=[slow-disk]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/disk-full, set: ["nemesis.faults=[disk-full]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/packets, set: ["nemesis.faults=[packets]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/clock, set: ["nemesis.faults=[clock]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/crash-loop, set: ["nemesis.faults=[crash-loop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: redis-sentinel, name: redis-sentinel/starve, set: ["nemesis.faults=[starve]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/kill, set: ["nemesis.faults=[kill]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/stop, set: ["nemesis.faults=[stop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/pause, set: ["nemesis.faults=[pause]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/partition, set: ["nemesis.faults=[partition]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/power-failure, set: ["nemesis.faults=[power-failure]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/io-error, set: ["nemesis.faults=[io-error]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/slow-disk, set: ["nemesis.faults=[slow-disk]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/disk-full, set: ["nemesis.faults=[disk-full]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/packets, set: ["nemesis.faults=[packets]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/clock, set: ["nemesis.faults=[clock]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/crash-loop, set: ["nemesis.faults=[crash-loop]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
-  - {plan: ovsdb, name: ovsdb/starve, set: ["nemesis.faults=[starve]", "nemesis.lasting=1s..4s", nemesis.interval=4s, duration=15s]}
+  - {plan: etcd, each-fault: yes, set: [duration=15s, rate=100, nemesis.lasting=1s..4s, nemesis.interval=4s]}
+  - {plan: etcd, name: etcd/swarm, set: [duration=15s, rate=100, "nemesis={faults: swarm}"]}
+  - {plan: zookeeper-sync, each-fault: yes, set: [duration=15s, rate=100, nemesis.lasting=1s..4s, nemesis.interval=4s]}
+  - {plan: zookeeper-sync, name: zookeeper-sync/swarm, set: [duration=15s, rate=100, "nemesis={faults: swarm}"]}
+  - {plan: nats, each-fault: yes, set: [duration=15s, rate=100, nemesis.lasting=1s..4s, nemesis.interval=4s]}
+  - {plan: nats, name: nats/swarm, set: [duration=15s, rate=100, "nemesis={faults: swarm}"]}
+  - {plan: redis-sentinel, each-fault: yes, set: [duration=15s, rate=100, nemesis.lasting=1s..4s, nemesis.interval=4s]}
+  - {plan: redis-sentinel, name: redis-sentinel/swarm, set: [duration=15s, rate=100, "nemesis={faults: swarm}"]}
+  - {plan: ovsdb, each-fault: yes, set: [duration=15s, rate=100, nemesis.lasting=1s..4s, nemesis.interval=4s]}
+  - {plan: ovsdb, name: ovsdb/swarm, set: [duration=15s, rate=100, "nemesis={faults: swarm}"]}

@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "harness/config/input_file.h"
+#include "harness/config/plan.h"
 #include "harness/config/reader.h"
 #include "harness/config/suggestion.h"
+#include "harness/config/target.h"
 
 namespace ordeal::harness {
 namespace {
@@ -53,20 +55,36 @@ void add_scenarios(const Setting& setting, double weight, int times, const fs::p
   }
 }
 
+// The plan once for each kind of fault that its target offers, with that kind alone. They share its weight.
+void add_each_fault(const CampaignPlan& plan, const fs::path& configs, std::vector<CampaignPlan>& plans) {
+  const Plan loaded = load_plan(plan.file, plan.set);
+  const Target target = load_target(loaded.target, configs);
+  std::vector<std::string_view> kinds;
+  nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    if (offers(target, {Spec{}})) kinds.push_back(Spec::Fault::name);
+  });
+  for (const std::string_view kind : kinds) {
+    CampaignPlan& alone = plans.emplace_back(plan);
+    alone.name = fmt::format("{}/{}", plan.name, kind);
+    alone.weight /= static_cast<double>(kinds.size());
+    alone.set.push_back(fmt::format("nemesis.faults=[{}]", kind));
+  }
+}
+
 void add_plans(const Setting& item, const fs::path& configs, std::vector<CampaignPlan>& plans) {
   if (item.node.kind == YamlNode::Kind::scalar) {
     const fs::path file = file_of(item, configs, "plan");
     plans.push_back({.name = file.stem().string(), .file = file});
     return;
   }
-  const Section section(item, {"plan", "scenario", "name", "weight", "times", "set"});
+  const Section section(item, {"plan", "scenario", "name", "weight", "times", "set", "each-fault"});
   const auto weight = section.find("weight");
   const double share = weight ? rate_of(*weight) : 1;
   if (share <= 0) refuse(*weight, "is 0, so that it would never come; leave the plan out");
   const auto limit = section.find("times");
   const int times = limit ? static_cast<int>(whole_number_of(*limit, 1, 1'000'000)) : 0;
   if (const auto scenario = section.find("scenario")) {
-    for (const char* key : {"plan", "name", "set"}) {
+    for (const char* key : {"plan", "name", "set", "each-fault"}) {
       if (const auto other = section.find(key)) refuse(*other, "is of a plan, and this is a scenario; leave it out");
     }
     return add_scenarios(*scenario, share, times, configs / "scenarios", plans);
@@ -76,6 +94,8 @@ void add_plans(const Setting& item, const fs::path& configs, std::vector<Campaig
   const auto name = section.find("name");
   plan.name = name ? text_of(*name) : plan.file.stem().string();
   if (const auto set = section.find("set")) plan.set = texts_of(*set, "[nodes=3, duration=30s]");
+  const auto each_fault = section.find("each-fault");
+  if (each_fault && truth_of(*each_fault, "answer")) return add_each_fault(plan, configs, plans);
   plans.push_back(std::move(plan));
 }
 
@@ -146,7 +166,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
            "is a plan, not a campaign; run it with `ordeal run`, or name it among a campaign's plans");
   }
   const Section section({root, ""}, {"name", "plans", "builds", "targets", "seeds", "seed", "budget", "at-once",
-                                     "replays", "keep", "known"});
+                                     "replays", "shrink", "keep", "known"});
   Campaign campaign;
   const Setting name = section.require("name", "its nights are found by it, such as name: night");
   campaign.name = text_of(name);
@@ -170,6 +190,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
   if (const auto replays = section.find("replays")) {
     campaign.replays = static_cast<int>(whole_number_of(*replays, 0, 1000));
   }
+  if (const auto shrink = section.find("shrink")) campaign.shrink = duration_of(*shrink);
   if (const auto keep = section.find("keep")) campaign.keep = keep_rules(*keep);
   if (const auto known = section.find("known")) campaign.known = text_of(*known);
   return campaign;

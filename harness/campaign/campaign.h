@@ -51,8 +51,9 @@ struct Campaign {
   std::vector<std::uint64_t> seeds{};   // empty: they are drawn until the budget is used up
   std::optional<std::uint64_t> seed{};  // determines all draws; nullopt: it is drawn itself
   std::chrono::nanoseconds budget = std::chrono::hours(1);
-  int at_once = 0;  // 0: as many as the machine can bear
-  int replays = 0;  // for each new failure, at the end
+  int at_once = 0;                     // 0: as many as the machine can bear
+  int replays = 0;                     // for each new failure, at the end
+  std::chrono::nanoseconds shrink{0};  // for all new failures together, after that
   KeepRules keep{};
   std::string known{};  // a file with known failures; empty: there is none
 };

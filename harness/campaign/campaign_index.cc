@@ -31,6 +31,8 @@ constexpr const char* migrations[] = {
          run INTEGER NOT NULL REFERENCES run, is_fault INTEGER NOT NULL, what TEXT NOT NULL, times INTEGER NOT NULL,
          with_effect INTEGER NOT NULL);
        CREATE INDEX coverage_by_run ON coverage (run);)",
+    R"(ALTER TABLE run ADD COLUMN shrunk_to TEXT NOT NULL DEFAULT '';
+       ALTER TABLE coverage RENAME COLUMN is_fault TO kind;)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -40,7 +42,7 @@ constexpr std::string_view any_failure = "failed";  // in place of a verdict
 constexpr const char* run_columns =
     "run.id, number, plan, workload, build, build_text, target, run.seed, run.started, outcome, verdict, fingerprint, "
     "why, run.folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
-    "replays, replays_failed";
+    "replays, replays_failed, shrunk, shrunk_to";
 
 RunRow run_of(const Statement& row) {
   int at = 0;
@@ -57,7 +59,8 @@ RunRow run_of(const Statement& row) {
   for (double* real : {&run.load_s, &run.longest_stall_s, &run.first_verdict_s}) *real = row.real(at++);
   run.ok_operations = static_cast<std::uint64_t>(row.number(at++));
   run.replays.runs = static_cast<int>(row.number(at++));
-  run.replays.failed = static_cast<int>(row.number(at));
+  run.replays.failed = static_cast<int>(row.number(at++));
+  for (std::string* text : {&run.shrunk, &run.shrunk_to}) *text = row.text(at++);
   return run;
 }
 
@@ -174,14 +177,18 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
       run.folder, static_cast<int>(run.kept), signed_of(run.bytes), run.load_s, run.longest_stall_s,
       run.first_verdict_s, signed_of(run.ok_operations));
   const std::int64_t id = database_.last_id();
-  const auto cover = [&](bool is_fault, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
-    database_.run("INSERT INTO coverage VALUES (?, ?, ?, ?, ?)", id, static_cast<int>(is_fault), what, signed_of(times),
+  const auto cover = [&](Covered kind, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
+    database_.run("INSERT INTO coverage VALUES (?, ?, ?, ?, ?)", id, static_cast<int>(kind), what, signed_of(times),
                   signed_of(with_effect));
   };
   if (results) {
-    for (const auto& [fault, counts] : results->faults) cover(true, fault, counts.injected, counts.with_effect);
+    for (const auto& [fault, counts] : results->faults)
+      cover(Covered::faults, fault, counts.injected, counts.with_effect);
     for (const auto& [f, counts] : results->operations) {
-      cover(false, f, counts.ok + counts.fail + counts.info, counts.ok);
+      cover(Covered::operations, f, counts.ok + counts.fail + counts.info, counts.ok);
+    }
+    for (const SituationSeen& seen : results->coverage.situations) {
+      if (seen.visible) cover(Covered::situations, seen.name, seen.times, seen.times > 0 ? 1 : 0);
     }
   }
   transaction.commit();
@@ -196,14 +203,14 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
   const std::int64_t last_before = newest.number(0);
   constexpr const char* same =
       "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
-      "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed";
+      "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to";
   database_.run(fmt::format("INSERT INTO main.run (campaign, folder, {0}) "
                             "SELECT ?, ? || substr(folder, length(?) + 1), {0} FROM other.run WHERE campaign = ? "
                             "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
                             same),
                 campaign.id, campaign.folder, from.folder, from.id, campaign.id);
   database_.run(
-      "INSERT INTO main.coverage SELECT mine.id, is_fault, what, times, with_effect FROM main.run AS mine "
+      "INSERT INTO main.coverage SELECT mine.id, kind, what, times, with_effect FROM main.run AS mine "
       "JOIN other.run AS theirs ON theirs.campaign = ? AND theirs.number = mine.number "
       "JOIN other.coverage AS covered ON covered.run = theirs.id WHERE mine.id > ?",
       from.id, last_before);
@@ -220,6 +227,10 @@ void CampaignIndex::keep(std::int64_t run, Kept kept, std::uint64_t bytes) {
 
 void CampaignIndex::tell_replays(std::int64_t run, const Rate& rate) {
   database_.run("UPDATE run SET replays = ?, replays_failed = ? WHERE id = ?", rate.runs, rate.failed, run);
+}
+
+void CampaignIndex::tell_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to) {
+  database_.run("UPDATE run SET shrunk = ?, shrunk_to = ? WHERE id = ?", file, shrunk_to, run);
 }
 
 std::vector<RunRow> CampaignIndex::runs(std::int64_t campaign) {
@@ -276,11 +287,11 @@ std::vector<CampaignTally> CampaignIndex::tallies(int most) {
   return tallies;
 }
 
-std::vector<CoverageRow> CampaignIndex::coverage(std::int64_t campaign, bool of_faults) {
+std::vector<CoverageRow> CampaignIndex::coverage(std::int64_t campaign, Covered what) {
   Statement rows = database_.prepare(
       "SELECT what, sum(times), sum(with_effect) FROM coverage JOIN run ON run.id = coverage.run "
-      "WHERE campaign = ? AND is_fault = ? GROUP BY what ORDER BY what",
-      campaign, static_cast<int>(of_faults));
+      "WHERE campaign = ? AND kind = ? GROUP BY what ORDER BY what",
+      campaign, static_cast<int>(what));
   std::vector<CoverageRow> all;
   while (rows.step()) {
     all.push_back({.what = rows.text(0),

@@ -47,7 +47,9 @@ struct RunRow {
   double load_s = 0, longest_stall_s = 0;
   double first_verdict_s = 0;  // from the start of the load until a violation was seen; 0: none was
   std::uint64_t ok_operations = 0;
-  Rate replays{};  // how often it failed again when replayed
+  Rate replays{};           // how often it failed again when replayed
+  std::string shrunk{};     // a smaller plan or scenario, as a file of the folder; empty: there is none
+  std::string shrunk_to{};  // how small that is, and how often it fails, in words
 };
 
 // Copies the figures of a run into its row of the index.
@@ -71,7 +73,11 @@ struct CampaignTally {
   std::uint64_t fingerprints = 0;  // how many different ones
 };
 
-// How often a fault or an operation occurred during a night.
+// The numbers stand in the index.
+enum class Covered : std::uint8_t { operations = 0, faults = 1, situations = 2 };
+
+// How often something occurred during a night. `with_effect`: of an operation, it returned ok; of a situation, in so
+// many runs.
 struct CoverageRow {
   std::string what;
   std::uint64_t times = 0, with_effect = 0;
@@ -107,14 +113,14 @@ class CampaignIndex {
   void keep(std::int64_t run, Kept kept, std::uint64_t bytes);
   void keep_no_folder_of(std::int64_t campaign);
   void tell_replays(std::int64_t run, const Rate& rate);
+  void tell_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to);
   std::vector<RunRow> runs(std::int64_t campaign);
   // The runs of all its nights that still have a folder.
   std::vector<RunRow> kept_runs(const std::string& campaign_name);
   std::vector<RunRow> find_runs(const RunFilter& filter, int most);  // the run that ended last comes first
   std::vector<CampaignTally> tallies(int most);                      // of the newest campaigns, the newest first
 
-  // Counts by fault, or by operation; for operations `with_effect` counts those that returned ok.
-  std::vector<CoverageRow> coverage(std::int64_t campaign, bool of_faults);
+  std::vector<CoverageRow> coverage(std::int64_t campaign, Covered what);
   std::vector<SeenFailure> failures_seen(const std::string& campaign_name);
   std::string first_started();  // the oldest campaign; empty: there is none
 

@@ -54,8 +54,36 @@ TEST_F(CampaignIndexTest, WhatEndedIsThereWhenItIsOpenedAgain) {
   ASSERT_EQ(runs.size(), 2U);
   EXPECT_EQ(runs[0].seed, ~std::uint64_t{0} - 1);
   EXPECT_EQ(runs[1].fingerprint, "status/two-leaders/kill");
-  EXPECT_EQ(index.coverage(night.id, true).at(0).with_effect, 4U);
-  EXPECT_EQ(index.coverage(night.id, false).at(0).times, 16U);
+  EXPECT_EQ(index.coverage(night.id, Covered::faults).at(0).with_effect, 4U);
+  EXPECT_EQ(index.coverage(night.id, Covered::operations).at(0).times, 16U);
+}
+
+TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
+  Results results;
+  results.faults["kill one"] = {.injected = 3, .with_effect = 2};
+  {
+    CampaignIndex index(folder_.path());
+    index.add_run(begin(index, "2026-12-18T05:00:00Z"), run(1, Outcome::passed), results);
+  }
+  Database(folder_.path() / "campaigns.sqlite")
+      .run_all(
+          "ALTER TABLE run DROP COLUMN shrunk_to; ALTER TABLE coverage RENAME COLUMN kind TO is_fault; "
+          "PRAGMA user_version = 1");
+  CampaignIndex index(folder_.path());
+  EXPECT_EQ(index.runs(1).at(0).plan, "swarm");
+  EXPECT_EQ(index.coverage(1, Covered::faults).at(0).times, 3U);
+}
+
+TEST_F(CampaignIndexTest, ANightNamesTheSituationsThatFewRunsCameTo) {
+  Results results;
+  results.coverage.situations = {{.name = "often", .meaning = "", .times = 7},
+                                 {.name = "never", .meaning = ""},
+                                 {.name = "invisible", .meaning = "", .visible = false}};
+  CampaignIndex index(folder_.path());
+  const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
+  for (std::uint64_t number = 1; number <= 10; ++number) index.add_run(id, run(number, Outcome::passed), results);
+  EXPECT_EQ(thoroughness(night_of(index, index.campaign(id).value(), {}, "2026-12-18")),
+            "More runs or other faults may find more: fewer than 10 runs came to never (0).");
 }
 
 TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {

@@ -2,7 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <set>
+
 #include "harness/config/config_error.h"
+#include "harness/config/input_file.h"
+#include "harness/config/plan.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,6 +41,26 @@ keep: {failures: 2, size: 5GiB}
 TEST(Campaign, WithoutBuildsThereIsOneAsInstalled) {
   EXPECT_EQ(parsed("{name: x, plans: [swarm]}").builds.size(), 1U);
   EXPECT_EQ(parsed("{name: x, plans: [swarm], targets: [raftd, etcd]}").builds[1].target, "etcd");
+}
+
+TEST(Campaign, PlaysAPlanUnderEachFaultThatItsTargetOffers) {
+  const Campaign campaign = parsed("{name: x, plans: [{plan: ovsdb, each-fault: yes, set: [duration=9s]}]}");
+  EXPECT_EQ(campaign.plans.at(0).name, "ovsdb/kill");
+  EXPECT_EQ(campaign.plans.at(0).set, (std::vector<std::string>{"duration=9s", "nemesis.faults=[kill]"}));
+  EXPECT_EQ(std::ranges::count(campaign.plans, "ovsdb/starve", &CampaignPlan::name), 1);
+  EXPECT_EQ(std::ranges::count(campaign.plans, "ovsdb/upgrade", &CampaignPlan::name), 0);
+}
+
+TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFault) {
+  std::set<std::size_t> played, struck;
+  for (const CampaignPlan& one : parsed(read_input_file(CONFIGS "/campaigns/night.yaml", "campaign")).plans) {
+    if (one.is_scenario) continue;
+    const Plan plan = load_plan(one.file, one.set);
+    played.insert(plan.workload.index());
+    for (const nemesis::FaultSpec& fault : plan.nemesis.faults) struck.insert(fault.what.index());
+  }
+  EXPECT_EQ(played.size(), std::variant_size_v<workloads::WorkloadSpec>);
+  EXPECT_EQ(struck.size(), nemesis::kinds_of_faults().size());
 }
 
 TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {

@@ -30,6 +30,7 @@ std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs) {
   for (auto& [fingerprint, group] : groups) {
     group.fingerprint = fingerprint;
     std::ranges::stable_sort(group.runs, [](const RunRow& a, const RunRow& b) {
+      if (is_shrunk(a) != is_shrunk(b)) return is_shrunk(a);
       return a.kept != b.kept ? a.kept > b.kept : a.bytes < b.bytes;
     });
     all.push_back(std::move(group));
@@ -99,6 +100,10 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
 
 }  // namespace
 
+bool is_shrunk(const RunRow& run) {
+  return !run.shrunk.empty() && run.kept != Kept::nothing;
+}
+
 int Night::new_failures() const {
   return static_cast<int>(std::ranges::count(failures, false, &FailureGroup::is_known));
 }
@@ -117,8 +122,9 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
   night.workloads = {workloads.begin(), workloads.end()};
   night.failures = groups_of(runs);
   sort_out_known(known, today, index, night);
-  night.faults = index.coverage(campaign.id, /*of_faults=*/true);
-  night.operations = index.coverage(campaign.id, /*of_faults=*/false);
+  night.faults = index.coverage(campaign.id, Covered::faults);
+  night.operations = index.coverage(campaign.id, Covered::operations);
+  night.situations = index.coverage(campaign.id, Covered::situations);
   for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {
     if (other.started > campaign.started) continue;
     const std::vector<TrendRow> rows = trend_of(other, other.id == campaign.id ? runs : index.runs(other.id));

@@ -14,11 +14,13 @@ namespace ordeal::harness {
 // All runs that failed in the same way.
 struct FailureGroup {
   std::string fingerprint{};
-  std::vector<RunRow> runs{};  // the most useful first: complete folders before others, then small ones
+  std::vector<RunRow> runs{};  // the most useful first: shrunk ones, complete folders, small ones
   bool is_known = false;
   std::string link{};        // only for a known failure
   bool seen_before = false;  // in an earlier night
 };
+
+bool is_shrunk(const RunRow& run);  // and the file is still there
 
 // The results of one build in one night.
 struct TrendRow {
@@ -37,7 +39,7 @@ struct Night {
   std::vector<FailureGroup> failures{};  // new ones first, then by frequency
   std::vector<RunRow> silent_runs{};     // runs that prove nothing, with the reason
   std::vector<std::string> workloads{};
-  std::vector<CoverageRow> faults{}, operations{};
+  std::vector<CoverageRow> faults{}, operations{}, situations{};
   std::vector<TrendRow> trend{};              // the newest night first
   std::vector<KnownFailure> long_not_seen{};  // known failures that did not occur in the last month
   std::vector<KnownFailure> expired{};        // known failures that count as new again

@@ -54,6 +54,10 @@ std::string failure_part(const FailureGroup& group, const char* run_page) {
   if (web) text += fmt::format("<p>Known: <a href=\"{0}\">{0}</a></p>\n", escape_markup(group.link));
   if (!web && !group.link.empty()) text += fmt::format("<p>Known: {}</p>\n", shown(group.link));
   if (best.replays.runs > 0) text += fmt::format("<p>Played again it failed {}.</p>\n", to_string(best.replays));
+  if (is_shrunk(best)) {
+    text += fmt::format("<p>Shrunk to {}: <a href=\"{}/{}\">{}</a></p>\n", shown(best.shrunk_to),
+                        escape_path_segment(folder_name(best)), escape_path_segment(best.shrunk), shown(best.shrunk));
+  }
   return text + "</div>\n";
 }
 
@@ -75,22 +79,25 @@ std::string table(const std::string& head, const std::string& rows) {
   return rows.empty() ? "" : fmt::format("<div class=\"scroll\"><table>\n<tr>{}</tr>\n{}</table></div>\n", head, rows);
 }
 
+std::string coverage_table(const std::vector<CoverageRow>& counts, const char* what, const char* times,
+                           const char* with_effect) {
+  std::string rows;
+  for (const CoverageRow& row : counts) {
+    rows += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
+                        row.with_effect == 0 ? " class=\"weak\"" : "", shown(row.what), grouped(row.times),
+                        grouped(row.with_effect));
+  }
+  return table(
+      fmt::format("<th>{}</th><th class=\"number\">{}</th><th class=\"number\">{}</th>", what, times, with_effect),
+      rows);
+}
+
 std::string coverage(const Night& night) {
-  std::string faults, operations;
-  for (const CoverageRow& row : night.faults) {
-    faults += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
-                          row.with_effect == 0 ? " class=\"weak\"" : "", shown(row.what), grouped(row.times),
-                          grouped(row.with_effect));
-  }
-  for (const CoverageRow& row : night.operations) {
-    operations += fmt::format("<tr><td>{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
-                              shown(row.what), grouped(row.times), grouped(row.with_effect));
-  }
-  return fmt::format(
-      "<p>Workloads: {}.</p>\n<div class=\"columns\"><div>{}</div><div>{}</div></div>\n",
-      shown(fmt::format("{}", fmt::join(night.workloads, ", "))),
-      table("<th>fault</th><th class=\"number\">injected</th><th class=\"number\">with effect</th>", faults),
-      table("<th>operation</th><th class=\"number\">called</th><th class=\"number\">ok</th>", operations));
+  return fmt::format("<p>Workloads: {}. {}</p>\n<div class=\"columns\"><div>{}{}</div><div>{}</div></div>\n",
+                     shown(fmt::format("{}", fmt::join(night.workloads, ", "))), shown(thoroughness(night), 1000),
+                     coverage_table(night.situations, "situation", "came up", "in runs"),
+                     coverage_table(night.operations, "operation", "called", "ok"),
+                     coverage_table(night.faults, "fault", "injected", "with effect"));
 }
 
 std::string trend(const Night& night) {

@@ -12,6 +12,9 @@ namespace ordeal::harness {
 // "2 new failures, 1 known; 311 runs passed, 3 say nothing"
 std::string headline(const Night& night);
 
+// Whether there is a reason to go on: situations that came up in few runs, or in none. Empty: none was counted.
+std::string thoroughness(const Night& night);
+
 // Links lead to folders beside the page.
 std::string to_html(const Night& night);
 // The contents of that page's <main>, for use in another page at the same address. Links to runs lead to the file

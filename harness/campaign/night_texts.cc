@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/json.hpp>
 
@@ -42,7 +43,8 @@ json::value json_of(const RunRow& run) {
           {"folder", run.kept == Kept::nothing ? "" : valid_utf8(run.folder)},
           {"replays", run.replays.runs},
           {"replays_failed", run.replays.failed},
-          {"shrunk", ""}};  // was always empty, and readers may expect the field
+          {"shrunk", is_shrunk(run) ? valid_utf8(run.folder + "/" + run.shrunk) : ""},
+          {"shrunk_to", valid_utf8(run.shrunk_to)}};
 }
 
 json::array json_of(const std::vector<CoverageRow>& rows, const char* counted) {
@@ -65,6 +67,20 @@ std::string headline(const Night& night) {
   return text;
 }
 
+std::string thoroughness(const Night& night) {
+  constexpr std::uint64_t enough_runs = 10;
+  if (night.situations.empty()) return "";
+  std::vector<std::string> rare;
+  for (const CoverageRow& row : night.situations) {
+    if (row.with_effect < enough_runs) rare.push_back(fmt::format("{} ({})", row.what, row.with_effect));
+  }
+  if (rare.empty()) {
+    return fmt::format("Each of {} situations came up in {} runs or more.", night.situations.size(), enough_runs);
+  }
+  return fmt::format("More runs or other faults may find more: fewer than {} runs came to {}.", enough_runs,
+                     fmt::join(rare, ", "));
+}
+
 std::string to_markdown(const Night& night, const std::string& folder) {
   std::string text = fmt::format("**{}**: {}\n", printable(night.campaign.name), headline(night));
   for (const FailureGroup& group : night.failures) {
@@ -73,6 +89,10 @@ std::string to_markdown(const Night& night, const std::string& folder) {
                         counted(group.runs.size(), "run"), code(best.why));
     if (!group.link.empty()) text += fmt::format("  - {}\n", printable(group.link));
     if (best.replays.runs > 0) text += fmt::format("  - played again it failed {}\n", to_string(best.replays));
+    if (is_shrunk(best)) {
+      text += fmt::format("  - shrunk to {}: {}\n", printable(best.shrunk_to),
+                          code(fmt::format("{}/{}/{}", folder, name_of(best), best.shrunk)));
+    }
     if (best.kept != Kept::nothing) {
       text += fmt::format("  - {}\n", code(fmt::format("{}/{}/report.html", folder, name_of(best))));
     }
@@ -80,6 +100,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
   for (const KnownFailure& one : night.long_not_seen) {
     text += fmt::format("\n- known, but not seen for a month: {}\n", code(one.failure));
   }
+  if (night.failures.empty() && !night.situations.empty()) text += "\n" + printable(thoroughness(night)) + "\n";
   return text + fmt::format("\nAll of it: {}\n", code(folder + "/campaign.html"));
 }
 
@@ -150,6 +171,7 @@ std::string to_json(const Night& night) {
                         {"workloads", std::move(workloads)},
                         {"faults", json_of(night.faults, "with_effect")},
                         {"operations", json_of(night.operations, "ok")},
+                        {"situations", json_of(night.situations, "runs")},
                         {"trend", std::move(trend)}};
   return json::serialize(all) + "\n";
 }

@@ -18,12 +18,13 @@
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/play_campaign.h"
 #include "harness/campaign/play_on_slurm.h"
-#include "harness/campaign/replay.h"
+#include "harness/campaign/recorded_run.h"
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/fitted_plan.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
+#include "harness/cli/study_failures.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
@@ -135,24 +136,6 @@ void print_run(const RunRow& run) {
              run.outcome == Outcome::silent ? "; " + run.why : "");
 }
 
-// Replays the smallest run of each new failure, as often as the campaign file says.
-void replay_failures(const Campaign& campaign, const Night& night, const fs::path& store, CampaignIndex& index) {
-  for (const FailureGroup& group : night.failures) {
-    const RunRow& run = group.runs.front();
-    if (campaign.replays == 0 || group.is_known || run.kept != Kept::all || interrupted()) continue;
-    fmt::print(stderr, "ordeal: run {} is played again, {} times\n", run.number, campaign.replays);
-    const RecordedRun recorded = read_recorded_run(RunFolder(store / run.folder));
-    const ReplayTally tally = replay(recorded, {.program = program_file(),
-                                                .binary = recorded.build.program,
-                                                .folder = store / (run.folder + "-replays"),
-                                                .times = campaign.replays,
-                                                .jobs = std::max(1, campaign.at_once),
-                                                .interrupted = interrupted});
-    index.tell_replays(run.id, tally.rate);
-    fs::remove_all(store / (run.folder + "-replays"));
-  }
-}
-
 void notify(const std::string& command, const std::string& text) {
   if (command.empty()) return;
   std::FILE* pipe = ::popen(command.c_str(), "we");
@@ -213,7 +196,7 @@ int play_night(const CampaignFlags& flags) {
   if (whole) {
     // Shards have each done this themselves.
     if (slurm.shards == 0)
-      replay_failures(campaign, night_of(index, row, known, today()), fs::absolute(flags.store), index);
+      study_failures(campaign, night_of(index, row, known, today()), fs::absolute(flags.store), index);
     index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
   }
   const Night night = night_of(index, row, known, today());
@@ -247,6 +230,8 @@ Action declare_campaign(CLI::App& app) {
       ->required();
   add_store(app, flags->store, "the runs and their index");
   app.add_option("--budget", flags->budget, "so long runs are begun, instead of what the file says")->type_name("8h");
+  app.add_option("--shrink", flags->shrink, "so long new failures are shrunk at the end, instead of what the file says")
+      ->type_name("30m");
   app.add_option("--binary", flags->binaries, "the program to torture, instead of the file's builds; several: all")
       ->type_name("PROGRAM");
   app.add_option("--without", flags->left_out, "plans and scenarios of the campaign that are not played")

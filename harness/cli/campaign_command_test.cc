@@ -74,6 +74,27 @@ TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
   EXPECT_EQ(ordeal({"campaign", "hunt.yaml", "--binary", "nothing-there"}).exit_code, 255);
 }
 
+// The failure needs no luck: this target calls it an alarm when a leader says that it hands over.
+TEST_F(OrdealRunsOnClusters, ShrinkANewFailureOfACampaignToTheStepsThatItTakes) {
+  write_all(folder_ / "touchy.yaml", "extends: raftd\nname: touchy\nlog_alarms: [handing the leadership over]\n");
+  write_all(folder_ / "long.yaml", R"(name: long
+teaches: nothing
+steps:
+  - await: {leader: L, followers: [F, G]}
+  - transfer: {from: L, to: F}
+  - kill: G
+  - start: G
+)");
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], at-once: 2, plans: [{scenario: ./long.yaml}]}");
+  const Finished night = ordeal({"campaign", "night.yaml", "--target", "./touchy.yaml", "--shrink", "1h"});
+  ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
+  EXPECT_TRUE(contains(night.out, "shrunk to 2 steps, failing ")) << night.out << night.err;
+  const fs::path folder = only_folder_in(folder_ / "store/campaigns/night");
+  EXPECT_TRUE(contains(read_all(folder / "campaign.html"), "href=\"00001/shrunk-scenario.yaml\""));
+  EXPECT_TRUE(contains(read_all(folder / "00001/shrunk-scenario.yaml"), "transfer:"));
+  EXPECT_TRUE(contains(ordeal({"campaign", "merge", "store", "--store", "all"}).out, "shrunk to 2 steps"));
+}
+
 // For example when a program is given as raftd that is not raftd.
 TEST_F(OrdealRunsOnClusters, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
   write_all(folder_ / "none.yaml", "name: none\nbudget: 10m\nplans: [{plan: ./short.yaml}, {scenario: split-brain}]\n");

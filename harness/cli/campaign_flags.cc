@@ -45,6 +45,12 @@ void choose_builds(const CampaignFlags& flags, Campaign& campaign) {
   for (CampaignBuild& build : campaign.builds) build.target = target;
 }
 
+std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text) {
+  const auto duration = parse_duration(text);
+  if (!duration) throw ConfigError(fmt::format("{} {}: no duration; write it like 30m or 8h", flag, text));
+  return *duration;
+}
+
 }  // namespace
 
 Shard shard_of(const std::string& text) {
@@ -67,11 +73,8 @@ Campaign load_campaign(const CampaignFlags& flags) {
   Campaign campaign = parse_campaign(read_input_file(file, "campaign"), file.string(), config_folder());
   leave_out(flags.left_out, campaign);
   choose_builds(flags, campaign);
-  if (!flags.budget.empty()) {
-    const auto budget = parse_duration(flags.budget);
-    if (!budget) throw ConfigError(fmt::format("--budget {}: no duration; write it like 30m or 8h", flags.budget));
-    campaign.budget = *budget;
-  }
+  if (!flags.budget.empty()) campaign.budget = duration_of_flag("--budget", flags.budget);
+  if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink);
   if (flags.seed) campaign.seed = flags.seed;
   if (flags.at_once > 0) campaign.at_once = flags.at_once;
   if (!flags.known.empty()) campaign.known = flags.known;
@@ -127,6 +130,7 @@ std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Camp
     if (!value.empty()) words.push_back(fmt::format("{}={}", flag, value));
   };
   add("--budget", flags.budget);
+  add("--shrink", flags.shrink);
   add("--known", flags.known);
   add("--target", flags.target);
   add("--scratch", flags.scratch);

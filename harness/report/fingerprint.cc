@@ -82,14 +82,14 @@ std::string shape_of(const Witness& witness) {
 }
 
 // Among the worst findings the one that is nearest to the cause: what a node says of itself comes before what clients
-// saw, which depends on chance.
+// saw, which depends on chance, and both before a step that failed, which depends on the scenario.
 const Finding* decisive(const Results& results) {
   if (results.verdict != Verdict::invalid && results.verdict != Verdict::unavailable) return nullptr;
   const Finding* first = nullptr;
   for (const Finding& finding : results.findings) {
     if (finding.verdict != results.verdict) continue;
     if (finding.check == "log-alarms" || finding.check == "status") return &finding;
-    if (first == nullptr) first = &finding;
+    if (first == nullptr || first->check == "steps") first = &finding;
   }
   return first;
 }

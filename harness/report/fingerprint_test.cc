@@ -43,6 +43,14 @@ Results stale_read(std::int64_t old, Value seen, std::chrono::nanoseconds time) 
   return results;
 }
 
+TEST(Fingerprint, IsOfTheHistoryWhereAStepFailedToo) {
+  Results results = stale_read(4, 4, 10s);
+  results.findings.insert(
+      results.findings.begin(),
+      {.check = "steps", .verdict = Verdict::invalid, .summary = "s", .details = {}, .witness = {}});
+  EXPECT_EQ(fingerprint_of(results, {}, {}), "linearizable/stale/no-fault");
+}
+
 TEST(Fingerprint, LeavesOutAddressesAndHashes) {
   const auto alarm = [](const std::string& line) {
     Results results;

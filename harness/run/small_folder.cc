@@ -44,8 +44,9 @@ void pack_history(const RunFolder& folder) {
 }
 
 void leave_results(const RunFolder& folder) {
-  const std::set<fs::path> left{folder.plan(), folder.target(), folder.schedule(), folder.path() / "scenario.yaml",
-                                folder.results()};
+  const std::set<fs::path> left{
+      folder.plan(),    folder.target(),      folder.schedule(),       folder.path() / "scenario.yaml",
+      folder.results(), folder.shrunk_plan(), folder.shrunk_scenario()};
   std::vector<fs::path> others;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder.path())) {
     if (!left.contains(entry.path())) others.push_back(entry.path());

@@ -1,4 +1,4 @@
-#include "harness/campaign/last_faults.h"
+#include "harness/shrink/last_faults.h"
 
 #include <algorithm>
 #include <chrono>

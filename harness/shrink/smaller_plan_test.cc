@@ -1,4 +1,4 @@
-#include "harness/campaign/shrink.h"
+#include "harness/shrink/smaller_plan.h"
 
 #include <gtest/gtest.h>
 
@@ -47,6 +47,26 @@ TEST(Shrink, AnswersWithWhatItHasWhenTheTimeIsUp) {
   const Plan small = shrunk(
       large_plan(), [&](const Plan&, const std::string&) { return left-- > 0 ? std::optional(true) : std::nullopt; });
   EXPECT_EQ(small.nemesis.faults.size(), 10U);
+}
+
+TEST(Shrink, StrikesASingleNodeOfThreeWhereThatIsEnough) {
+  const Plan wide = parse_plan(
+      "{name: x, spares: 1, nemesis: {faults: [{kill: {targets: [all]}}, {partition: {kinds: [halves]}}]}}", "x", {});
+  const auto killed = [](const Plan& plan) { return std::get<nemesis::KillSpec>(plan.nemesis.faults[0].what).targets; };
+  const Plan small = shrunk(wide, [&](const Plan& plan, const std::string&) -> std::optional<bool> {
+    return plan.nemesis.faults.size() == 2 && killed(plan)[0].target != nemesis::NodeChoice::leader;
+  });
+  EXPECT_EQ(killed(small)[0].target, nemesis::NodeChoice::one);
+  EXPECT_EQ(std::get<nemesis::PartitionSpec>(small.nemesis.faults[1].what).kinds,
+            std::vector{nemesis::PartitionKind::isolate_leader});
+  EXPECT_EQ(small.nodes, 3);
+}
+
+TEST(Shrink, TiesFaultsOnlyToEventsThatTheTargetShows) {
+  const std::vector<Plan> tied = tied_to_events(large_plan(), Target{});
+  ASSERT_EQ(tied.size(), 2U) << "without `leader` nobody knows what the leader sends";
+  EXPECT_EQ(to_string(tied[0].nemesis.faults.back().when.value()), "acknowledged 1");
+  EXPECT_TRUE(tied_to_events(tied[0], Target{}).empty()) << "they wait already";
 }
 
 TEST(IsFailing, TwoFailuresInARowSayYesAndFourPassesNo) {

@@ -1,4 +1,4 @@
-#include "harness/campaign/shrink.h"
+#include "harness/shrink/smaller_plan.h"
 
 #include <fmt/format.h>
 
@@ -11,6 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
+using nemesis::FaultKinds;
 using nemesis::FaultSpec;
 
 // A fault may name a node that no longer exists, or there may be fewer clients than readers.
@@ -23,12 +24,33 @@ bool makes_sense(const Plan& plan) {
   }
 }
 
+// The same fault on the leader alone, and on any one node; none if it strikes a single node already.
+std::vector<FaultKinds::Spec> narrower(auto spec) {
+  std::vector<FaultKinds::Spec> all;
+  [[maybe_unused]] const auto narrow = [&]<typename Choice>(std::vector<Choice>& choices,
+                                                            const std::vector<Choice>& narrow_ones) {
+    if (std::ranges::find_first_of(choices, narrow_ones) != choices.end()) return;
+    for (const Choice& one : narrow_ones) {
+      choices = {one};
+      all.emplace_back(spec);
+    }
+  };
+  if constexpr (requires { spec.targets; }) {
+    narrow(spec.targets, {{nemesis::NodeChoice::leader}, {nemesis::NodeChoice::one}});
+  } else if constexpr (std::is_same_v<decltype(spec), nemesis::PartitionSpec>) {
+    spec.graphs.clear();
+    narrow(spec.kinds, {nemesis::PartitionKind::isolate_leader, nemesis::PartitionKind::isolate_one});
+  }
+  return all;
+}
+
 class Shrinker {
  public:
   Shrinker(Plan plan, const StillFails& still_fails) : plan_(std::move(plan)), still_fails_(still_fails) {}
 
   Plan shrunk() {
     drop_faults();
+    narrow_faults();
     shorten_faults();
     fewer_nodes();
     halve(plan_.clients, 2, "clients");
@@ -64,6 +86,18 @@ class Shrinker {
     }
   }
 
+  void narrow_faults() {
+    for (std::size_t at = 0; at < plan_.nemesis.faults.size(); ++at) {
+      const auto narrow_ones =
+          std::visit([](const auto& spec) { return narrower(spec); }, plan_.nemesis.faults[at].what);
+      for (const FaultKinds::Spec& narrow : narrow_ones) {
+        Plan smaller = plan_;
+        smaller.nemesis.faults[at].what = narrow;
+        if (take(std::move(smaller), "a fault on a single node")) break;
+      }
+    }
+  }
+
   void shorten_faults() {
     for (std::size_t at = 0; at < plan_.nemesis.faults.size(); ++at) {
       while (plan_.nemesis.faults[at].lasting) {
@@ -79,7 +113,7 @@ class Shrinker {
 
   // Tries only odd numbers, since clusters usually have one.
   void fewer_nodes() {
-    while (plan_.nodes > 3 && plan_.spares == 0) {
+    while (plan_.nodes > 3) {
       Plan smaller = plan_;
       smaller.nodes -= plan_.nodes % 2 == 0 ? 1 : 2;
       const std::string what = fmt::format("{} nodes", smaller.nodes);
@@ -125,6 +159,20 @@ class Shrinker {
 
 Plan shrunk(Plan plan, const StillFails& still_fails) {
   return Shrinker(std::move(plan), still_fails).shrunk();
+}
+
+std::vector<Plan> tied_to_events(const Plan& plan, const Target& target) {
+  using nemesis::EventKind;
+  std::vector<Plan> plans;
+  for (const EventKind stage : {EventKind::acknowledged, EventKind::append, EventKind::fsync}) {
+    Plan tied = plan;
+    for (FaultSpec& fault : tied.nemesis.faults) {
+      if (!fault.when) fault.when = {.events = {{.kind = stage}}, .within = std::chrono::seconds(1)};
+    }
+    const bool is_new = tied.nemesis != plan.nemesis;
+    if (is_new && missing_for(stage, target).empty() && makes_sense(tied)) plans.push_back(std::move(tied));
+  }
+  return plans;
 }
 
 std::optional<bool> is_failing(const Rate& rate) {

@@ -1,0 +1,102 @@
+#include "harness/cli/study_failures.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "harness/campaign/replay.h"
+#include "harness/cli/program.h"
+#include "harness/report/quantities.h"
+#include "harness/run/interruption.h"
+#include "harness/shrink/shrink_run.h"
+
+namespace ordeal::harness {
+namespace {
+
+class FailureStudy {
+ public:
+  FailureStudy(const Campaign& campaign, const std::filesystem::path& store, CampaignIndex& index)
+      : campaign_(campaign), store_(store), index_(index) {}
+
+  void replay_each(const std::vector<RunRow>& runs) {
+    for (const RunRow& run : runs) {
+      if (campaign_.replays == 0 || run.replays.runs > 0 || interrupted()) continue;
+      fmt::print(stderr, "ordeal: run {} is played again, {} times\n", run.number, campaign_.replays);
+      const RecordedRun recorded = read_recorded_run(RunFolder(store_ / run.folder));
+      const std::filesystem::path folder = empty_folder_beside(run);
+      const ReplayTally tally = replay(recorded, {.program = program_file(),
+                                                  .binary = recorded.build.program,
+                                                  .folder = folder,
+                                                  .times = campaign_.replays,
+                                                  .jobs = jobs(),
+                                                  .interrupted = interrupted});
+      index_.tell_replays(run.id, tally.rate);
+      std::filesystem::remove_all(folder);
+    }
+  }
+
+  // The runs share the time that is left. Each searches for half of its share, since measuring takes time, too.
+  void shrink_each(const std::vector<RunRow>& runs) {
+    const auto end = std::chrono::steady_clock::now() + campaign_.shrink;
+    const auto is_over = [&] { return interrupted() || std::chrono::steady_clock::now() >= end; };
+    for (auto run = runs.begin(); run != runs.end() && !is_over(); ++run) {
+      const RunFolder folder(store_ / run->folder);
+      const RecordedRun recorded = read_recorded_run(folder);
+      if (!run->shrunk.empty() || !why_not_shrunk(recorded).empty()) continue;
+      const auto say = [&](const std::string& line) {
+        fmt::print(stderr, "ordeal: shrinking run {}: {}\n", run->number, line);
+      };
+      const ShrunkRun small =
+          shrink_run(recorded, {.program = program_file(),
+                                .binary = recorded.build.program,
+                                .folder = empty_folder_beside(*run),
+                                .jobs = jobs(),
+                                .budget = (end - std::chrono::steady_clock::now()) / (2 * (runs.end() - run)),
+                                .say = say,
+                                .interrupted = is_over});
+      // The index names one file: the scenario, where there are both.
+      if (small.plan) keep(*run, *small.plan, "fault", folder.shrunk_plan());
+      if (small.scenario) keep(*run, *small.scenario, "step", folder.shrunk_scenario());
+    }
+  }
+
+ private:
+  // As many as a campaign begins with, but no more than it takes to learn that a plan passes.
+  int jobs() const {
+    constexpr int most = 4;
+    const int processors = static_cast<int>(std::thread::hardware_concurrency());
+    return campaign_.at_once > 0 ? campaign_.at_once : std::clamp(2 * processors, 1, most);
+  }
+
+  std::filesystem::path empty_folder_beside(const RunRow& run) const {
+    std::filesystem::path folder = store_ / (run.folder + "-replays");
+    std::filesystem::remove_all(folder);  // left by a campaign that was killed
+    return folder;
+  }
+
+  void keep(const RunRow& run, const Shrunk& small, const char* unit, const std::filesystem::path& file) {
+    write_file(file, small.text);
+    index_.tell_shrunk(run.id, file.filename().string(),
+                       fmt::format("{}, failing {}", counted(small.size, unit), to_string(small.rate)));
+  }
+
+  const Campaign& campaign_;
+  const std::filesystem::path& store_;
+  CampaignIndex& index_;
+};
+
+}  // namespace
+
+void study_failures(const Campaign& campaign, const Night& night, const std::filesystem::path& store,
+                    CampaignIndex& index) {
+  std::vector<RunRow> runs;
+  for (const FailureGroup& group : night.failures) {
+    if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
+  }
+  FailureStudy study(campaign, store, index);
+  study.replay_each(runs);
+  study.shrink_each(runs);
+}
+
+}  // namespace ordeal::harness
