@@ -39,6 +39,13 @@ std::map<std::string, std::uint64_t> came_up(const Coverage& coverage) {
   return times;
 }
 
+TEST(Coverage, CannotSeeSnapshotsOfNodesThatTellOnlyWhereTheirLogsEnd) {
+  const UnderLoad ends({of_nemesis(1, status_observation, {{"node", "n1"}, {"commit", 3}, {"log_end", 4}})});
+  EXPECT_TRUE(ends.reported().log_ends);
+  EXPECT_FALSE(ends.reported().log_begins);
+  EXPECT_TRUE(UnderLoad({status(1, "n1", {0, 3, 0, 4})}).reported().log_begins);
+}
+
 TEST(Coverage, KnowsASituationWhenItComesUp) {
   const Map n1{{"nodes", List{"n1"}}}, all{{"nodes", List{"n1", "n2", "n3"}}};
   struct Case {

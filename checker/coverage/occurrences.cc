@@ -133,7 +133,8 @@ void Occurrences::answered(const Event& event) {
                 .server = number_in(value, "server").value_or(0)};
   if (!commit && !log.end) return;
   reported_.commits = true;
-  reported_.logs = reported_.logs || log.end.has_value();
+  reported_.log_ends = reported_.log_ends || log.end.has_value();
+  reported_.log_begins = reported_.log_begins || (log.begin && log.end);
   Node& node = this->node(node_in(value));
   const std::int64_t reached = reached_a_second_ago(event.time);
   if (commit && (committed_.empty() || *commit > committed_.back().second))

@@ -65,9 +65,9 @@ struct Occurrence {
 
 // What the history reveals about the nodes.
 struct Reported {
-  bool leaders = false;  // which node leads
-  bool commits = false;  // how far each node has committed
-  bool logs = false;     // where the log of each node begins and ends
+  bool leaders = false;                       // which node leads
+  bool commits = false;                       // how far each node has committed
+  bool log_ends = false, log_begins = false;  // of each node
 };
 
 class Occurrences {

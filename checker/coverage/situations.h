@@ -12,7 +12,7 @@
 namespace ordeal::checker {
 
 // What the history must reveal for the situation to be seen.
-enum class Needs : std::uint8_t { nothing, leaders, commits, logs };
+enum class Needs : std::uint8_t { nothing, leaders, commits, log_ends, log_begins };
 
 struct Situation {
   std::string_view name;   // in results.json: "election-under-load"

@@ -156,7 +156,8 @@ void read_status(const Setting& setting, Target& target) {
     target.status_path = path_of(setting);
     return;
   }
-  constexpr std::array reported{"role", "term", "commit_index", "applied_index", "last_log_index", "state_hash"};
+  constexpr std::array reported{"role",           "term",     "commit_index", "applied_index",
+                                "last_log_index", "log_base", "state_hash"};
   std::vector<std::string_view> keys{"path", "method", "body", "send"};
   keys.insert(keys.end(), reported.begin(), reported.end());
   const Section section(setting, keys);

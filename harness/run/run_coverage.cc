@@ -22,7 +22,8 @@ using checker::Situation;
 std::string why_hidden(Needs needs, const checker::Reported& reported, const Target& target) {
   if (needs == Needs::nothing || (needs == Needs::leaders && reported.leaders)) return "";
   if (needs == Needs::leaders) return "nobody tells who leads";
-  if (needs == Needs::commits ? reported.commits : reported.logs) return "";
+  if (needs == Needs::commits ? reported.commits : needs == Needs::log_ends ? reported.log_ends : reported.log_begins)
+    return "";
   if (target.status_path.empty()) return "the target tells no status";
   return reported.commits ? "its status does not tell where a log begins and ends"
                           : "the nodes were not asked for their status, since the plan leaves out the check status";
