@@ -3,15 +3,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
+#include <random>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "checker/testing/judged.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
 
 using testing::HasSubstr;
+using Balances = std::array<std::int64_t, 3>;
 
 History reads_of(const std::vector<Value>& answers) {
   History history;
@@ -65,6 +70,46 @@ TEST(Bank, SaysWhatItTookFromTheFirstRead) {
   EXPECT_THAT(finding_of(reads_of({held(10, 5)}), {.total = 15, .accounts = {"a", "b"}}).summary,
               testing::Not(HasSubstr("taken")));
   EXPECT_EQ(finding.witness->operations.size(), 4U);
+}
+
+// The slow twin: whether any transfers that leave no debt lead from one state of the accounts to the other.
+bool transfers_lead_to(const Balances& wanted, const Balances& from, std::set<Balances>& seen) {
+  if (from == wanted) return true;
+  if (!seen.insert(from).second) return false;
+  for (std::size_t payer = 0; payer < from.size(); ++payer) {
+    for (std::size_t payee = 0; payee < from.size(); ++payee) {
+      Balances next = from;
+      --next[payer];
+      ++next[payee];
+      if (from[payer] > 0 && transfers_lead_to(wanted, next, seen)) return true;
+    }
+  }
+  return false;
+}
+
+TEST(Bank, AcceptsExactlyTheReadsThatTransfersCanExplain) {
+  std::mt19937 random(4);
+  const Balances begin{2, 1, 1};
+  const int rounds = small_histories(20'000);
+  int broken = 0;
+  for (int round = 0; round < rounds; ++round) {
+    std::vector<Value> reads;
+    bool is_explained = true;
+    Balances read = begin;
+    for (int left = 3; left > 0; --left) {
+      if (random() % 8 != 0) --read[random() % 3];
+      if (random() % 8 != 0) ++read[random() % 3];
+      std::set<Balances> seen;
+      is_explained = is_explained && transfers_lead_to(read, begin, seen);
+      reads.emplace_back(List(read.begin(), read.end()));
+    }
+    BankCheck check;
+    check.begin_with(List(begin.begin(), begin.end()));
+    broken += is_explained ? 0 : 1;
+    ASSERT_EQ(judged(check, reads_of(reads)).verdict == Verdict::valid, is_explained) << "round " << round;
+  }
+  EXPECT_GT(broken, rounds / 10);
+  EXPECT_LT(broken, rounds * 9 / 10);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checker/testing/histories.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -94,7 +95,8 @@ bool has_reverse(const History& history) {
 TEST(CausalReverse, IsFoundExactlyWhereSomeReadMissesAnEarlierWrite) {
   std::mt19937 random(7);
   int reversed = 0;
-  for (int i = 0; i < 20'000; ++i) {
+  const int rounds = small_histories(20'000);
+  for (int i = 0; i < rounds; ++i) {
     History history;
     std::map<Process, Event> open;
     std::int64_t written = 0;
@@ -124,8 +126,8 @@ TEST(CausalReverse, IsFoundExactlyWhereSomeReadMissesAnEarlierWrite) {
     reversed += is_wrong ? 1 : 0;
     ASSERT_EQ(finding_of(history).verdict == Verdict::invalid, is_wrong) << "history " << i;
   }
-  EXPECT_GT(reversed, 2000);
-  EXPECT_LT(reversed, 18'000);
+  EXPECT_GT(reversed, rounds / 10);
+  EXPECT_LT(reversed, rounds * 9 / 10);
 }
 
 }  // namespace

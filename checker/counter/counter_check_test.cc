@@ -10,6 +10,7 @@
 #include "checker/history.h"
 #include "checker/testing/judged.h"
 #include "checker/testing/object_events.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -220,7 +221,7 @@ History random_history(std::mt19937_64& engine) {
 TEST(CounterCheck, PassesExactlyWhatIsLinearizable) {
   std::mt19937_64 engine(11);
   int broken = 0;
-  constexpr int rounds = 30'000;
+  const int rounds = small_histories(30'000);
   for (int round = 0; round < rounds; ++round) {
     const History history = random_history(engine);
     const bool expected = !is_linearizable(history);

@@ -13,6 +13,7 @@
 #include "checker/history.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -158,7 +159,7 @@ History random_history(std::mt19937_64& random, std::int64_t sizes) {
 TEST(AddsAndReads, OfOneSizePassExactlyWhatIsLinearizable) {
   std::mt19937_64 random(5);
   int broken = 0;
-  constexpr int rounds = 40'000;
+  const int rounds = small_histories(40'000);
   for (int round = 0; round < rounds; ++round) {
     const History history = random_history(random, 1);
     const bool holds = is_linearizable(history);
@@ -175,7 +176,7 @@ TEST(AddsAndReads, OfOneSizePassExactlyWhatIsLinearizable) {
 TEST(AddsAndReads, OfManySizesNeverAccuseWhatIsLinearizable) {
   std::mt19937_64 random(6);
   int found = 0, missed = 0;
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < small_histories(20'000); ++round) {
     const History history = random_history(random, 3);
     const bool holds = is_linearizable(history);
     const auto judge = counter_judge(CounterPromise::linearizable);

@@ -13,6 +13,7 @@
 #include "checker/history.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -260,7 +261,7 @@ History random_lock_history(std::mt19937_64& engine, bool is_leased) {
 
 TEST(LockCheck, AgreesWithItsSlowTwinOnRandomHistories) {
   std::mt19937_64 engine(11);
-  constexpr int rounds = 60'000;
+  const int rounds = small_histories(60'000);
   for (const bool is_leased : {false, true}) {
     int broken = 0;
     for (int round = 0; round < rounds; ++round) {

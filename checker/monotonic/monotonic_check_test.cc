@@ -2,8 +2,13 @@
 
 #include <gmock/gmock.h>
 
+#include <array>
+#include <random>
+
 #include "checker/formats/history_reader.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/judged.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -11,9 +16,7 @@ namespace {
 using testing::HasSubstr;
 
 Finding finding_of(const History& history) {
-  MonotonicCheck check;
-  for (const Event& event : history) check.observe(event);
-  return check.finding(history);
+  return judged(MonotonicCheck(), history);
 }
 
 struct Case {
@@ -81,6 +84,54 @@ TEST(Monotonic, TimesWithAndWithoutFractionsAreCompared) {
   EXPECT_EQ(finding_of(history).verdict, Verdict::valid);  // the same times and numbers, told in another order
   history[1].value = List{"2018-12-05T22:15:09.143Z", 0};
   EXPECT_EQ(finding_of(history).verdict, Verdict::invalid);
+}
+
+struct Answer {
+  Process process;
+  std::string f;
+  std::int64_t time, number;
+};
+
+// The slow twin: looks at every pair of answers.
+bool some_pair_contradicts(const std::vector<Answer>& answers) {
+  for (auto one = answers.begin(); one != answers.end(); ++one) {
+    for (auto later = one + 1; later != answers.end(); ++later) {
+      const auto neither_is = [&](const char* f) { return one->f != f && later->f != f; };
+      const std::int64_t rise = later->number - one->number, passed = later->time - one->time;
+      if (one->f == "inc" && later->f == "inc" && rise == 0) return true;
+      if (neither_is("read") && rise * passed < 0) return true;
+      if (neither_is("read-at") && one->process == later->process && (rise < 0 || passed < 0)) return true;
+    }
+  }
+  return false;
+}
+
+TEST(Monotonic, IsBrokenExactlyWhereTwoAnswersContradictEachOther) {
+  std::mt19937_64 random(9);
+  const auto below = [&](std::uint64_t end) { return static_cast<std::int64_t>(draw(random, end)); };
+  const int rounds = small_histories(20'000);
+  int broken = 0;
+  for (int round = 0; round < rounds; ++round) {
+    std::vector<Answer> answers;
+    History history;
+    for (std::int64_t step = 0; step < 7; ++step) {
+      const Answer& answer = answers.emplace_back(Answer{.process = below(3),
+                                                         .f = std::array{"inc", "read", "read-at"}[draw(random, 3)],
+                                                         .time = 6 + step + below(3),
+                                                         .number = step + below(3)});
+      history.push_back({.index = history.size(), .process = answer.process, .f = answer.f});
+      history.push_back({.index = history.size(),
+                         .process = answer.process,
+                         .type = EventType::ok,
+                         .f = answer.f,
+                         .value = List{answer.time, answer.number}});
+    }
+    const bool is_broken = some_pair_contradicts(answers);
+    broken += is_broken ? 1 : 0;
+    ASSERT_EQ(finding_of(history).verdict == Verdict::invalid, is_broken) << "round " << round;
+  }
+  EXPECT_GT(broken, rounds / 10);
+  EXPECT_LT(broken, rounds * 9 / 10);
 }
 
 }  // namespace

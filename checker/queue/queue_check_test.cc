@@ -13,6 +13,7 @@
 #include "checker/history.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -281,7 +282,7 @@ std::string text_of(const History& history) {
 TEST(QueueCheck, AgreesWithEveryOrderOfRandomHistories) {
   std::mt19937_64 random(7);
   int broken = 0;
-  constexpr int rounds = 100'000;
+  const int rounds = small_histories(100'000);
   for (int round = 0; round < rounds; ++round) {
     const History history = RandomHistory(random, false).draw_all(3 + draw(random, 5));
     const bool holds = is_linearizable(history);
@@ -297,7 +298,7 @@ TEST(QueueCheck, AgreesWithEveryOrderOfRandomHistories) {
 TEST(QueueCheck, NeverAccusesADrainThatCanBeAndSeldomMissesOneThatCannot) {
   std::mt19937_64 random(8);
   int found = 0, missed = 0;
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < small_histories(20'000); ++round) {
     const History history = RandomHistory(random, true).draw_all(3 + draw(random, 4));
     const bool holds = is_linearizable(history);
     QueueCheck check;

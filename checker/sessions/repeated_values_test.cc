@@ -1,5 +1,7 @@
 #include "checker/sessions/repeated_values.h"
 
+#include "checker/testing/small_histories.h"
+
 #include <gtest/gtest.h>
 
 #include <random>
@@ -58,7 +60,8 @@ TEST(RepeatedValues, HaveAnOrderExactlyWhenRunningTheProcessesInSomeOrderExplain
   std::mt19937 random(7);
   const Demands sequential = session_promise_named("sequential")->demands;
   int explained = 0;
-  for (int i = 0; i < 20'000; ++i) {
+  const int rounds = small_histories(20'000);
+  for (int i = 0; i < rounds; ++i) {
     Program program(2 + random() % 2);
     for (auto& process : program) {
       for (std::size_t left = 1 + random() % 3; left > 0; --left) {
@@ -71,8 +74,8 @@ TEST(RepeatedValues, HaveAnOrderExactlyWhenRunningTheProcessesInSomeOrderExplain
     explained += is_explained ? 1 : 0;
     ASSERT_EQ(some_match_has_order(operations_of(program), Atom(), sequential), is_explained) << "program " << i;
   }
-  EXPECT_GT(explained, 2000);
-  EXPECT_LT(explained, 18'000);
+  EXPECT_GT(explained, rounds / 10);
+  EXPECT_LT(explained, rounds * 9 / 10);
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "checker/sessions/value_order.h"
 
+#include "checker/testing/small_histories.h"
+
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -196,7 +198,7 @@ TEST(ValueOrder, IsThereExactlyWhenSomeOrderKeepsThePromises) {
   std::mt19937 engine(20);
   const std::vector<Demands> all = unions_of_promises();
   std::map<bool, int> seen;
-  for (int round = 0; round < 4'000; ++round) {
+  for (int round = 0; round < small_histories(4'000); ++round) {
     const RegisterOperations operations = drawn_register(engine);
     const Facts facts(operations);
     for (const Demands& demands : all) {
@@ -211,7 +213,7 @@ TEST(ValueOrder, IsThereExactlyWhenSomeOrderKeepsThePromises) {
 
 TEST(ValueOrder, IsThereExactlyWhenTheOperationsCanBePlayedOneByOne) {
   std::mt19937 engine(21);
-  for (int round = 0; round < 10'000; ++round) {
+  for (int round = 0; round < small_histories(10'000); ++round) {
     const RegisterOperations operations = drawn_register(engine);
     const Facts facts(operations);
     for (const auto& [name, in_time] : {std::pair("sequential", false), std::pair("ordered-sequential", true)}) {

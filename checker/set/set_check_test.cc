@@ -12,6 +12,7 @@
 #include "checker/history.h"
 #include "checker/testing/judged.h"
 #include "checker/testing/object_events.h"
+#include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -237,7 +238,7 @@ History random_history(std::mt19937_64& engine) {
 TEST(SetCheck, AgreesWithItsSlowTwinOnRandomHistories) {
   std::mt19937_64 engine(3);
   int broken = 0;
-  constexpr int rounds = 20'000;
+  const int rounds = small_histories(20'000);
   for (int round = 0; round < rounds; ++round) {
     const History history = random_history(engine);
     const bool expected = is_broken(history);

@@ -4,12 +4,12 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
 #include <random>
 #include <string>
 #include <vector>
 
+#include "checker/testing/small_histories.h"
 #include "checker/transactions/judge_transactions.h"
 #include "checker/transactions/transaction_events.h"
 
@@ -238,15 +238,10 @@ void compare(const SmallHistory& history, std::map<Consistency, std::size_t>& ho
   }
 }
 
-std::size_t wanted_histories() {
-  const char* asked = std::getenv("ORDEAL_SMALL_HISTORIES");
-  return asked == nullptr ? 20'000 : std::strtoull(asked, nullptr, 10);
-}
-
 TEST(JudgedTransactions, AreExplainedByAnOrderExactlyWhenTheJudgeSaysSo) {
   Random random(20261223);
   std::map<Consistency, std::size_t> holding;
-  const std::size_t histories = wanted_histories();
+  const auto histories = static_cast<std::size_t>(small_histories(20'000));
   for (std::size_t i = 0; i < histories && !HasFatalFailure(); ++i) {
     SCOPED_TRACE(fmt::format("history {}", i));
     compare(random_history(random, 3 + draw(random, 3)), holding);

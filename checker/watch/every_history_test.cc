@@ -15,6 +15,7 @@
 
 #include "checker/testing/judged.h"
 
+#include "checker/testing/small_histories.h"
 #include "checker/watch/watch_check.h"
 
 namespace ordeal::checker {
@@ -226,8 +227,9 @@ std::string text(const History& history) {
 
 TEST(EveryHistoryOfWatches, IsJudgedAsByTryingAllRevisions) {
   int invalid = 0;
-  for (std::uint64_t seed = 0; seed < 20'000; ++seed) {
-    Dice dice(seed);
+  const int rounds = small_histories(20'000);
+  for (int seed = 0; seed < rounds; ++seed) {
+    Dice dice(static_cast<std::uint64_t>(seed));
     SmallHistory small = drawn(dice);
     const bool spoilt = dice(2) == 0;
     if (spoilt) spoil(small, dice);
@@ -242,7 +244,7 @@ TEST(EveryHistoryOfWatches, IsJudgedAsByTryingAllRevisions) {
         << text(history);
     invalid += refused ? 1 : 0;
   }
-  EXPECT_GT(invalid, 2'000);
+  EXPECT_GT(invalid, rounds / 10);
 }
 
 }  // namespace
