@@ -26,22 +26,27 @@ bool turns_come_late(const Strain& strain) {
          strain.late > bearable_lateness;
 }
 
-}  // namespace
-
-Strain strain_between(const ProcessorShares& before, const ProcessorShares& after, nanoseconds late) {
+Strain strain_of_side(const ProcessorShares& before, const ProcessorShares& after, bool of_harness) {
   nanoseconds waited{0}, queued{0};
   std::uint64_t turns = 0;
   for (const auto& [thread, now] : after) {
     const auto then = before.find(thread);
-    if (then == before.end() || now.turns < then->second.turns) continue;
+    if (now.of_harness != of_harness || then == before.end() || now.turns < then->second.turns) continue;
     waited += std::max(now.waited - then->second.waited, nanoseconds(0));
     queued = std::max(queued, now.waited - then->second.waited);
     turns += now.turns - then->second.turns;
   }
   // A thread that is still waiting has had no turn yet.
-  if (turns < least_turns && waited < 1s) return {.wait = nanoseconds(0), .late = late, .queued = queued};
-  return {
-      .wait = waited / static_cast<std::int64_t>(std::max<std::uint64_t>(turns, 1)), .late = late, .queued = queued};
+  if (turns < least_turns && waited < 1s) return {.queued = queued};
+  return {.wait = waited / static_cast<std::int64_t>(std::max<std::uint64_t>(turns, 1)), .queued = queued};
+}
+
+}  // namespace
+
+Strain strain_between(const ProcessorShares& before, const ProcessorShares& after, nanoseconds late) {
+  const Strain nodes = strain_of_side(before, after, /*of_harness=*/false);
+  const Strain harness = strain_of_side(before, after, /*of_harness=*/true);
+  return {.wait = std::max(nodes.wait, harness.wait), .late = late, .queued = nodes.queued};
 }
 
 bool is_too_much(const Strain& strain) {
@@ -62,7 +67,7 @@ std::string words_of(const Strain& strain, int nodes) {
                        duration_text(std::min<nanoseconds>(strain.queued, 1s)));
   }
   return fmt::format(
-      "the machine was overloaded: a node waited {} for each turn on a processor, and timers of ordeal itself were up "
+      "the machine was overloaded: threads waited {} for each turn on a processor, and timers of ordeal itself were up "
       "to {} late; beside what else runs on it, it bears about {} such nodes, not {}",
       duration_text(strain.wait), duration_text(strain.late), bearable_nodes(nodes, strain), nodes);
 }

@@ -11,6 +11,10 @@
 // The kernel prefers threads that sleep much, so that mean can be small while a thread with much to do hardly runs: a
 // JVM that starts in a second takes twenty-five. Hence it also counts how much of a second a single thread waited.
 //
+// Nodes may get their turns at once while the harness does not, where the kernel shares processors out by session or
+// by cgroup. They wait all the same, since the harness answers their system calls and passes their packets on. So the
+// mean is taken of each side, and the longer one counts.
+//
 // A node that the nemesis has stopped or starved is not ready to run, so that time is not counted.
 
 #pragma once
@@ -28,13 +32,14 @@ namespace ordeal::harness {
 struct ProcessorShare {
   std::chrono::nanoseconds waited{0};  // while it was ready to run
   std::uint64_t turns = 0;             // how often it got a processor
+  bool of_harness = false;
 };
 using ProcessorShares = std::map<pid_t, ProcessorShare>;
 
 struct Strain {
-  std::chrono::nanoseconds wait{0};    // how long a node's thread waited for its turn, on average
+  std::chrono::nanoseconds wait{0};    // how long a thread waited for its turn, on average
   std::chrono::nanoseconds late{0};    // how late the harness' own timer was, at most
-  std::chrono::nanoseconds queued{0};  // all waits of one thread together, at most
+  std::chrono::nanoseconds queued{0};  // all waits of one thread of a node together, at most
   bool operator==(const Strain&) const = default;
 };
 
@@ -44,7 +49,7 @@ Strain strain_between(const ProcessorShares& before, const ProcessorShares& afte
 bool is_too_much(const Strain& strain);
 // How many of `nodes` the machine could run, approximately.
 int bearable_nodes(int nodes, const Strain& strain);
-// "the machine was overloaded: a node waited 64 ms for each turn on a processor, ...: it bears about 28 such nodes,
+// "the machine was overloaded: threads waited 64 ms for each turn on a processor, ...: it bears about 28 such nodes,
 // ..."
 std::string words_of(const Strain& strain, int nodes);
 

@@ -38,15 +38,17 @@ void for_each_number_in(const fs::path& folder, const Look& look) {
   }
 }
 
-ProcessorShares shares_of_nodes() {
+ProcessorShares shares_of_threads() {
   ProcessorShares shares;
   for_each_number_in("/proc", [&](pid_t process, const fs::path& folder) {
-    if (process == 1 || process == ::getpid()) return;
+    if (process == 1) return;
     for_each_number_in(folder / "task", [&](pid_t thread, const fs::path& of_thread) {
       std::ifstream in(of_thread / "schedstat");
       std::int64_t ran = 0, waited = 0;
       std::uint64_t turns = 0;
-      if (in >> ran >> waited >> turns) shares[thread] = {.waited = std::chrono::nanoseconds(waited), .turns = turns};
+      if (!(in >> ran >> waited >> turns)) return;
+      shares[thread] = {
+          .waited = std::chrono::nanoseconds(waited), .turns = turns, .of_harness = process == ::getpid()};
     });
   });
   return shares;
@@ -70,11 +72,11 @@ struct MachineWatch::State {
 
   void watch() {
     bool was_too_much = false;
-    ProcessorShares before = shares_of_nodes();
+    ProcessorShares before = shares_of_threads();
     for (Clock::time_point next = Clock::now() + look_interval;; next = Clock::now() + look_interval) {
       std::chrono::nanoseconds late{0};
       if (!sleep_until(next, late)) return;
-      ProcessorShares now = shares_of_nodes();
+      ProcessorShares now = shares_of_threads();
       const Strain strain = strain_between(before, now, late);
       before = std::move(now);
       const bool too_much = is_too_much(strain);

@@ -46,6 +46,12 @@ TEST(MachineStrain, IsWhatANodeWaitsForEachTurnOnAProcessor) {
        9ms,
        3ms,
        true},
+      {"nodes get their turns, and the harness that they wait for does not",
+       {{7, {0s, 0}}, {2, {0s, 0, true}}},
+       {{7, {400ms, 500}}, {2, {3s, 100, true}}},
+       90ms,
+       30ms,
+       true},
       {"the harness itself is late", {}, {}, 700ms, 0ms, true},
   };
   for (const Case& one : cases) {
