@@ -90,7 +90,7 @@ Evidence CrashLoopInjector::inject(std::uint64_t id, const Fault& fault, const A
 
 void CrashLoopInjector::take_down(Active& active, Loop& loop) {
   const Evidence killed = processes_.inject(loop.id, Kill{active.fault.selector}, Aim{.nodes = {loop.node}});
-  if (!killed.effect) active.findings.note(killed.note);
+  killed.effect ? active.findings.saw_effect() : active.findings.note(killed.note);
   loop.down = true;
   loop.due = steady_clock::now() + loop.draw.between(active.fault.down.least, active.fault.down.most);
 }
@@ -111,7 +111,6 @@ void CrashLoopInjector::strike_again(Active& active, Loop& loop) {
   --loop.left;
   take_down(active, loop);
   if (!ran) return;
-  active.findings.saw_effect();
   active.findings.count(ready ? "killed_when_ready" : "killed_before_ready", 1);
   loop.struck.push_back(fmt::format("{} ms{}", lived.count(), ready ? " (ready)" : ""));
 }

@@ -48,7 +48,7 @@ class CrashLoops : public ::testing::Test {
 
 TEST_F(CrashLoops, ANodeIsKilledAfterEachOfSoManyStartsAndThenLeftRunning) {
   const Evidence injected = injector_->inject(1, loop(3), at({"n1"}));
-  EXPECT_FALSE(injected.effect) << "that is a kill, and no loop yet";
+  EXPECT_TRUE(injected.effect) << "the first kill may be the cause of what follows, too";
   EXPECT_EQ(cluster_.state("n1"), "down");
   play();
   EXPECT_EQ(starts_of("n1"), 4);
@@ -79,7 +79,7 @@ TEST_F(CrashLoops, HealsAtAnyMomentToANodeThatRuns) {
   injector_->inject(1, loop(3), at({"n1"}));
   const Evidence while_down = injector_->heal(1);
   EXPECT_EQ(cluster_.state("n1"), "runs");
-  EXPECT_FALSE(while_down.effect);
+  EXPECT_TRUE(while_down.effect);
   EXPECT_THAT(while_down.note, HasSubstr("3 kills of n1 were left when it healed"));
 
   injector_->inject(2, loop(3, std::chrono::hours(1)), at({"n1"}));
@@ -93,8 +93,8 @@ TEST_F(CrashLoops, HealsAtAnyMomentToANodeThatRuns) {
 }
 
 TEST_F(CrashLoops, ANodeThatAnotherFaultHoldsDownStaysDown) {
-  injector_->inject(1, loop(2), at({"n1"}));
   injector_->inject(2, Kill{}, at({"n1"}));
+  injector_->inject(1, loop(2), at({"n1"}));
   play();
   EXPECT_EQ(cluster_.state("n1"), "down");
   const Evidence healed = injector_->heal(1);

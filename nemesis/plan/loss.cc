@@ -12,6 +12,7 @@ namespace ordeal::nemesis {
 std::string to_string(const Loss& loss) {
   switch (loss.what) {
     case Loss::What::bytes:
+      if (loss.bytes == 0) return "the new length of " + loss.file;
       return fmt::format("{} bytes of {}", loss.bytes, loss.file);
     case Loss::What::created:
       return fmt::format("that {} was created", loss.file);
@@ -42,7 +43,7 @@ std::vector<Loss> without_scratch_files(const std::vector<Loss>& losses) {
 }
 
 std::string name_below(std::string_view folder, std::string_view path) {
-  const std::string whole = std::string(folder) + "/";
+  const std::string whole = std::string(folder) + (folder.ends_with('/') ? "" : "/");
   for (std::size_t at = 0; at != std::string::npos; at = whole.find('/', at + 1)) {
     if (path.starts_with(whole.substr(at))) return std::string(path.substr(whole.size() - at));
   }
