@@ -33,10 +33,14 @@ bool shows(const Event& completion, const Value& value) {
   return change != nullptr && !change->empty() && change->front() == value;
 }
 
-void note(Clues::Nodes& nodes, nanoseconds moment, nanoseconds time, const checker::LeaderClaim& claim) {
+void note(Clues::Nodes& nodes, nanoseconds moment, const Event& event, const checker::LeaderClaim& claim) {
   Clues::Around& around = nodes[claim.node];
-  const Clues::Answer answer{.time = time, .leads = claim.leads, .term = claim.term};
-  if (time <= moment) {
+  const Value *applied = event.value.find("applied"), *end = event.value.find("log_end");
+  Clues::Answer answer{.time = event.time, .leads = claim.leads, .term = claim.term};
+  if (claim.leads && around.before && around.before->term == claim.term) answer.settled = around.before->settled;
+  if (claim.leads && !answer.settled && applied != nullptr && end != nullptr && *applied == *end)
+    answer.settled = event.time;
+  if (event.time <= moment) {
     around.before = answer;
   } else if (!around.after) {
     around.after = answer;
@@ -96,18 +100,43 @@ void ClueFinder::observe(const Event& event) {
   } else if (event.index > witness_.completion.index) {
     // Of a register, another value may be a newer one.
     const bool old = event.value.get_if<checker::List>() != nullptr || event.value == witness_.completion.value;
-    const bool lost = recovered_ && event.f == "read" && old;
-    if (shown || (lost && !clues_.shows_later)) clues_.shows_later = shown;
+    if (shown) clues_.shows_later = true;
+    if (recovered_ && event.f == "read" && old) answered_old_ = event.node;
+    weigh_old_answer();
+  }
+}
+
+// An old answer tells of a loss only if it comes from a node that is known to have caught up, or tells nothing of that.
+void ClueFinder::weigh_old_answer() {
+  if (!answered_old_ || clues_.shows_later) return;
+  const auto applied = applied_.find(*answered_old_);
+  if (applied == applied_.end() || applied->second >= committed_) clues_.shows_later = false;
+}
+
+void ClueFinder::observe_progress(const Event& event) {
+  const auto node = field_of<std::string>(event.value, "node");
+  if (event.f == "exit") {
+    const bool is_between = event.index > newest_->index && event.index < witness_.call.index;
+    clues_.restarted = clues_.restarted || (is_between && node == witness_.completion.node);
+    if (applied_.contains(node)) applied_[node] = 0;
+  } else if (event.value.find("applied") != nullptr) {
+    applied_[node] = field_of<std::int64_t>(event.value, "applied");
+    if (event.index < newest_->index) committed_ = std::max(committed_, applied_[node]);
+    if (node != answered_old_) return;
+    weigh_old_answer();
+    answered_old_.reset();  // what it applies later says nothing about its answer
   }
 }
 
 void ClueFinder::observe_nemesis(const Event& event) {
   recovered_ = recovered_ || event.f == "recovery";
   if (const auto claim = checker::leader_claim_of(event)) {
-    note(clues_.at_read, witness_.completion.time, event.time, *claim);
-    if (newest_ != nullptr) note(clues_.at_acknowledgement, newest_->time, event.time, *claim);
+    note(clues_.at_read, witness_.completion.time, event, *claim);
+    if (newest_ != nullptr) note(clues_.at_acknowledgement, newest_->time, event, *claim);
   }
-  if (event.f == "partition" && newest_ != nullptr) observe_partition(event);
+  if (newest_ == nullptr) return;
+  if (event.f == "partition") observe_partition(event);
+  if (event.f == "status" || event.f == "exit") observe_progress(event);
 }
 
 void ClueFinder::observe_partition(const Event& event) {

@@ -21,6 +21,8 @@ struct Clues {
     std::chrono::nanoseconds time{0};
     bool leads = false;
     std::int64_t term = 0;  // 0: not told
+    // When it first said, as the leader of this term, that it had applied all of its log.
+    std::optional<std::chrono::nanoseconds> settled{};
   };
   // Nodes are asked now and then only: what they said last until a moment, and what they said next.
   struct Around {
@@ -33,10 +35,13 @@ struct Clues {
   // Somebody had read the newer value, or replaced it by a cas, before the impossible read was called.
   bool shown_before = false;
   // true: somebody did so later. false: after healing the key still holds the value that the newer one had replaced, so
-  // that one is lost. nullopt: neither can be seen, for example because of later writes.
+  // that one is lost. nullopt: neither can be seen, for example because of later writes, or since the node that was
+  // asked last had not caught up.
   std::optional<bool> shows_later{};
   // The node that acknowledged the newer value could not hear a majority while it did so.
   bool acknowledged_alone = false;
+  // The node that answered the impossible read had ended and started again since the newer value was acknowledged.
+  bool restarted = false;
 };
 
 // The return of the newest change that the impossible operation should have seen; nullptr: none is known. Points into
@@ -52,12 +57,17 @@ class ClueFinder {
  private:
   void observe_nemesis(const checker::Event& event);
   void observe_partition(const checker::Event& event);
+  void observe_progress(const checker::Event& event);
+  void weigh_old_answer();
 
   const checker::Witness& witness_;
   const checker::Event* newest_;
   std::chrono::nanoseconds called_{0};  // the newest change
   Clues clues_;
   bool recovered_ = false;
+  std::int64_t committed_ = 0;                   // as far as nodes had said when the newest change returned
+  std::map<std::string, std::int64_t> applied_;  // what each node said last; 0 after its end
+  std::optional<std::string> answered_old_;      // the node that still showed the old value after healing
   std::map<std::int64_t, std::chrono::nanoseconds> cut_off_;  // since when, by the id of the partition
 };
 

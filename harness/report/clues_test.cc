@@ -73,6 +73,21 @@ TEST(Clues, TellWhetherTheNewerValueWasReadBeforeAndLater) {
   EXPECT_EQ(clues_in({read(25, 5), recovery, read(31, 9)}).shows_later, std::nullopt);
 }
 
+TEST(Clues, TakeNoOldAnswerOfANodeThatIsBehindForALoss) {
+  const auto applied = [](int at, int index) {
+    return of_nemesis(at, "status", checker::Map{{"node", "n2"}, {"applied", index}});
+  };
+  const Event ended = of_nemesis(15, "exit", checker::Map{{"node", "n2"}});
+  const Event old = event_of({31, 3, EventType::ok, "read", 5, "n2"});
+  EXPECT_EQ(clues_in({applied(9, 4), recovery, old}).shows_later, false);
+  EXPECT_EQ(clues_in({applied(9, 4), ended, recovery, old, applied(32, 0), applied(33, 6)}).shows_later, std::nullopt);
+  EXPECT_EQ(clues_in({applied(9, 4), ended, recovery, old, applied(32, 6)}).shows_later, false);
+  checker::Witness at_n2 = witness_of("write", 7);
+  at_n2.completion.node = "n2";
+  EXPECT_TRUE(clues_in({ended}, at_n2).restarted);
+  EXPECT_FALSE(clues_in({ended}).restarted);
+}
+
 TEST(Clues, TellOfAnElementWhatTheyTellOfAValue) {
   checker::Witness witness = witness_of("append", 7);
   witness.completion.value = witness.operations.back().value = checker::List{5};

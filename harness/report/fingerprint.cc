@@ -101,7 +101,10 @@ std::string anomaly_of(const Finding& finding, const Results& results, const Ano
   if (finding.check == "log-alarms" && !finding.details.empty()) return without_numbers(finding.details.front());
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
   if (finding.check != "exits" || crash == results.exits.end()) return "";
-  return without_numbers(crash->last_lines.empty() ? crash->status : reason_for_end(crash->last_lines));
+  // What a node wrote last before a signal ended it is chance, unless it says why.
+  const bool is_wordless =
+      crash->last_lines.empty() || (crash->status.starts_with("signal") && !line_that_says_why(crash->last_lines));
+  return without_numbers(is_wordless ? crash->status : reason_for_end(crash->last_lines));
 }
 
 // Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides

@@ -100,6 +100,8 @@ TEST(Fingerprint, HasWhatACheckSaysAndTheLastWordsOfANodeWithoutNumbers) {
       {.node = "n2", .expected = true, .status = "signal 9", .last_lines = {}},
       {.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"raft.cc:41: index <= 7 failed"}}};
   EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/raft-cc-index-failed/no-fault");
+  results.exits.back().last_lines = {"follower in term 7"};
+  EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/signal/no-fault");
 }
 
 struct RecordedFailure {

@@ -202,7 +202,15 @@ std::string known_bug(const checker::Witness& witness, const TimeInQuestion& tim
   const StaleRead read{.asked = witness.completion.node.empty() ? witness.call.node : witness.completion.node,
                        .called = witness.call.time,
                        .acknowledged_by = newest == nullptr ? "" : newest->node};
-  return read.asked.empty() || around.clues == nullptr ? "" : explain(read, clues);
+  if (read.asked.empty() || around.clues == nullptr) return "";
+  const std::string by_roles = explain(read, clues);
+  if (!by_roles.empty() || !clues.restarted) return by_roles;
+  return fmt::format(
+      "{} had started again since the newer value was acknowledged. It looks as if it answered from what it had "
+      "applied "
+      "by then, as a follower or as soon as it was elected. To confirm it, let every read wait for an entry of the "
+      "leader's own term.",
+      read.asked);
 }
 
 std::string known_bug(const StatusConflict& conflict, const TimeInQuestion& time, const Surroundings& around) {

@@ -77,6 +77,15 @@ std::string by_new_leader(const StaleRead& read, const Clues& clues) {
       read.asked, or_acknowledged_early(clues));
 }
 
+std::string by_settled_leader(const StaleRead& read, const Clues& clues) {
+  return fmt::format(
+      "{} was elected in between and had applied its whole log, without the newer value. It looks as if {}. To confirm "
+      "it, look for the value in the nodes' logs.",
+      read.asked,
+      clues.shown_before ? "it was elected without an entry that had been committed"
+                         : "that value was acknowledged before a majority had it");
+}
+
 std::string by_steady_leader(const StaleRead& read) {
   return fmt::format(
       "{} led all the time, and answered without a value that had been acknowledged. It looks as if the value was "
@@ -103,8 +112,11 @@ std::string explain(const StaleRead& read, const Clues& clues) {
   if (led && known->node != read.asked) return by_old_leader(read.asked, known->node);
   const std::int64_t term = may_be_new ? next->said.term : known->said.term;
   const Clues::Around then = said_by(read.asked, clues.at_acknowledgement);
-  if (then.before && !leads_in(then.before, term)) return by_new_leader(read, clues);
+  const bool was_elected = then.before && !leads_in(then.before, term);
+  const bool had_settled = !may_be_new && known->said.settled && *known->said.settled < read.called;
+  if (was_elected && !had_settled) return by_new_leader(read, clues);
   if (next && !may_be_new) return by_old_leader(read.asked, next->node);
+  if (was_elected) return by_settled_leader(read, clues);
   return leads_in(asked.after, term) && !clues.shown_before ? by_steady_leader(read) : "";
 }
 

@@ -53,6 +53,14 @@ TEST(StaleRead, IsHeldAgainstWhoLedWhenItWasAnswered) {
   }
 }
 
+TEST(StaleRead, AtANewLeaderThatHadAppliedItsWholeLogWasNotTooEarly) {
+  Clues::Around settled = says(5, 5, 18);
+  settled.before->settled = seconds(17);
+  const Clues::Nodes nodes{{"n1", says(0, 0)}, {"n3", settled}};
+  EXPECT_THAT(explain(at_n3, clues(nodes, false)), HasSubstr("acknowledged before a majority had it. To confirm"));
+  EXPECT_THAT(explain(at_n3, clues(nodes, true)), HasSubstr("elected without an entry that had been committed"));
+}
+
 TEST(StaleRead, MayMissAValueThatWasAcknowledgedTooEarlyUnlessSomebodyHadReadItBefore) {
   for (const Clues::Nodes& nodes : {Clues::Nodes{{"n1", says(5, 5)}}, n3_led}) {
     EXPECT_THAT(explain(at_n3, clues(nodes, false)), HasSubstr(acknowledged_early));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -24,6 +25,7 @@ constexpr std::size_t most_lines = 8;
 // The most suspicious stands first.
 enum class Rank : std::uint8_t {
   took_data,  // that is contradicted or missing now
+  swallowed,  // failed the disk of a node that the violation names, and that node went on
   near,       // struck a node that the violation names
   elsewhere,
 };
@@ -76,6 +78,19 @@ Suspect suspect_of(const FaultSpan& fault, const Question& question) {
   return suspect;
 }
 
+// The last error of this node's disk before `time` after which it did not end; nullptr: none. What it failed to write
+// then may show long after, at its next start.
+const FaultSpan* swallowed_error(const std::string& node, nanoseconds time, const Surroundings& around) {
+  const auto last = std::find_if(around.faults.rbegin(), around.faults.rend(), [&](const FaultSpan& fault) {
+    const bool failed_a_call = fault.effect && (fault.kind == "io-error" || fault.kind == "disk-full");
+    if (!failed_a_call || !fault.nodes.contains(node) || !fault.healed || *fault.healed >= time) return false;
+    return std::ranges::none_of(around.exits, [&](const NodeExit& exit) {
+      return exit.node == node && exit.time >= fault.began && exit.time <= *fault.healed;
+    });
+  });
+  return last == around.faults.rend() ? nullptr : &*last;
+}
+
 std::string text_of(const SnapshotSeen& snapshot) {
   return fmt::format("{} {}, seen at {}", snapshot.node, words_of(snapshot), moment_text(snapshot.time));
 }
@@ -87,8 +102,18 @@ std::vector<std::string> lines_of(std::string known_bug, const Question& questio
     const Rank rank = question.nodes.contains(node) ? Rank::near : Rank::elsewhere;
     suspects.push_back({.rank = rank, .before = time.to - at, .text = std::move(text)});
   };
+  std::set<const FaultSpan*> swallowed;
+  for (const std::string& node : question.nodes) {
+    const FaultSpan* error = swallowed_error(node, time.to, around);
+    if (error == nullptr || !swallowed.insert(error).second) continue;
+    suspects.push_back({.rank = Rank::swallowed,
+                        .before = time.to - *error->healed,
+                        .text = fmt::format("{} ({}), struck at {}: {} went on after calls to its disk had failed",
+                                            error->fault, error->struck, moment_text(error->injected), node)});
+  }
   for (const FaultSpan& fault : around.faults) {
-    if (fault.effect && time.meets(fault)) suspects.push_back(suspect_of(fault, question));
+    if (fault.effect && time.meets(fault) && !swallowed.contains(&fault))
+      suspects.push_back(suspect_of(fault, question));
   }
   for (const NodeExit& exit : around.exits) {
     if (exit.expected || !time.holds(exit.time)) continue;

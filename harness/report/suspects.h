@@ -6,7 +6,8 @@
 //
 // The time in question begins with the call of the last operation that was still right: what it showed or changed is
 // contradicted afterwards. Of what nodes said of themselves it begins with the last answer that can have been right. A
-// fault counts if it was injected, active or healed in that time.
+// fault counts if it was injected, active or healed in that time; an earlier one only if a node went on after
+// it had failed its disk.
 
 #pragma once
 

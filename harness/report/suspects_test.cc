@@ -107,6 +107,17 @@ TEST(Suspects, OfTheNodeThatAnsweredStandBeforeOthers) {
               ElementsAre(HasSubstr("(n3)"), HasSubstr("(n1)")));
 }
 
+TEST(Suspects, IncludeAnEarlierErrorOfTheDiskOnlyIfTheNodeThatAnsweredWentOn) {
+  FaultSpan of_n3 = fault("io-error", 3s, 4s);
+  of_n3.nodes = {"n3"};
+  of_n3.struck = "n3";
+  Around around{.faults = {of_n3, fault("disk-full", 5s, 6s), fault("pause", 18s, 19s)}, .leaders = {n3_led}};
+  EXPECT_THAT(suspects_of(around),
+              ElementsAre(HasSubstr("(n3), struck at 3.000000 s: n3 went on"), HasSubstr("pause (n1)")));
+  around.exits = {end_of("n3", 3500ms)};
+  EXPECT_THAT(suspects_of(around), ElementsAre(HasSubstr("pause (n1)")));
+}
+
 TEST(Suspects, OfAPartitionThatDroppedPacketsOnSomeLinksAreNotSaidToHaveDroppedNothing) {
   FaultSpan partition = fault("partition", 11s, 12s, true, "dropped nothing: n1 from n2");
   partition.evidence = "links_cut 2, links_that_dropped 1, dropped_packets 112";
