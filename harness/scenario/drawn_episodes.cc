@@ -23,7 +23,8 @@ void DrawnSteps::elect_slowly() {
 }
 
 // The leader hands over to a node whose messages are slow, and all others restart between their votes and its first
-// entry. Nothing but their votes tells them of its term. They go on without it, and then it gets another turn.
+// entry. Nothing but their votes tells them of its term, and those whose votes it does not need may hear nothing at
+// all, and stand in the same term. They go on without it, and then it gets another turn.
 void DrawnSteps::elect_unheard() {
   draw_.shuffle(followers_);
   Names voters = present();
@@ -33,6 +34,12 @@ void DrawnSteps::elect_unheard() {
   invoke(leader_, /*reads=*/false);
   wait(milliseconds(50), milliseconds(200));  // until all are level
   step("delay: {{as: {}, from: {}, to: {}, by: {}ms}}", slow, elected, list(voters), delay);
+  const std::string apart = draw_.below(3) == 0 ? "" : name('c');
+  if (!apart.empty()) {
+    const Names all = present();
+    const auto aware = all.end() - static_cast<std::ptrdiff_t>(majority());
+    step("drop: {{as: {}, from: {}, to: {}}}", apart, list({aware, all.end()}), list({all.begin(), aware}));
+  }
   step("note: {{{}: now}}", asked);
   step("transfer: {{from: {}, to: {}, expect: any, within: {}ms}}", leader_, elected, delay);
   // Some servers make a connection for their request, which takes one delay more.
@@ -41,6 +48,7 @@ void DrawnSteps::elect_unheard() {
   const std::string restart = stop(voters, Blow::restart);
   step("cut: {{as: {}, between: {}, and: {}}}", cut, elected, list(voters));
   step("heal: {}", slow);
+  if (!apart.empty()) step("heal: {}", apart);
   step("{}", restart);
   away_.push_back({.nodes = {elected}, .back = "heal: " + cut});
   look();

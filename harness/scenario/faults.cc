@@ -1,5 +1,6 @@
 #include "harness/scenario/faults.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/run/fault_event.h"
@@ -24,6 +25,16 @@ nemesis::Selector only(const Node& node) {
   return {.target = nemesis::NodeChoice::named, .named = {node}};
 }
 
+// A step names its nodes itself, so the words of a plan for how they were chosen, "isolate-one", would be untrue.
+checker::Event event_of_step(const nemesis::ScheduledFault& fault, std::string_view phase, const Aim& aim,
+                             const Evidence& evidence) {
+  checker::Event event = fault_event(fault, phase, aim, evidence);
+  checker::Map fields = *event.value.get_if<checker::Map>();
+  std::ranges::find(fields, "fault", &checker::Map::value_type::first)->second = event.f;
+  event.value = std::move(fields);
+  return event;
+}
+
 }  // namespace
 
 Grudge grudge_of(const std::set<std::string>& from, const std::set<std::string>& to, bool both) {
@@ -46,7 +57,7 @@ Evidence ScenarioFaults::inject(const Fault& fault, Aim aim, std::map<std::strin
                                 const std::string& name) {
   Active active{.fault = {.id = ++last_id_, .at = recorder_.now(), .fault = fault}, .aim = std::move(aim)};
   const Evidence evidence = injector_->inject(active.fault.id, fault, active.aim);
-  recorder_.record(fault_event(active.fault, "injected", active.aim, evidence));
+  recorder_.record(event_of_step(active.fault, "injected", active.aim, evidence));
   into.emplace(name, std::move(active));
   return evidence;
 }
@@ -57,7 +68,7 @@ Evidence ScenarioFaults::undo(std::map<std::string, Active>& from, const std::st
   const Active active = std::move(found->second);
   from.erase(found);
   const Evidence evidence = injector_->heal(active.fault.id);
-  recorder_.record(fault_event(active.fault, "healed", active.aim, evidence));
+  recorder_.record(event_of_step(active.fault, "healed", active.aim, evidence));
   return evidence;
 }
 

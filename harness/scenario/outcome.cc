@@ -100,11 +100,12 @@ StepOutcome judge_assertion(const Judged& judged) {
   return failed(Verdict::unavailable, judged.silent);
 }
 
-StepOutcome judge_waiting(const Judged& judged, std::chrono::nanoseconds within) {
+StepOutcome judge_waiting(const Judged& judged, const Await& await) {
   if (judged.holds.value_or(false)) return passed(judged.seen);
   if (!judged.lacking.empty()) return failed(Verdict::not_exercised, judged.lacking);
   const std::string last = judged.silent.empty() ? judged.seen : judged.silent;
-  return failed(Verdict::unavailable, fmt::format("not within {}: {}", duration_text(within), last));
+  return failed(await.is_a_stage ? Verdict::not_exercised : Verdict::unavailable,
+                fmt::format("not within {}: {}", duration_text(await.within), last));
 }
 
 StepOutcome after_inferred_stage(StepOutcome outcome) {

@@ -35,7 +35,7 @@ StepOutcome judge_return(const Expectation& expectation, const checker::Event& c
 // For a condition that must be true now.
 StepOutcome judge_assertion(const Judged& judged);
 // For a condition that a step has waited for until its time was over.
-StepOutcome judge_waiting(const Judged& judged, std::chrono::nanoseconds within);
+StepOutcome judge_waiting(const Judged& judged, const Await& await);
 // What a step says after a stage that was only seen on the wire (stage.h). The stage may not have come, so an answer
 // that does not fit it proves nothing. What is really wrong shows in the history, which is judged in any case.
 StepOutcome after_inferred_stage(StepOutcome outcome);

@@ -134,7 +134,7 @@ StepOutcome ScenarioPlayer::play_one(const Await& await) {
   for (;;) {
     const Judged judged = std::visit([&](const auto& what) { return look_for(what, began); }, await.what);
     const bool over = Clock::now() > deadline || world_.interrupted();
-    if (judged.holds.value_or(false) || !judged.lacking.empty() || over) return judge_waiting(judged, await.within);
+    if (judged.holds.value_or(false) || !judged.lacking.empty() || over) return judge_waiting(judged, await);
     std::this_thread::sleep_for(
         std::clamp<Clock::duration>((Clock::now() - began) / 4, look_again_after, longest_pause));
   }

@@ -86,13 +86,15 @@ StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {
   for (;;) {
     const nemesis::Reply reply = world_.control.transfer(from, to, answer_within);
     if (transfer.end == TransferTo::End::any) return passed(reply.said);
-    if (!reply.accepted) return fails ? passed(reply.said) : failed(Verdict::unavailable, reply.said);
+    if (!reply.accepted && fails) return passed(reply.said);
     const std::optional<std::string> leader = await_successor(from, fails ? answer_within : seen_within);
     const std::string seen = fmt::format("{}; {} leads", reply.said, leader.value_or("nobody"));
     if (fails) return leader == to ? failed(Verdict::not_exercised, "it did not fail: " + seen) : passed(seen);
     if (leader == to) return passed(seen);
-    // Either a third node leads, or the old leader goes on, as it may after a transfer that failed: then ask it again.
-    if (leader != from || Clock::now() > deadline || world_.interrupted()) return failed(Verdict::unavailable, seen);
+    // Raft does not promise that one hand-over succeeds: a third node may win, or the old leader go on and be asked
+    // again.
+    if (leader != from) return failed(Verdict::not_exercised, seen);
+    if (Clock::now() > deadline || world_.interrupted()) return failed(Verdict::unavailable, seen);
   }
 }
 

@@ -41,6 +41,7 @@ struct AwaitLine {  // in the node's output since it was last started
 struct Await {
   std::variant<AwaitLeader, AwaitConditions, AwaitLine> what;
   std::chrono::nanoseconds within = std::chrono::seconds(15);
+  bool is_a_stage = false;  // which a correct system need not come to
 };
 
 struct Assert {

@@ -380,9 +380,11 @@ TEST(StepOutcome, IsAskedForAgainUnlessItCouldHappenTwice) {
 TEST(StepOutcome, WhatTheTargetDoesNotTellIsSkippedByAnAssertionAndProvesNothingWhenItIsWaitedFor) {
   const Judged lacking{.lacking = "no field"};
   EXPECT_EQ(judge_assertion(lacking).result, StepResult::skipped);
-  EXPECT_EQ(judge_waiting(lacking, std::chrono::seconds(1)).verdict, Verdict::not_exercised);
+  EXPECT_EQ(judge_waiting(lacking, Await()).verdict, Verdict::not_exercised);
   EXPECT_EQ(judge_assertion({.holds = false, .seen = "x"}).verdict, Verdict::invalid);
-  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, std::chrono::seconds(1)).verdict, Verdict::unavailable);
+  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, Await()).verdict, Verdict::unavailable);
+  const Step stage = parse_scenario(with_steps("  - await: {needs: L.term > 9}\n"), "x.yaml").steps.back();
+  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, std::get<Await>(stage.what)).verdict, Verdict::not_exercised);
   EXPECT_EQ(judge_assertion({.silent = "timeout"}).verdict, Verdict::unavailable);
 }
 
