@@ -22,6 +22,7 @@
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/fitted_plan.h"
 #include "harness/cli/one_of.h"
+#include "harness/cli/playable_scenarios.h"
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/study_failures.h"
@@ -30,6 +31,7 @@
 #include "harness/config/input_file.h"
 #include "harness/history/descriptor.h"
 #include "harness/report/exit_code.h"
+#include "harness/report/quantities.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run_folder.h"
@@ -163,7 +165,11 @@ int exit_code_for(const Night& night, bool whole) {
 }
 
 int play_night(const CampaignFlags& flags) {
-  const Campaign campaign = load_campaign(flags);
+  Campaign campaign = load_campaign(flags);
+  if (const std::size_t left_out = leave_out_unplayable(campaign); left_out > 0) {
+    fmt::print(stderr, "ordeal: {} left out; `ordeal list scenarios --target {}` says why\n",
+               counted(left_out, "scenario"), campaign.builds.front().target);
+  }
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);
   CampaignOptions options{.program = program_file(),

@@ -95,6 +95,22 @@ steps:
   EXPECT_TRUE(contains(ordeal({"campaign", "merge", "store", "--store", "all"}).out, "shrunk to 2 steps"));
 }
 
+TEST_F(OrdealRunsOnClusters, PlayNoScenarioByGuessingWhatAnAdapterCanDo) {
+  write_all(folder_ / "mute.yaml", "extends: raftd\nname: mute\nclient: adapter\nadapter: [\"false\"]\n");
+  const Finished refused = ordeal({"scenario", "answer-lost", "--target", "./mute.yaml"});
+  EXPECT_EQ(refused.exit_code, 254);
+  EXPECT_TRUE(contains(refused.err, "its adapter did not say what it can do")) << refused.err;
+}
+
+TEST_F(OrdealRunsOnClusters, LeaveOutScenariosThatTheTargetCannotPlay) {
+  write_all(folder_ / "fixed.yaml", "extends: raftd\nname: fixed\nmembers: ~\n");
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], plans: [{scenario: replace-a-server}, ./short.yaml]}");
+  const Finished night = ordeal({"campaign", "night.yaml", "--target", "./fixed.yaml"});
+  EXPECT_TRUE(contains(night.err, "1 scenario left out")) << night.err;
+  EXPECT_FALSE(contains(night.err, "replace-a-server")) << night.err;
+  EXPECT_EQ(ordeal({"campaign", "night.yaml", "--target", "./fixed.yaml", "--without", "short"}).exit_code, 254);
+}
+
 // For example when a program is given as raftd that is not raftd.
 TEST_F(OrdealRunsOnClusters, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
   write_all(folder_ / "none.yaml", "name: none\nbudget: 10m\nplans: [{plan: ./short.yaml}, {scenario: split-brain}]\n");

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 
 #include "harness/cli/program.h"
+#include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/run/run_adapter.h"
 #include "harness/scenario/scenario.h"
@@ -68,6 +71,27 @@ std::string table_of_playable_scenarios(const std::vector<std::string>& targets)
     }
   }
   return table;
+}
+
+std::size_t leave_out_unplayable(Campaign& campaign) {
+  std::set<std::string> targets;
+  for (const CampaignBuild& build : campaign.builds) targets.insert(build.target);
+  // Without a target they are played on raftd, which plays all.
+  if (targets.contains("") || std::ranges::none_of(campaign.plans, &CampaignPlan::is_scenario)) return 0;
+  std::map<std::filesystem::path, std::size_t> refusals;
+  for (const std::string& target : targets) {
+    for (const Playable& one : judge_scenarios(target)) {
+      if (!one.obstacles.empty()) ++refusals[config_folder() / "scenarios" / (one.scenario + ".yaml")];
+    }
+  }
+  const std::size_t left_out =
+      std::erase_if(campaign.plans, [&](const CampaignPlan& plan) { return refusals[plan.file] == targets.size(); });
+  if (campaign.plans.empty()) {
+    throw ConfigError(
+        fmt::format("none of the campaign's scenarios can be played; `ordeal list scenarios --target {}` says why",
+                    *targets.begin()));
+  }
+  return left_out;
 }
 
 }  // namespace ordeal::harness

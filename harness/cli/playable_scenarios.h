@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaign/campaign.h"
 #include "harness/cli/fault_list.h"
 
 namespace ordeal::harness {
@@ -15,5 +16,9 @@ std::vector<ListRow> playable_scenarios(const std::string& target);
 
 // A Markdown table with a row for each thing that a target lacks.
 std::string table_of_playable_scenarios(const std::vector<std::string>& targets);
+
+// Takes the scenarios out that none of the campaign's builds can play, and returns how many. Throws ConfigError if
+// nothing would be left.
+std::size_t leave_out_unplayable(Campaign& campaign);
 
 }  // namespace ordeal::harness

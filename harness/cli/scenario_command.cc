@@ -217,7 +217,7 @@ bool cut_short(std::size_t played, std::size_t total) {
 
 int play_all(const ScenarioFlags& flags) {
   auto [target, target_yaml] = load_target_file(flags.target, config_folder());
-  ask_adapter(target);
+  require_abilities(target);
   const std::vector<Loaded> scenarios = chosen_scenarios(flags, target);
   if (!flags.folder.empty() && scenarios.size() > 1) throw ConfigError("--folder: holds one run; name one scenario");
   const fs::path binary = target_binary(flags.binary, target);
@@ -253,7 +253,7 @@ std::vector<std::string> mutants_of(const Scenario& scenario, const ScenarioFlag
 // Plays each scenario on its mutants, and shows what failed it, and where.
 int play_matrix(ScenarioFlags flags) {
   auto [target, target_yaml] = load_target_file(flags.target, config_folder());
-  ask_adapter(target);
+  require_abilities(target);
   const std::vector<Loaded> scenarios = chosen_scenarios(flags, target);
   std::vector<std::pair<const Loaded*, std::string>> matrix;
   for (const Loaded& loaded : scenarios) {

@@ -8,6 +8,23 @@
 #include "harness/config/config_error.h"
 
 namespace ordeal::harness {
+namespace {
+
+std::string why_missing(const Target& target) {
+  const std::filesystem::path written = target.binary;
+  const bool is_path = written.has_parent_path();
+  const std::string where = is_path ? fmt::format("is no executable file at {}",
+                                                  std::filesystem::absolute(written).lexically_normal().string())
+                                    : "was found neither beside ordeal nor on PATH";
+  const std::string cure =
+      !target.install_hint.empty()
+          ? target.install_hint
+          : fmt::format("build or install it; one that lies beside the target's file is \"${{here}}/{}\"",
+                        written.filename().string());
+  return fmt::format("target {}: its program \"{}\" {}; {}", target.name, target.binary, where, cure);
+}
+
+}  // namespace
 
 std::filesystem::path target_binary(const std::string& instead, const Target& target) {
   if (!instead.empty()) {
@@ -17,10 +34,7 @@ std::filesystem::path target_binary(const std::string& instead, const Target& ta
     return *binary;
   }
   const auto binary = find_binary(target.binary, program_file().parent_path());
-  if (!binary) {
-    throw ConfigError(fmt::format("target {}: its program \"{}\" was found neither beside ordeal nor on PATH; {}",
-                                  target.name, target.binary, target.install_hint));
-  }
+  if (!binary) throw ConfigError(why_missing(target));
   require_version(target, *binary);
   return *binary;
 }

@@ -20,6 +20,9 @@ int try_adapter(const Target& target, const workloads::WorkloadSpec& workload);
 // Asks the adapter in the same way what it can do, and adds the answer to the target. If it cannot be asked, the target
 // stays unchanged; the run itself will report why.
 void ask_adapter(Target& target);
+// The same for whoever chooses what to play by the answer. Throws ConfigError if there is none, since an adapter would
+// otherwise be asked for what it cannot do, and its target be blamed.
+void require_abilities(Target& target);
 
 // Starts the adapter and returns a target that uses it. The adapter ends with the last copy of that target. Only inside
 // the sandbox. Throws AdapterError.

@@ -96,8 +96,9 @@ std::string faults_text(const Target& target) {
     text += line("knob", fmt::format("{}: {}", knob, fmt::join(names, ", ")));
   }
   const std::size_t alarms = target.log_alarms.size() + target.log_alarm_patterns.size();
-  text += line("alarms", alarms == 0 ? "none: nothing that a node writes is a finding"
-                                     : fmt::format("{} texts and patterns", alarms));
+  text += line("alarms", alarms == 0   ? "none: nothing that a node writes is a finding"
+                         : alarms == 1 ? "1 text or pattern"
+                                       : fmt::format("{} texts and patterns", alarms));
   return text;
 }
 

@@ -92,6 +92,8 @@ TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
       {"binary: raftd-that-nobody-has\ninstall: apt-get install it\n",
        "target changed: its program \"raftd-that-nobody-has\" was found neither beside ordeal nor on PATH; apt-get "
        "install it"},
+      {"binary: ./nowhere/kvd\ninstall: ~\n",
+       "/nowhere/kvd; build or install it; one that lies beside the target's file is \"${here}/kvd\""},
       {"version: {command: [echo, raftd 0.9], pattern: 'raftd (\\S+)', at-least: 1.0}\n",
        "version 0.9 is installed, and its file wants 1.0 or newer"},
       {"version: {command: [sh, -c, exit 3], pattern: '(.*)', at-least: 1.0}\n", "exit status 3"},
