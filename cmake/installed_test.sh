@@ -1,11 +1,24 @@
 #!/usr/bin/env bash
-# Tests that an installation works from any folder, with its own files alone: installed_test.sh BUILD_FOLDER
+# Tests that an installation works from any folder, with its own files alone, however it was made:
+#
+#   installed_test.sh cmake BUILD_FOLDER     by cmake --install
+#   installed_test.sh package BUILD_FOLDER   from the Debian package, unpacked
+#   installed_test.sh clone                  by ./install.sh of a clone, which is gone afterwards; builds from nothing
 set -euo pipefail
-build=$1
 source=$(realpath "$(dirname "$0")/..")
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-cmake --install "$build" --prefix "$folder/prefix" >"$folder/install.log"
+case $1 in
+  cmake) cmake --install "$2" --prefix "$folder/prefix" >"$folder/install.log" ;;
+  package)
+    cpack --config "$2/CPackConfig.cmake" -B "$folder/package" >"$folder/install.log"
+    dpkg-deb --extract "$folder"/package/*.deb "$folder/root"
+    mv "$folder/root/usr" "$folder/prefix" ;;
+  clone)
+    git clone --quiet "file://$source" "$folder/clone"
+    "$folder/clone/install.sh" "$folder/prefix" >"$folder/install.log"
+    rm -rf "$folder/clone" ;;
+esac
 mv "$folder/prefix" "$folder/moved there"
 ordeal="$folder/moved there/bin/ordeal"
 mkdir "$folder/work"
@@ -35,10 +48,13 @@ fi
 [ -s here/latest/report.html ] || fail "the run left no report in --store"
 "$ordeal" scenario split-brain --store here >scenario.txt || fail "$(cat scenario.txt)"
 
+[ "$1" != package ] || exit 0  # dpkg removes that
 cd "$folder/moved there"
+if [ "$1" = cmake ]; then  # the list that install.sh would have left
+  find . ! -type d -printf '%P\n' >"$folder/files"
+  mv "$folder/files" share/ordeal/installed-files
+fi
 touch bin/other
-find . ! -type d ! -name other -printf '%P\n' >"$folder/files"
-mv "$folder/files" share/ordeal/installed-files
 "$source/install.sh" --remove . >"$folder/remove.log"
 [ "$(find . ! -type d)" = ./bin/other ] || fail "not removed: $(find . ! -type d)"
 [ ! -e share/ordeal ] || fail "share/ordeal is still there"

@@ -7,7 +7,7 @@ build_packages=(g++ cmake ninja-build ccache python3 "libboost$boost-dev" "libbo
   zlib1g-dev libzstd-dev libsqlite3-dev
   libyaml-cpp-dev libre2-dev libspdlog-dev libfmt-dev libcli11-dev libnetfilter-queue-dev libmnl-dev iptables)
 install_packages=(help2man)  # writes the man pages
-test_packages=(libgtest-dev libgmock-dev patch)
+test_packages=(libgtest-dev libgmock-dev patch dpkg-dev file "${install_packages[@]}")
 lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
 target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server openvswitch-common
                  patroni postgresql-15 python3-pysyncobj python3-bson
