@@ -44,9 +44,12 @@ OF_A_GUEST = """
 name: of-a-guest
 target: raftd
 hosts: [guest@a, guest@b, guest@c]
-duration: 3s
-clients: 2
-nemesis: {interval: 500ms, lasting: 300ms..500ms, faults: [stop, clock, power-failure]}
+duration: 5s
+clients: 3
+nemesis:  # one node at a time, or a short run may come to too few operations
+  interval: 1s
+  lasting: 300ms..500ms
+  faults: [{stop: {targets: [one]}}, clock, {power-failure: {targets: [one]}}]
 """
 
 # What needs more than the nodes alone: requests to the target, the clients' links, and calls and packets that are held
