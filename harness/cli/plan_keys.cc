@@ -49,8 +49,8 @@ constexpr Key keys[] = {
     {"knobs", "what the target's file lets a plan choose, such as {timing: fast}"},
     {"checks", "what judges the run; unless given, all checks that the workload has"},
     {"promises",
-     "what registers are judged by where less than `linearizable` is promised, such as sequential; unless given, what "
-     "the target's file says"},
+     "what is judged where less than the most is promised, such as sequential of registers, or snapshot-isolation of "
+     "transactions; unless given, what the target's file says"},
     {"availability", "the longest that writes may fail under load while one connected majority lasts"},
     {"recovery", "how soon after healing every node must serve a read"},
     {"check", "the limits of the search for an order of the operations; beyond them the verdict is unknown"},

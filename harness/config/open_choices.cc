@@ -10,6 +10,7 @@
 
 #include "harness/config/client_abilities.h"
 #include "harness/config/config_error.h"
+#include "harness/config/promise_section.h"
 #include "harness/config/suggestion.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/swarm.h"
@@ -106,8 +107,7 @@ void draw_workload(Plan& plan, const Target& target) {
     const std::vector<std::string> own = workloads::own_checks_of(plan.workload);
     plan.checks.insert(plan.checks.begin(), own.begin(), own.end());
   }
-  const std::vector<std::string> judges = workloads::own_checks_of(plan.workload);
-  if (std::ranges::find(judges, workloads::RegisterSpec::check) == judges.end()) plan.promises.clear();  // no registers
+  std::erase_if(plan.promises, [&](const std::string& promise) { return !why_meaningless(promise, plan).empty(); });
   plan.any_workload = false;
 }
 

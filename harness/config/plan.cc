@@ -94,11 +94,9 @@ void read_judging(const Section& section, Plan& plan) {
   }
   if (const auto promises = section.find("promises")) {
     plan.promises = promises_of(*promises);
-    const std::vector<std::string> judges = workloads::own_checks_of(plan.workload);
-    const bool has_registers = std::ranges::find(judges, workloads::RegisterSpec::check) != judges.end();
-    if (!plan.promises.empty() && !plan.any_workload && !has_registers) {
-      refuse(*promises, fmt::format("is for registers, which the workload {} has not; leave it out",
-                                    workloads::name_of(plan.workload)));
+    for (const std::string& promise : plan.promises) {
+      const std::string why = why_meaningless(promise, plan);
+      if (!why.empty() && !plan.any_workload) refuse(*promises, why);
     }
   }
   if (const auto availability = section.find("availability")) {

@@ -38,7 +38,7 @@ struct Plan {
   std::map<std::string, std::string> knobs;  // the chosen value of each of the target's knobs; see Target::knobs
   std::vector<std::string> checks{"linearizable", "liveness", "availability", "log-alarms",
                                   "status"};  // all of the workload
-  std::vector<std::string> promises{};        // that registers keep; empty: as the target says (promise_section.h)
+  std::vector<std::string> promises{};        // empty: as the target says (promise_section.h)
   std::chrono::nanoseconds recovery_within = std::chrono::seconds(20);
   std::chrono::nanoseconds availability_within = std::chrono::seconds(10);
   bool any_availability = false;  // the bound above is taken from the target (Target::elects_within)

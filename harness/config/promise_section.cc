@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checker/sessions/promises.h"
+#include "checker/transactions/consistency.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 
@@ -13,11 +14,16 @@ namespace {
 
 constexpr std::string_view strongest = "linearizable";
 
+bool is_of_transactions(const std::string& promise) {
+  return checker::consistency_named(promise).has_value();
+}
+
 }  // namespace
 
 std::vector<std::string> promises_of(const Setting& setting) {
   std::vector<std::string_view> known{strongest};
   for (const checker::SessionPromise& promise : checker::session_promises()) known.push_back(promise.name);
+  for (const std::string_view model : checker::consistency_names()) known.push_back(model);
   if (setting.node.kind == YamlNode::Kind::scalar) return {one_of(setting, "promise", known)};
   std::vector<std::string> promises;
   if (setting.node.kind == YamlNode::Kind::list && setting.node.items.empty()) return promises;
@@ -25,6 +31,9 @@ std::vector<std::string> promises_of(const Setting& setting) {
     const std::string promise = one_of(item, "promise", known);
     if (std::ranges::find(promises, promise) != promises.end()) {
       refuse(item, fmt::format("\"{}\" is named twice; leave one of them out", promise));
+    }
+    if (is_of_transactions(promise) && std::ranges::any_of(promises, is_of_transactions)) {
+      refuse(item, "is a second model for transactions; name only the strongest that is promised");
     }
     promises.push_back(promise);
   }
@@ -42,16 +51,32 @@ PromisesByRead promises_by_read_of(const Setting& setting) {
   return promises;
 }
 
-std::vector<std::string> promised_in(const Plan& plan, const Target& target) {
+std::string why_meaningless(const std::string& promise, const Plan& plan) {
+  const bool of_transactions = is_of_transactions(promise);
   const std::vector<std::string> judges = workloads::own_checks_of(plan.workload);
-  if (std::ranges::find(judges, workloads::RegisterSpec::check) == judges.end()) return {};
-  std::vector<std::string> promised = plan.promises;
+  const std::string_view judge = of_transactions ? workloads::TxnSpec::check : workloads::RegisterSpec::check;
+  if (std::ranges::find(judges, judge) != judges.end()) return "";
+  return fmt::format("{} is for {}, which the workload {} has not; leave it out", promise,
+                     of_transactions ? "the transactions of txn and list-append" : "registers",
+                     workloads::name_of(plan.workload));
+}
+
+Promised promised_in(const Plan& plan, const Target& target) {
+  std::vector<std::vector<std::string>> sources{plan.promises};
   for (const std::string& reads : {workloads::read_mode_of(plan.workload), std::string()}) {
-    const auto said = target.promises.find(reads);
-    if (promised.empty() && said != target.promises.end()) promised = said->second;
+    if (const auto said = target.promises.find(reads); said != target.promises.end()) sources.push_back(said->second);
   }
-  const bool is_strongest = std::ranges::find(promised, strongest) != promised.end();
-  return is_strongest ? std::vector<std::string>() : promised;
+  Promised promised;
+  for (const std::vector<std::string>& source : sources) {
+    const bool registers_are_open = promised.registers.empty();
+    for (const std::string& promise : source) {
+      if (!why_meaningless(promise, plan).empty()) continue;
+      if (!is_of_transactions(promise) && registers_are_open) promised.registers.push_back(promise);
+      if (is_of_transactions(promise) && promised.transactions.empty()) promised.transactions = promise;
+    }
+  }
+  if (std::ranges::find(promised.registers, strongest) != promised.registers.end()) promised.registers.clear();
+  return promised;
 }
 
 }  // namespace ordeal::harness

@@ -1,4 +1,4 @@
-// The `promises` of plans and targets, by which registers are judged. Any thread.
+// The `promises` of plans and targets, by which registers and transactions are judged. Any thread.
 
 #pragma once
 
@@ -13,8 +13,9 @@ namespace ordeal::harness {
 struct Plan;
 struct Target;
 
-// `sequential`, or [read-your-writes, monotonic-reads]: names from checker/sessions/promises.h, or `linearizable`,
-// which implies all of them. Throws ConfigError.
+// `sequential`, or [read-your-writes, snapshot-isolation]. Of registers: names from checker/sessions/promises.h, or
+// `linearizable`, which implies all of them. Of transactions: one name from checker/transactions/consistency.h. Throws
+// ConfigError.
 std::vector<std::string> promises_of(const Setting& setting);
 
 // The same for a target: either for all reads, with the key "", or by the read mode that a plan may choose:
@@ -22,8 +23,16 @@ std::vector<std::string> promises_of(const Setting& setting);
 using PromisesByRead = std::map<std::string, std::vector<std::string>>;
 PromisesByRead promises_by_read_of(const Setting& setting);
 
+// Why this promise says nothing about the plan's workload, with the cure; empty: it does.
+std::string why_meaningless(const std::string& promise, const Plan& plan);
+
+// What is promised of the plan's workload where that is less than the most.
+struct Promised {
+  std::vector<std::string> registers{};  // empty: linearizable, or the workload has none
+  std::string transactions{};            // empty: strict-serializable, or the workload has none
+};
+
 // The promises by which a run is judged: those of the plan, or else those of the target for the plan's read mode.
-// Empty: registers must be linearizable, or the workload has none.
-std::vector<std::string> promised_in(const Plan& plan, const Target& target);
+Promised promised_in(const Plan& plan, const Target& target);
 
 }  // namespace ordeal::harness

@@ -24,8 +24,12 @@ Target target_that(const std::string& promises) {
       "target.yaml");
 }
 
-std::vector<std::string> promised(const std::string& in_plan, const std::string& in_target) {
+Promised all_promised(const std::string& in_plan, const std::string& in_target) {
   return promised_in(parse_plan("{name: x" + in_plan + "}", "plan.yaml", {}), target_that(in_target));
+}
+
+std::vector<std::string> promised(const std::string& in_plan, const std::string& in_target) {
+  return all_promised(in_plan, in_target).registers;
 }
 
 TEST(Promises, AreThoseOfThePlanElseThoseOfTheTargetForSuchReads) {
@@ -40,6 +44,17 @@ TEST(Promises, AreThoseOfThePlanElseThoseOfTheTargetForSuchReads) {
   EXPECT_THAT(promised(", workload: {name: set}", ", promises: sequential"), IsEmpty()) << "it has no registers";
 }
 
+TEST(Promises, OfTransactionsAreLookedUpApartFromThoseOfRegisters) {
+  const std::string txn = ", workload: {name: txn}", both = ", promises: [sequential, snapshot-isolation]";
+  EXPECT_EQ(all_promised(txn, "").transactions, "");
+  EXPECT_EQ(all_promised(txn, both).transactions, "snapshot-isolation");
+  EXPECT_EQ(all_promised(txn + ", promises: serializable", both).transactions, "serializable");
+  EXPECT_THAT(promised("", both), ElementsAre("sequential"));
+  const Promised mixed = all_promised(", workload: {name: mixed, mix: {txn: 1}}, promises: linearizable", both);
+  EXPECT_THAT(mixed.registers, IsEmpty());
+  EXPECT_EQ(mixed.transactions, "snapshot-isolation");
+}
+
 TEST(Promises, AreRefusedWhereTheyMeanNothing) {
   const auto refusal = [](const std::string& in_plan, const std::string& in_target) -> std::string {
     try {
@@ -52,6 +67,8 @@ TEST(Promises, AreRefusedWhereTheyMeanNothing) {
   EXPECT_THAT(refusal(", promises: sequentail", ""), HasSubstr("did you mean sequential?"));
   EXPECT_THAT(refusal(", promises: [sequential, sequential]", ""), HasSubstr("is named twice"));
   EXPECT_THAT(refusal(", workload: {name: set}, promises: sequential", ""), HasSubstr("is for registers"));
+  EXPECT_THAT(refusal(", promises: serializable", ""), HasSubstr("is for the transactions of txn and list-append"));
+  EXPECT_THAT(refusal("", ", promises: [serializable, causal]"), HasSubstr("is a second model"));
   EXPECT_THAT(refusal("", ", promises: {lokal: sequential}"), HasSubstr("did you mean local?"));
 }
 

@@ -117,7 +117,7 @@ struct Target {
   std::optional<MemberRequests> members;
   std::optional<OtherVersion> upgrade{};
   Knobs knobs;
-  PromisesByRead promises{};                           // what registers keep; empty: they are linearizable
+  PromisesByRead promises{};                           // where that is less than the most
   std::vector<std::string> log_alarms;                 // texts that a healthy node never writes to its output ...
   std::vector<std::string> log_alarm_patterns{};       // ... and regular expressions (RE2) for such texts
   std::vector<nemesis::CorruptibleFiles> corruptible;  // what corrupt-file may damage

@@ -23,7 +23,9 @@ std::string promise_words(std::string_view check) {
       {"long-fork", "No two clients see two writes in different orders."},
       {"causal-reverse", "Who sees a write also sees every write that had ended before it began."},
       {"monotonic", "Numbers that only grow never fall for who asks again, and no two clients get the same one."},
-      {"txn", "Transactions take effect as if each had run alone, one after the other."},
+      {"txn",
+       "Transactions are as isolated as the promised model says. Serializable ones take effect as if each had run "
+       "alone, one after the other."},
       {"status", "A term has one leader, and nodes that applied the same entries hold the same state."},
       {"liveness", "When everything is healed, every node serves again."},
       {"availability", "As long as a connected majority runs, writes get through."},

@@ -58,7 +58,7 @@ Finding judge_linearizable(const JudgeInput& input, const SearchedCheck& check) 
 // Judges registers by what was promised, which may be less than linearizability.
 Finding judge_registers(const JudgeInput& input, const SearchedCheck& check) {
   Finding linearizable = finding_or_failure(check.name, [&] { return judge_linearizable(input, check); });
-  const std::vector<std::string> names = promised_in(input.plan, input.target);
+  const std::vector<std::string> names = promised_in(input.plan, input.target).registers;
   if (names.empty() || check.name != workloads::RegisterSpec::check || is_failure(linearizable)) return linearizable;
   const std::string shown = shown_promise(names);
   if (linearizable.verdict == Verdict::valid) {
@@ -91,7 +91,7 @@ struct Pass {
   std::vector<std::string> warnings;
 
   explicit Pass(const JudgeInput& input)
-      : checks(incremental_checks(input.plan.checks)),
+      : checks(incremental_checks(input.plan.checks, promised_in(input.plan, input.target))),
         availability("availability",
                      std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(checker::AvailabilityOptions{
                          .nodes = node_names(input.plan.nodes), .within = input.plan.availability_within})),

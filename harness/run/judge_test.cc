@@ -182,6 +182,35 @@ TEST(Promises, MakeADocumentedStaleReadValidAndStillTellIt) {
   EXPECT_EQ(judged({{"", {"read-your-writes", "monotonic-reads"}}}, "promises").verdict, Verdict::valid);
 }
 
+TEST(Promises, MakeWriteSkewValidWhereOnlySnapshotsArePromised) {
+  using checker::List;
+  const TemporaryFolder temporary;
+  const RunFolder folder{temporary.path()};
+  {
+    Recorder recorder(folder.history());
+    for (const auto type : {checker::EventType::invoke, checker::EventType::ok}) {
+      const auto reads_and_writes = [&](checker::Process process, const char* read, const char* written) {
+        const List accesses{List{"r", read, checker::Nil{}}, List{"w", written, 1}};
+        recorder.record({.process = process, .type = type, .f = "txn", .value = accesses});
+      };
+      reads_and_writes(1, "x", "y");
+      reads_and_writes(2, "y", "x");
+    }
+    recorder.record(stage_event(stage::ended));
+  }
+  const auto judged = [&](const std::vector<std::string>& promises) {
+    Plan plan = plan_of_three();
+    plan.workload = workloads::TxnSpec{};
+    plan.checks = {"txn"};
+    plan.promises = promises;
+    const Results results = judge({.plan = plan, .target = Target(), .folder = folder}).results;
+    return std::ranges::find(results.findings, "txn", &checker::Finding::check)->verdict;
+  };
+  EXPECT_EQ(judged({}), Verdict::invalid);
+  EXPECT_EQ(judged({"serializable"}), Verdict::invalid);
+  EXPECT_EQ(judged({"snapshot-isolation"}), Verdict::valid);
+}
+
 // n1 and n2 take the leadership from each other although nothing is wrong with either.
 class UnsteadyRun : public testing::Test {
  protected:

@@ -33,9 +33,9 @@ struct KeyStream {
 
 // Registers that promise less than linearizability are judged by a check of that kind, too.
 std::vector<IncrementalCheck> incremental_checks_in(const OnlineOptions& options) {
-  std::vector<IncrementalCheck> reported = incremental_checks(options.checks);
-  if (!options.promises.empty() && searched_check(options.checks))
-    reported.push_back(check_of_promises(options.promises));
+  std::vector<IncrementalCheck> reported = incremental_checks(options.checks, options.promised);
+  if (!options.promised.registers.empty() && searched_check(options.checks))
+    reported.push_back(check_of_promises(options.promised.registers));
   return reported;
 }
 
@@ -44,7 +44,7 @@ struct OnlineCheck::State {
       : recorder(written_by),
         options(given.linearizable),
         most_events(given.most_events),
-        promises(given.promises),
+        promises(given.promised.registers),
         reported(incremental_checks_in(given)),
         by_key(promises.empty() ? searched_check(given.checks) : std::nullopt),
         reported_operations(std::ranges::any_of(

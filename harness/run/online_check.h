@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "checker/linearizable.h"
+#include "harness/config/promise_section.h"
 #include "harness/run/recorder.h"
 
 namespace ordeal::harness {
@@ -32,8 +33,8 @@ struct OnlineOptions {
   // The model follows from the checks. The time limit applies to each key separately; a key that reaches it is left to
   // the judge at the end.
   checker::LinearizableOptions linearizable;
-  std::vector<std::string> promises = {};  // of registers, if these need not be linearizable
-  std::size_t most_events = 1'000'000;     // held at the same time, for keys that are still in use
+  Promised promised = {};
+  std::size_t most_events = 1'000'000;  // held at the same time, for keys that are still in use
 };
 
 class OnlineCheck {

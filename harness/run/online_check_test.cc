@@ -70,7 +70,8 @@ TEST_F(OnlineCheckTest, SeesTransactionsThatNoOrderExplains) {
 TEST_F(OnlineCheckTest, SeesABrokenPromiseThatIsWeakerThanLinearizability) {
   for (int i = 1; i < 600; ++i) operation("write", i, i);
   operation("read", {}, 7);
-  OnlineCheck online(recorder_, {.checks = {"linearizable"}, .linearizable = {}, .promises = {"sequential"}});
+  OnlineCheck online(recorder_,
+                     {.checks = {"linearizable"}, .linearizable = {}, .promised = {.registers = {"sequential"}}});
   while (!online.violation()) {
     online.look({});
     std::this_thread::sleep_for(1ms);

@@ -85,7 +85,7 @@ class Run {
     const Clock::time_point began = Clock::now();
     load_.start();
     nemesis_.start();
-    OnlineOptions options{.checks = plan_.checks, .linearizable = {}, .promises = promised_in(plan_, request_.target)};
+    OnlineOptions options{.checks = plan_.checks, .linearizable = {}, .promised = promised_in(plan_, request_.target)};
     options.linearizable.time_limit = online_time_limit;
     options.linearizable.memory_limit = plan_.check_memory_limit / 4;
     OnlineCheck online(session_.recorder(), options);

@@ -5,6 +5,7 @@
 #include "checker/catalogue.h"
 #include "checker/sessions/session_check.h"
 #include "checker/status/status_check.h"
+#include "checker/transactions/transaction_check.h"
 #include "harness/run/history_source.h"
 #include "workloads/workload.h"
 
@@ -94,11 +95,16 @@ IncrementalCheck check_of_promises(const std::vector<std::string>& promises) {
   return {std::string(workloads::RegisterSpec::check), std::move(judge)};
 }
 
-std::vector<IncrementalCheck> incremental_checks(const std::vector<std::string>& checks) {
+std::vector<IncrementalCheck> incremental_checks(const std::vector<std::string>& checks, const Promised& promised) {
   std::vector<IncrementalCheck> reported;
   for (const std::string& name : checks) {
     const checker::Judge* judge = checker::judge_of_check(name);
-    if (judge != nullptr && judge->check_of_run != nullptr) reported.emplace_back(name, judge->check_of_run());
+    if (name == workloads::TxnSpec::check && !promised.transactions.empty()) {
+      const checker::TransactionPromise promise{.model = checker::consistency_named(promised.transactions).value()};
+      reported.emplace_back(name, std::make_unique<checker::TransactionCheck>(promise));
+    } else if (judge != nullptr && judge->check_of_run != nullptr) {
+      reported.emplace_back(name, judge->check_of_run());
+    }
   }
   if (std::ranges::find(checks, "status") != checks.end()) {
     reported.emplace_back("status", std::make_unique<checker::StatusCheck>());
