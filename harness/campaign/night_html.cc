@@ -48,7 +48,7 @@ std::string failure_part(const FailureGroup& group, const char* run_page) {
   std::string text =
       fmt::format("<div class=\"finding\">\n<h3><span class=\"badge {}</span> <code>{}</code></h3>\n<p>{}</p>\n", badge,
                   shown(group.fingerprint), shown(best.why, 2000));
-  text += fmt::format("<p>{} on {}, by the plan {}: {}.</p>\n", counted(group.runs.size(), "run"),
+  text += fmt::format("<p>{} on {}, the first by the plan {}: {}.</p>\n", counted(group.runs.size(), "run"),
                       shown(builds_of(group)), shown(best.plan), links);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
   if (web) text += fmt::format("<p>Known: <a href=\"{0}\">{0}</a></p>\n", escape_markup(group.link));

@@ -198,13 +198,13 @@ int play_night(const CampaignFlags& flags) {
   slurm.command = command_of_shard(flags, campaign, row.seed, options);
   const CampaignEnd end = slurm.shards > 0 ? play_on_slurm(campaign, row, slurm, options, index)
                                            : play_campaign(campaign, row, options, index);
-  const bool whole = end == CampaignEnd::done || end == CampaignEnd::enough;
-  if (whole) {
-    // Shards have each done this themselves.
-    if (slurm.shards == 0)
-      study_failures(campaign, night_of(index, row, known, today()), fs::absolute(flags.store), index);
-    index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
+  const bool all_played = end == CampaignEnd::done || end == CampaignEnd::enough;
+  // Shards have each done this themselves.
+  if (all_played && slurm.shards == 0) {
+    study_failures(campaign, night_of(index, row, known, today()), fs::absolute(flags.store), index);
   }
+  const bool whole = all_played && !interrupted();
+  if (whole) index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
   const Night night = night_of(index, row, known, today());
   report_night(night, flags);
   if (end == CampaignEnd::hopeless) {

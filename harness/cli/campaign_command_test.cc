@@ -86,7 +86,13 @@ steps:
   - start: G
 )");
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1], at-once: 2, plans: [{scenario: ./long.yaml}]}");
-  const Finished night = ordeal({"campaign", "night.yaml", "--target", "./touchy.yaml", "--shrink", "1h"});
+  const Words command{"campaign", "night.yaml", "--target", "./touchy.yaml", "--shrink", "1h"};
+  Ordeal begun(folder_, command);
+  while (begun.running() && !contains(begun.err(), "shrinking run"))
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  ::kill(begun.pid(), SIGTERM);
+  EXPECT_TRUE(contains(begun.wait().err, "it goes on with --resume"));
+  const Finished night = ordeal(with(command, {"--resume"}));
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
   EXPECT_TRUE(contains(night.out, "shrunk to 2 steps, failing ")) << night.out << night.err;
   const fs::path folder = only_folder_in(folder_ / "store/campaigns/night");

@@ -7,6 +7,7 @@
 
 #include "harness/campaign/replay.h"
 #include "harness/cli/program.h"
+#include "harness/report/fingerprint.h"
 #include "harness/report/quantities.h"
 #include "harness/run/interruption.h"
 #include "harness/shrink/shrink_run.h"
@@ -37,8 +38,7 @@ class FailureStudy {
   }
 
   // The runs share the time that is left. Each searches for half of its share, since measuring takes time, too.
-  void shrink_each(const std::vector<RunRow>& runs) {
-    const auto end = std::chrono::steady_clock::now() + campaign_.shrink;
+  void shrink_each(const std::vector<RunRow>& runs, std::chrono::steady_clock::time_point end) {
     const auto is_over = [&] { return interrupted() || std::chrono::steady_clock::now() >= end; };
     for (auto run = runs.begin(); run != runs.end() && !is_over(); ++run) {
       const RunFolder folder(store_ / run->folder);
@@ -57,7 +57,8 @@ class FailureStudy {
                                 .interrupted = is_over});
       // The index names one file: the scenario, where there are both.
       if (small.plan) keep(*run, *small.plan, "fault", folder.shrunk_plan());
-      if (small.scenario) keep(*run, *small.scenario, "step", folder.shrunk_scenario());
+      const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);
+      if (is_smaller) keep(*run, *small.scenario, "step", folder.shrunk_scenario());
     }
   }
 
@@ -94,9 +95,17 @@ void study_failures(const Campaign& campaign, const Night& night, const std::fil
   for (const FailureGroup& group : night.failures) {
     if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
   }
+  // Fingerprints that differ only in what was struck last are mostly one bug, so one of each comes before the others.
+  std::vector<RunRow> first, others;
+  for (const RunRow& run : runs) {
+    const auto is_like = [&](const RunRow& other) { return same_failure(run.fingerprint, other.fingerprint); };
+    (std::ranges::any_of(first, is_like) ? others : first).push_back(run);
+  }
   FailureStudy study(campaign, store, index);
   study.replay_each(runs);
-  study.shrink_each(runs);
+  const auto end = std::chrono::steady_clock::now() + campaign.shrink;
+  study.shrink_each(first, end);
+  study.shrink_each(others, end);
 }
 
 }  // namespace ordeal::harness
