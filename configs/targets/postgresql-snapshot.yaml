@@ -1,5 +1,5 @@
-# PostgreSQL whose transactions are REPEATABLE READ, which there means snapshot isolation. The workload txn is expected to
-# be valid; with `--set promises=serializable` it finds write skew.
+# PostgreSQL whose transactions are REPEATABLE READ, which there means snapshot isolation. The workload txn may show write
+# skew, which that allows. A run of more than 1,500 transactions then ends as unknown: no order of the writes is found.
 extends: postgresql-sync
 name: postgresql-snapshot
 adapter: [python3, "${here}/adapters/postgresql.py", REPEATABLE READ]
