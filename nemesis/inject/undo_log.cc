@@ -267,7 +267,8 @@ void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_a
   if (undone.writes + undone.torn == 0) return;
   std::error_code error;
   const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", file.descriptor), error);
-  losses.what.push_back({.file = error ? "a file" : name_below(folder_.native(), path.native()),
+  const fs::path folder = error ? folder_ : fs::canonical(folder_, error);  // as the kernel spells it
+  losses.what.push_back({.file = error ? "a file" : name_below(folder.native(), path.native()),
                          .bytes = undone.bytes,
                          .age = std::max(failed - undone.oldest, Clock::duration(0))});
 }

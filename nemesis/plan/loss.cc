@@ -43,7 +43,7 @@ std::vector<Loss> without_scratch_files(const std::vector<Loss>& losses) {
 }
 
 std::string name_below(std::string_view folder, std::string_view path) {
-  const std::string whole = std::string(folder) + (folder.ends_with('/') ? "" : "/");
+  const std::string whole = std::string(folder) + "/";
   for (std::size_t at = 0; at != std::string::npos; at = whole.find('/', at + 1)) {
     if (path.starts_with(whole.substr(at))) return std::string(path.substr(whole.size() - at));
   }
