@@ -78,6 +78,7 @@ enum class Anomaly : std::uint8_t {
   dirty_update,        // an acknowledged append follows one of a failed transaction
   g1b,                 // intermediate read: of a value that its own writer replaced
   future_read,         // a transaction read what it appended only later
+  reordered_appends,   // a list holds the appends of one transaction in another order, or only the later one
   internal,            // a transaction does not see its own earlier writes
   lost_update,         // two transactions read the same version, and both replaced it
   // There is no single cycle to show, but every order of the writes leads to one.
@@ -88,7 +89,7 @@ enum class Anomaly : std::uint8_t {
   no_snapshot_order_realtime,
   no_serial_order_realtime,
 };
-inline constexpr std::size_t anomalies = 31;
+inline constexpr std::size_t anomalies = 32;
 using AnomalySet = std::bitset<anomalies>;
 
 std::string_view to_string(Anomaly anomaly);  // "G-single-item-realtime"

@@ -48,6 +48,38 @@ void write(const SmallHistory& history, Store& store, const SmallAccess& access)
   store[access.object].push_back(access.value);
 }
 
+// A transaction that its session cannot have called, being busy or in doubt, gets a session of its own.
+void keep_sessions_sequential(SmallHistory& history) {
+  std::map<int, const Small*> last;
+  int fresh = 100;
+  for (Small& one : history.transactions) {
+    const Small* before = last[one.session];
+    if (before != nullptr && (before->returned >= one.called || before->outcome == EventType::info))
+      one.session = fresh++;
+    last[one.session] = &one;
+  }
+}
+
+// Changes what one read saw into something that no state of the store held, out of values that were written there.
+void garble(Random& random, SmallHistory& history) {
+  std::vector<SmallAccess*> reads;
+  Store written;
+  for (Small& one : history.transactions) {
+    for (SmallAccess& access : one.accesses) {
+      access.reads ? reads.push_back(&access) : written[access.object].push_back(access.value);
+    }
+  }
+  if (reads.empty()) return;
+  SmallAccess& read = *reads[draw(random, reads.size())];
+  Content values = written[read.object];
+  for (std::size_t i = 1; i < values.size(); ++i) {
+    if (draw(random, 2) == 0) std::swap(values[i - 1], values[i]);
+  }
+  std::erase_if(values, [&](int) { return draw(random, 3) == 0; });
+  if (!history.lists && values.size() > 1) values.resize(1);
+  read.seen = std::move(values);
+}
+
 // What the clients of a store see that runs transactions one by one, but answers some from an earlier state, or each
 // read of a transaction from another state, and sometimes gives no answer.
 SmallHistory random_history(Random& random, std::size_t transactions) {
@@ -56,10 +88,11 @@ SmallHistory random_history(Random& random, std::size_t transactions) {
   int next_value = 1;
   std::vector<Store> states(1);
   int moment = 0;
-  const std::size_t stale = draw(random, 6);  // this many fifths of the transactions read an earlier state
+  const std::size_t length = 1 + draw(random, 4);  // of a transaction in time, at most
+  const std::size_t stale = draw(random, 6);       // this many fifths of the transactions read an earlier state
   const bool torn = draw(random, 3) == 0;
   for (Small& one : history.transactions) {
-    one.session = static_cast<int>(draw(random, 3));
+    one.session = static_cast<int>(draw(random, 2));
     const std::size_t kind = draw(random, 10);
     one.outcome = kind == 0 ? EventType::fail : kind == 1 ? EventType::info : EventType::ok;
     const bool is_stale = draw(random, 10) < 2 * stale;
@@ -83,9 +116,11 @@ SmallHistory random_history(Random& random, std::size_t transactions) {
     }
     const bool takes_effect = one.outcome == EventType::ok || (one.outcome == EventType::info && draw(random, 2) == 0);
     if (takes_effect || draw(random, 20) == 0) states.push_back(now);
-    one.called = moment - static_cast<int>(draw(random, 4));
-    one.returned = ++moment + static_cast<int>(draw(random, 4));
+    one.called = ++moment - static_cast<int>(draw(random, length));
+    one.returned = moment + static_cast<int>(draw(random, length));
   }
+  keep_sessions_sequential(history);
+  if (draw(random, 4) == 0) garble(random, history);
   return history;
 }
 
@@ -119,7 +154,7 @@ History events_of(const SmallHistory& history) {
       accesses.push_back(List{access.reads ? "r" : history.lists ? "append" : "w", access.object, value});
     }
     events.push_back({.index = events.size(),
-                      .process = static_cast<Process>(moment.transaction),
+                      .process = one.session,
                       .type = moment.returns ? one.outcome : EventType::invoke,
                       .f = "txn",
                       .value = std::move(accesses)});
@@ -149,7 +184,8 @@ class EveryOrder {
     for (std::size_t other = 0; other < begun_.size(); ++other) {
       const Small &a = history_.transactions[other], &b = history_.transactions[i];
       if (a.outcome != EventType::ok || ended_[other] || a.returned >= b.called) continue;
-      if (order_ == PromisedOrder::real_time) return false;
+      if (order_ == PromisedOrder::real_time || (order_ == PromisedOrder::session && a.session == b.session))
+        return false;
     }
     return true;
   }
@@ -228,6 +264,8 @@ void compare(const SmallHistory& history, std::map<Consistency, std::size_t>& ho
   };
   const Model models[] = {{Consistency::snapshot_isolation, true, PromisedOrder::none},
                           {Consistency::serializable, false, PromisedOrder::none},
+                          {Consistency::strong_session_snapshot_isolation, true, PromisedOrder::session},
+                          {Consistency::strong_session_serializable, false, PromisedOrder::session},
                           {Consistency::strong_snapshot_isolation, true, PromisedOrder::real_time},
                           {Consistency::strict_serializable, false, PromisedOrder::real_time}};
   for (const Model& model : models) {

@@ -21,17 +21,19 @@ class Finder {
     for (ObjectId object = 0; object < log_.objects(); ++object) look_at(object);
     for (TransactionId id = 0; id < log_.size(); ++id) {
       if (log_.outcome(id) == EventType::ok) look_at_reads(id);
+      if (log_.happened(id) && log_.repeats(id)) look_at_appends(id);
     }
     return std::move(found_);
   }
 
  private:
-  void add(Anomaly anomaly, ObjectId object, std::vector<TransactionId> transactions, std::vector<Atom> read = {}) {
+  void add(Anomaly anomaly, ObjectId object, std::vector<TransactionId> transactions, std::vector<Atom> read = {},
+           std::vector<Atom> expected = {}) {
     if (++counts_[static_cast<std::size_t>(anomaly)] > most_of_a_kind) return;
     found_.push_back({.anomaly = anomaly,
                       .object = object,
                       .transactions = std::move(transactions),
-                      .expected = {},
+                      .expected = std::move(expected),
                       .read = std::move(read)});
   }
 
@@ -70,6 +72,22 @@ class Finder {
       if (!versions_.readers(version).empty()) return versions_.readers(version)[0];
     }
     return nobody;
+  }
+
+  // Appends that nobody saw are numbered behind all others, so one comparison finds those that are missing, too.
+  void look_at_appends(TransactionId id) {
+    const std::span<const Entry> entries = log_.entries(id);
+    for (std::size_t i = 1; i < entries.size(); ++i) {
+      const Entry& later = entries[i];
+      if (later.kind != Access::Kind::append) continue;
+      const auto earlier = std::find_if(
+          entries.rend() - static_cast<std::ptrdiff_t>(i), entries.rend(),
+          [&](const Entry& entry) { return entry.kind == Access::Kind::append && entry.object == later.object; });
+      if (earlier == entries.rend() || earlier->word <= later.word) continue;
+      const auto version = static_cast<Version>(later.word);
+      add(Anomaly::reordered_appends, later.object, {any_reader_from(version, versions_.objects()[later.object]), id},
+          {versions_.value(version)}, {versions_.value(static_cast<Version>(earlier->word))});
+    }
   }
 
   void look_at_reads(TransactionId id) {

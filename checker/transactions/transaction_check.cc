@@ -24,6 +24,7 @@ constexpr Anomaly by_clarity[] = {
     Anomaly::g1a,
     Anomaly::g1b,
     Anomaly::future_read,
+    Anomaly::reordered_appends,
     Anomaly::internal,
     Anomaly::incompatible_order,
     Anomaly::dirty_update,
@@ -159,6 +160,10 @@ class Teller {
         break;
       case Anomaly::future_read:
         story_.text = fmt::format("{} read {} in {} before it wrote that itself.", first, read, where);
+        break;
+      case Anomaly::reordered_appends:
+        story_.text = fmt::format("{0} read {1} in {2} without {3} in front of it, although {4} appended {3} first.",
+                                  first, read, where, list(oddity.expected), second);
         break;
       case Anomaly::internal:
         story_.text = fmt::format(
