@@ -100,6 +100,7 @@ ordeal_library(checker
     transactions/register_order.cc
     transactions/oddities.cc
     transactions/serial_walk.cc
+    transactions/weaker_walk.cc
     transactions/cycles.cc
     transactions/possible_orders.cc
     transactions/judge_transactions.cc

@@ -1,5 +1,6 @@
-// Transactions on lists or registers, as clients of a strictly serializable store see them. They are drawn from a seed
-// and held in memory, for benchmarks. Plain values once they are made.
+// Transactions on lists or registers, as clients of a store see them that is strictly serializable, or weaker in a
+// way that the load names. They are drawn from a seed and held in memory, for benchmarks. Plain values once they are
+// made.
 
 #pragma once
 
@@ -21,7 +22,9 @@ struct TransactionLoad {
   std::uint64_t writes_to_an_object = 32;  // after so many writes, an object is replaced by a fresh one
   std::uint64_t most_accesses = 4;         // a transaction has one to so many
   std::uint64_t info_percent = 0;
-  bool stale = false;  // one read in the middle returns an old value
+  bool snapshots = false;  // a transaction reads what was there at its call, and fails if another wrote what it writes
+  std::uint64_t lag = 0;   // transactions that only read miss up to so many of the latest ones
+  bool stale = false;      // one read in the middle returns an old value
   std::uint64_t seed = 1;
 };
 

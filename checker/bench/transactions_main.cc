@@ -16,12 +16,18 @@
 namespace ordeal::checker {
 namespace {
 
-std::string verdict(const GeneratedTransactions& transactions) {
+// The strongest promise that the store keeps.
+Consistency promise_of(const TransactionLoad& load) {
+  if (load.lag > 0) return load.snapshots ? Consistency::snapshot_isolation : Consistency::serializable;
+  return load.snapshots ? Consistency::strong_snapshot_isolation : Consistency::strict_serializable;
+}
+
+std::string verdict(const GeneratedTransactions& transactions, Consistency promise) {
   TransactionLog log;
   for (std::size_t i = 0; i < transactions.size(); ++i) log.add(transactions.times(i), transactions.accesses(i));
   const TransactionJudgement judgement = judge_transactions(std::move(log)).judgement;
-  const auto strictest = static_cast<std::size_t>(Consistency::strict_serializable);
-  return judgement.broken.test(strictest) ? "invalid" : judgement.undecided.test(strictest) ? "unknown" : "valid";
+  const auto place = static_cast<std::size_t>(promise);
+  return judgement.broken.test(place) ? "invalid" : judgement.undecided.test(place) ? "unknown" : "valid";
 }
 
 int run(const TransactionLoad& load, std::size_t repeats, const std::string& path) {
@@ -31,7 +37,7 @@ int run(const TransactionLoad& load, std::size_t repeats, const std::string& pat
   }
   const Prepare prepare = [&]() -> Work {
     const auto transactions = std::make_shared<const GeneratedTransactions>(load);
-    return [transactions] { return verdict(*transactions); };
+    return [transactions, promise = promise_of(load)] { return verdict(*transactions, promise); };
   };
   const Measured measured =
       measure(prepare, {.repeats = repeats, .enough = std::chrono::seconds(20), .limit = std::chrono::seconds(600)});
@@ -66,6 +72,8 @@ int main(int argc, char** argv) {
   app.add_option("--accesses", load.most_accesses, "of a transaction, at most")->capture_default_str();
   app.add_option("--info", load.info_percent, "percent of the transactions whose fate nobody knows")
       ->capture_default_str();
+  app.add_flag("--snapshots", load.snapshots, "the store gives snapshot isolation, and is judged by that");
+  app.add_option("--lag", load.lag, "reads miss up to so many transactions; real time is not demanded then");
   app.add_flag("--stale", load.stale, "one transaction in the middle reads the past");
   app.add_option("--seed", load.seed)->capture_default_str();
   app.add_option("--repeats", repeats, "the fastest of so many runs counts")->capture_default_str();

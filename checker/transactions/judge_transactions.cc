@@ -10,6 +10,7 @@
 #include "checker/transactions/possible_orders.h"
 #include "checker/transactions/serial_order.h"
 #include "checker/transactions/serial_walk.h"
+#include "checker/transactions/weaker_walk.h"
 
 namespace ordeal::checker {
 namespace {
@@ -62,6 +63,7 @@ class TransactionJudge {
     judgement_.cycles.push_back(std::move(cycle));
   }
   bool is_broken(Consistency model) const { return judgement_.broken.test(static_cast<std::size_t>(model)); }
+  bool is_settled(Consistency model) const { return is_broken(model) || (stronger_than(model) & proven_).any(); }
 
   void count_versions() {
     for (ObjectId id = 0; id < log_.objects(); ++id) {
@@ -75,6 +77,7 @@ class TransactionJudge {
     if (serial_order(log_, dependencies, false).exists) return;
     for (Cycle& cycle : find_cycles(log_, dependencies)) add(std::move(cycle));
     const std::vector<TransactionId> doubtful = with_unread_appends_to_one_list(tangles(log_, dependencies));
+    if (!doubtful.empty()) prove_weaker_promises();
     for (const PromisedOrder order : {PromisedOrder::none, PromisedOrder::session, PromisedOrder::real_time}) {
       ask_for_orders(dependencies, doubtful, order, true);
     }
@@ -125,6 +128,7 @@ class TransactionJudge {
     add_cycles_in_time(Dependencies(log_, versions_, RegisterOrder(log_, versions_, in_time)));
     add_cycles_in_time(in_real_time);
     if (every_order_is_known()) return;  // then the cycles have said it all
+    prove_weaker_promises();
     ask_for_orders(dependencies, observed(), PromisedOrder::none, false);
     ask_for_orders(dependencies, observed(), PromisedOrder::session, false);
     ask_for_orders(in_real_time, observed(), PromisedOrder::real_time, false);
@@ -171,13 +175,24 @@ class TransactionJudge {
     return seen;
   }
 
+  // Stronger ones come first, since they imply others.
+  void prove_weaker_promises() {
+    if (options_.without_search || !judgement_.oddities.empty()) return;
+    for (std::size_t i = std::size(levels); i-- > 0;) {
+      const Level& level = levels[i];
+      if (level.model == Consistency::strict_serializable || is_settled(level.model)) continue;
+      if (arrives_as_asked(log_, versions_, level.question, options_.claims))
+        proven_.set(static_cast<std::size_t>(level.model));
+    }
+  }
+
   void ask_for_orders(const Dependencies& dependencies, std::vector<TransactionId> members, PromisedOrder order,
                       bool only_snapshots) {
     std::erase_if(members, [&](TransactionId id) { return !was_seen(id); });
     if (members.empty() || options_.without_search) return;
     const PossibleOrders orders(log_, versions_, dependencies);
     for (const Level& level : levels) {
-      if (level.question.order != order || is_broken(level.model) || (only_snapshots && !level.question.snapshots))
+      if (level.question.order != order || is_settled(level.model) || (only_snapshots && !level.question.snapshots))
         continue;
       const std::optional<bool> exists = orders.exists(members, level.question);
       if (!exists) judgement_.undecided.set(static_cast<std::size_t>(level.model));
@@ -192,6 +207,7 @@ class TransactionJudge {
   const Versions& versions_;
   const TransactionOptions& options_;
   TransactionJudgement judgement_;
+  ConsistencySet proven_;  // by a walk
 };
 
 }  // namespace

@@ -6,10 +6,11 @@
 //   3. dependencies.h                 which transactions must come before which?
 //   4. serial_order.h, serial_walk.h  can all take effect one by one, in real time? Then every promise is kept
 //   5. cycles.h                       if not: the shortest cycles, whose kinds tell which promises they break
-//   6. possible_orders.h              if reads do not tell the order of some writes: is there any order that works?
+//   6. weaker_walk.h                  if reads do not tell the order of some writes: the walk, for weaker promises
+//   7. possible_orders.h              for what is still open: is there any order that works?
 //
 // For lists the first five steps decide everything except snapshot isolation with appends that were never read. For
-// registers, step 4 proves that a history is right by making everything take effect, 5 and 6 that it is wrong.
+// registers, steps 4 and 6 prove that a history is right by making everything take effect, 5 and 7 that it is wrong.
 
 #pragma once
 
@@ -29,7 +30,8 @@ struct TransactionOptions {
   // What to make of values that nobody in the history wrote. True: a client that was not recorded wrote them, as Elle
   // assumes. False: such a read breaks every promise, unless the register may have begun with this value.
   bool others_wrote_too = false;
-  // Leaves out step 6, whose search may take seconds where the history is wrong. What is found is just as certain.
+  // Leaves out steps 6 and 7, whose search may take seconds where the history is wrong. What is found is just as
+  // certain.
   bool without_search = false;
 };
 
