@@ -26,6 +26,6 @@ ordeal_library(harness_run
        checker checker_formats spdlog::spdlog)
 target_compile_options(harness_run PRIVATE ${quick_to_compile})
 ordeal_test(harness_run_test
-  SOURCES frozen_copies_test.cc history_source_test.cc judge_test.cc machine_watch_test.cc nemesis_player_test.cc run_events_test.cc run_folder_test.cc
+  SOURCES frozen_copies_test.cc history_source_test.cc judge_test.cc machine_watch_test.cc nemesis_player_test.cc run_adapter_test.cc run_events_test.cc run_folder_test.cc
           online_check_test.cc small_folder_test.cc stage_findings_test.cc status_poller_test.cc struck_schedule_test.cc
   LINK harness_run harness_clients_testing)

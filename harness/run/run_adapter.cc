@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <signal.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -42,7 +43,7 @@ void ask_adapter(Target& target) {
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
   const OwnedDescriptor answer(ends[0]);
   OwnedDescriptor reported(ends[1]);
-  run_in_sandbox([&] {
+  const int code = run_in_sandbox([&] {
     try {
       Adapter adapter({.command = client.adapter, .log = {}});
       const AdapterAbilities abilities = adapter.start();
@@ -53,6 +54,10 @@ void ask_adapter(Target& target) {
       return 1;
     }
   });
+  // A signal that was meant to end this program was passed on to the sandbox, and has ended only that.
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
+    if (code == 128 + signal) ::raise(signal);
+  }
   reported = OwnedDescriptor();
   std::array<char, 4096> words{};  // fits into a pipe's buffer, so writing it does not block
   const ssize_t size = ::read(answer.get(), words.data(), words.size());
