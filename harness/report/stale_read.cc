@@ -59,7 +59,8 @@ std::string by_somebody(const StaleRead& read, const Clues& clues) {
   if (read.acknowledged_by.empty() || read.acknowledged_by == read.asked) return "";
   return fmt::format(
       "{0} was asked, and the newer value had been acknowledged by {1}. It looks as if {0} answered from what it had "
-      "itself. To confirm it, let every read go through the leader.{2}",
+      "itself: as a follower, or as soon as it was elected, before it said that it leads. To confirm it, let every "
+      "read wait at the leader for an entry of its own term.{2}",
       read.asked, read.acknowledged_by, or_acknowledged_early(clues));
 }
 
@@ -70,11 +71,13 @@ std::string by_old_leader(const std::string& old, const std::string& newer) {
       old, newer);
 }
 
-std::string by_new_leader(const StaleRead& read, const Clues& clues) {
+// `is_known`: it had said that it leads before the read.
+std::string by_new_leader(const StaleRead& read, bool is_known, const Clues& clues) {
   return fmt::format(
       "It looks as if {} answered reads as soon as it was elected: before it has committed an entry of its own term, a "
-      "leader does not know all that was acknowledged. To confirm it, let its reads wait for one.{}",
-      read.asked, or_acknowledged_early(clues));
+      "leader does not know all that was acknowledged. To confirm it, let its reads wait for one.{}{}",
+      read.asked, is_known ? "" : " Or it was not elected yet, and answers reads as a follower.",
+      or_acknowledged_early(clues));
 }
 
 std::string by_settled_leader(const StaleRead& read, const Clues& clues) {
@@ -114,7 +117,7 @@ std::string explain(const StaleRead& read, const Clues& clues) {
   const Clues::Around then = said_by(read.asked, clues.at_acknowledgement);
   const bool was_elected = then.before && !leads_in(then.before, term);
   const bool had_settled = !may_be_new && known->said.settled && *known->said.settled < read.called;
-  if (was_elected && !had_settled) return by_new_leader(read, clues);
+  if (was_elected && !had_settled) return by_new_leader(read, led, clues);
   if (next && !may_be_new) return by_old_leader(read.asked, next->node);
   if (was_elected) return by_settled_leader(read, clues);
   return leads_in(asked.after, term) && !clues.shown_before ? by_steady_leader(read) : "";

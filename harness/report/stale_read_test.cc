@@ -44,6 +44,7 @@ TEST(StaleRead, IsHeldAgainstWhoLedWhenItWasAnswered) {
       {"a follower long before an election", says(4, 5, 20, 25), says(0, 0), nobody_led, "n1 led. It looks as if n3"},
       {"a new leader", says(4, 0), says(5, 5), nobody_led, "n3 answered reads as soon as it was elected"},
       {"a new leader that said so later", says(4, 0), says(0, 5), nobody_led, "as soon as it was elected"},
+      {"which may not have been one yet", says(4, 0), says(0, 5), nobody_led, "answers reads as a follower"},
       {"an old leader", says(6, 6), says(5, 5), n3_led, "n3 still took itself for the leader when n1 led"},
       {"an old leader whose successor said so later", says(0, 6), says(5, 5), n3_led, "when n1 led already"},
   };
@@ -76,6 +77,7 @@ TEST(StaleRead, AtANodeThatLedAllTheTimeMissesAValueThatWasAcknowledgedTooEarly)
 
 TEST(StaleRead, BeforeAnybodySaidThatItLeadsIsHeldAgainstWhoeverDidNotAcknowledgeTheNewerValue) {
   EXPECT_THAT(explain(at_n3, Clues()), HasSubstr("n3 was asked, and the newer value had been acknowledged by n2"));
+  EXPECT_THAT(explain(at_n3, Clues()), HasSubstr("or as soon as it was elected")) << "between two polls";
   EXPECT_THAT(explain({.asked = "n2", .acknowledged_by = "n2"}, Clues()), IsEmpty());
   const Clues without_terms = clues({{"n1", says(5, 5)}, {"n3", says(5, 5)}});
   EXPECT_THAT(explain(at_n3, without_terms), HasSubstr("acknowledged by n2")) << "either may be the newer leader";

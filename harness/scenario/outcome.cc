@@ -76,6 +76,11 @@ StepOutcome judge_return(const Expectation& expectation, const Event& completion
                             : wants_only_ok(expectation) ? Verdict::unavailable
                                                          : Verdict::not_exercised;
     StepOutcome outcome = failed(verdict, fmt::format("{} was expected, not {}", wanted, reported(completion)));
+    const bool may_stay_open = std::ranges::find(expectation.types, EventType::info) != expectation.types.end();
+    if (verdict == Verdict::invalid && may_stay_open && completion.type == EventType::ok) {
+      outcome.detail += completion.f == "read" ? "; it looks as if reads are answered without asking a majority"
+                                               : "; it looks as if changes are acknowledged before they are committed";
+    }
     outcome.at_any_stage = verdict == Verdict::invalid;  // such as an answer although no majority could be reached
     return outcome;
   }

@@ -361,6 +361,16 @@ TEST(StepOutcome, AfterAStageThatWasOnlySeenOnTheWireItProvesOnlyWhatIsWrongAtAn
   }
 }
 
+TEST(StepOutcome, OfAnAnswerThatCannotHaveComeNamesTheBugThatItLooksLike) {
+  const Expectation no_answer{.types = {EventType::fail, EventType::info}}, refused{.types = {EventType::fail}};
+  const auto says = [](const Expectation& expectation, const char* f, const char* words) {
+    return judge_return(expectation, completion(EventType::ok, f, 2)).detail.find(words) != std::string::npos;
+  };
+  EXPECT_TRUE(says(no_answer, "write", "acknowledged before they are committed"));
+  EXPECT_TRUE(says(no_answer, "read", "without asking a majority"));
+  EXPECT_FALSE(says(refused, "cas", "looks as if"));
+}
+
 TEST(StepOutcome, WhatLaterStepsNeedIsNoDemand) {
   const Expectation needs_ok{.only_needed = true};
   EXPECT_EQ(judge_return(needs_ok, completion(EventType::info, "write", 7, "timeout")).verdict, Verdict::not_exercised);
