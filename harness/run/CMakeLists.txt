@@ -18,7 +18,7 @@ ordeal_program(load-bench SOURCES load_bench.cc LINK harness_load harness_load_t
 
 # The run itself: folder, nemesis, online check, judgement.
 ordeal_library(harness_run
-  SOURCES cluster_recovery.cc event_watch.cc failing_keys.cc find_suspects.cc failure.cc fault_event.cc frozen_copies.cc history_source.cc interruption.cc judge.cc log_finding.cc machine_strain.cc machine_watch.cc nemesis_player.cc online_check.cc outlive_readers.cc run.cc run_adapter.cc run_checks.cc run_coverage.cc run_events.cc run_folder.cc
+  SOURCES cluster_recovery.cc disk_probe.cc event_watch.cc failing_keys.cc find_suspects.cc failure.cc fault_event.cc frozen_copies.cc history_source.cc interruption.cc judge.cc log_finding.cc machine_strain.cc machine_watch.cc nemesis_player.cc online_check.cc outlive_readers.cc run.cc run_adapter.cc run_checks.cc run_coverage.cc run_events.cc run_folder.cc
           stage_findings.cc small_folder.cc sparse_file.cc status_poller.cc struck_schedule.cc
           waiting_faults.cc
           before_start.cc cluster_session.cc freeze_cluster.cc run_display.cc run_life.cc

@@ -52,7 +52,7 @@ ClusterSession::ClusterSession(SessionOptions options)
       status_(target_.status_path, recorder_, target_.status_reading),
       nodes_(make_nodes()),
       cluster_(*nodes_),
-      machine_(recorder_),
+      machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
       control_(target_, cluster_) {
   target_.client.guide = cluster_.guide();
 }

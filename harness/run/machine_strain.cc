@@ -19,6 +19,7 @@ constexpr nanoseconds bearable_lateness = 200ms;
 // Each of the two by itself counts only if it is much worse: a few turns may be late by chance, and so may a timer.
 constexpr nanoseconds certain_wait = 50ms, suspicious_lateness = 50ms;
 constexpr nanoseconds bearable_queueing = 800ms;  // such a thread works at a fifth of its speed
+constexpr nanoseconds bearable_sync = 250ms;      // an election needs several, one after the other
 constexpr std::uint64_t least_turns = 10;         // fewer prove nothing
 
 bool turns_come_late(const Strain& strain) {
@@ -50,7 +51,7 @@ Strain strain_between(const ProcessorShares& before, const ProcessorShares& afte
 }
 
 bool is_too_much(const Strain& strain) {
-  return turns_come_late(strain) || strain.queued > bearable_queueing;
+  return turns_come_late(strain) || strain.queued > bearable_queueing || strain.sync > bearable_sync;
 }
 
 int bearable_nodes(int nodes, const Strain& strain) {
@@ -62,6 +63,10 @@ int bearable_nodes(int nodes, const Strain& strain) {
 }
 
 std::string words_of(const Strain& strain, int nodes) {
+  if (!turns_come_late(strain) && strain.sync > bearable_sync) {
+    return fmt::format("the machine was overloaded: its disk took {} for a sync; put the store on a quieter one",
+                       duration_text(strain.sync));
+  }
   if (!turns_come_late(strain)) {
     return fmt::format("the machine was overloaded: a node with work to do waited for a processor for {} of a second",
                        duration_text(std::min<nanoseconds>(strain.queued, 1s)));

@@ -15,6 +15,8 @@
 // by cgroup. They wait all the same, since the harness answers their system calls and passes their packets on. So the
 // mean is taken of each side, and the longer one counts.
 //
+// A disk that is slow to sync delays elections just as much (disk_probe.h).
+//
 // A node that the nemesis has stopped or starved is not ready to run, so that time is not counted.
 
 #pragma once
@@ -40,6 +42,7 @@ struct Strain {
   std::chrono::nanoseconds wait{0};    // how long a thread waited for its turn, on average
   std::chrono::nanoseconds late{0};    // how late the harness' own timer was, at most
   std::chrono::nanoseconds queued{0};  // all waits of one thread of a node together, at most
+  std::chrono::nanoseconds sync{0};    // of the machine's disk, at most
   bool operator==(const Strain&) const = default;
 };
 

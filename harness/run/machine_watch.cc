@@ -12,6 +12,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/run/disk_probe.h"
 #include "harness/run/run_events.h"
 
 namespace ordeal::harness {
@@ -77,7 +78,8 @@ struct MachineWatch::State {
       std::chrono::nanoseconds late{0};
       if (!sleep_until(next, late)) return;
       ProcessorShares now = shares_of_threads();
-      const Strain strain = strain_between(before, now, late);
+      Strain strain = strain_between(before, now, late);
+      if (disk) strain.sync = disk->longest_sync();
       before = std::move(now);
       const bool too_much = is_too_much(strain);
       if (too_much || was_too_much) recorder.record(machine_event(strain));
@@ -89,6 +91,7 @@ struct MachineWatch::State {
   }
 
   Recorder& recorder;
+  std::optional<DiskProbe> disk;
   mutable std::mutex mutex;  // guards everything below
   std::condition_variable wake;
   bool stopping = false;
@@ -97,7 +100,8 @@ struct MachineWatch::State {
   std::thread thread;  // used only by the thread that stops the watch
 };
 
-MachineWatch::MachineWatch(Recorder& recorder) : state_(new State(recorder)) {
+MachineWatch::MachineWatch(Recorder& recorder, const std::optional<fs::path>& disk) : state_(new State(recorder)) {
+  if (disk) state_->disk.emplace(*disk);
   state_->thread = std::thread([state = state_.get()] {
     try {
       state->watch();
@@ -119,6 +123,7 @@ void MachineWatch::stop() {
   }
   state_->wake.notify_all();
   if (state_->thread.joinable()) state_->thread.join();
+  state_->disk.reset();
 }
 
 std::optional<Strain> MachineWatch::overload() const {

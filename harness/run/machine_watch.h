@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <exception>
+#include <filesystem>
 #include <memory>
 #include <optional>
 
@@ -16,7 +17,8 @@ namespace ordeal::harness {
 class MachineWatch {
  public:
   // Must be made in the sandbox, where every process except the harness and init belongs to a node.
-  explicit MachineWatch(Recorder& recorder);
+  // `disk`: a folder on the disk that the nodes use; nullopt: they are on other machines.
+  MachineWatch(Recorder& recorder, const std::optional<std::filesystem::path>& disk);
   ~MachineWatch();  // stops
   MachineWatch(const MachineWatch&) = delete;
   MachineWatch& operator=(const MachineWatch&) = delete;

@@ -1,5 +1,6 @@
 #include "harness/run/machine_watch.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <unistd.h>
@@ -8,6 +9,7 @@
 #include <thread>
 
 #include "harness/cluster/testing/temporary_folder.h"
+#include "harness/run/disk_probe.h"
 #include "harness/run/run_events.h"
 #include "harness/run/testing/recorded_history.h"
 #include "harness/sandbox/sandbox.h"
@@ -63,6 +65,19 @@ TEST(MachineStrain, IsWhatANodeWaitsForEachTurnOnAProcessor) {
   }
 }
 
+TEST(MachineStrain, IsTooMuchIfTheDiskIsSlowToSync) {
+  EXPECT_FALSE(is_too_much({.sync = 100ms}));
+  EXPECT_TRUE(is_too_much({.sync = 600ms}));
+  EXPECT_THAT(words_of({.sync = 600ms}, 3), testing::HasSubstr("its disk took 600 ms for a sync"));
+}
+
+TEST(DiskProbe, TimesSyncsAndLeavesNoFile) {
+  const TemporaryFolder folder;
+  DiskProbe probe(folder.path());
+  while (probe.longest_sync() == 0ns) std::this_thread::yield();
+  EXPECT_TRUE(std::filesystem::is_empty(folder.path()));
+}
+
 TEST(MachineStrain, SaysHowManyNodesTheMachineBears) {
   EXPECT_EQ(bearable_nodes(100, {.wait = 500ms, .late = 1ms}), 10);
   EXPECT_EQ(bearable_nodes(100, {.wait = 1ms, .late = 800ms}), 50);
@@ -70,7 +85,7 @@ TEST(MachineStrain, SaysHowManyNodesTheMachineBears) {
 }
 
 TEST(MachineStrain, SurvivesTheHistory) {
-  const Strain strain{.wait = 400ms, .late = 7ms, .queued = 900ms};
+  const Strain strain{.wait = 400ms, .late = 7ms, .queued = 900ms, .sync = 3ms};
   EXPECT_EQ(strain_of(machine_event(strain)), strain);
   EXPECT_FALSE(strain_of(stage_event(stage::healed)));
 }
@@ -89,7 +104,7 @@ TEST(MachineWatch, SeesThatTooManyRunAndRecordsIt) {
       busy.push_back(child);
     }
     Recorder recorder(folder.path() / "history.jsonl");
-    MachineWatch watch(recorder);
+    MachineWatch watch(recorder, folder.path());
     for (int attempt = 0; attempt < 600 && !watch.overload(); ++attempt) std::this_thread::sleep_for(100ms);
     const bool seen = watch.overload().has_value();
     watch.stop();

@@ -195,7 +195,8 @@ Event machine_event(const Strain& strain) {
                                    {"overloaded", too_much},
                                    {"wait_ns", std::int64_t{strain.wait.count()}},
                                    {"late_ns", std::int64_t{strain.late.count()}},
-                                   {"queued_ns", std::int64_t{strain.queued.count()}}});
+                                   {"queued_ns", std::int64_t{strain.queued.count()}},
+                                   {"sync_ns", std::int64_t{strain.sync.count()}}});
 }
 
 std::optional<std::string> stage_of(const Event& event) {
@@ -271,7 +272,8 @@ std::optional<Strain> strain_of(const Event& event) {
   if (!is(event, "machine")) return std::nullopt;
   return Strain{.wait = std::chrono::nanoseconds(number_of(event.value, "wait_ns")),
                 .late = std::chrono::nanoseconds(number_of(event.value, "late_ns")),
-                .queued = std::chrono::nanoseconds(number_of(event.value, "queued_ns"))};
+                .queued = std::chrono::nanoseconds(number_of(event.value, "queued_ns")),
+                .sync = std::chrono::nanoseconds(number_of(event.value, "sync_ns"))};
 }
 
 }  // namespace ordeal::harness
