@@ -101,10 +101,12 @@ ordeal_library(checker
     transactions/oddities.cc
     transactions/serial_walk.cc
     transactions/weaker_walk.cc
+    transactions/visibility.cc
     transactions/cycles.cc
     transactions/possible_orders.cc
     transactions/judge_transactions.cc
     transactions/reasons.cc
+    transactions/story.cc
     transactions/cycle_proof.cc
     transactions/transaction_check.cc
     sessions/promises.cc
@@ -241,7 +243,8 @@ ordeal_test(checker_properties_test
 
 ordeal_test(checker_transactions_test
   SOURCES transactions/consistency_test.cc transactions/judge_transactions_test.cc transactions/every_order_test.cc
-    transactions/transaction_check_test.cc transactions/testing/short_transactions.cc bank/bank_check_test.cc
+    transactions/transaction_check_test.cc transactions/visibility_test.cc transactions/testing/random_transactions.cc
+    transactions/testing/short_transactions.cc bank/bank_check_test.cc
   LINK checker
   TIMEOUT 1800)  # a million histories
 

@@ -6,7 +6,7 @@
 //   read-uncommitted < read-committed < read-atomic < causal < snapshot-isolation < serializable < strict-serializable
 //
 // "strong-session-" adds that each session sees its own past, "strong-" that everybody sees whatever has returned. What
-// breaks a model also breaks every stronger one.
+// breaks a model also breaks every stronger one. Read atomic and causal with sessions are names that Elle lacks.
 
 #pragma once
 
@@ -38,6 +38,8 @@ enum class Consistency : std::uint8_t {
   serializable,
   strong_session_read_uncommitted,
   strong_session_read_committed,
+  strong_session_read_atomic,
+  strong_session_causal,
   strong_session_snapshot_isolation,
   strong_session_serializable,
   strong_read_uncommitted,
@@ -45,7 +47,7 @@ enum class Consistency : std::uint8_t {
   strong_snapshot_isolation,
   strict_serializable,
 };
-inline constexpr std::size_t consistency_models = 24;
+inline constexpr std::size_t consistency_models = 26;
 using ConsistencySet = std::bitset<consistency_models>;
 
 std::string_view to_string(Consistency model);  // "snapshot-isolation"
@@ -81,6 +83,11 @@ enum class Anomaly : std::uint8_t {
   reordered_appends,   // a list holds the appends of one transaction in another order, or only the later one
   internal,            // a transaction does not see its own earlier writes
   lost_update,         // two transactions read the same version, and both replaced it
+  // A transaction missed a write of one that it had read from, or that it had seen by way of others; with sessions.
+  fractured_read,
+  causality_violation,
+  fractured_read_process,
+  causality_violation_process,
   // There is no single cycle to show, but every order of the writes leads to one.
   no_snapshot_order,
   no_serial_order,
@@ -89,7 +96,7 @@ enum class Anomaly : std::uint8_t {
   no_snapshot_order_realtime,
   no_serial_order_realtime,
 };
-inline constexpr std::size_t anomalies = 32;
+inline constexpr std::size_t anomalies = 36;
 using AnomalySet = std::bitset<anomalies>;
 
 std::string_view to_string(Anomaly anomaly);  // "G-single-item-realtime"

@@ -69,6 +69,7 @@ class Proof {
     if (step.why == Dependency::realtime) return in_time;
     if (step.why == Dependency::process) return in_time && a.call->process == b.call->process;
     if (a.failed || b.failed) return false;
+    if (step.why == Dependency::seen) return was_read_over(step.from, a, b);
     for (const Reported& x : accesses(a)) {
       for (const Reported& y : accesses(b)) {
         if (*x.object != *y.object) continue;
@@ -82,6 +83,25 @@ class Proof {
 
  private:
   static bool saw(const Value& read, const Value& written) { return read == written || position(read, written) >= 0; }
+
+  // Whether somebody who had seen `a`, by reads and within sessions, read what `b` wrote to an object of both.
+  bool was_read_over(std::uint64_t index_of_a, const Transaction& a, const Transaction& b) const {
+    std::vector<std::uint64_t> reached{index_of_a};
+    for (std::size_t at = 0; at < reached.size(); ++at) {
+      for (const auto& [index, reader] : transactions_) {
+        const bool sees =
+            holds({reached[at], index, Dependency::wr}) || holds({reached[at], index, Dependency::process});
+        if (!sees || std::ranges::find(reached, index) != reached.end()) continue;
+        reached.push_back(index);
+        for (const Reported& x : accesses(a)) {
+          for (const Reported& y : accesses(b)) {
+            if (!x.reads && !y.reads && *x.object == *y.object && read_by(reader, *y.object, *y.value)) return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
 
   // An unanswered transaction took effect only if somebody saw what it wrote.
   bool took_effect(const Transaction& one) const {

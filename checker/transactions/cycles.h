@@ -26,6 +26,8 @@ struct CycleStep {  // `from` must come before `to`
 struct Cycle {
   Anomaly anomaly;
   std::vector<CycleStep> steps;  // each begins where the previous one ended, and the first where the last one ended
+  // For each step of the kind `seen`: the way from its first transaction to the reader that had seen it.
+  std::vector<std::vector<CycleStep>> sights = {};
 };
 
 // A tangle is a set of transactions that must all come before each other, considering real time. For each transaction

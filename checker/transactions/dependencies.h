@@ -20,7 +20,8 @@
 
 namespace ordeal::checker {
 
-enum class Dependency : std::uint8_t { ww, wr, rw, process, realtime, meeting };
+// `seen`: somebody who had seen the first read what the second wrote over it (visibility.h). Only cycles have these.
+enum class Dependency : std::uint8_t { ww, wr, rw, process, realtime, meeting, seen };
 
 class Dependencies {
  public:

@@ -10,6 +10,7 @@
 #include "checker/transactions/possible_orders.h"
 #include "checker/transactions/serial_order.h"
 #include "checker/transactions/serial_walk.h"
+#include "checker/transactions/visibility.h"
 #include "checker/transactions/weaker_walk.h"
 
 namespace ordeal::checker {
@@ -34,6 +35,25 @@ constexpr Level levels[] = {
     {{false, PromisedOrder::real_time}, Anomaly::no_serial_order_realtime, Consistency::strict_serializable},
 };
 
+// Weaker ones come first. Each holds if `stronger` does.
+struct WeakLevel {
+  VisibilityQuestion question;
+  Anomaly anomaly;
+  Consistency model, stronger;
+};
+constexpr WeakLevel weak_levels[] = {
+    {{false, false}, Anomaly::fractured_read, Consistency::read_atomic, Consistency::snapshot_isolation},
+    {{true, false}, Anomaly::causality_violation, Consistency::causal, Consistency::snapshot_isolation},
+    {{false, true},
+     Anomaly::fractured_read_process,
+     Consistency::strong_session_read_atomic,
+     Consistency::strong_session_snapshot_isolation},
+    {{true, true},
+     Anomaly::causality_violation_process,
+     Consistency::strong_session_causal,
+     Consistency::strong_session_snapshot_isolation},
+};
+
 class TransactionJudge {
  public:
   TransactionJudge(const TransactionLog& log, const Versions& versions, const TransactionOptions& options)
@@ -49,6 +69,7 @@ class TransactionJudge {
     }
     count_versions();
     has_registers ? judge_registers() : judge_lists();
+    judge_visibility();
     return std::move(judgement_);
   }
 
@@ -175,6 +196,21 @@ class TransactionJudge {
     return seen;
   }
 
+  void judge_visibility() {
+    std::optional<Dependencies> dependencies;
+    for (const WeakLevel& level : weak_levels) {
+      const ConsistencySet doubtful = judgement_.broken | judgement_.undecided;
+      if (is_broken(level.model) || !doubtful.test(static_cast<std::size_t>(level.stronger))) continue;
+      if (!dependencies) dependencies.emplace(log_, versions_, RegisterOrder(log_, versions_, options_.claims));
+      Visibility found = visibility_of(log_, versions_, *dependencies, level.question);
+      if (!found.is_decided) judgement_.undecided.set(static_cast<std::size_t>(level.model));
+      if (!found.cycle) continue;
+      found.cycle->anomaly = level.anomaly;
+      add(std::move(*found.cycle));
+    }
+    judgement_.undecided &= ~judgement_.broken;
+  }
+
   // Stronger ones come first, since they imply others.
   void prove_weaker_promises() {
     if (options_.without_search || !judgement_.oddities.empty()) return;
@@ -200,7 +236,6 @@ class TransactionJudge {
       add(level.anomaly);
       judgement_.impossible.push_back({.anomaly = level.anomaly, .transactions = orders.core(members, level.question)});
     }
-    judgement_.undecided &= ~judgement_.broken;
   }
 
   const TransactionLog& log_;

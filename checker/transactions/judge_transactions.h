@@ -8,6 +8,7 @@
 //   5. cycles.h                       if not: the shortest cycles, whose kinds tell which promises they break
 //   6. weaker_walk.h                  if reads do not tell the order of some writes: the walk, for weaker promises
 //   7. possible_orders.h              for what is still open: is there any order that works?
+//   8. visibility.h                   if snapshots do not hold: do read atomic and causal consistency?
 //
 // For lists the first five steps decide everything except snapshot isolation with appends that were never read. For
 // registers, steps 4 and 6 prove that a history is right by making everything take effect, 5 and 7 that it is wrong.

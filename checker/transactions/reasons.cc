@@ -39,8 +39,20 @@ class Reason {
       case Dependency::rw:
       case Dependency::meeting:
         return missed();
+      case Dependency::seen:
+        break;  // it takes a reader, too
     }
     return {};
+  }
+
+  std::string read_over(TransactionId reader) const {
+    return first_pair([&](const Entry& a, const Entry& b) -> std::string {
+      if (reads(a) || reads(b) || !std::ranges::binary_search(versions_.readers(static_cast<Version>(b.word)), reader))
+        return {};
+      const std::string who = names_.transaction(reader);
+      return fmt::format("{} read {}'s {} from {} and not {}'s {}", who, to(), value(b.word), object(a), from(),
+                         value(a.word));
+    });
   }
 
  private:
@@ -67,7 +79,8 @@ class Reason {
 
   std::string read_from() const {
     return first_pair([&](const Entry& a, const Entry& b) -> std::string {
-      if (reads(a) || !reads(b) || a.word != b.word) return {};
+      const bool saw = a.kind == Access::Kind::append ? a.word <= b.word : a.word == b.word;
+      if (reads(a) || !reads(b) || !saw) return {};
       return fmt::format("{} read {} from {}, which {} {}", to(), value(a.word), object(a), from(),
                          a.kind == Access::Kind::append ? "appended" : "wrote");
     });
@@ -182,6 +195,14 @@ class Reason {
 
 std::string reason_for(const JudgedTransactions& judged, const CycleStep& step, const TransactionNames& names) {
   return Reason(judged, step, names).say();
+}
+
+std::string reason_for(const JudgedTransactions& judged, const CycleStep& step, const std::vector<CycleStep>& sight,
+                       const TransactionNames& names) {
+  std::string text = Reason(judged, step, names).read_over(sight.back().to);
+  text += fmt::format(", although it had seen {}", names.transaction(step.from));
+  for (const CycleStep& one : sight) text += (&one == &sight.front() ? ": " : "; ") + reason_for(judged, one, names);
+  return text;
 }
 
 }  // namespace ordeal::checker

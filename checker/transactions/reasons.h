@@ -22,4 +22,8 @@ struct TransactionNames {
 // "T2 read 1 from x, which T1 wrote"
 std::string reason_for(const JudgedTransactions& judged, const CycleStep& step, const TransactionNames& names);
 
+// Of a step of the kind `seen`, with the way on which it was seen: "T3 read 1 from x, which T1 wrote, when it had ..."
+std::string reason_for(const JudgedTransactions& judged, const CycleStep& step, const std::vector<CycleStep>& sight,
+                       const TransactionNames& names);
+
 }  // namespace ordeal::checker

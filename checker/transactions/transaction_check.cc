@@ -9,13 +9,11 @@
 
 #include "checker/evidence.h"
 #include "checker/transactions/cycle_proof.h"
-#include "checker/transactions/reasons.h"
+#include "checker/transactions/story.h"
 #include "checker/transactions/transaction_events.h"
 
 namespace ordeal::checker {
 namespace {
-
-constexpr std::size_t most_named = 12;
 
 // The order in which anomalies are explained: first those that a single transaction shows, then short cycles.
 constexpr Anomaly by_clarity[] = {
@@ -33,11 +31,15 @@ constexpr Anomaly by_clarity[] = {
     Anomaly::g1c,
     Anomaly::lost_update,
     Anomaly::g_single,
+    Anomaly::fractured_read,
+    Anomaly::causality_violation,
     Anomaly::g_nonadjacent,
     Anomaly::g2_item,
     Anomaly::g0_process,
     Anomaly::g1c_process,
     Anomaly::g_single_process,
+    Anomaly::fractured_read_process,
+    Anomaly::causality_violation_process,
     Anomaly::g_nonadjacent_process,
     Anomaly::g2_item_process,
     Anomaly::g0_realtime,
@@ -63,7 +65,8 @@ std::string joined(const std::vector<Consistency>& models) {
 ConsistencySet decided() {
   ConsistencySet set;
   for (const Consistency model :
-       {Consistency::read_uncommitted, Consistency::read_committed, Consistency::snapshot_isolation,
+       {Consistency::read_uncommitted, Consistency::read_committed, Consistency::read_atomic, Consistency::causal,
+        Consistency::strong_session_read_atomic, Consistency::strong_session_causal, Consistency::snapshot_isolation,
         Consistency::serializable, Consistency::strong_session_read_uncommitted,
         Consistency::strong_session_read_committed, Consistency::strong_session_snapshot_isolation,
         Consistency::strong_session_serializable, Consistency::strong_read_uncommitted,
@@ -73,141 +76,12 @@ ConsistencySet decided() {
   return set;
 }
 
-// The evidence for one anomaly: the transactions that take part, in their order, and a paragraph.
-struct Story {
-  std::vector<TransactionId> transactions;  // named T1, T2, ... in the paragraph
-  std::string text;
-  std::vector<CycleStep> cycle;
-};
-
-class Teller {
- public:
-  Teller(const JudgedTransactions& judged, const TransactionEvents& events) : judged_(judged), events_(events) {}
-
-  Story tell(Anomaly anomaly) {
-    for (const Cycle& cycle : judged_.judgement.cycles) {
-      if (cycle.anomaly == anomaly) return tell(cycle);
-    }
-    for (const Oddity& oddity : judged_.judgement.oddities) {
-      if (oddity.anomaly == anomaly) return tell(oddity);
-    }
-    for (const Impossible& impossible : judged_.judgement.impossible) {
-      if (impossible.anomaly == anomaly) return tell(impossible);
-    }
-    return {};
-  }
-
- private:
-  std::string name(TransactionId id) {
-    if (id == nobody) return "somebody";
-    if (!judged_.log.was_recorded(id)) return "a transaction that nobody recorded";
-    const auto found = std::find(story_.transactions.begin(), story_.transactions.end(), id);
-    const auto number = found - story_.transactions.begin();
-    if (found == story_.transactions.end()) story_.transactions.push_back(id);
-    return fmt::format("T{}", number + 1);
-  }
-  std::string object(ObjectId id) const { return events_.name(id); }
-
-  Story tell(const Cycle& cycle) {
-    const TransactionNames names{.transaction = [this](TransactionId id) { return name(id); },
-                                 .object = [this](ObjectId id) { return object(id); },
-                                 .value = [this](Atom value) { return events_.text(value); }};
-    for (const CycleStep& step : cycle.steps) name(step.from);
-    std::string reasons;
-    for (const CycleStep& step : cycle.steps) {
-      const std::string from = name(step.from), to = name(step.to);
-      reasons += fmt::format("{} must come before {}, because {}. ", from, to, reason_for(judged_, step, names));
-    }
-    story_.text = reasons + "So none of them can have been the first.";
-    story_.cycle = cycle.steps;
-    return std::move(story_);
-  }
-
-  std::string list(const std::vector<Atom>& values) const {
-    std::vector<std::string> texts;
-    for (const Atom value : values) texts.push_back(events_.text(value));
-    if (texts.size() > most_named) texts.erase(texts.begin() + 1, texts.end() - most_named + 1);
-    return fmt::format("{}", fmt::join(texts, ", "));
-  }
-
-  Story tell(const Oddity& oddity) {
-    const std::string where = object(oddity.object);
-    std::vector<std::string> who;
-    for (const TransactionId id : oddity.transactions) who.push_back(name(id));
-    const std::string first = who.empty() ? "Somebody" : who[0], second = who.size() < 2 ? "somebody" : who[1];
-    const std::string read = oddity.read.empty() ? "nothing" : list(oddity.read);
-    switch (oddity.anomaly) {
-      case Anomaly::garbage_read:
-        story_.text = fmt::format("{} read {} in {}, which nobody had written there.", first, read, where);
-        break;
-      case Anomaly::duplicate_elements:
-        story_.text = fmt::format("{} was read with {} in it twice, which was appended once.", where, read);
-        break;
-      case Anomaly::g1a:
-        story_.text =
-            fmt::format("{} read {} in {}, although {}, which wrote it, had failed, and so never took effect.", first,
-                        read, where, second);
-        break;
-      case Anomaly::dirty_update:
-        story_.text =
-            fmt::format("{}'s element stands in {} behind that of {}, which had failed, and so never took effect: {}.",
-                        first, where, second, read);
-        break;
-      case Anomaly::g1b:
-        story_.text =
-            fmt::format("{} read {} in {}, which {} replaced before it ended, so that nobody else can have seen it.",
-                        first, read, where, second);
-        break;
-      case Anomaly::future_read:
-        story_.text = fmt::format("{} read {} in {} before it wrote that itself.", first, read, where);
-        break;
-      case Anomaly::reordered_appends:
-        story_.text = fmt::format("{0} read {1} in {2} without {3} in front of it, although {4} appended {3} first.",
-                                  first, read, where, list(oddity.expected), second);
-        break;
-      case Anomaly::internal:
-        story_.text = fmt::format(
-            "{} read {} in {}, although by what it had read and written before, {} must {} there.", first,
-            oddity.read.empty() ? "nothing" : read, where, oddity.expected.empty() ? "nothing" : list(oddity.expected),
-            oddity.expected.size() == 1 ? "stand" : "have stood");
-        break;
-      case Anomaly::incompatible_order:
-        story_.text = fmt::format(
-            "{} was read as [{}], and otherwise by others: neither list is the begin of the other, "
-            "although elements were only appended.",
-            where, read);
-        break;
-      case Anomaly::cyclic_versions:
-        story_.text = fmt::format("{} must have held {} before {}, and {} before {}.", where, list(oddity.expected),
-                                  read, read, list(oddity.expected));
-        break;
-      case Anomaly::lost_update:
-        story_.text = fmt::format(
-            "{} and {} both read {} from {} and then replaced it, each without seeing what the other "
-            "wrote: one of the updates is lost.",
-            second, first, read, where);
-        break;
-      default:
-        break;
-    }
-    return std::move(story_);
-  }
-
-  Story tell(const Impossible& impossible) {
-    std::vector<std::string> who;
-    for (const TransactionId id : impossible.transactions) who.push_back(name(id));
-    if (who.size() > most_named) who.resize(most_named), who.emplace_back("...");
-    story_.text = fmt::format(
-        "In whatever order the writes of {} took effect, one of them must have come before itself: "
-        "every order was tried. Without any one of them there would be an order.",
-        fmt::join(who, ", "));
-    return std::move(story_);
-  }
-
-  const JudgedTransactions& judged_;
-  const TransactionEvents& events_;
-  Story story_;
-};
+// No anomaly of their own is looked for, so these are known to hold only if a stronger one does.
+bool is_unchecked(Consistency model) {
+  using enum Consistency;
+  return model == monotonic_view || model == monotonic_snapshot_read || model == monotonic_atomic_view ||
+         model == prefix || model == parallel_snapshot_isolation || model == forward_consistent_view;
+}
 
 }  // namespace
 
@@ -296,6 +170,10 @@ struct TransactionCheck::State {
       finding.summary =
           fmt::format("nothing speaks against {}, but no order of the {} was found that would prove it; {}", promised,
                       count, holds_in_words());
+    } else if (is_unchecked(promise.model) && (holding() & stronger_than(promise.model)).none()) {
+      finding.verdict = Verdict::unknown;
+      finding.summary =
+          fmt::format("{} is not checked by itself, and no stronger promise holds; {}", promised, holds_in_words());
     } else {
       const std::vector<Consistency> strongest = strongest_of(holding());
       const bool is_strongest = std::find(strongest.begin(), strongest.end(), promise.model) != strongest.end();
@@ -311,13 +189,13 @@ struct TransactionCheck::State {
   }
 
   Witness witness_for(Anomaly anomaly, const History& history) const {
-    const Story story = Teller(*judged, events).tell(anomaly);
+    const Story story = story_of(anomaly, *judged, events);
     std::vector<OperationPlace> places;
     for (const TransactionId id : story.transactions) {
       places.push_back({.call = judged->log.called(id), .completion = judged->log.returned(id)});
     }
     std::string who;
-    for (std::size_t i = 0; i < places.size() && i < most_named; ++i) {
+    for (std::size_t i = 0; i < places.size() && i < Story::most_named; ++i) {
       who += fmt::format("{}T{} is {}",
                          i == 0                   ? ""
                          : i + 1 == places.size() ? " and "

@@ -54,11 +54,30 @@ TEST(TransactionCheck, NamesWhoShowsThatOneValueReplacedAnother) {
 }
 
 TEST(TransactionCheck, ShowsTransactionsThatNoOrderExplains) {
-  const Finding finding = finding_of(at_once({"wx1 wy1", "wx2 wy2", "rx1 ry2", "rx2 ry1", "wz1"}));
+  const Finding finding = finding_of(at_once({"wx1 wy1 rz-", "wx2 wz1 ry-", "wq1"}), Consistency::snapshot_isolation);
   EXPECT_EQ(finding.verdict, Verdict::invalid);
   ASSERT_TRUE(finding.witness);
   EXPECT_THAT(finding.witness->explanation, HasSubstr("every order was tried"));
-  EXPECT_LE(finding.witness->operations.size(), 8U);
+  EXPECT_LE(finding.witness->operations.size(), 4U);
+}
+
+TEST(TransactionCheck, SaysWhoHadSeenTheWriteThatItMissed) {
+  const Finding finding = finding_of(at_once({"wx1", "rx1 wx2 wy1", "ry1 wz1", "rz1 rx1"}), Consistency::causal);
+  EXPECT_THAT(finding.summary, HasSubstr("not causal: causality-violation"));
+  EXPECT_THAT(finding.summary, HasSubstr("strong-session-read-atomic"));
+  ASSERT_TRUE(finding.witness);
+  EXPECT_THAT(finding.witness->explanation,
+              HasSubstr("T3 read T1's 1 from x and not T2's 2, although it had seen T2: T4 read 1 from y, which T2 "
+                        "wrote; T3 read 1 from z, which T4 wrote."));
+  EXPECT_EQ(finding.witness->confirmed, true);
+}
+
+TEST(TransactionCheck, CallsNoPromiseKeptThatItDoesNotCheck) {
+  const History fork = at_once({"ax1", "ay1", "rx[1] ry[]", "ry[1] rx[]"});
+  EXPECT_EQ(finding_of(fork, Consistency::causal).verdict, Verdict::valid);
+  EXPECT_EQ(finding_of(fork, Consistency::monotonic_atomic_view).verdict, Verdict::valid) << "causal implies it";
+  EXPECT_EQ(finding_of(fork, Consistency::prefix).verdict, Verdict::unknown);
+  EXPECT_EQ(finding_of(at_once({"ax1 ay1", "rx[1] ry[]"}), Consistency::read_atomic).verdict, Verdict::invalid);
 }
 
 TEST(CycleProof, TakesNothingThatTheEventsDoNotShow) {

@@ -43,6 +43,15 @@ def expected(row: dict[str, str], promise: str) -> set[str]:
     return {row[promise]}
 
 
+def published_by_awdit(row: dict[str, str]) -> dict[str, set[str]]:
+    """From "AWDIT (...): read-committed valid, read-atomic and causal invalid"; sessions count there."""
+    if not row["published"].startswith("AWDIT"):
+        return {}
+    levels = ("read-atomic", "causal")
+    verdicts = {level: re.search(level + r".*?\b(valid|invalid)", row["published"]) for level in levels}
+    return {f"strong-session-{level}": {found[1]} for level, found in verdicts.items() if found}
+
+
 def main() -> int:
     ordeal, folder = sys.argv[1], Path(sys.argv[2])
     if not (folder / "cases.tsv").is_file():
@@ -52,12 +61,13 @@ def main() -> int:
     with open(folder / "cases.tsv", encoding="utf-8", newline="") as table:
         for row in csv.DictReader(table, delimiter="\t"):
             of_transactions = row["workload"] in ("rw-register", "list-append")
-            for promise in PROMISES if of_transactions else PROMISES[-1:]:
+            answers = {promise: expected(row, promise) for promise in (PROMISES if of_transactions else PROMISES[-1:])}
+            for promise, answer in (answers | published_by_awdit(row)).items():
                 flags = flags_of(row["options"]) + (["--consistency-model", promise] if of_transactions else [])
                 verdict = judge(ordeal, folder / "cases" / row["file"], flags)
-                if verdict not in expected(row, promise):
+                if verdict not in answer:
                     wrong += 1
-                    print(f"{row['file']} {' '.join(flags)}: {verdict}, not {' or '.join(expected(row, promise))}")
+                    print(f"{row['file']} {' '.join(flags)}: {verdict}, not {' or '.join(answer)}")
     return 1 if wrong else 0
 
 
