@@ -15,6 +15,17 @@ from pathlib import Path
 SKIPPED = 77
 PROMISES = ("read-committed", "snapshot-isolation", "serializable", "strict-serializable")
 VERDICTS = {0: "valid", 1: "invalid", 2: "unknown"}
+NO_EDGE = "Elle finds no dependency at all and says unknown; nothing breaks the promise, so it is valid"
+# Every history of which some verdict is not Elle's, and why.
+UNLIKE_ELLE = {
+    "rw-read-doesn-t-return-what-was-just-been-written.edn": NO_EDGE,
+    "rw-internal.edn": NO_EDGE,
+    "rw-lost-update.edn": NO_EDGE,
+    "long-fork-two-writes.edn": "Jepsen's long-fork gives up on a key that is written twice; here it is judged",
+    "issue-cli-47.edn": "after two writes have returned, one read shows each: whichever came first, a read is stale",
+    "awdit-causal-long-fork.edn": "a long fork in every order of the writes, of which Elle infers none",
+    "awdit-read-atomic-generated-l4e10sqrt.edn": "not even causal, as AWDIT says; Elle infers no order of the writes",
+}
 
 
 def flags_of(options: str) -> list[str]:
@@ -58,6 +69,7 @@ def main() -> int:
         print(f"skipped: no {folder / 'cases.tsv'}")
         return SKIPPED
     wrong = 0
+    unlike_elle: set[str] = set()
     with open(folder / "cases.tsv", encoding="utf-8", newline="") as table:
         for row in csv.DictReader(table, delimiter="\t"):
             of_transactions = row["workload"] in ("rw-register", "list-append")
@@ -65,9 +77,14 @@ def main() -> int:
             for promise, answer in (answers | published_by_awdit(row)).items():
                 flags = flags_of(row["options"]) + (["--consistency-model", promise] if of_transactions else [])
                 verdict = judge(ordeal, folder / "cases" / row["file"], flags)
+                if verdict != row.get(promise, verdict):
+                    unlike_elle.add(row["file"])
                 if verdict not in answer:
                     wrong += 1
                     print(f"{row['file']} {' '.join(flags)}: {verdict}, not {' or '.join(answer)}")
+    for name in sorted(unlike_elle ^ UNLIKE_ELLE.keys()):
+        wrong += 1
+        print(f"{name}: " + ("is as Elle says now" if name in UNLIKE_ELLE else "is not as Elle says; explain why"))
     return 1 if wrong else 0
 
 
