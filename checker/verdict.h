@@ -62,6 +62,10 @@ struct Witness {
   // unknown.
   std::vector<std::uint64_t> order = {};
   std::optional<Contradiction> blocks = {};  // if two values contradict each other
+  // Of transactions: Event::index of the calls of those that the explanation names T1, T2, ...; and if the first of
+  // them form a cycle, for each of these why it must come before the next, and the last before T1.
+  std::vector<std::uint64_t> transactions = {};
+  std::vector<std::string> cycle = {};
   // Whether algorithms that share nothing with the engines agree; nullopt: they could not tell.
   std::optional<bool> confirmed = {};
 };

@@ -51,6 +51,7 @@ class Teller {
       const std::string why =
           step.why == Dependency::seen ? reason_for(judged_, step, *sight++, names) : reason_for(judged_, step, names);
       reasons += fmt::format("{} must come before {}, because {}. ", from, to, why);
+      story_.reasons.push_back(why);
     }
     story_.text = reasons + "So none of them can have been the first.";
     story_.cycle = cycle.steps;

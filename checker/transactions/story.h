@@ -18,6 +18,7 @@ struct Story {
   std::vector<TransactionId> transactions;  // named T1, T2, ... in the paragraph
   std::string text;
   std::vector<CycleStep> cycle;
+  std::vector<std::string> reasons;  // for each step of the cycle
 };
 
 // Empty if the judgement has no such anomaly.

@@ -213,6 +213,7 @@ struct TransactionCheck::State {
     if (last != places.end()) places.erase(last);
     Witness witness = witness_of(history, std::nullopt, culprit, std::move(places),
                                  story.text + (who.empty() ? "" : " " + who + "."));
+    for (const TransactionId id : story.transactions) witness.transactions.push_back(judged->log.called(id));
     if (history.empty() || story.cycle.empty()) return witness;
     std::vector<ShownStep> steps;
     bool recorded = true;
@@ -220,7 +221,9 @@ struct TransactionCheck::State {
       recorded = recorded && judged->log.was_recorded(step.from);
       steps.push_back({.from = judged->log.called(step.from), .to = judged->log.called(step.to), .why = step.why});
     }
-    if (recorded) witness.confirmed = !unproven(witness.operations, steps);
+    if (!recorded) return witness;
+    witness.cycle = story.reasons;
+    witness.confirmed = !unproven(witness.operations, steps);
     return witness;
   }
 };

@@ -44,6 +44,8 @@ ordeal_library(harness_report
     witness_list.cc
     witness_text.cc
     witness_timeline.cc
+    witness_cycle.cc
+    accesses.cc
   LINK checker checker_formats nemesis_plan Boost::json)
 
 if(ORDEAL_TESTS)
@@ -83,6 +85,7 @@ ordeal_test(harness_report_test
     time_slices_test.cc
     witness_json_test.cc
     witness_timeline_test.cc
+    witness_cycle_test.cc
   LINK harness_report_testing)
 if(TARGET harness_report_test)
   target_compile_definitions(harness_report_test PRIVATE FAILURES="${CMAKE_CURRENT_SOURCE_DIR}/testdata/failures.jsonl")

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <variant>
 
+#include "harness/report/accesses.h"
 #include "harness/report/terminal_text.h"
 
 namespace ordeal::harness {
@@ -44,6 +45,15 @@ struct Writer {
     return text + "}";
   }
 };
+
+// Joins the calls or the answers of a transaction.
+std::string accesses_text(const std::vector<AccessText>& accesses, std::string AccessText::*part) {
+  std::string text;
+  for (const AccessText& access : accesses) {
+    if (!(access.*part).empty()) text += (text.empty() ? "" : ", ") + access.*part;
+  }
+  return elided(text, widest_value);
+}
 
 }  // namespace
 
@@ -86,6 +96,8 @@ std::string call_text(const PairedOperation& operation) {
   const std::string f = printable(call.f);
   // What a return without a call carries is its result, not its argument.
   if (operation.call == nullptr && f == "read") return f;
+  if (const auto accesses = accesses_of(operation); !accesses.empty())
+    return f + " " + accesses_text(accesses, &AccessText::call);
   const auto* pair = call.value.get_if<checker::List>();
   if (f == "cas" && pair != nullptr && pair->size() == 2) {
     return fmt::format("cas {} to {}", value_text((*pair)[0]), value_text((*pair)[1]));
@@ -111,6 +123,10 @@ std::string outcome_text(const PairedOperation& operation) {
   const Event& completion = *operation.completion;
   if (completion.type == EventType::ok) {
     if (const auto count = count_text(completion)) return *count;
+    if (const auto accesses = accesses_of(operation); !accesses.empty()) {
+      const std::string answers = accesses_text(accesses, &AccessText::answer);
+      return answers.empty() ? "ok" : answers;
+    }
     const bool news = !completion.value.is_nil() && completion.value != operation.first().value;
     const bool takes = completion.f == "read" || completion.f == "dequeue";  // nil is an answer, too
     return takes || news ? value_text(completion.value) : "ok";

@@ -18,6 +18,7 @@
 #include "harness/report/report_tables.h"
 #include "harness/report/run_chart.h"
 #include "harness/report/verdict_words.h"
+#include "harness/report/witness_cycle.h"
 #include "harness/report/witness_timeline.h"
 
 namespace ordeal::harness {
@@ -94,8 +95,9 @@ std::string witness_part(const checker::Witness& witness, const std::string& id)
     states = "<h3>What was still possible just before, and why it does not help</h3>\n<ul>\n" + states + "</ul>\n";
   }
   return fmt::format(
-      "<div class=\"witness\">\n<p class=\"explanation\">{}</p>\n<h3>The operations that matter{}</h3>\n{}{}</div>\n",
-      shown(witness.explanation, longest_text), key, witness_timeline(witness, id), states);
+      "<div class=\"witness\">\n<p class=\"explanation\">{}</p>\n{}<h3>The operations that matter{}</h3>\n{}{}</div>\n",
+      shown(witness.explanation, longest_text), witness_cycle(witness, id + "-cycle"), key,
+      witness_timeline(witness, id), states);
 }
 
 std::string finding_part(const Finding& finding, std::size_t number) {

@@ -57,6 +57,7 @@ svg .axis, svg .small { fill: var(--soft); } svg .panel-name { font-size: 12px; 
 .bar.failed { fill: var(--card); stroke: var(--soft); }
 .bar.open { fill: var(--amber); fill-opacity: .18; stroke: var(--amber); stroke-dasharray: 6 4; }
 .bar.culprit { fill: var(--red); fill-opacity: .25; stroke: var(--red); stroke-width: 3; }
+.arrow { fill: none; stroke: var(--red); stroke-width: 2; }
 .verdict-line { stroke: var(--red); stroke-width: 2; stroke-dasharray: 5 3; } svg .culprit-text { fill: var(--red); font-weight: 600; }
 .phase { fill: var(--row); stroke: var(--card); stroke-width: 2; } .phase.load { fill: var(--blue); fill-opacity: .16; }
 .fault { rx: 3; fill-opacity: .3; stroke-width: 1.2; --hue: var(--soft); fill: var(--hue); stroke: var(--hue); }

@@ -36,6 +36,8 @@ void for_each_field(auto&& field) {
     field("begins", &Witness::begins);
     field("order", &Witness::order);
     field("blocks", &Witness::blocks);
+    field("transactions", &Witness::transactions);
+    field("cycle", &Witness::cycle);
     field("confirmed", &Witness::confirmed);
   } else if constexpr (std::is_same_v<T, Finding>) {
     field("check", &Finding::check);

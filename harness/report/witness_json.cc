@@ -42,7 +42,8 @@ constexpr std::size_t most_objects_in_text = 200;
 }  // namespace
 
 json::object witness_json(const checker::Witness& witness) {
-  json::array states, operations;
+  json::array states, operations, cycle;
+  for (const std::string& reason : witness.cycle) cycle.push_back(text(reason));
   for (const checker::LastState& state : witness.states) {
     states.push_back(
         json::object{{"state", text(state.state)}, {"pending", text(state.pending)}, {"why_not", text(state.why_not)}});
@@ -60,6 +61,8 @@ json::object witness_json(const checker::Witness& witness) {
       {"begins", text(witness.begins)},
       {"order", indices(witness.order)},
       {"blocks", blocks_value(witness.blocks)},
+      {"transactions", indices(witness.transactions)},
+      {"cycle", std::move(cycle)},
       {"confirmed", witness.confirmed.has_value() ? json::value(*witness.confirmed) : json::value(nullptr)}};
 }
 

@@ -12,6 +12,8 @@
 //    "begins": "",                                   where they begin, if not with the initial state
 //    "order": [0, 2],                                calls of all but the culprit, in an order that would be right
 //    "blocks": {"values": ["1", "2"], "operations": [0, 2, 4], "sentence": "1 was there before 2: ..."},   or null
+//    "transactions": [0, 1],                         calls of those that the explanation names T1, T2, ...
+//    "cycle": ["T2 read 1 from x, ...", "..."],      why T1 must come before T2, and so on until T1
 //    "confirmed": true}                              by algorithms that share nothing with the engines; null: not asked
 //
 // EVENT is an event as a line of history.jsonl has it. Fields may be added; none changes its meaning.

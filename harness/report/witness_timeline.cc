@@ -13,6 +13,7 @@
 #include "harness/report/quantities.h"
 #include "harness/report/svg.h"
 #include "harness/report/terminal_text.h"
+#include "harness/report/witness_cycle.h"
 #include "harness/report/witness_list.h"
 #include "harness/report/witness_text.h"
 
@@ -246,6 +247,7 @@ text { fill: var(--ink); font-size: 11px; } .title { font-size: 17px; font-weigh
 .bar.failed { fill: var(--page); stroke: var(--soft); }
 .bar.open { fill: var(--amber); fill-opacity: .18; stroke: var(--amber); stroke-dasharray: 6 4; }
 .bar.culprit { fill: var(--red); fill-opacity: .25; stroke: var(--red); stroke-width: 3; }
+.arrow { fill: none; stroke: var(--red); stroke-width: 2; }
 .verdict-line { stroke: var(--red); stroke-width: 2; stroke-dasharray: 5 3; } .culprit-text { fill: var(--red); font-weight: 600; }
 )css";
 
@@ -265,21 +267,26 @@ std::string witness_timeline(const Witness& witness, const std::string& id) {
 std::string witness_svg(const Witness& witness) {
   const std::string key = witness.key.has_value() ? "Key " + elided(printable(*witness.key), 40) : "The history";
   const double lines_top = 52;
-  Picture picture = draw(witness, lines_top);
+  const CyclePicture cycle = draw_cycle(witness, lines_top);
+  Picture picture = draw(witness, std::max(lines_top, cycle.height));
   Svg page;
   page.rect(0, 0, std::max(picture.width, narrowest), 1e5, "page");
-  page.text(10, 24, "title", key + " is not linearizable");
-  page.text(10, 42, "axis",
-            fmt::format("The shortest impossible prefix ends with event {} and has {} of the key.",
-                        witness.completion.index, counted(witness.prefix_operations, "operation")));
+  // Only the search for a linearization finds a prefix.
+  page.text(10, 24, "title", key + (witness.prefix_operations > 0 ? " is not linearizable" : " breaks its promise"));
+  if (witness.prefix_operations > 0) {
+    page.text(10, 42, "axis",
+              fmt::format("The shortest impossible prefix ends with event {} and has {} of the key.",
+                          witness.completion.index, counted(witness.prefix_operations, "operation")));
+  }
   double y = picture.height + 10;
   const auto paragraph = [&](const std::string& words, const char* style) {
-    for (const std::string& line : wrapped(printable(words), 150)) page.text(10, y += 17, style, line);
+    for (const std::string& line : wrapped(printable(words), 140)) page.text(10, y += 17, style, line);
     y += 6;
   };
   paragraph(elided(witness.explanation, 4000), "words");
   for (const std::string& state : witness.last_states) paragraph("• " + elided(state, 600), "words");
   paragraph(picture.caption, "axis");
+  page.append(cycle.svg);
   page.append(picture.svg);
   const std::string svg =
       page.finish("witness", std::max(picture.width, narrowest), y + 12, picture_name, picture.spoken);
