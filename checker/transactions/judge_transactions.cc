@@ -136,7 +136,7 @@ class TransactionJudge {
       add(Anomaly::cyclic_versions);
       judgement_.oddities.push_back({.anomaly = Anomaly::cyclic_versions,
                                      .object = one.object,
-                                     .transactions = {},
+                                     .transactions = concerned_with(one),
                                      .expected = {versions_.value(one.one)},
                                      .read = {versions_.value(one.other)}});
     }
@@ -153,6 +153,16 @@ class TransactionJudge {
     ask_for_orders(dependencies, observed(), PromisedOrder::none, false);
     ask_for_orders(dependencies, observed(), PromisedOrder::session, false);
     ask_for_orders(in_real_time, observed(), PromisedOrder::real_time, false);
+  }
+
+  // Who wrote the two versions, and who read each of them last.
+  std::vector<TransactionId> concerned_with(const RegisterOrder::Contradiction& contradiction) const {
+    std::vector<TransactionId> concerned;
+    for (const Version version : {contradiction.one, contradiction.other}) {
+      concerned.push_back(versions_.writer(version));
+      if (!versions_.readers(version).empty()) concerned.push_back(versions_.readers(version).back());
+    }
+    return concerned;
   }
 
   // Whether each register was written at most once, so that its value came after the initial one.

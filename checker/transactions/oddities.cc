@@ -44,7 +44,6 @@ class Finder {
 
   void look_at(ObjectId id) {
     const Versions::Object& object = versions_.objects()[id];
-    for (const std::vector<Atom>& other : log_.other_lists(id)) add(Anomaly::incompatible_order, id, {}, other);
     // Whoever reads an element of a list also reads everything before it.
     Version odd = no_version;
     for (Version version = object.first + 1; version <= object.last_ordered(); ++version) {

@@ -61,7 +61,7 @@ class Teller {
   std::string list(const std::vector<Atom>& values) const {
     std::vector<std::string> texts;
     for (const Atom value : values) texts.push_back(events_.text(value));
-    if (texts.size() > Story::most_named) texts.erase(texts.begin() + 1, texts.end() - Story::most_named + 1);
+    if (texts.size() > Story::most_named) *texts.erase(texts.begin() + 1, texts.end() - Story::most_named + 1) = "...";
     return fmt::format("{}", fmt::join(texts, ", "));
   }
 
@@ -76,7 +76,7 @@ class Teller {
         story_.text = fmt::format("{} read {} in {}, which nobody had written there.", first, read, where);
         break;
       case Anomaly::duplicate_elements:
-        story_.text = fmt::format("{} was read with {} in it twice, which was appended once.", where, read);
+        story_.text = fmt::format("{} read {} with {} in it twice, which was appended once.", first, where, read);
         break;
       case Anomaly::g1a:
         story_.text =
@@ -108,9 +108,8 @@ class Teller {
         break;
       case Anomaly::incompatible_order:
         story_.text = fmt::format(
-            "{} was read as [{}], and otherwise by others: neither list is the begin of the other, "
-            "although elements were only appended.",
-            where, read);
+            "{} read {} as beginning with [{}], and {} as beginning with [{}], although elements were only appended.",
+            first, where, read, second, list(oddity.expected));
         break;
       case Anomaly::cyclic_versions:
         story_.text = fmt::format("{} must have held {} before {}, and {} before {}.", where, list(oddity.expected),

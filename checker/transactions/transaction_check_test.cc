@@ -61,6 +61,23 @@ TEST(TransactionCheck, ShowsTransactionsThatNoOrderExplains) {
   EXPECT_LE(finding.witness->operations.size(), 4U);
 }
 
+TEST(TransactionCheck, NamesWhoReadAListThatCannotBe) {
+  const struct {
+    History history;
+    const char* words;
+    std::size_t events;
+  } cases[] = {
+      {at_once({"ax1", "ax2", "ax3", "rx[1 2 3]", "rx[1 3]"}),
+       "T1 read x as beginning with [1, 3], and T2 as beginning with [1, 2]", 4},
+      {at_once({"ax1", "ax2", "rx[1]", "rx[1 2 1]"}), "T1 read x with 1 in it twice", 2},
+  };
+  for (const auto& one : cases) {
+    const Witness witness = finding_of(one.history).witness.value();
+    EXPECT_THAT(witness.explanation, HasSubstr(one.words));
+    EXPECT_EQ(witness.operations.size(), one.events);
+  }
+}
+
 TEST(TransactionCheck, SaysWhoHadSeenTheWriteThatItMissed) {
   const Finding finding = finding_of(at_once({"wx1", "rx1 wx2 wy1", "ry1 wz1", "rz1 rx1"}), Consistency::causal);
   EXPECT_THAT(finding.summary, HasSubstr("not causal: causality-violation"));

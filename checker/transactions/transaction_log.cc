@@ -69,6 +69,7 @@ TransactionLog::Reading TransactionLog::read(ObjectId id, std::span<const Atom> 
   if (!std::equal(list.begin(), list.begin() + static_cast<std::ptrdiff_t>(shared), longest.begin())) {
     return read_otherwise(id, list);
   }
+  if (list.size() > shared) objects_[id].list_reader = static_cast<TransactionId>(size() - 1);
   longest.insert(longest.end(), list.begin() + static_cast<std::ptrdiff_t>(shared), list.end());
   return {.length = static_cast<std::uint32_t>(list.size())};
 }
@@ -77,6 +78,15 @@ TransactionLog::Reading TransactionLog::read(ObjectId id, std::span<const Atom> 
 TransactionLog::Reading TransactionLog::read_otherwise(ObjectId id, std::span<const Atom> list) {
   std::vector<std::vector<Atom>>& others = others_[id];
   const auto length = static_cast<std::uint32_t>(list.size());
+  if (others.empty()) {
+    const Object& object = objects_[id];
+    const auto [here, there] = std::ranges::mismatch(list, object.list);
+    oddities_.push_back({.anomaly = Anomaly::incompatible_order,
+                         .object = id,
+                         .transactions = {static_cast<TransactionId>(size() - 1), object.list_reader},
+                         .expected = {object.list.begin(), there + 1},
+                         .read = {list.begin(), here + 1}});
+  }
   for (std::size_t i = 0; i < others.size(); ++i) {
     if (is_begin(list, others[i])) return {.length = length, .list = static_cast<std::uint32_t>(i) + 1};
   }

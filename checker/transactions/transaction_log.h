@@ -96,6 +96,7 @@ class TransactionLog {
   bool is_register(ObjectId object) const { return objects_[object].written; }
   bool is_list(ObjectId object) const { return objects_[object].appended; }
   const std::vector<Atom>& list(ObjectId object) const { return objects_[object].list; }
+  TransactionId list_reader(ObjectId object) const { return objects_[object].list_reader; }  // one that read all of it
   // The lists that were read from it but are no prefix of the longest; `Reading::list` counts them from 1.
   std::span<const std::vector<Atom>> other_lists(ObjectId object) const;
 
@@ -111,7 +112,7 @@ class TransactionLog {
   };
   struct Object {
     std::vector<Atom> list;  // the longest one that was read
-    TransactionId last_touched = nobody;
+    TransactionId list_reader = nobody, last_touched = nobody;
     bool appended = false, written = false;
   };
 

@@ -54,8 +54,10 @@ std::vector<Versions::Numbered> Versions::number(TransactionLog& log) {
     for (std::uint32_t i = 0; i < list.size(); ++i) {
       std::uint32_t& number = numbers.at(id, list[i]);
       if (number != 0) {
-        oddities_.push_back(
-            {.anomaly = Anomaly::duplicate_elements, .object = id, .transactions = {}, .read = {list[i]}});
+        oddities_.push_back({.anomaly = Anomaly::duplicate_elements,
+                             .object = id,
+                             .transactions = {log.list_reader(id)},
+                             .read = {list[i]}});
         further.push_back({.object = id, .number = i + 1, .value = list[i], .same_as = number});
       } else {
         number = i + 1;
