@@ -26,9 +26,38 @@ bool take_string(const char*& at, std::string_view& text) {
   return *at++ == '"';
 }
 
+// Seven letters at most, as word_at() reads them.
+constexpr std::uint64_t word_of(std::string_view letters) {
+  std::uint64_t word = 0;
+  for (std::size_t i = letters.size(); i-- > 0;) word = word << 8 | static_cast<unsigned char>(letters[i]);
+  return word;
+}
+
+// Tells the names that every line has by one comparison. `name` lies within the line.
+EventField field_named(std::string_view name) {
+  switch (name.size() < 8 ? front_of(word_at(name.data()), static_cast<unsigned>(name.size())) : 0) {
+    case word_of("index"):
+      return EventField::index;
+    case word_of("process"):
+      return EventField::process;
+    case word_of("type"):
+      return EventField::type;
+    case word_of("f"):
+      return EventField::f;
+    case word_of("value"):
+      return EventField::value;
+    default:
+      return event_field_named(name);
+  }
+}
+
 bool take_number(const char*& at, std::uint64_t& number) {
   at = scan_digits(at, number);
   return at != nullptr && *at != '.' && (*at | 0x20) != 'e';
+}
+
+[[gnu::noinline]] Atom atom_of(std::string_view text, Vocabulary& vocabulary) {
+  return vocabulary.atom(std::string(text));
 }
 
 bool take_scalar(const char*& at, Atom& atom, Vocabulary& vocabulary) {
@@ -36,7 +65,7 @@ bool take_scalar(const char*& at, Atom& atom, Vocabulary& vocabulary) {
   std::string_view text;
   if (*at == '"') {
     if (!take_string(at, text)) return false;
-    atom = vocabulary.atom(std::string(text));
+    atom = atom_of(text, vocabulary);
   } else if (std::string_view(at, 4) == "null") {
     atom = Atom();
     at += 4;
@@ -98,7 +127,9 @@ const char* JsonTransactions::scan_accesses(const char* at, Vocabulary& vocabula
   }
 }
 
-const char* JsonTransactions::scan(const char* at, PlainTransaction& transaction, Vocabulary& vocabulary) {
+// Flattened, so that `at` stays in a register.
+[[gnu::flatten]] const char* JsonTransactions::scan(const char* at, PlainTransaction& transaction,
+                                                    Vocabulary& vocabulary) {
   accesses_.clear();
   lists_.clear();
   elements_.clear();
@@ -111,7 +142,7 @@ const char* JsonTransactions::scan(const char* at, PlainTransaction& transaction
     std::uint64_t number = 0;
     if (!take_string(at, name) || *at != ':') return nullptr;
     at = skip_blank(at + 1);
-    const EventField field = event_field_named(name);
+    const EventField field = field_named(name);
     const unsigned bit = 1U << static_cast<unsigned>(field);
     if (field == EventField::none || (seen & bit) != 0) return nullptr;
     seen |= bit;

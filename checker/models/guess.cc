@@ -208,7 +208,7 @@ JudgeGuess JudgeGuesser::guess_with_adds(const Functions& saw) const {
 
 // For transactions on registers: it must be clear who wrote each value that was read, or only a search can judge.
 JudgeGuess JudgeGuesser::guess_transactions() const {
-  if (asked_.appends || written_.appends) return chosen("txn", "it appends to lists in transactions");
+  if (saw_appends_in_transactions()) return chosen("txn", "it appends to lists in transactions");
   if (inserts_only_ && reads_groups_ && !written_accesses_.empty() && !writes_twice_) {
     return chosen("long-fork", "it writes each register once, and reads several at a time");
   }
@@ -288,6 +288,8 @@ JudgeGuess guess_judge(EventSource& source) {
        batch = source.next()) {
     for (const CompactEvent& event : batch) guesser.see(event, source.vocabulary());
     seen += batch.size();
+    // Lists take long to read, and no later event makes another judge fit them.
+    if (seen >= enough_events / 10 && guesser.saw_appends_in_transactions()) break;
   }
   const JudgeGuess guess = guesser.guess(source.vocabulary());
   source.rewind();

@@ -30,6 +30,7 @@ class JudgeGuesser {
  public:
   void see(const CompactEvent& event, const Vocabulary& vocabulary);
   JudgeGuess guess(const Vocabulary& vocabulary) const;
+  bool saw_appends_in_transactions() const { return asked_.appends || written_.appends; }
 
  private:
   struct Shapes {  // of the values that were seen
