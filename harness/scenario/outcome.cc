@@ -65,6 +65,10 @@ bool may_be_asked_again(const Expectation& expectation, const Event& completion)
   return completion.type == EventType::fail || (completion.type == EventType::info && completion.f == "write");
 }
 
+bool is_asked_again(const Expectation& expectation, const Event& completion, int attempts, bool time_is_up) {
+  return may_be_asked_again(expectation, completion) && (attempts == 1 || !time_is_up);
+}
+
 StepOutcome judge_return(const Expectation& expectation, const Event& completion) {
   const bool expected = std::ranges::find(expectation.types, completion.type) != expectation.types.end();
   if (!expected) {

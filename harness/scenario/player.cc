@@ -244,10 +244,10 @@ StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
   // A search does not know who will still lead, so it waits at no single node for long.
   const bool asks_any_leader = searches_ && call.f == "write" && world_.target.leader;
   if (asks_any_leader) call.timeout = std::min<Clock::duration>(call.timeout, 2s);
-  for (;;) {
+  for (int attempts = 1;; ++attempts) {
     send(as, call);
     const checker::Event completion = callers_.answer(as);
-    if (!may_be_asked_again(invoke.expectation, completion) || Clock::now() > deadline || world_.interrupted()) {
+    if (!is_asked_again(invoke.expectation, completion, attempts, Clock::now() > deadline) || world_.interrupted()) {
       return judge_return(invoke.expectation, completion);
     }
     if (completion.error == not_leader || asks_any_leader) {

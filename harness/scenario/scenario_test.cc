@@ -387,6 +387,14 @@ TEST(StepOutcome, IsAskedForAgainUnlessItCouldHappenTwice) {
   EXPECT_FALSE(may_be_asked_again(none, completion(EventType::fail, "write", 7, "no_leader")));
 }
 
+TEST(StepOutcome, OfOneRequestThatWasLostIsNotTheLastWord) {
+  const checker::Event lost = completion(EventType::fail, "read", 7, "timeout");
+  EXPECT_TRUE(is_asked_again({}, lost, 1, /*time_is_up=*/true));
+  EXPECT_FALSE(is_asked_again({}, lost, 2, /*time_is_up=*/true));
+  EXPECT_TRUE(is_asked_again({}, lost, 2, /*time_is_up=*/false));
+  EXPECT_FALSE(is_asked_again({}, completion(EventType::info, "cas", 7, "timeout"), 1, /*time_is_up=*/true));
+}
+
 TEST(StepOutcome, WhatTheTargetDoesNotTellIsSkippedByAnAssertionAndProvesNothingWhenItIsWaitedFor) {
   const Judged lacking{.lacking = "no field"};
   EXPECT_EQ(judge_assertion(lacking).result, StepResult::skipped);
