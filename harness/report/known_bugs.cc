@@ -226,8 +226,11 @@ std::string known_bug(const StatusConflict& conflict, const TimeInQuestion& time
           "what a process wrote survives its end, synced or not. To confirm it, play the same plan with `kill` alone.",
           node);
     case StatusConflict::Kind::two_leaders:
-      if (const FaultSpan* power = last_that_took_from("", time, around)) {
-        return unsynced(*power, "a vote was answered");
+      if (last_that_took_from("", time, around) != nullptr) {
+        // A power failure ends the process, too, so what it took need not be the cause.
+        return "It looks as if a node voted for both, having forgotten its vote in a power failure. Either the vote is "
+               "not saved or not read again, or it was answered before it was synced. To tell which, play the same "
+               "plan with `kill` in the place of `power-failure`: it finds only the former.";
       }
       if (restarted.empty()) {
         return "It looks as if a node voted twice in one term, or a candidate took less than a majority for one. To "

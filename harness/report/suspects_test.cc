@@ -230,7 +230,7 @@ TEST(Suspects, OfTwoLeadersInATermAreTheNodesThatMayHaveVotedTwice) {
   EXPECT_THAT(first({.exits = {end_of("n3", 13s)}}), HasSubstr("n3 restarted in between"));
   EXPECT_THAT(first({}), HasSubstr("a node voted twice in one term"));
   EXPECT_THAT(first({.faults = {fault("power-failure", 13s, 14s, true, lost_bytes)}}),
-              HasSubstr("a vote was answered before it was synced"));
+              AllOf(HasSubstr("the vote is not saved"), HasSubstr("answered before it was synced")));
 }
 
 TEST(Suspects, OfStatesThatDifferAreWhoeverWasElectedOrGotASnapshotInBetween) {
