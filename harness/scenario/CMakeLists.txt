@@ -5,7 +5,7 @@ ordeal_library(harness_scenario
           varied_scenario.cc wire.cc
   LINK harness_run harness_config harness_cluster harness_sandbox nemesis_inject nemesis_plan)
 ordeal_test(harness_scenario_test
-  SOURCES condition_test.cc scenario_test.cc stage_test.cc
+  SOURCES condition_test.cc drawn_scenario_test.cc outcome_test.cc scenario_test.cc stage_test.cc
   LINK harness_scenario harness_mutants)
 ordeal_test(harness_scenario_command_test
   SOURCES scenario_command_test.cc

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdint>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -11,16 +10,14 @@
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/mutants/mutant_folder.h"
-#include "harness/scenario/drawn_scenario.h"
 #include "harness/scenario/faults.h"
-#include "harness/scenario/outcome.h"
-#include "harness/scenario/varied_scenario.h"
 
 namespace ordeal::harness {
 namespace {
 
-using checker::EventType;
-using checker::Verdict;
+using nemesis::ClockChange;
+using nemesis::Grudge;
+using nemesis::Mechanism;
 using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
@@ -118,75 +115,6 @@ TEST(Scenario, AReadIsMadeInTheFirstModeThatClientsKnow) {
   EXPECT_EQ(mode_on("etcd"), "linearizable");
 }
 
-TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSameForTheSameSeed) {
-  for (const std::string& name : yaml_files(std::filesystem::path(CONFIGS) / "targets")) {
-    const Target target = load_target(name, CONFIGS);
-    if (!target.leader) continue;
-    std::set<std::string> different;
-    for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-      SCOPED_TRACE(name + ", seed " + std::to_string(seed));
-      const std::string yaml = draw_scenario(seed, target);
-      EXPECT_EQ(draw_scenario(seed, target), yaml);
-      different.insert(yaml);
-      const Scenario scenario = parse_scenario(yaml, "drawn.yaml");
-      EXPECT_TRUE(scenario.explores);
-      EXPECT_THAT(why_not_playable(scenario, target), IsEmpty());
-    }
-    EXPECT_THAT(different, SizeIs(50)) << name;
-  }
-}
-
-// A leader that is about to be deposed lists its members without one whose removal was never committed.
-TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
-  const Target target = load_target("etcd", CONFIGS);
-  int doubts = 0;
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    bool in_doubt = false;
-    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
-      const auto* invoke = std::get_if<Invoke>(&step.what);
-      if (invoke != nullptr && invoke->expectation.types == std::vector{checker::EventType::ok}) in_doubt = false;
-      const auto* member = std::get_if<Member>(&step.what);
-      if (member == nullptr) continue;
-      EXPECT_FALSE(in_doubt && member->expect == ChangeReply::done) << "seed " << seed << ", line " << step.line;
-      in_doubt = member->expect == ChangeReply::any;
-      doubts += in_doubt ? 1 : 0;
-    }
-  }
-  EXPECT_GT(doubts, 0);
-}
-
-std::vector<std::string> directed() {
-  std::vector<std::string> texts;
-  for (const std::string& name : yaml_files(scenarios)) {
-    texts.push_back(read_input_file(scenarios / (name + ".yaml"), "scenario"));
-  }
-  return texts;
-}
-
-TEST(VariedScenario, CanBePlayedAndDemandsNothingWhateverTheSeed) {
-  const Target raftd = load_target("raftd", CONFIGS);
-  std::set<std::string> different, bases;
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    SCOPED_TRACE(seed);
-    const std::string yaml = vary_scenario(seed, directed(), raftd);
-    if (seed < 5) {
-      EXPECT_EQ(vary_scenario(seed, directed(), raftd), yaml);
-    }
-    different.insert(yaml);
-    const Scenario scenario = parse_scenario(yaml, "varied.yaml");
-    bases.insert(scenario.teaches.substr(0, scenario.teaches.find(';')));
-    EXPECT_FALSE(scenario.demands);
-    EXPECT_THAT(why_not_playable(for_target(scenario, raftd), raftd), IsEmpty());
-    for (const Step& step : scenario.steps) EXPECT_FALSE(std::holds_alternative<Assert>(step.what));
-  }
-  EXPECT_THAT(different, SizeIs(100));
-  EXPECT_GT(bases.size(), 30U);
-}
-
-TEST(VariedScenario, SaysWhereNothingCanBeVaried) {
-  EXPECT_THROW(vary_scenario(1, {}, load_target("raftd", CONFIGS)), ConfigError);
-}
-
 TEST(Scenario, StepsKeepTheirLineAndText) {
   const Scenario scenario = parse_scenario(with_steps("  - kill: L   # at once\n"), "x.yaml");
   ASSERT_THAT(scenario.steps, SizeIs(2));
@@ -260,7 +188,6 @@ TEST(Scenario, FaultsAreReadWithTheirAmountsAndSayWhatTheyNeed) {
                                 "  - delay: {as: e, from: [L], to: [F, clients], by: 300ms}\n"
                                 "  - invoke: {at: L, write: 1, bytes: 2KiB}\n"),
                      "x.yaml");
-  using nemesis::ClockChange;
   const auto jump = std::get<ClockChange>(std::get<Inject>(scenario.steps[1].what).fault);
   EXPECT_EQ(jump.by, std::chrono::seconds(-60));
   EXPECT_EQ(jump.clock, nemesis::AffectedClock::wall);
@@ -269,7 +196,6 @@ TEST(Scenario, FaultsAreReadWithTheirAmountsAndSayWhatTheyNeed) {
   EXPECT_EQ(drift.clock, nemesis::AffectedClock::both);
   EXPECT_EQ(std::get<Delay>(scenario.steps[3].what).by, std::chrono::milliseconds(300));
   EXPECT_EQ(std::get<Invoke>(scenario.steps[4].what).call.bytes, 2048u);
-  using nemesis::Mechanism;
   EXPECT_EQ(mechanisms_for(scenario), std::set{Mechanism::clocks});
   const Scenario damage = parse_scenario(with_steps("  - corrupt: {as: c, nodes: L}\n"), "x.yaml");
   EXPECT_EQ(mechanisms_for(damage), std::set{Mechanism::disks});
@@ -305,109 +231,7 @@ TEST(Scenario, IsSkippedOnATargetThatCannotDoWhatItNeeds) {
   EXPECT_THAT(why_not_playable(asserts, target), ElementsAre(HasSubstr("no leader")));
 }
 
-checker::Event completion(EventType type, const std::string& f, checker::Value value, const std::string& error = "") {
-  checker::Event event;
-  event.type = type;
-  event.f = f;
-  event.value = std::move(value);
-  event.error = error;
-  return event;
-}
-
-TEST(StepOutcome, ARefusalIsALackOfProgressAndAWrongAnswerAViolation) {
-  const Expectation ok{.types = {EventType::ok}, .sees = {1, checker::Nil{}}};
-  const Expectation none{.types = {EventType::fail, EventType::info}, .sees = {}};
-  const Expectation unknown{.types = {EventType::info}, .sees = {}};
-  const checker::Map sum{{"value", 1}, {"index", 9}};
-  const struct {
-    Expectation expectation;
-    checker::Event completion;
-    Verdict verdict;
-  } table[] = {
-      {ok, completion(EventType::ok, "read", 1), Verdict::valid},
-      {ok, completion(EventType::ok, "read", checker::Nil{}), Verdict::valid},
-      {ok, completion(EventType::ok, "read", 2), Verdict::invalid},
-      {ok, completion(EventType::ok, "increment", sum), Verdict::valid},
-      {ok, completion(EventType::ok, "write", 7), Verdict::valid},
-      {ok, completion(EventType::info, "write", 7, "timeout"), Verdict::unavailable},
-      {ok, completion(EventType::fail, "cas", 7, "mismatch"), Verdict::invalid},
-      {none, completion(EventType::info, "write", 7, "timeout"), Verdict::valid},
-      {none, completion(EventType::ok, "write", 7), Verdict::invalid},
-      {unknown, completion(EventType::fail, "write", 7, "no_leader"), Verdict::not_exercised},
-  };
-  for (const auto& row : table) {
-    const StepOutcome outcome = judge_return(row.expectation, row.completion);
-    EXPECT_EQ(outcome.verdict, row.verdict) << outcome.detail;
-    EXPECT_EQ(outcome.result == StepResult::passed, row.verdict == Verdict::valid) << outcome.detail;
-  }
-}
-
-TEST(StepOutcome, AfterAStageThatWasOnlySeenOnTheWireItProvesOnlyWhatIsWrongAtAnyStage) {
-  const Expectation sees_two{.sees = {2}};
-  const Expectation no_answer{.types = {EventType::fail, EventType::info}};
-  const struct {
-    Expectation expectation;
-    checker::Event completion;
-    Verdict verdict;
-  } table[] = {
-      {sees_two, completion(EventType::ok, "read", 2), Verdict::valid},
-      {sees_two, completion(EventType::ok, "read", 1), Verdict::not_exercised},  // the write may not have come so far
-      {sees_two, completion(EventType::info, "read", 1, "timeout"), Verdict::not_exercised},
-      {no_answer, completion(EventType::ok, "write", 2), Verdict::invalid},  // an answer without a majority
-  };
-  for (const auto& row : table) {
-    const StepOutcome outcome = after_inferred_stage(judge_return(row.expectation, row.completion));
-    EXPECT_EQ(outcome.verdict, row.verdict) << outcome.detail;
-  }
-}
-
-TEST(StepOutcome, OfAnAnswerThatCannotHaveComeNamesTheBugThatItLooksLike) {
-  const Expectation no_answer{.types = {EventType::fail, EventType::info}}, refused{.types = {EventType::fail}};
-  const auto says = [](const Expectation& expectation, const char* f, const char* words) {
-    return judge_return(expectation, completion(EventType::ok, f, 2)).detail.find(words) != std::string::npos;
-  };
-  EXPECT_TRUE(says(no_answer, "write", "acknowledged before they are committed"));
-  EXPECT_TRUE(says(no_answer, "read", "without asking a majority"));
-  EXPECT_FALSE(says(refused, "cas", "looks as if"));
-}
-
-TEST(StepOutcome, WhatLaterStepsNeedIsNoDemand) {
-  const Expectation needs_ok{.only_needed = true};
-  EXPECT_EQ(judge_return(needs_ok, completion(EventType::info, "write", 7, "timeout")).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judge_return(needs_ok, completion(EventType::ok, "write", 7)).verdict, Verdict::valid);
-}
-
-TEST(StepOutcome, IsAskedForAgainUnlessItCouldHappenTwice) {
-  const Expectation ok{.types = {EventType::ok}, .sees = {}};
-  EXPECT_TRUE(may_be_asked_again(ok, completion(EventType::fail, "write", 7, "no_leader")));
-  EXPECT_TRUE(may_be_asked_again(ok, completion(EventType::info, "write", 7, "http-500")));
-  EXPECT_FALSE(may_be_asked_again(ok, completion(EventType::info, "cas", 7, "http-500")));
-  EXPECT_FALSE(may_be_asked_again(ok, completion(EventType::fail, "cas", 7, "mismatch")));
-  const Expectation none{.types = {EventType::fail, EventType::info}, .sees = {}};
-  EXPECT_FALSE(may_be_asked_again(none, completion(EventType::fail, "write", 7, "no_leader")));
-}
-
-TEST(StepOutcome, OfOneRequestThatWasLostIsNotTheLastWord) {
-  const checker::Event lost = completion(EventType::fail, "read", 7, "timeout");
-  EXPECT_TRUE(is_asked_again({}, lost, 1, /*time_is_up=*/true));
-  EXPECT_FALSE(is_asked_again({}, lost, 2, /*time_is_up=*/true));
-  EXPECT_TRUE(is_asked_again({}, lost, 2, /*time_is_up=*/false));
-  EXPECT_FALSE(is_asked_again({}, completion(EventType::info, "cas", 7, "timeout"), 1, /*time_is_up=*/true));
-}
-
-TEST(StepOutcome, WhatTheTargetDoesNotTellIsSkippedByAnAssertionAndProvesNothingWhenItIsWaitedFor) {
-  const Judged lacking{.lacking = "no field"};
-  EXPECT_EQ(judge_assertion(lacking).result, StepResult::skipped);
-  EXPECT_EQ(judge_waiting(lacking, Await()).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judge_assertion({.holds = false, .seen = "x"}).verdict, Verdict::invalid);
-  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, Await()).verdict, Verdict::unavailable);
-  const Step stage = parse_scenario(with_steps("  - await: {needs: L.term > 9}\n"), "x.yaml").steps.back();
-  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, std::get<Await>(stage.what)).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judge_assertion({.silent = "timeout"}).verdict, Verdict::unavailable);
-}
-
 TEST(GrudgeOf, OneWayIsDroppedByTheReceiversAndBothWaysByAll) {
-  using nemesis::Grudge;
   EXPECT_EQ(grudge_of({"n1"}, {"n2", "n3"}, false), (Grudge{{"n2", {"n1"}}, {"n3", {"n1"}}}));
   EXPECT_EQ(grudge_of({"n1"}, {"n2"}, true), (Grudge{{"n1", {"n2"}}, {"n2", {"n1"}}}));
   EXPECT_EQ(grudge_of({"n1"}, {"n1"}, true), Grudge{});

@@ -1,0 +1,93 @@
+#include "harness/scenario/drawn_scenario.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <filesystem>
+#include <set>
+#include <string>
+
+#include "harness/config/config_error.h"
+#include "harness/config/input_file.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/varied_scenario.h"
+
+namespace ordeal::harness {
+namespace {
+
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
+
+TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSameForTheSameSeed) {
+  for (const std::string& name : yaml_files(std::filesystem::path(CONFIGS) / "targets")) {
+    const Target target = load_target(name, CONFIGS);
+    if (!target.leader) continue;
+    std::set<std::string> different;
+    for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+      SCOPED_TRACE(name + ", seed " + std::to_string(seed));
+      const std::string yaml = draw_scenario(seed, target);
+      EXPECT_EQ(draw_scenario(seed, target), yaml);
+      different.insert(yaml);
+      const Scenario scenario = parse_scenario(yaml, "drawn.yaml");
+      EXPECT_TRUE(scenario.explores);
+      EXPECT_THAT(why_not_playable(scenario, target), IsEmpty());
+    }
+    EXPECT_THAT(different, SizeIs(50)) << name;
+  }
+}
+
+// A leader that is about to be deposed lists its members without one whose removal was never committed.
+TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
+  const Target target = load_target("etcd", CONFIGS);
+  int doubts = 0;
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    bool in_doubt = false;
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+      const auto* invoke = std::get_if<Invoke>(&step.what);
+      if (invoke != nullptr && invoke->expectation.types == std::vector{checker::EventType::ok}) in_doubt = false;
+      const auto* member = std::get_if<Member>(&step.what);
+      if (member == nullptr) continue;
+      EXPECT_FALSE(in_doubt && member->expect == ChangeReply::done) << "seed " << seed << ", line " << step.line;
+      in_doubt = member->expect == ChangeReply::any;
+      doubts += in_doubt ? 1 : 0;
+    }
+  }
+  EXPECT_GT(doubts, 0);
+}
+
+std::vector<std::string> directed() {
+  const std::filesystem::path scenarios = std::filesystem::path(CONFIGS) / "scenarios";
+  std::vector<std::string> texts;
+  for (const std::string& name : yaml_files(scenarios)) {
+    texts.push_back(read_input_file(scenarios / (name + ".yaml"), "scenario"));
+  }
+  return texts;
+}
+
+TEST(VariedScenario, CanBePlayedAndDemandsNothingWhateverTheSeed) {
+  const Target raftd = load_target("raftd", CONFIGS);
+  std::set<std::string> different, bases;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    SCOPED_TRACE(seed);
+    const std::string yaml = vary_scenario(seed, directed(), raftd);
+    if (seed < 5) {
+      EXPECT_EQ(vary_scenario(seed, directed(), raftd), yaml);
+    }
+    different.insert(yaml);
+    const Scenario scenario = parse_scenario(yaml, "varied.yaml");
+    bases.insert(scenario.teaches.substr(0, scenario.teaches.find(';')));
+    EXPECT_FALSE(scenario.demands);
+    EXPECT_THAT(why_not_playable(for_target(scenario, raftd), raftd), IsEmpty());
+    for (const Step& step : scenario.steps) EXPECT_FALSE(std::holds_alternative<Assert>(step.what));
+  }
+  EXPECT_THAT(different, SizeIs(100));
+  EXPECT_GT(bases.size(), 30U);
+}
+
+TEST(VariedScenario, SaysWhereNothingCanBeVaried) {
+  EXPECT_THROW(vary_scenario(1, {}, load_target("raftd", CONFIGS)), ConfigError);
+}
+
+}  // namespace
+}  // namespace ordeal::harness
