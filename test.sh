@@ -4,6 +4,7 @@
 #   ./test.sh                 the release build: linters, house rules, all tests (what CI runs)
 #   ./test.sh asan|tsan       all tests under AddressSanitizer and UBSan, or under ThreadSanitizer
 #   ./test.sh clang           all of it built by clang 14
+#   ./test.sh debug           each source compiled by itself, which finds a missing #include and a shadowed name
 #   ./test.sh tidy [FILE...]  clang-tidy over every source, or over these
 #   ./test.sh PRESET -R NAME  further arguments go to ctest
 set -euo pipefail
@@ -22,14 +23,22 @@ install_missing "${target_packages[@]}" && install_from_conda || echo "warning: 
 # sources PATTERN...: lists files of the repository, with those that are not committed yet
 sources() { git ls-files -co --exclude-standard "$@"; }
 
-# Uses a preset that compiles each source by itself, since clang-tidy finds no flags for sources that are compiled in
-# groups.
+clang_tidy() {  # OPTION... <files
+  xargs -d '\n' -P "$(nproc)" -n 1 clang-tidy-14 --quiet --extra-arg=-Wno-unknown-warning-option "$@"
+}
+
+# Uses the preset that compiles each source by itself, since clang-tidy finds no flags for a source in a group.
 tidy() {  # FILE...
-  local singly=$preset
-  [ "$preset" = release ] && singly=debug
-  cmake --preset "$singly" >build/configure-tidy.log || { cat build/configure-tidy.log >&2; exit 1; }
-  printf '%s\n' "$@" | xargs -P "$(nproc)" -n 1 clang-tidy-14 --quiet -p "build/$singly" \
-    --extra-arg=-Wno-unknown-warning-option
+  configure debug
+  printf '%s\n' "$@" | clang_tidy -p build/debug
+}
+
+# Reads the sources in the groups in which they are compiled, since most of the time goes to the libraries' headers.
+# Unused `using` declarations are not found that way.
+tidy_all() {
+  build clang standard_headers test_headers
+  ninja -C build/clang -t inputs all | grep -E '\.(cc|cxx)$' | grep -vE '(cmake_pch|no_code|boost_io)\.' |
+    clang_tidy -p build/clang --checks=-bugprone-suspicious-include
 }
 
 # changed_last N: lists the N sources that were changed last, since checking all would take longer than the tests.
@@ -50,9 +59,7 @@ sources '*.py' | xargs flake8 --max-line-length=120
 sources '*.py' | xargs mypy --strict --scripts-are-modules --cache-dir=build/mypy
 
 if [ "$preset" = tidy ]; then
-  preset=clang
-  if [ $# -eq 0 ]; then mapfile -t files < <(sources '*.cc' ':!cmake/boost_io.cc'); else files=("$@"); fi
-  tidy "${files[@]}"
+  if [ $# -eq 0 ]; then tidy_all; else tidy "$@"; fi
   exit
 fi
 

@@ -138,7 +138,7 @@ add_library(checker_inner_loops OBJECT
   transactions/dependencies.cc transactions/serial_order.cc)
 target_include_directories(checker_inner_loops PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(checker_inner_loops PRIVATE fmt::fmt Boost::headers)
-target_compile_options(checker_inner_loops PRIVATE -O3)
+target_compile_options(checker_inner_loops PRIVATE ${quick_to_run})
 group_sources(checker_inner_loops)
 precompile_headers(checker_inner_loops standard_headers)
 target_link_libraries(checker PRIVATE checker_inner_loops)

@@ -8,8 +8,8 @@ target_link_libraries(boost_io PUBLIC Boost::headers Boost::filesystem Threads::
 target_compile_options(boost_io PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 if(ORDEAL_GROUPS)
-  # Precompiles the library headers that most sources include. The sources must include them nevertheless, since other
-  # presets compile without this.
+  # Precompiles the library headers that most sources include. The sources must include them nevertheless, since the
+  # preset `debug` compiles without this.
   file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc "")
   add_library(standard_headers STATIC ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc)
   target_link_libraries(standard_headers PRIVATE fmt::fmt)

@@ -46,10 +46,14 @@ install_from_conda() {
   PATH=$PATH:$PWD/build/conda/bin
 }
 
+configure() {  # PRESET
+  cmake --preset "$1" >"build/configure-$1.log" 2>&1 || { cat "build/configure-$1.log" >&2; return 1; }
+}
+
 # build PRESET [TARGET...]
 build() {
   local preset=$1
   shift
-  cmake --preset "$preset" >"build/configure-$preset.log" 2>&1 || { cat "build/configure-$preset.log" >&2; return 1; }
+  configure "$preset" || return 1
   cmake --build --preset "$preset" ${1:+--target "$@"}
 }

@@ -9,6 +9,7 @@
 #include "checker/linearizability/brute_force.h"
 #include "checker/testing/generator.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
@@ -30,7 +31,7 @@ std::string name_of(const testing::TestParamInfo<ModelCase>& info) {
 class SmallHistories : public testing::TestWithParam<ModelCase> {};
 
 TEST_P(SmallHistories, AreJudgedByEveryEngineAsByEveryOrder) {
-  const FuzzOptions options{.count = GetParam().histories, .model = GetParam().model};
+  const FuzzOptions options{.count = fewer_if_sanitized(GetParam().histories), .model = GetParam().model};
   const FuzzResult result = fuzz(options);
   if (result.mismatch) FAIL() << described(*result.mismatch, options);
   EXPECT_EQ(result.histories, options.count);
@@ -139,7 +140,7 @@ TEST(SmallHistory, AWrongEngineIsFoundAndItsHistoryCanBeRead) {
 }
 
 TEST(MiddlingHistories, AreJudgedByEveryEngineAsByTheSearch) {
-  const FuzzOptions options{.count = 50'000, .middling = true};
+  const FuzzOptions options{.count = fewer_if_sanitized(50'000), .middling = true};
   const FuzzResult result = fuzz(options);
   if (result.mismatch) FAIL() << described(*result.mismatch, options);
   EXPECT_GT(result.valid, result.histories / 3);

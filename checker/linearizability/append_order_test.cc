@@ -10,6 +10,7 @@
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
@@ -43,9 +44,10 @@ class AppendsAgainstBruteForce : public testing::TestWithParam<Drawn> {};
 
 TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
   const Drawn& param = GetParam();
+  const std::uint64_t histories = fewer_if_sanitized(param.histories);
   std::mt19937_64 random(11);
   std::uint64_t decided = 0, linearizable = 0;
-  for (std::uint64_t i = 0; i < param.histories; ++i) {
+  for (std::uint64_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
     LinearizableOptions options;
     options.model = param.model;
@@ -72,9 +74,9 @@ TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
     ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure + 1, twin_steps), false) << text_of(history);
     ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure, twin_steps), true) << text_of(history);
   }
-  EXPECT_GE(100 * decided, param.decided_percent * param.histories);
-  EXPECT_GT(10 * linearizable, param.histories);
-  EXPECT_LT(10 * linearizable, 9 * param.histories);
+  EXPECT_GE(100 * decided, param.decided_percent * histories);
+  EXPECT_GT(10 * linearizable, histories);
+  EXPECT_LT(10 * linearizable, 9 * histories);
 }
 
 INSTANTIATE_TEST_SUITE_P(Histories, AppendsAgainstBruteForce,

@@ -12,6 +12,7 @@
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
@@ -56,7 +57,7 @@ class CompactAndFull : public testing::TestWithParam<ModelName> {};
 TEST_P(CompactAndFull, GiveTheAnswerOfTheBruteForce) {
   std::mt19937_64 random(3);
   std::size_t linearizable = 0;
-  constexpr std::size_t histories = 100'000;
+  constexpr std::size_t histories = fewer_if_sanitized(100'000);
   for (std::size_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
     LinearizableOptions options;

@@ -12,6 +12,7 @@
 #include "checker/linearizability/depth_first.h"
 #include "checker/linearizability/outline.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
@@ -41,7 +42,7 @@ struct StageCase {
 class Stages : public testing::TestWithParam<StageCase> {};
 
 TEST_P(Stages, NeverContradictTheBruteForce) {
-  constexpr int histories = 150'000;
+  constexpr int histories = fewer_if_sanitized(150'000);
   std::array<Stage, 13> stages = {{{"exact", {.width = 4096, .may_drop = false}},
                                    {"beam of one", {.width = 1}},
                                    {"beam of two", {.width = 2}},

@@ -9,6 +9,7 @@
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
@@ -39,11 +40,12 @@ class RevisionsAgainstBruteForce : public testing::TestWithParam<Drawn> {};
 
 TEST_P(RevisionsAgainstBruteForce, TheOrderOfRevisionsIsNeverWrong) {
   const Drawn& param = GetParam();
+  const std::uint64_t histories = fewer_if_sanitized(param.histories);
   std::mt19937_64 random(13);
   std::uint64_t decided = 0, linearizable = 0;
   LinearizableOptions options;
   options.model = ModelName::kv_revisions;
-  for (std::uint64_t i = 0; i < param.histories; ++i) {
+  for (std::uint64_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
     const History history = model_history(
         random,
@@ -63,9 +65,9 @@ TEST_P(RevisionsAgainstBruteForce, TheOrderOfRevisionsIsNeverWrong) {
     ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure, twin_steps), true) << text_of(history);
   }
   RecordProperty("decided", static_cast<int>(decided));
-  EXPECT_GE(100 * decided, param.decided_percent * param.histories);
-  EXPECT_GT(10 * linearizable, param.histories);
-  EXPECT_LT(10 * linearizable, 9 * param.histories);
+  EXPECT_GE(100 * decided, param.decided_percent * histories);
+  EXPECT_GT(10 * linearizable, histories);
+  EXPECT_LT(10 * linearizable, 9 * histories);
 }
 
 INSTANTIATE_TEST_SUITE_P(Histories, RevisionsAgainstBruteForce,

@@ -37,7 +37,7 @@ function(raftd_fuzz suite entry_point)
   if(ORDEAL_TESTS)
     ordeal_program(${name}_replay SOURCES ${entry_point} LINK raftd_replay ${ARG_LINK})
     add_test(NAME Fuzz.${suite}SurvivesItsSeedsAndTheirMutations
-             COMMAND ${name}_replay 40000 ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
+             COMMAND ${name}_replay ${fuzz_mutations} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
     set_tests_properties(Fuzz.${suite}SurvivesItsSeedsAndTheirMutations PROPERTIES TIMEOUT 300)
   endif()
   if(TARGET raftd_fuzzed)

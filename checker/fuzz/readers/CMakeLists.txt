@@ -32,7 +32,7 @@ function(reader_fuzz suite entry_point)
   if(ORDEAL_TESTS)
     ordeal_program(${name}_reader_replay SOURCES ${entry_point} LINK reader_replay)
     add_test(NAME Fuzz.TheReaderOf${suite}SurvivesItsSeedsAndTheirMutations
-             COMMAND ${name}_reader_replay 40000 ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
+             COMMAND ${name}_reader_replay ${fuzz_mutations} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
     set_tests_properties(Fuzz.TheReaderOf${suite}SurvivesItsSeedsAndTheirMutations PROPERTIES TIMEOUT 900)
   endif()
   if(TARGET checker_readers_fuzzed)

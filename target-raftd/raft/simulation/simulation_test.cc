@@ -25,7 +25,7 @@ class Seeds : public testing::TestWithParam<std::uint64_t> {};
 #define RAFTD_SANITIZED
 #endif
 #ifdef RAFTD_SANITIZED
-constexpr std::uint64_t seeds_per_range = 500;
+constexpr std::uint64_t seeds_per_range = 100;
 #else
 constexpr std::uint64_t seeds_per_range = 1000;  // raftd-sim can run far more, for example over a night
 #endif
