@@ -8,13 +8,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/process/v2/posix/default_launcher.hpp>
-#include <boost/process/v2/process.hpp>
-#include <boost/system/system_error.hpp>
 #include <cerrno>
 #include <cstring>
 #include <string_view>
+#include <tuple>
 
 #include "harness/cluster/cluster_error.h"
 #include "nemesis/inject/disk_filter.h"
@@ -23,18 +20,12 @@ namespace ordeal::harness {
 
 namespace {
 
-namespace process = boost::process::v2;
+enum class Step { execute, connect_output, enter_namespaces, enter_folder, watch_disk, be_traced };
 
-// If a child fails before exec, the launcher only passes on errno. So the failing step is encoded in that number:
-// 2000 + EPERM is "cannot enter the node's namespaces: Operation not permitted".
-constexpr int step_factor = 1000;
-enum class Step {
-  execute = 0,
-  connect_output = 1,
-  enter_namespaces = 2,
-  enter_folder = 3,
-  watch_disk = 4,
-  be_traced = 5
+// What a child that could not become the program tells its parent.
+struct FailedStep {
+  Step step = Step::execute;
+  int error = 0;
 };
 
 const char* describe(Step step) {
@@ -54,58 +45,46 @@ const char* describe(Step step) {
   }
 }
 
-// What the child does between fork and exec: only async-signal-safe calls, since the harness has other threads.
-struct BecomeNode {
-  const Launch& launch;
+// The signal mask and ignored signals would otherwise survive exec.
+void restore_signals() {
+  struct sigaction by_default {};
+  by_default.sa_handler = SIG_DFL;
+  for (int signal = 1; signal < NSIG; ++signal) ::sigaction(signal, &by_default, nullptr);
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
+}
 
-  boost::system::error_code on_exec_setup(auto& /*launcher*/, const auto& /*executable*/, auto /*arguments*/) const {
-    ::setsid();  // cannot fail: a forked child leads no process group
-    restore_signals();
-    if (!connect_output()) return failed(Step::connect_output, errno);
-    if (launch.node.network_namespace >= 0)
-      if (const int error = enter_node(launch.node); error != 0) return failed(Step::enter_namespaces, error);
-    if (::chdir(launch.working_folder.c_str()) != 0) return failed(Step::enter_folder, errno);
-    close_others_on_exec();
-    if (launch.disk_socket >= 0)
-      if (const int error = nemesis::install_disk_filter(launch.disk_socket); error != 0)
-        return failed(Step::watch_disk, error);
-    if (launch.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
-      return failed(Step::be_traced, errno);
-    return {};
-  }
+bool connect_output(const Launch& launch) {
+  const int nothing = ::open("/dev/null", O_RDONLY);
+  if (nothing < 0 || (nothing != STDIN_FILENO && ::dup2(nothing, STDIN_FILENO) < 0)) return false;
+  return ::dup2(launch.output[0], STDOUT_FILENO) >= 0 && ::dup2(launch.output[1], STDERR_FILENO) >= 0;
+}
 
-  // By default the launcher would call exit(), which runs the destructors of the harness in the child. Accepts any
-  // arguments, since Boost 1.81 checks for this function with other ones than it uses.
-  void on_exec_error(const auto&... /*anything*/) const { ::_exit(127); }
+void close_others_on_exec() {
+  if (::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0) return;
+  // For kernels before 5.11.
+  for (int other = STDERR_FILENO + 1; other < 65536; ++other) ::fcntl(other, F_SETFD, FD_CLOEXEC);
+}
 
- private:
-  static boost::system::error_code failed(Step step, int error) {
-    errno = static_cast<int>(step) * step_factor + error;
-    return {errno, boost::system::system_category()};
-  }
-
-  // The signal mask and ignored signals would otherwise survive exec.
-  static void restore_signals() {
-    struct sigaction by_default {};
-    by_default.sa_handler = SIG_DFL;
-    for (int signal = 1; signal < NSIG; ++signal) ::sigaction(signal, &by_default, nullptr);
-    sigset_t none;
-    ::sigemptyset(&none);
-    ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
-  }
-
-  bool connect_output() const {
-    const int nothing = ::open("/dev/null", O_RDONLY);
-    if (nothing < 0 || (nothing != STDIN_FILENO && ::dup2(nothing, STDIN_FILENO) < 0)) return false;
-    return ::dup2(launch.output[0], STDOUT_FILENO) >= 0 && ::dup2(launch.output[1], STDERR_FILENO) >= 0;
-  }
-
-  static void close_others_on_exec() {
-    if (::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0) return;
-    // For kernels before 5.11.
-    for (int other = STDERR_FILENO + 1; other < 65536; ++other) ::fcntl(other, F_SETFD, FD_CLOEXEC);
-  }
-};
+// What the child does after fork; returns only if it fails. Only async-signal-safe calls, since the harness has other
+// threads. That rules out Boost.Process's launcher, which allocates there.
+FailedStep become_node(const Launch& launch, char* const* arguments, char* const* environment) {
+  ::setsid();  // cannot fail: a forked child leads no process group
+  restore_signals();
+  if (!connect_output(launch)) return {Step::connect_output, errno};
+  if (launch.node.network_namespace >= 0)
+    if (const int error = enter_node(launch.node); error != 0) return {Step::enter_namespaces, error};
+  if (::chdir(launch.working_folder.c_str()) != 0) return {Step::enter_folder, errno};
+  close_others_on_exec();
+  if (launch.disk_socket >= 0)
+    if (const int error = nemesis::install_disk_filter(launch.disk_socket); error != 0)
+      return {Step::watch_disk, error};
+  if (launch.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
+    return {Step::be_traced, errno};
+  ::execve(launch.executable.c_str(), arguments, environment);
+  return {Step::execute, errno};
+}
 
 // The environment as NAME=VALUE: that of the harness, with the program's own additions.
 class Environment {
@@ -116,14 +95,14 @@ class Environment {
       if (!own.contains(std::string(text.substr(0, text.find('='))))) pointers_.push_back(*variable);
     }
     for (const auto& [name, value] : own) texts_.push_back(name + '=' + value);
-    for (const std::string& text : texts_) pointers_.push_back(text.c_str());
+    for (std::string& text : texts_) pointers_.push_back(text.data());
     pointers_.push_back(nullptr);
   }
-  const char* const* pointers() const { return pointers_.data(); }
+  char* const* pointers() const { return pointers_.data(); }
 
  private:
   std::vector<std::string> texts_;
-  std::vector<const char*> pointers_;
+  std::vector<char*> pointers_;
 };
 
 // Waits for the stop that exec causes in a traced program, calls at_first_instruction, and lets the program run.
@@ -145,25 +124,34 @@ void meet(pid_t child, const Launch& launch) {
   }
 }
 
+ClusterError error_of(const Launch& launch, FailedStep failed) {
+  return ClusterError(
+      fmt::format("{}: {}: {}", launch.executable.native(), describe(failed.step), std::strerror(failed.error)));
+}
+
+// The child reports a failure through a pipe, which its exec closes otherwise.
 pid_t spawn(const Launch& launch) {
-  // Uses an io_context of its own: fork would copy the locks of a running one in an unknown state.
-  boost::asio::io_context context;
-  process::posix::default_launcher launcher;
-  boost::system::error_code error;
-  try {
-    const Environment environment(launch.environment);
-    launcher.env = environment.pointers();
-    auto child =
-        launcher(context.get_executor(), error, launch.executable.native(), launch.arguments, BecomeNode{launch});
-    if (!error) return child.detach().id();
-  } catch (const boost::system::system_error& no_handle) {  // no file descriptors are left
-    error = no_handle.code();
-    if (launcher.pid > 0) ::kill(launcher.pid, SIGKILL);
+  const Environment environment(launch.environment);
+  std::vector<char*> arguments{const_cast<char*>(launch.executable.c_str())};
+  for (const std::string& argument : launch.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));
+  arguments.push_back(nullptr);
+
+  std::array<int, 2> report{};
+  if (::pipe2(report.data(), O_CLOEXEC) != 0) throw error_of(launch, {.error = errno});
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const FailedStep failed = become_node(launch, arguments.data(), environment.pointers());
+    std::ignore = ::write(report[1], &failed, sizeof failed);
+    ::_exit(127);
   }
-  if (launcher.pid > 0) ::waitpid(launcher.pid, nullptr, 0);
-  throw ClusterError(fmt::format("{}: {}: {}", launch.executable.native(),
-                                 describe(static_cast<Step>(error.value() / step_factor)),
-                                 std::strerror(error.value() % step_factor)));
+  FailedStep failed{.error = errno};
+  ::close(report[1]);
+  ssize_t got = 0;
+  while ((got = ::read(report[0], &failed, sizeof failed)) < 0 && errno == EINTR) continue;
+  ::close(report[0]);
+  if (child > 0 && got == 0) return child;
+  if (child > 0) ::waitpid(child, nullptr, __WALL);
+  throw error_of(launch, failed);
 }
 
 }  // namespace
