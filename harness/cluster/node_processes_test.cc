@@ -91,11 +91,12 @@ TEST(NodeProcesses, ANodeThatIsNotReadyIsNamedWithWhatItAnsweredLast) {
                 "n1 wrote last (all of it: " + (cluster.folder.path() / "nodes/n1").native() + "):\n  still-waiting");
 }
 
-TEST(NodeProcesses, ANodeThatIsSilentIsNamedAsSuch) {
+TEST(NodeProcesses, ANodeThatIsSilentIsNamedAsSuchOnceItHadTimeToAnswer) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();
   kill_all(*cluster.processes, "n1", SIGSTOP);
-  EXPECT_THAT(message_of([&] { cluster.processes->await_ready(milliseconds(100)); }), HasSubstr("no answer within"));
+  EXPECT_THAT(message_of([&] { cluster.processes->await_ready(milliseconds(100)); }),
+              HasSubstr("no answer within 250 ms"));
   kill_all(*cluster.processes, "n1", SIGCONT);
 }
 

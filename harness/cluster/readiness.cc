@@ -36,11 +36,13 @@ class Readiness {
  private:
   asio::awaitable<void> ask_until_ready(const NodeProbes& node) {
     constexpr std::chrono::milliseconds answer_within{1000}, pause{20};
+    // The last question gets its time, too; otherwise "no answer within 2 ms" would hide what the node says.
+    constexpr std::chrono::milliseconds at_least{250};
     asio::steady_timer timer(co_await asio::this_coro::executor);
     while (!how_it_ended_(node.node)) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - steady_clock::now());
       if (left.count() <= 0) co_return;
-      const ProbeAnswer answer = co_await ask(node.ready, std::min(answer_within, left));
+      const ProbeAnswer answer = co_await ask(node.ready, std::clamp(left, at_least, answer_within));
       const std::string why = why_not(answer, status_, node.ready_matches);
       if (why.empty()) {
         said_.erase(node.node);
