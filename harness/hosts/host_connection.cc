@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
-#include <iterator>
 #include <system_error>
 #include <utility>
 
@@ -82,8 +81,10 @@ std::string HostConnection::next_line() {
 
 void HostConnection::send(const CopiedProgram& program) {
   std::ifstream in(program.file, std::ios::binary);
-  const std::string bytes(std::istreambuf_iterator<char>(in), {});
-  write_bytes(to_agent_.get(), bytes);
+  std::string block(1 << 20, '\0');
+  while (in.read(block.data(), std::ssize(block)), in.gcount() > 0) {
+    write_bytes(to_agent_.get(), std::string_view(block.data(), static_cast<std::size_t>(in.gcount())));
+  }
 }
 
 Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const boost::json::object& hello) {
