@@ -168,7 +168,7 @@ INSTANTIATE_TEST_SUITE_P(
         Shipped{"consul", {"consul"}, {"nemesis.interval=2s"}, {0, 1, 2}},
         Shipped{"mongodb",
                 {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
-                {"nemesis.interval=2s"},
+                {"duration=20s", "nemesis.lasting=1s..2s"},  // an election may take it all of a shorter run
                 {0, 1, 2}},
         Shipped{"postgresql", {"patroni", "/usr/lib/postgresql/15/bin/postgres"}, {"nemesis.interval=2s"}, {0, 1, 2}}),
     [](const auto& one) {
