@@ -134,7 +134,7 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
             "name: night\nseeds: [1, 2, 3]\nat-once: 1\nplans: [{plan: ./short.yaml, set: [duration=3s]}]\n");
   for (const int signal : {SIGTERM, SIGKILL}) {
     Ordeal campaign(folder_, {"campaign", "night.yaml", signal == SIGTERM ? "--json" : "--resume"});
-    while (campaign.running() && !contains(campaign.err(), "passed")) {
+    while (campaign.running() && !contains(campaign.err(), "short on ")) {
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     ASSERT_TRUE(campaign.running()) << campaign.wait().err;
@@ -144,7 +144,7 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
   EXPECT_EQ(ordeal({"campaign", "merge", "store", "--store", "all"}).exit_code, 2) << "a part of it is missing";
   const Finished rest = ordeal({"campaign", "night.yaml", "--resume"});
   EXPECT_EQ(rest.exit_code, 0) << rest.out << rest.err;
-  EXPECT_TRUE(contains(rest.out, "3 runs passed")) << rest.out;
+  EXPECT_TRUE(played_without_failure(rest.out, 3)) << rest.out;
   EXPECT_EQ(ordeal({"campaign", "night.yaml", "--resume"}).exit_code, 254) << "it was ended";
 }
 

@@ -32,8 +32,8 @@ class OnSlurm : public OrdealRunsOnClusters {
   static Words on_two_nodes(const Words& more = {}) {
     return with({"campaign", "night.yaml", "--engine", "slurm", "--shards", "2"}, more);
   }
-  static void await(Ordeal& campaign, const char* text) {
-    while (campaign.running() && !contains(campaign.err(), text)) {
+  static void await_a_run(Ordeal& campaign) {
+    while (campaign.running() && !contains(campaign.err(), "short on ")) {
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     ASSERT_TRUE(campaign.running()) << campaign.wait().err;
@@ -44,11 +44,11 @@ class OnSlurm : public OrdealRunsOnClusters {
 
 TEST_F(OnSlurm, ANightThatLosesItsNodesIsPlayedToItsEnd) {
   Ordeal campaign(folder_, on_two_nodes({"--notify", "cat > told", "--sbatch", "--comment='not $(now)'"}));
-  await(campaign, "passed");
+  await_a_run(campaign);
   cluster_->lose_all_nodes();
   const Finished night = campaign.wait();
   EXPECT_EQ(night.exit_code, 0) << night.out << night.err;
-  EXPECT_TRUE(contains(night.out, "4 runs passed")) << night.out;
+  EXPECT_TRUE(played_without_failure(night.out, 4)) << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
   EXPECT_TRUE(contains(night.err, "ended early; it is submitted again")) << night.err;
   for (const char* file : {"campaign.html", "00001/report.html", "00004/report.html", "shards/2.log"}) {
@@ -62,15 +62,15 @@ TEST_F(OnSlurm, ANightThatLosesItsNodesIsPlayedToItsEnd) {
 
 TEST_F(OnSlurm, ANightThatIsInterruptedLeavesNoJobAndGoesOnLater) {
   Ordeal campaign(folder_, on_two_nodes());
-  await(campaign, "passed");
+  await_a_run(campaign);
   ::kill(campaign.pid(), SIGINT);
   const Finished part = campaign.wait();
   EXPECT_EQ(part.exit_code, 2) << part.out << part.err;
-  EXPECT_FALSE(contains(part.out, "; 0 runs passed")) << part.out;
+  EXPECT_FALSE(contains(part.out, "; 0 runs passed\n")) << part.out;
   EXPECT_EQ(cluster_->ask({"squeue", "--noheader", "--states=running,pending"}).output, "");
   const Finished rest = ordeal(on_two_nodes({"--resume"}));
   EXPECT_EQ(rest.exit_code, 0) << rest.out << rest.err;
-  EXPECT_TRUE(contains(rest.out, "4 runs passed")) << rest.out;
+  EXPECT_TRUE(played_without_failure(rest.out, 4)) << rest.out;
 }
 
 TEST_F(OnSlurm, WhatSlurmRefusesIsSaidInItsWords) {

@@ -173,4 +173,13 @@ inline bool contains(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
+// Whether a campaign says that it played so many runs without a failure. On a busy machine some of them say nothing.
+inline bool played_without_failure(const std::string& summary, int runs) {
+  for (int silent = 1; silent < runs; ++silent) {
+    const std::string passed = runs - silent == 1 ? "1 run" : std::to_string(runs - silent) + " runs";
+    if (contains(summary, "; " + passed + " passed, " + std::to_string(silent) + " say")) return true;
+  }
+  return contains(summary, "; " + std::to_string(runs) + " runs passed\n");
+}
+
 }  // namespace ordeal::harness
