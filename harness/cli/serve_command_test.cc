@@ -81,6 +81,14 @@ TEST_F(OrdealServes, NobodyElse) {
   EXPECT_TRUE(get("/").starts_with("HTTP/1.1 200")) << "and goes on";
 }
 
+TEST_F(OrdealServes, ItsRefusalAlsoToWhoeverIsStillSending) {
+  start();
+  const std::string plenty(16 << 20, 'x');  // more than the kernel's buffers take
+  EXPECT_TRUE(get("/", "X: " + plenty + "\r\n").starts_with("HTTP/1.1 400"));
+  const std::string post = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\n";
+  EXPECT_TRUE(ask(post + plenty).starts_with("HTTP/1.1 405"));
+}
+
 TEST_F(OrdealServes, WhoeverHasItsToken) {
   const std::string token = "a-token-of-my-own";
   start({"--token", token});

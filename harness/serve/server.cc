@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -29,7 +30,8 @@ using boost::beast::tcp_stream;
 using Header = http::response<http::empty_body>;
 
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
-constexpr std::chrono::seconds patience{30};  // how long a client may send nothing, or accept nothing
+constexpr std::chrono::seconds patience{30};   // how long a client may send nothing, or accept nothing
+constexpr std::chrono::seconds lingering{10};  // how long a client may go on sending after the last answer
 constexpr std::size_t piece = 256 * 1024;
 
 // Did the client send something that is not HTTP? Otherwise the connection just ended.
@@ -111,8 +113,16 @@ class Server {
       if (site_.has_unread()) read_on();
       goes_on = co_await send(stream, request, answer, goes_on);
     }
-    boost::system::error_code ignored;
-    stream.socket().shutdown(tcp::socket::shutdown_send, ignored);
+    co_await linger(stream);
+  }
+
+  // Closing a socket with unread bytes resets the connection, and the client may lose the answer (RFC 9112, 9.6).
+  static asio::awaitable<void> linger(tcp_stream& stream) {
+    boost::system::error_code error;
+    stream.socket().shutdown(tcp::socket::shutdown_send, error);
+    stream.expires_after(lingering);
+    std::array<char, 16 * 1024> unread{};
+    while (!error) error = std::get<0>(co_await stream.async_read_some(asio::buffer(unread), as_result));
   }
 
   SiteAnswer answer_to(const http::request<http::empty_body>& request) {
