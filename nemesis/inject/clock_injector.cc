@@ -192,8 +192,7 @@ void ClockInjector::verify(const Node& node, std::string& notes) const {
 
 }  // namespace
 
-template <>
-Injector& injector_of<ClockChange>(Injectors& all) {
+Injector& injector_of(KindTag<ClockChange>, Injectors& all) {
   return all.only<ClockInjector>(all.cluster);
 }
 

@@ -158,9 +158,8 @@ Evidence CrashLoopInjector::heal(std::uint64_t id) {
 
 }  // namespace
 
-template <>
-Injector& injector_of<CrashLoop>(Injectors& all) {
-  return all.only<CrashLoopInjector>(all.cluster, injector_of<Kill>(all));
+Injector& injector_of(KindTag<CrashLoop>, Injectors& all) {
+  return all.only<CrashLoopInjector>(all.cluster, injector_of(KindTag<Kill>{}, all));
 }
 
 }  // namespace ordeal::nemesis

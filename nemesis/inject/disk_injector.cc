@@ -269,25 +269,20 @@ void DiskInjector::start_if_it_ended(std::uint64_t id, const Node& node, Finding
 
 }  // namespace
 
-template <>
-Injector& injector_of<PowerFailure>(Injectors& all) {
-  return all.only<DiskInjector>(all.cluster, all.control, injector_of<Kill>(all), all.corruptible);
+Injector& injector_of(KindTag<PowerFailure>, Injectors& all) {
+  return all.only<DiskInjector>(all.cluster, all.control, injector_of(KindTag<Kill>{}, all), all.corruptible);
 }
-template <>
-Injector& injector_of<IoError>(Injectors& all) {
-  return injector_of<PowerFailure>(all);
+Injector& injector_of(KindTag<IoError>, Injectors& all) {
+  return injector_of(KindTag<PowerFailure>{}, all);
 }
-template <>
-Injector& injector_of<SlowDisk>(Injectors& all) {
-  return injector_of<PowerFailure>(all);
+Injector& injector_of(KindTag<SlowDisk>, Injectors& all) {
+  return injector_of(KindTag<PowerFailure>{}, all);
 }
-template <>
-Injector& injector_of<DiskFull>(Injectors& all) {
-  return injector_of<PowerFailure>(all);
+Injector& injector_of(KindTag<DiskFull>, Injectors& all) {
+  return injector_of(KindTag<PowerFailure>{}, all);
 }
-template <>
-Injector& injector_of<CorruptFile>(Injectors& all) {
-  return injector_of<PowerFailure>(all);
+Injector& injector_of(KindTag<CorruptFile>, Injectors& all) {
+  return injector_of(KindTag<PowerFailure>{}, all);
 }
 
 }  // namespace ordeal::nemesis

@@ -194,8 +194,7 @@ Evidence DnsInjector::heal(std::uint64_t id) {
 
 }  // namespace
 
-template <>
-Injector& injector_of<DnsFailure>(Injectors& all) {
+Injector& injector_of(KindTag<DnsFailure>, Injectors& all) {
   return all.only<DnsInjector>(all.cluster);
 }
 

@@ -8,7 +8,8 @@ namespace ordeal::nemesis {
 namespace {
 
 Injector& injector_for(const Fault& fault, Injectors& all) {
-  return std::visit([&]<typename OneKind>(const OneKind&) -> Injector& { return injector_of<OneKind>(all); }, fault);
+  return std::visit([&]<typename OneKind>(const OneKind&) -> Injector& { return injector_of(KindTag<OneKind>{}, all); },
+                    fault);
 }
 
 }  // namespace

@@ -1,9 +1,6 @@
 // Finds the injector for each kind of fault. The source of an injector declares which kinds it handles:
 //
-//   template <>
-//   Injector& injector_of<Partition>(Injectors& all) {
-//     return all.only<LinkInjector>(all.cluster);
-//   }
+//   Injector& injector_of(KindTag<Partition>, Injectors& all) { return all.only<LinkInjector>(all.cluster); }
 //
 // So a new kind of fault needs no list of injectors, and a kind without an injector fails to link. As in injector.h,
 // one thread at a time.
@@ -52,7 +49,16 @@ class Injectors final : public Injector {
   std::map<std::uint64_t, Injector*> active_;  // the injector that must heal each active fault
 };
 
+// Declares one injector_of for each kind. Specializations of a template would not do, since each of them must be
+// declared before its first use, which takes a list. GCC's warning is for those who meant a template.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wnon-template-friend"
+#endif
 template <typename OneKind>
-Injector& injector_of(Injectors& all);
+struct KindTag {
+  friend Injector& injector_of(KindTag, Injectors& all);
+};
+#pragma GCC diagnostic pop
 
 }  // namespace ordeal::nemesis

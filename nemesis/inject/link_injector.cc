@@ -110,8 +110,7 @@ Evidence LinkInjector::heal(std::uint64_t id) {
 
 }  // namespace
 
-template <>
-Injector& injector_of<Partition>(Injectors& all) {
+Injector& injector_of(KindTag<Partition>, Injectors& all) {
   return all.only<LinkInjector>(all.cluster);
 }
 

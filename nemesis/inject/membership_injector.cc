@@ -317,8 +317,7 @@ Nodes Cluster::running() const {
   return found;
 }
 
-template <>
-Injector& injector_of<Membership>(Injectors& all) {
+Injector& injector_of(KindTag<Membership>, Injectors& all) {
   assert(all.control != nullptr);
   return all.only<MembershipInjector>(all.cluster, *all.control);
 }

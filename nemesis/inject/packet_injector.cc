@@ -137,8 +137,7 @@ Evidence PacketInjector::heal(std::uint64_t id) {
 
 }  // namespace
 
-template <>
-Injector& injector_of<Packets>(Injectors& all) {
+Injector& injector_of(KindTag<Packets>, Injectors& all) {
   return all.only<PacketInjector>(all.cluster);
 }
 

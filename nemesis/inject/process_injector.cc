@@ -309,21 +309,17 @@ void ProcessInjector::end_starvation(std::uint64_t id, const Node& node, Finding
 
 }  // namespace
 
-template <>
-Injector& injector_of<Kill>(Injectors& all) {
+Injector& injector_of(KindTag<Kill>, Injectors& all) {
   return all.only<ProcessInjector>(all.cluster);
 }
-template <>
-Injector& injector_of<Stop>(Injectors& all) {
-  return injector_of<Kill>(all);
+Injector& injector_of(KindTag<Stop>, Injectors& all) {
+  return injector_of(KindTag<Kill>{}, all);
 }
-template <>
-Injector& injector_of<Pause>(Injectors& all) {
-  return injector_of<Kill>(all);
+Injector& injector_of(KindTag<Pause>, Injectors& all) {
+  return injector_of(KindTag<Kill>{}, all);
 }
-template <>
-Injector& injector_of<Starve>(Injectors& all) {
-  return injector_of<Kill>(all);
+Injector& injector_of(KindTag<Starve>, Injectors& all) {
+  return injector_of(KindTag<Kill>{}, all);
 }
 
 }  // namespace ordeal::nemesis

@@ -74,8 +74,7 @@ class TransferInjector final : public Injector {
 
 }  // namespace
 
-template <>
-Injector& injector_of<Transfer>(Injectors& all) {
+Injector& injector_of(KindTag<Transfer>, Injectors& all) {
   assert(all.control != nullptr);
   return all.only<TransferInjector>(all.cluster, *all.control);
 }

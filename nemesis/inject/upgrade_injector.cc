@@ -185,9 +185,8 @@ void Cluster::set_version(const Node& node, bool /*other*/) {
   throw std::runtime_error(node + ": its cluster knows no other version");
 }
 
-template <>
-Injector& injector_of<Upgrade>(Injectors& all) {
-  return all.only<UpgradeInjector>(all.cluster, injector_of<Stop>(all));
+Injector& injector_of(KindTag<Upgrade>, Injectors& all) {
+  return all.only<UpgradeInjector>(all.cluster, injector_of(KindTag<Stop>{}, all));
 }
 
 }  // namespace ordeal::nemesis
