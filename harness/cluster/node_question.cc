@@ -194,10 +194,10 @@ std::string why_not(const ProbeAnswer& answer, int status, const std::string& ma
   const bool as_wanted = status == 0 ? answer.status >= 200 && answer.status < 300 : answer.status == status;
   if (!as_wanted) {
     return fmt::format("answered {} instead of {}: {}", answer.status, status == 0 ? "2xx" : std::to_string(status),
-                       printable(answer.body, 200));
+                       printable_answer(answer.body, 200));
   }
   if (!matches.empty() && !re2::RE2::PartialMatch(answer.body, re2::RE2(matches, re2::RE2::Quiet))) {
-    return fmt::format("answered what does not match {}: {}", matches, printable(answer.body, 200));
+    return fmt::format("answered what does not match {}: {}", matches, printable_answer(answer.body, 200));
   }
   return "";
 }

@@ -37,4 +37,8 @@ std::string printable(std::string_view bytes, std::size_t at_most) {
   return cut ? text + "..." : text;
 }
 
+std::string printable_answer(std::string_view answer, std::size_t at_most) {
+  return printable(answer.substr(0, answer.find_last_not_of("\r\n") + 1), at_most);
+}
+
 }  // namespace ordeal::harness

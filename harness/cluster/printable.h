@@ -12,4 +12,7 @@ namespace ordeal::harness {
 // `at_most` bytes and adds "...".
 std::string printable(std::string_view bytes, std::size_t at_most = 400);
 
+// The same without the line ends with which most answers of servers and programs close.
+std::string printable_answer(std::string_view answer, std::size_t at_most);
+
 }  // namespace ordeal::harness

@@ -59,7 +59,7 @@ nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::
   const ProbeAnswer answer = ask(request.question, asked, member, within);
   if (answer.status == 0) return {.accepted = false, .said = answer.error, .in_doubt = !answer.refused};
   const std::string matches = substitute(request.matches, nodes_.variables(asked));
-  const std::string said = printable(answer.body, 120);
+  const std::string said = printable_answer(answer.body, 120);
   const bool by_http = request.question.way == Question::Way::http;
   return {.accepted = why_not(answer, any_success, matches).empty(),
           .said = by_http ? fmt::format("{} {}", answer.status, said) : said};

@@ -66,7 +66,7 @@ TEST(TargetControl, BelievesAHandOverByWhatIsAnswered) {
   EXPECT_TRUE(control.transfer("n1", "n2", long_enough).accepted);
   const nemesis::Reply other = control.transfer("n1", "n3", long_enough);
   EXPECT_FALSE(other.accepted);
-  EXPECT_EQ(other.said, "n1 asks 3\\x0a");
+  EXPECT_EQ(other.said, "n1 asks 3");
 }
 
 }  // namespace

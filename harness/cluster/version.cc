@@ -58,7 +58,7 @@ ReportedVersion ask_version(const Target& target, const std::filesystem::path& b
   }
   return {.version = {},
           .why_not = fmt::format("`{}` tells no version that matches {}: {}", asked, target.version->pattern,
-                                 printable(answer.body, 200))};
+                                 printable_answer(answer.body, 200))};
 }
 
 }  // namespace

@@ -147,7 +147,7 @@ class Check {
       if (tells(target_, field) && (error || field_of(status, field) == nullptr)) missing.emplace_back(field);
     }
     const std::string said =
-        answer.status == 0 ? answer.error : printable(missing.empty() ? reported : answer.body, 160);
+        answer.status == 0 ? answer.error : printable_answer(missing.empty() ? reported : answer.body, 160);
     if (missing.empty()) return say("ok", "status", fmt::format("{} tells {}", node, said));
     say("WRONG", "status", fmt::format("{} does not tell {}: {}", node, fmt::join(missing, ", "), said));
   }
