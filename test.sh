@@ -36,15 +36,17 @@ tidy() {  # FILE...
 # Reads the sources in the groups in which they are compiled, since most of the time goes to the libraries' headers.
 # Unused `using` declarations are not found that way.
 tidy_all() {
-  build clang standard_headers test_headers
-  ninja -C build/clang -t inputs all | grep -E '\.(cc|cxx)$' | grep -vE '(cmake_pch|no_code|boost_io)\.' |
-    clang_tidy -p build/clang --checks=-bugprone-suspicious-include
+  install_missing "${tidy_packages[@]}"
+  build clang standard_headers test_headers tidy-scope
+  ninja -C build/clang -t inputs all tidy-scope | grep -E '\.(cc|cxx)$' | grep -vE '(cmake_pch|no_code|boost_io)\.' |
+    clang_tidy -p build/clang --load build/clang/cmake/libtidy-scope.so --checks=-bugprone-suspicious-include
 }
 
-# changed_last N: lists the N sources that were changed last, since checking all would take longer than the tests.
+# changed_last N: lists the N sources that were changed last, since checking all would take as long as the tests.
+# The plugin is left out: CI does not install the headers that it needs.
 changed_last() {
   { git diff --name-only HEAD; git log -n 100 --name-only --pretty=; } |
-    awk '/\.cc$/ && !seen[$0]++' | while read -r file; do [ -f "$file" ] && echo "$file"; done | head -n "$1" || true
+    awk '/\.cc$/ && !/tidy_scope/ && !seen[$0]++' | while read -r file; do [ -f "$file" ] && echo "$file"; done | head -n "$1" || true
 }
 
 # True if that was within fifteen commits, or if it is not known.

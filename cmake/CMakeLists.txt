@@ -13,8 +13,12 @@ if(ORDEAL_GROUPS)
   file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc "")
   add_library(standard_headers STATIC ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc)
   target_link_libraries(standard_headers PRIVATE fmt::fmt)
-  target_precompile_headers(standard_headers PRIVATE
-    ${CMAKE_CURRENT_SOURCE_DIR}/fmt_compiled_once.h
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(fmt_header ${CMAKE_CURRENT_SOURCE_DIR}/fmt_compiled_once.h)
+  else()  # clang mangles the name of that function differently, and would not find it in a library that GCC built
+    set(fmt_header <fmt/format.h>)
+  endif()
+  target_precompile_headers(standard_headers PRIVATE ${fmt_header}
     <algorithm> <array> <chrono> <deque> <filesystem> <fstream> <functional> <limits> <map> <memory> <mutex> <optional>
     <random> <set> <span> <sstream> <stdexcept> <string> <string_view> <thread> <unordered_map> <utility> <variant> <vector>)
   if(ORDEAL_TESTS)
@@ -24,6 +28,11 @@ if(ORDEAL_GROUPS)
     target_precompile_headers(test_headers PRIVATE ${headers} <gmock/gmock.h> <gtest/gtest.h>)
   endif()
 endif()
+
+# Makes `./test.sh tidy` five times as fast. Needs clang's own headers, so it is built only when asked for.
+add_library(tidy-scope MODULE EXCLUDE_FROM_ALL tidy_scope.cc)
+target_include_directories(tidy-scope SYSTEM PRIVATE /usr/lib/llvm-14/include)
+target_compile_options(tidy-scope PRIVATE -fno-rtti)
 
 # The rules that a compiler does not know (house_rules.cc), checked at every build.
 add_executable(house-rules house_rules.cc)

@@ -14,6 +14,7 @@ target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server o
                  munge slurmctld slurmd slurm-client openssh-server uidmap)  # real systems, which tests run if they can
 conda_packages=(consul=1.7.3 mongodb=7.0)  # the same, from conda-forge, if micromamba is installed
 clang_packages=(clang-14 libclang-rt-14-dev)
+tidy_packages=(libclang-14-dev llvm-14-dev)  # for tidy_scope.cc
 
 # install_missing PACKAGE...: does nothing, and needs no privilege, if all of them are installed.
 install_missing() {
