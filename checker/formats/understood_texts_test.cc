@@ -342,8 +342,8 @@ TEST(KeyedValues, AreToldByReadsThatAreCalledWithAKey) {
 
 TEST(KeyedValues, AreNoPairsThatARegisterHolds) {
   for (const std::string text : {
-           "{:process 0, :type :invoke, :f :write, :value [7 1]}\n{:process 0, :type :ok, :f :write, :value [7 1]}\n"
-           "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value [7 1]}\n",
+           ("{:process 0, :type :invoke, :f :write, :value [7 1]}\n{:process 0, :type :ok, :f :write, :value [7 1]}\n"
+            "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value [7 1]}\n"),
            "{:process 0, :type :invoke, :f :write, :value [7 nil]}\n{:process 0, :type :invoke, :f :read}\n",
            "{:process 0, :type :invoke, :f :cas, :value [1 nil]}\n{:process 0, :type :ok, :f :cas, :value [1 nil]}\n",
            "{:process 0, :type :invoke, :f :write, :value [7 1]}\n{:process 0, :type :ok, :f :write, :value [7 1]}\n",

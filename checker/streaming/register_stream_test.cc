@@ -63,7 +63,7 @@ bool linearizable(const std::vector<Operation>& operations, const LinearizableOp
 
 void compare(const History& history, const LinearizableOptions& options, Counts& counts) {
   const Answer answer = streamed(history, options, {.forget_after = 1, .events_between_horizons = 1});
-  for (const std::size_t batch : {5, 1000}) {
+  for (const std::size_t batch : {5U, 1000U}) {
     ASSERT_TRUE(agree(answer, streamed(history, options, {.forget_after = 1, .events_between_horizons = batch}, batch)))
         << text(history);
   }
@@ -151,7 +151,7 @@ TEST(RegisterStream, AgreesWithZonesAboutLongHistories) {
     }
     const LinearizableOptions options{.failed_cas = round % 3 == 0 ? FailedCas::by_error : FailedCas::ignored};
     const Answer answer = streamed(history, options);
-    for (const std::size_t batch : {10, 10000}) {
+    for (const std::size_t batch : {10U, 10000U}) {
       ASSERT_TRUE(agree(answer, streamed(history, options, {.forget_after = 1}, batch))) << "round " << round;
     }
     if (answer.undecided) {

@@ -87,7 +87,7 @@ TEST_F(CampaignIndexTest, ANightNamesTheSituationsThatFewRunsCameTo) {
 }
 
 TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {
-  CampaignIndex(folder_.path());
+  { const CampaignIndex created(folder_.path()); }
   Database(folder_.path() / "campaigns.sqlite").run_all("PRAGMA user_version = 1000");
   EXPECT_THROW(CampaignIndex(folder_.path()), ConfigError);
 }

@@ -96,7 +96,7 @@ TEST(DrawnRun, GivenSeedsArePlayedOnceWithEachPlanAndBuild) {
 }
 
 TEST(Shard, HasEachPlanAndSeedOnAllBuildsOrOnNone) {
-  for (const std::size_t builds : {1, 2, 3}) {
+  for (const std::size_t builds : {1U, 2U, 3U}) {
     for (std::uint64_t number = 1; number <= 96; ++number) {
       std::vector<std::uint64_t> owners;
       for (std::uint64_t k = 1; k <= 16; ++k) {

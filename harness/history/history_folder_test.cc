@@ -58,7 +58,8 @@ TEST_F(Folders, OfEtcdsTestsHoldTheOperationsOfAllClients) {
   const auto bytes = open_bytes(root_.string());
   for (int round = 0; round < 2; ++round, bytes->rewind()) {
     std::string all;
-    for (char piece[5]; const std::size_t size = bytes->read(piece);) all.append(piece, size);
+    char piece[5];
+    for (std::size_t size = bytes->read(piece); size > 0; size = bytes->read(piece)) all.append(piece, size);
     EXPECT_EQ(all, "{\"ClientId\":1}\n{\"ClientId\":2}\n");
   }
 }

@@ -14,7 +14,8 @@
 #define IN_ROUTINE __attribute__((section("ordeal_clock"), used, noinline))
 #define INLINE __attribute__((always_inline)) inline
 
-// Defined by the linker: start and end of the section.
+// Defined and named by the linker: start and end of the section.
+// NOLINTNEXTLINE(bugprone-reserved-identifier)
 extern "C" const std::byte __start_ordeal_clock[], __stop_ordeal_clock[];
 
 namespace ordeal::nemesis {

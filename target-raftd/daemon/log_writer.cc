@@ -92,10 +92,11 @@ bool LogWriter::perform_next() {
   Done done;
   if (special) {
     done = perform(*std::move(special));
+    ++taken_;
   } else {
     folder_.log().append(group);
+    taken_ += group.size();
   }
-  taken_ += special ? 1 : group.size();
   done.up_to = taken_;
   done.took = Clock::now() - start;
   handlers_.done(std::move(done));

@@ -13,7 +13,7 @@ std::vector<Frame> samples() {
   const raft::Entry command = {
       .term = 3, .index = 9, .kind = raft::EntryKind::command, .command = std::string("a\0b", 3)};
   return {
-      Hello{.cluster = ~std::uint64_t{0}, .cluster_name = "a\0b", .incarnation = 9, .from = 1, .to = 2},
+      Hello{.cluster = ~std::uint64_t{0}, .cluster_name = std::string("a\0b", 3), .incarnation = 9, .from = 1, .to = 2},
       Ping{},
       Pong{},
       Forward{.id = 77, .command = std::string(1000, 'x')},

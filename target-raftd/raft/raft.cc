@@ -57,7 +57,7 @@ bool tells_term(const Message&) {
 }  // namespace
 
 Raft::State::State(Config config_in, Persisted persisted)
-    : config(std::move(config_in)),
+    : config(config_in),
       random(config.random_seed),
       hard_state(persisted.hard_state),
       snapshot((check(persisted), persisted.snapshot)),
@@ -90,8 +90,7 @@ void Raft::State::send(NodeId to, Message message) {
   effects.messages.push_back({to, std::move(message)});
 }
 
-Raft::Raft(Config config, Persisted persisted)
-    : state_(std::make_unique<State>(std::move(config), std::move(persisted))) {}
+Raft::Raft(Config config, Persisted persisted) : state_(std::make_unique<State>(config, std::move(persisted))) {}
 Raft::~Raft() = default;
 Raft::Raft(Raft&&) noexcept = default;
 Raft& Raft::operator=(Raft&&) noexcept = default;
