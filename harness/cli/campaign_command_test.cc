@@ -47,7 +47,11 @@ TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
                 stale + "}\n");
   const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told", "--scratch", "disk"});
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
-  EXPECT_TRUE(contains(night.out, "1 new failure; 2 runs passed")) << night.out;
+  // A follower lags without a partition, too. If only one of the runs sees that first, they fail in two ways.
+  const bool alike = contains(night.out, "`, 2 runs: ");
+  EXPECT_EQ(alike, !contains(night.out, "`linearizable/stale/no-fault`, 1 run: ")) << night.out;
+  EXPECT_TRUE(contains(night.out, alike ? "1 new failure; 2 runs passed" : "2 new failures; 2 runs passed"))
+      << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
   const fs::path folder = only_folder_in(folder_ / "store/campaigns/night");
   for (const char* file :
@@ -60,7 +64,7 @@ TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   write_all(folder_ / "known.yaml", "- {failure: linearizable/stale/*, link: \"https://example.org/12\"}\n");
   const Finished merged = ordeal({"campaign", "merge", "store", "--store", "all", "--known", "known.yaml"});
   EXPECT_EQ(merged.exit_code, 0) << merged.out << merged.err;
-  EXPECT_TRUE(contains(merged.out, "no new failure, 1 known")) << merged.out;
+  EXPECT_TRUE(contains(merged.out, alike ? "no new failure, 1 known" : "no new failure, 2 known")) << merged.out;
 }
 
 TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {

@@ -53,7 +53,7 @@ class HeldSyncs : public WatchedNodeTest {
     const int socket = disk_->begin_life();
     child_ = fork();
     if (child_ == 0) {
-      signal(SIGTERM, [](int) { _exit(0); });
+      sysv_signal(SIGTERM, [](int) { _exit(0); });  // ThreadSanitizer would put off a handler of signal()
       if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
       const int file = make("a");
       fsync(file);

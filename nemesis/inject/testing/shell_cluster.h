@@ -14,6 +14,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <mutex>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -53,13 +54,12 @@ class ShellCluster : public Cluster {
   // The node's process group, read from /proc; zombies do not count.
   std::vector<pid_t> processes(const Node& node) const override {
     std::vector<pid_t> found;
-    const auto group = groups_.find(node);
+    const pid_t group = group_of(node);
     for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
       pid_t process = 0;
       const std::string name = entry.path().filename();
       if (std::from_chars(name.data(), name.data() + name.size(), process).ec != std::errc{}) continue;
-      if (group != groups_.end() && getpgid(process) == group->second && state_of(process) != ProcessState::gone)
-        found.push_back(process);
+      if (group != 0 && getpgid(process) == group && state_of(process) != ProcessState::gone) found.push_back(process);
     }
     return found;
   }
@@ -71,10 +71,11 @@ class ShellCluster : public Cluster {
       if (steady_clock::now() > deadline) return std::nullopt;
       std::this_thread::sleep_for(milliseconds(1));
     }
-    if (!groups_.contains(node)) return std::nullopt;
+    const pid_t group = group_of(node);
+    if (group == 0) return std::nullopt;
     int status = 0;
-    waitpid(groups_.at(node), &status, 0);
-    groups_.erase(node);
+    waitpid(group, &status, 0);
+    set_group(node, 0);
     return WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
                                : "exit status " + std::to_string(WEXITSTATUS(status));
   }
@@ -91,7 +92,9 @@ class ShellCluster : public Cluster {
     posix_spawn_file_actions_init(&files);
     posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
     const char* arguments[] = {"/bin/sh", "-c", script_, nullptr};
-    ASSERT_EQ(posix_spawn(&groups_[node], "/bin/sh", &files, &attributes, const_cast<char**>(arguments), environ), 0);
+    pid_t group = 0;
+    ASSERT_EQ(posix_spawn(&group, "/bin/sh", &files, &attributes, const_cast<char**>(arguments), environ), 0);
+    set_group(node, group);
     posix_spawn_file_actions_destroy(&files);
     posix_spawnattr_destroy(&attributes);
     char byte = 0;
@@ -119,8 +122,19 @@ class ShellCluster : public Cluster {
   Node refuse_to_start;
 
  private:
+  pid_t group_of(const Node& node) const {
+    const std::scoped_lock lock(mutex_);
+    const auto found = groups_.find(node);
+    return found == groups_.end() ? 0 : found->second;
+  }
+  void set_group(const Node& node, pid_t group) {
+    const std::scoped_lock lock(mutex_);
+    groups_[node] = group;
+  }
+
   const char* script_;
-  std::map<Node, pid_t> groups_;
+  mutable std::mutex mutex_;      // the thread that starves a node asks for its processes, too
+  std::map<Node, pid_t> groups_;  // 0: the node does not run
 };
 
 inline Aim at(Nodes nodes) {
