@@ -2,7 +2,8 @@
 # Installs what is missing, builds, and passes every test.
 #
 #   ./test.sh                 the release build: linters, house rules, all tests (what CI runs)
-#   ./test.sh asan|tsan       all tests under AddressSanitizer and UBSan, or under ThreadSanitizer
+#   ./test.sh asan            all tests under AddressSanitizer and UBSan
+#   ./test.sh tsan            those that may start threads, under ThreadSanitizer
 #   ./test.sh clang           all of it built by clang 14
 #   ./test.sh debug           each source compiled by itself, which finds a missing #include and a shadowed name
 #   ./test.sh tidy [FILE...]  clang-tidy over every source, or over these
@@ -78,5 +79,6 @@ if [ "$preset" = release ]; then
   mapfile -t files < <(changed_last 6)
   tidy "${files[@]}"
 fi
+if [ "$preset" = tsan ]; then set -- --label-exclude one-thread "$@"; fi
 # One more test at a time than there are cores, since tests of clusters mostly wait.
 ctest --test-dir "build/$preset" --no-tests=error --output-on-failure -j "$(($(nproc) + 1))" "$@"

@@ -275,3 +275,5 @@ ordeal_test(checker_generator_test SOURCES testing/generator_test.cc LINK checke
 
 add_subdirectory(bench)
 add_subdirectory(fuzz)
+
+tests_start_no_thread()

@@ -95,3 +95,9 @@ function(ordeal_test name)
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
                        PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}")
 endfunction()
+
+# Says that no test of this folder starts a thread, so that `./test.sh tsan` leaves them out: ThreadSanitizer
+# can find nothing in them, and makes them up to thirty times slower. It still watches this code wherever others run it.
+function(tests_start_no_thread)
+  set_property(DIRECTORY APPEND PROPERTY LABELS one-thread)
+endfunction()

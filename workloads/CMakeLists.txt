@@ -7,3 +7,5 @@ ordeal_test(workloads_test
   SOURCES append_test.cc bank_test.cc causal_reverse_test.cc counter_test.cc list_append_test.cc lock_test.cc long_fork_test.cc
     mixed_test.cc monotonic_test.cc queue_test.cc register_test.cc set_test.cc txn_test.cc watch_test.cc workload_test.cc testing/played.cc testing/played_transactions.cc
   LINK workloads)
+
+tests_start_no_thread()

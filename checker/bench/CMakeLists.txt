@@ -25,3 +25,5 @@ if(ORDEAL_TESTS)
   add_test(NAME TransactionsBench.ProvesRegistersSerializableThatAreReadLate COMMAND ${long} --registers --lag 50)
   add_test(NAME TransactionsBench.FindsAReadOfThePastAmongSnapshots COMMAND ${long} --snapshots --registers --stale)
 endif()
+
+tests_start_no_thread()

@@ -17,3 +17,5 @@ ordeal_test(checker_fuzz_test
   LINK checker_fuzz checker_testing
   TIMEOUT 1800)  # more than a million histories; under sanitizers on a busy machine that takes its time
 add_subdirectory(readers)
+
+tests_start_no_thread()

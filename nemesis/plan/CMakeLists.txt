@@ -9,3 +9,5 @@ ordeal_test(nemesis_plan_test
   SOURCES clock_skew_test.cc entry_of_test.cc episodes_test.cc fault_test.cc feasible_test.cc loss_test.cc members_test.cc partition_test.cc schedule_test.cc schedule_text_test.cc swarm_test.cc targets_test.cc
           faults/clock_test.cc
   LINK nemesis_plan)
+
+tests_start_no_thread()

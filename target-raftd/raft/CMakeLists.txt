@@ -38,3 +38,5 @@ if(ORDEAL_TESTS)
   # GCC warns wrongly about vectors inside a std::variant when it builds with sanitizers.
   target_compile_options(raftd_raft_test PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 endif()
+
+tests_start_no_thread()

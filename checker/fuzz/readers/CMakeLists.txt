@@ -49,3 +49,5 @@ reader_fuzz(JsonDocuments json_document_reader_fuzz.cc)
 reader_fuzz(Edn edn_reader_fuzz.cc)
 reader_fuzz(JepsensLog jepsen_log_reader_fuzz.cc)
 reader_fuzz(Binary binary_reader_fuzz.cc)
+
+tests_start_no_thread()
