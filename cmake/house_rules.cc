@@ -5,6 +5,7 @@
 //   purity   a pure folder includes nothing that acts: no threads, clocks, sockets, files, logging, global randomness
 //   names    no file or folder called util, common, misc, helpers or base: they attract everything
 //   types    no two headers define types with the same namespace and name: the linker would mix up their vectors
+//   lists    no List{List{...}} with nothing else in it, which GCC takes for a list in a list and clang 14 for a copy
 //   listed   every source is named by the CMakeLists.txt of its folder, so that nothing rots unbuilt
 
 #include <algorithm>
@@ -210,6 +211,29 @@ void check_types(const fs::path& header, const std::string& path) {
   }
 }
 
+// The position behind the brace that closes the one at `open`.
+std::size_t end_of_braces(const std::string& text, std::size_t open) {
+  int depth = 0;
+  for (std::size_t at = open; at < text.size(); ++at) {
+    if (text[at] == '{') ++depth;
+    if (text[at] == '}' && --depth == 0) return at + 1;
+  }
+  return text.size();
+}
+
+void check_lists(const fs::path& file, const std::string& path) {
+  std::stringstream read;
+  read << std::ifstream(file).rdbuf();
+  const std::string text = read.str();
+  for (const std::string_view nested : {"List{List{", "List{checker::List{"}) {
+    for (auto at = text.find(nested); at != std::string::npos; at = text.find(nested, at + 1)) {
+      if (text[end_of_braces(text, at + nested.size() - 1)] != '}') continue;
+      const auto line = std::ranges::count(std::string_view(text).substr(0, at), '\n') + 1;
+      report(path + ":" + std::to_string(line), "clang 14 drops one of these lists", "write List{Value(List{...})}");
+    }
+  }
+}
+
 void check_listed(const fs::path& root, const fs::path& file, const std::string& path) {
   for (fs::path folder = file.parent_path(); folder != root.parent_path(); folder = folder.parent_path()) {
     const fs::path lists = folder / "CMakeLists.txt";
@@ -251,6 +275,7 @@ int main(int argc, char** argv) {
       ++files;
       check_name(path);
       check_lines(entry.path(), path, *folder);
+      if (top.path != "cmake") check_lists(entry.path(), path);
       if (extension == ".cc") check_listed(root, entry.path(), path);
       if (extension == ".h") check_types(entry.path(), path);
     }

@@ -94,13 +94,14 @@ Step step_of_read(const Operation& operation, const std::vector<Outcome>& answer
   const List& access = access_of(operation.value.get_if<List>()->front());
   if (answers.empty()) return Operation{"read", *access[1].get_if<std::string>(), Nil{}};
   Outcome outcome = answers.back();
-  outcome.value = outcome.type == EventType::ok ? Value(List{List{access[0], access[1], elements_of(outcome.value)}})
-                                                : operation.value;
+  outcome.value = outcome.type == EventType::ok
+                      ? Value(List{Value(List{access[0], access[1], elements_of(outcome.value)})})
+                      : operation.value;
   return outcome;
 }
 
 Operation read_of(const std::string& list) {
-  return {"txn", "", List{List{"r", list, Nil{}}}, step_of_read};
+  return {"txn", "", List{Value(List{"r", list, Nil{}})}, step_of_read};
 }
 
 Operation transaction_of(List accesses) {
@@ -125,7 +126,7 @@ std::unique_ptr<Generator> ListAppendSpec::generator(std::uint64_t seed) const {
 std::vector<Example> ListAppendSpec::examples() {
   return {
       {.operation = {"txn", "", List{List{"append", "list-4", 2}, List{"append", "list-5", 1}}, step_of_transaction}},
-      {.operation = read_of("list-4"), .seen = List{List{"r", "list-4", List{2}}}},
+      {.operation = read_of("list-4"), .seen = List{Value(List{"r", "list-4", List{2}})}},
       {.operation = {"txn", "",
                      List{List{"r", "list-5", Nil{}}, List{"append", "list-4", 1}, List{"r", "list-4", Nil{}}},
                      step_of_transaction},

@@ -28,7 +28,7 @@ using checker::List;
 using checker::Nil;
 
 Operation insertion_of(std::uint64_t key) {
-  return {"txn", "", List{List{"w", std::to_string(key), 1}}};
+  return {"txn", "", List{checker::Value(List{"w", std::to_string(key), 1})}};
 }
 
 class LongForkGenerator : public Generator {

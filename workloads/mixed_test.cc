@@ -78,7 +78,7 @@ TEST(Mixed, AKeyOfASingleWorkloadNamesNoCheck) {
   for (const char* key : {"12", "3.41", "register", "counters.1"}) {
     EXPECT_EQ(check_of_event(event_of({"read", key, checker::Nil{}})), "") << key;
   }
-  EXPECT_EQ(check_of_event(event_of({"txn", "", List{List{"w", "4", 1}}})), "");
+  EXPECT_EQ(check_of_event(event_of({"txn", "", List{checker::Value(List{"w", "4", 1})}})), "");
   EXPECT_EQ(check_of_event(event_of({"change", "", checker::Map{{"4", 1}}})), "");
 }
 

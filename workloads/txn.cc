@@ -24,7 +24,7 @@ Step step_of_register_read(const Operation& operation, const std::vector<Outcome
   if (answers.empty()) return Operation{"read", *access[1].get_if<std::string>(), Nil{}};
   Outcome outcome = answers.back();
   outcome.value =
-      outcome.type == EventType::ok ? Value(List{List{access[0], access[1], outcome.value}}) : operation.value;
+      outcome.type == EventType::ok ? Value(List{Value(List{access[0], access[1], outcome.value})}) : operation.value;
   return outcome;
 }
 
@@ -35,7 +35,7 @@ Operation transaction_of(List accesses) {
 }  // namespace
 
 Operation transaction_that_reads(const std::string& key) {
-  return {"txn", "", List{List{"r", key, Nil{}}}, step_of_register_read};
+  return {"txn", "", List{Value(List{"r", key, Nil{}})}, step_of_register_read};
 }
 
 std::unique_ptr<Generator> TxnSpec::generator(std::uint64_t seed) const {
@@ -52,7 +52,7 @@ std::unique_ptr<Generator> TxnSpec::generator(std::uint64_t seed) const {
 
 std::vector<Example> TxnSpec::examples() {
   return {{.operation = {"txn", "", List{List{"w", "4", 1}, List{"w", "5", 1}}}},
-          {.operation = transaction_that_reads("4"), .seen = List{List{"r", "4", 1}}},
+          {.operation = transaction_that_reads("4"), .seen = List{Value(List{"r", "4", 1})}},
           {.operation = {"txn", "", List{List{"r", "5", Nil{}}, List{"w", "5", 2}}},
            .seen = List{List{"r", "5", 1}, List{"w", "5", 2}}}};
 }

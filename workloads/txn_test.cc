@@ -70,7 +70,7 @@ TEST(TxnWorkload, ReadsASingleRegisterAsATransaction) {
   EXPECT_EQ(std::get<Operation>(request).key, "4");
   const Step seen = read.steps(read, {{EventType::ok, 7, ""}}),
              refused = read.steps(read, {{EventType::fail, Nil{}, "reset"}});
-  EXPECT_EQ(std::get<Outcome>(seen), (Outcome{EventType::ok, List{List{"r", "4", 7}}, ""}));
+  EXPECT_EQ(std::get<Outcome>(seen), (Outcome{EventType::ok, List{Value(List{"r", "4", 7})}, ""}));
   EXPECT_EQ(std::get<Outcome>(refused), (Outcome{EventType::fail, read.value, "reset"}));
 }
 

@@ -187,7 +187,7 @@ TEST(Watch, RefusesValuesThatAreNothingLikeIts) {
       {{0, invoke, "change", Map{{"a", 7}}}, {0, ok, "change", Map{{"a", 7}}}},
       {{0, invoke, "watch", 7}},
       {{0, invoke, "watch", from(0)}, {0, ok, "watch", 7}},
-      {{0, invoke, "watch", from(0)}, {0, ok, "watch", List{List{3, "a", 1}}}},
+      {{0, invoke, "watch", from(0)}, {0, ok, "watch", List{Value(List{3, "a", 1})}}},
   };
   for (const std::vector<Line>& lines : cases) EXPECT_THROW(finding_of(history_of(lines)), MalformedHistory);
 }
