@@ -29,7 +29,7 @@ if(ORDEAL_GROUPS)
   endif()
 endif()
 
-# Makes `./test.sh tidy` five times as fast. Needs clang's own headers, so it is built only when asked for.
+# Speeds up `./test.sh tidy`. Needs clang's own headers, so it is built only when asked for.
 add_library(tidy-scope MODULE EXCLUDE_FROM_ALL tidy_scope.cc)
 target_include_directories(tidy-scope SYSTEM PRIVATE /usr/lib/llvm-14/include)
 target_compile_options(tidy-scope PRIVATE -fno-rtti)

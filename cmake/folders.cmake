@@ -97,7 +97,7 @@ function(ordeal_test name)
 endfunction()
 
 # Says that no test of this folder starts a thread, so that `./test.sh tsan` leaves them out: ThreadSanitizer
-# can find nothing in them, and makes them up to thirty times slower. It still watches this code wherever others run it.
+# can find nothing in them, and they would take longest. It still watches this code wherever others run it.
 function(tests_start_no_thread)
   set_property(DIRECTORY APPEND PROPERTY LABELS one-thread)
 endfunction()
