@@ -1,4 +1,5 @@
 #include "harness/scenario/drawn_scenario.h"
+#include "checker/testing/sanitizers.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,11 +21,12 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
 TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSameForTheSameSeed) {
+  constexpr std::uint64_t seeds = checker::fewer_if_sanitized(50U);
   for (const std::string& name : yaml_files(std::filesystem::path(CONFIGS) / "targets")) {
     const Target target = load_target(name, CONFIGS);
     if (!target.leader) continue;
     std::set<std::string> different;
-    for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
       SCOPED_TRACE(name + ", seed " + std::to_string(seed));
       const std::string yaml = draw_scenario(seed, target);
       EXPECT_EQ(draw_scenario(seed, target), yaml);
@@ -33,7 +35,7 @@ TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSa
       EXPECT_TRUE(scenario.explores);
       EXPECT_THAT(why_not_playable(scenario, target), IsEmpty());
     }
-    EXPECT_THAT(different, SizeIs(50)) << name;
+    EXPECT_THAT(different, SizeIs(seeds)) << name;
   }
 }
 
