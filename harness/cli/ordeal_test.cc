@@ -61,7 +61,9 @@ TEST_F(OrdealRunsOnClusters, FindStaleReadsOfAnIsolatedLeader) {
     EXPECT_GT(fs::file_size(frozen / "stderr.log"), 0U);
     EXPECT_TRUE(contains(read_all(frozen / "status.json"), "\"term\":")) << read_all(frozen / "status.json");
   }
-  EXPECT_TRUE(contains(run.out, "nodes served a linearizable read again")) << run.out;
+  int serving = 0;
+  for (const std::string node : {"n1", "n2", "n3"}) serving += contains(run.err, node + " serves again") ? 1 : 0;
+  EXPECT_GE(serving, 2) << "after a violation only a majority is waited for\n" << run.err;
   EXPECT_EQ(processes_below(folder_), std::set<std::string>());
 }
 
