@@ -61,20 +61,24 @@ function(ordeal_program name)
   precompile_headers(${name} standard_headers)
 endfunction()
 
-# ordeal_library(NAME [SOURCES a.cc...] [LINK lib...]): the folder's library. Without sources it is header-only.
+# ordeal_library(NAME [PART_OF whole] [SOURCES a.cc...] [LINK lib...]): the folder's library.
+#
+# Each group pays some seconds for the headers and templates that all others have, too. So where sources are compiled in
+# groups, small libraries add theirs to a larger one, `whole`, and only stand for it.
 function(ordeal_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
-  if(ARG_SOURCES)
-    add_library(${name} STATIC ${ARG_SOURCES})
-    target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
-    target_link_libraries(${name} PUBLIC fmt::fmt Boost::headers ${ARG_LINK})
-    group_sources(${name})
-    precompile_headers(${name} standard_headers)
-  else()
+  cmake_parse_arguments(ARG "" "PART_OF" "SOURCES;LINK" ${ARGN})
+  if(ARG_PART_OF AND ORDEAL_GROUPS)
+    target_sources(${ARG_PART_OF} PRIVATE ${ARG_SOURCES})
+    target_link_libraries(${ARG_PART_OF} PUBLIC ${ARG_LINK})
     add_library(${name} INTERFACE)
-    target_include_directories(${name} INTERFACE ${PROJECT_SOURCE_DIR})
-    target_link_libraries(${name} INTERFACE fmt::fmt Boost::headers ${ARG_LINK})
+    target_link_libraries(${name} INTERFACE ${ARG_PART_OF})
+    return()
   endif()
+  add_library(${name} STATIC ${ARG_SOURCES})
+  target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
+  target_link_libraries(${name} PUBLIC fmt::fmt Boost::headers ${ARG_LINK})
+  group_sources(${name})
+  precompile_headers(${name} standard_headers)
 endfunction()
 
 # ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [LABELS l...] [TIMEOUT seconds]): a GoogleTest program; each of

@@ -3,98 +3,89 @@
 unity_groups.py ROOT FILE   FILE has a line for each program or library: its folder and its sources, "/x;a.cc;b.cc".
 For each of them it prints the numbers of the groups of its sources: "3 3 0 1 3", with 0 for those that stay alone.
 
-The names that a source declares for itself (in an anonymous namespace, or static) must not have another meaning in the
-rest of its group: they must not appear in the text of the other sources, nor be declared by headers of these. There are
-two exceptions: a `using` that others contain as well, and a function whose name others use without calling it, since
-what they mean by it hides the function. Names are found where clang-format puts them, at the beginning of a line.
+A name that a source declares for itself (in an anonymous namespace, by `using`, or static) must not have another meaning
+in the same namespace in the rest of its group, headers included. Nor may the rest call a function of that name from
+another namespace, since overloading might then choose another one in silence. Members and local variables do no harm:
+they hide the name. Names are found where clang-format puts them, at the beginning of a line.
 """
 import re
 import sys
 from functools import cache
 from pathlib import Path
+from typing import NamedTuple
 
-MOST = 12  # in a group: more save little, and keep a processor waiting for the last one
-WORD = re.compile(r"(?<![\w:.>])[A-Za-z_]\w*")  # neither checker::Event nor x.event
-CALL = re.compile(r"(?<![\w:.>])([A-Za-z_]\w*)\(")
+MOST = 48  # in a group: more save little, and keep a processor waiting for the last one
+CALL = re.compile(r"(?<![\w:.>])([A-Za-z_]\w*)\(")  # neither checker::judge() nor x.judge()
+NAMESPACE = re.compile(r"namespace ([\w:]+) \{")
+RAW_STRING = re.compile(r'R"(\w*)\(.*?\)\1"', re.DOTALL)
 INCLUDE = re.compile(r'^#include "(.*)"', re.MULTILINE)
 USING = re.compile(r"using (?:[\w:]+::)?(\w+)(?: = .*)?;")
 MEMBER = re.compile(r"[^(=]*\w::~?\w+\(")  # the definition of a member, which declares no new name
-FUNCTION = re.compile(r"[^(=]*?\b(\w+)\(")
-DECLARATIONS = (re.compile(r"(?:template <.*> )?(?:struct|class|enum class|enum|using) (\w+)"),
+DECLARATIONS = (re.compile(r"(?:template <.*> )?(?:struct|class|enum class|enum) (?:alignas\(\w+\) )?(\w+)"),
                 re.compile(r"[^(=]*?\b(\w+) = "),
-                FUNCTION,
+                re.compile(r"[^(=]*?\b(\w+)\("),
                 re.compile(r".*?\b(\w+)(?:\[[^\]]*\])? ?(?:=|\{|;)"))
 
 
 def declared(line: str) -> str:
     """The name that a line declares; empty: none."""
-    line = re.sub(r"^\[\[\w+\]\] ", "", line)
+    line = re.sub(r"^(\[\[.*?\]\]|__attribute__\(\(.*?\)\)+) ", "", line)
     if MEMBER.match(line) or not re.match(r"(?!TEST|INSTANTIATE|static_assert|using namespace|namespace)\w", line):
         return ""
     return next((found[1] for form in DECLARATIONS if (found := form.match(line))), "")
 
 
-def own_names(text: str) -> dict[str, str]:
-    """Each name with its kind: "()" is a function, "using checker::Event;" that declaration, "" anything else."""
-    names: dict[str, str] = {}
-    inside = False
-    for line in text.splitlines():
-        if line.startswith(("namespace {", "}  // namespace")):
-            inside = line == "namespace {"
+class Declaration(NamedTuple):
+    namespace: str
+    name: str
+    using: str  # "using checker::Event;", which several files may say; empty for all else
+    private: bool
+
+
+@cache
+def declarations_in(file: Path) -> set[Declaration]:
+    found = set()
+    namespace, anonymous = "", False
+    for line in RAW_STRING.sub("", file.read_text(encoding="utf-8")).splitlines():
+        if opened := NAMESPACE.match(line):
+            namespace = opened[1] if opened[1].startswith(("ordeal", "raftd")) else namespace
+        elif line.startswith(("namespace {", "}  // namespace")):
+            anonymous = line == "namespace {"
         elif used := USING.match(line):
-            names[used[1]] = used[0]
-        elif (inside or line.startswith("static ")) and (name := declared(line)):
-            function = FUNCTION.match(line)
-            names[name] = "()" if function and function[1] == name else ""
-    return names
+            found.add(Declaration(namespace, used[1], used[0], True))
+        elif name := declared(line):
+            found.add(Declaration(namespace, name, "", anonymous or line.startswith("static ")))
+    return found
+
+
+@cache
+def with_headers(root: Path, file: Path) -> set[Path]:
+    headers = (root / name for name in INCLUDE.findall(file.read_text(encoding="utf-8")))
+    return {file}.union(*(with_headers(root, header) for header in headers if header.is_file()))
 
 
 class Names:
     """The names in one source."""
 
     def __init__(self, root: Path, source: Path) -> None:
-        whole = source.read_text(encoding="utf-8")
-        text = re.sub(r"//.*", "", whole)
-        self.own = own_names(whole)
-        self.used = set(WORD.findall(text))
-        self.called = set(CALL.findall(text))
-        self.declared: set[str] = set().union(*map(declarations_of, headers_of(root, text)))
+        self.private = [one for one in declarations_in(source) if one.private]
+        self.called = set(CALL.findall(source.read_text(encoding="utf-8")))
+        self.seen: dict[str, list[Declaration]] = {}
+        for file in with_headers(root, source):
+            for one in declarations_in(file):
+                self.seen.setdefault(one.name, []).append(one)
 
-    def disturbs(self, other: "Names") -> bool:
-        return any(name in other.called or name in other.own if kind == "()"
-                   else name in other.used and other.own.get(name) != kind if kind
-                   else name in other.used or name in other.declared
-                   for name, kind in self.own.items())
-
-
-@cache
-def declarations_of(header: Path) -> set[str]:
-    return {declared(line) for line in header.read_text(encoding="utf-8").splitlines()}
-
-
-def headers_of(root: Path, text: str) -> set[Path]:
-    found: set[Path] = set()
-    left = included(root, text)
-    while left:
-        header = left.pop()
-        if header not in found:
-            found.add(header)
-            left |= headers_in(root, header)
-    return found
-
-
-def included(root: Path, text: str) -> set[Path]:
-    return {header for name in INCLUDE.findall(text) if (header := root / name).is_file()}
-
-
-@cache
-def headers_in(root: Path, header: Path) -> set[Path]:
-    return included(root, header.read_text(encoding="utf-8"))
+    def clashes(self, other: "Names") -> set[str]:
+        """The private names of this source that would disturb the other one."""
+        return {mine.name for mine in self.private for theirs in other.seen.get(mine.name, [])
+                if (not mine.using or mine.using != theirs.using)
+                and (mine.namespace.startswith(theirs.namespace) or theirs.namespace.startswith(mine.namespace)
+                     or not mine.using and mine.name in other.called)}
 
 
 def groups(sources: list[Names]) -> list[int]:
     """Fills groups greedily, beginning with the sources that clash with most others."""
-    apart = [{at for at, other in enumerate(sources) if one.disturbs(other) or other.disturbs(one)} for one in sources]
+    apart = [{at for at, other in enumerate(sources) if one.clashes(other) or other.clashes(one)} for one in sources]
     made: list[list[int]] = []
     for source in sorted(range(len(sources)), key=lambda one: -len(apart[one])):
         for group in made:

@@ -1,11 +1,14 @@
 # The program `ordeal`. Arrows: harness -> checker, workloads, nemesis; never target-raftd.
+if(ORDEAL_GROUPS)
+  ordeal_library(harness_busy)     # what runs for each operation of a client, or each event of a history
+  ordeal_library(harness_waiting)  # what waits for processes and people
+  target_compile_options(harness_waiting PRIVATE ${quick_to_compile})
+endif()
 add_subdirectory(history)
 add_subdirectory(http)
 add_subdirectory(check)
 add_subdirectory(clients)
 add_subdirectory(run)
-# What follows waits for processes and people.
-add_compile_options(${quick_to_compile})
 add_subdirectory(config)
 add_subdirectory(sandbox)
 add_subdirectory(cluster)
@@ -19,4 +22,5 @@ add_subdirectory(targets)
 add_subdirectory(campaign)
 add_subdirectory(shrink)
 add_subdirectory(serve)
+add_compile_options(${quick_to_compile})
 add_subdirectory(cli)

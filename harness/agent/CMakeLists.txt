@@ -1,5 +1,5 @@
 # `ordeal agent`, which runs on each host of a run.
-ordeal_library(harness_agent
+ordeal_library(harness_agent PART_OF harness_waiting
   SOURCES agent.cc agent_files.cc agent_work.cc host_lock.cc undo_host.cc
   LINK harness_hosts harness_run harness_sandbox Boost::json)
 

@@ -3,7 +3,7 @@
 # next), throttle, known_failures, kept_folders <- campaign_index (SQLite) <- play_campaign <- night (what it found),
 # night_* (its reports), merge. Pure: shards (on a cluster) <- slurm <- play_on_slurm.
 find_package(SQLite3 REQUIRED)
-ordeal_library(harness_campaign
+ordeal_library(harness_campaign PART_OF harness_waiting
   SOURCES campaign.cc campaign_index.cc database.cc drawn_run.cc kept_folders.cc known_failures.cc
           make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc play_campaign.cc play_on_slurm.cc
           played_run.cc rate.cc recorded_run.cc replay.cc shards.cc slurm.cc

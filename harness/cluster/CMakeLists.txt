@@ -1,6 +1,6 @@
 # Node processes of a target: start, ready, leader, exits, logs.
 # sources are listed one by one, never globbed
-ordeal_library(harness_cluster
+ordeal_library(harness_cluster PART_OF harness_waiting
   SOURCES bring_up.cc child_status.cc find_binary.cc first_start.cc json_field.cc launch.cc leader_poller.cc log_alarms.cc log_excerpt.cc
           log_tail.cc log_time.cc
           node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc

@@ -1,9 +1,8 @@
 # Histories from and to files: plain, gzip or zstd, standard input and output.
 find_package(ZLIB REQUIRED)
-find_path(ZSTD_INCLUDE zstd.h REQUIRED)
 find_library(ZSTD_LIBRARY zstd REQUIRED)
 
-ordeal_library(harness_history
+ordeal_library(harness_history PART_OF harness_busy
   SOURCES
     raw_bytes.cc
     gzip.cc
@@ -13,6 +12,5 @@ ordeal_library(harness_history
     open_bytes.cc
     open_sink.cc
   LINK checker_formats ZLIB::ZLIB ${ZSTD_LIBRARY})
-target_include_directories(harness_history PRIVATE ${ZSTD_INCLUDE})
 
 ordeal_test(harness_history_test SOURCES open_bytes_test.cc history_folder_test.cc LINK harness_history checker_testing)

@@ -1,5 +1,5 @@
 # HTTP messages on a connection, for whoever asks or answers.
-ordeal_library(harness_http
+ordeal_library(harness_http PART_OF harness_busy
   SOURCES message_io.cc
   LINK boost_io)
 ordeal_test(harness_http_test

@@ -1,6 +1,6 @@
 # The mutation score: mutant (a patch's header), score (what runs add up to) and their texts are pure <- run_outcome (one
 # run that ended), search_outcome (one campaign) <- scoring (all of them, as child processes).
-ordeal_library(harness_mutants
+ordeal_library(harness_mutants PART_OF harness_waiting
   SOURCES mutant.cc mutant_folder.cc run_outcome.cc score.cc scores_json.cc scores_table.cc scoring.cc
           search_outcome.cc
   LINK harness_campaign harness_children harness_run harness_config harness_report harness_cluster checker Boost::json)

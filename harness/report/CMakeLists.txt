@@ -1,5 +1,5 @@
 # sources are listed one by one, never globbed
-ordeal_library(harness_report
+ordeal_library(harness_report PART_OF harness_waiting
   SOURCES
     chart_frame.cc
     clues.cc

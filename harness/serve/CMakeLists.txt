@@ -1,7 +1,7 @@
 # `ordeal serve`. Pure: web_address, admission, listen_address, served_file; page_frame, trend_bars <- pages. What acts:
 # store_files, remembered_runs <- single_runs, playing_runs, archive <- site (an address becomes an answer) <- server
 # (sockets).
-ordeal_library(harness_serve
+ordeal_library(harness_serve PART_OF harness_waiting
   SOURCES admission.cc archive.cc listen_address.cc page_frame.cc pages.cc playing_runs.cc remembered_runs.cc served_file.cc
           server.cc single_runs.cc site.cc store_files.cc trend_bars.cc web_address.cc
   LINK harness_http harness_campaign harness_history harness_report harness_config Boost::json boost_io)
