@@ -42,7 +42,6 @@ enum class ModelName : std::uint8_t {
 // "register", "cas-register", "kv", "mutex", ...: the texts of the table in models/model.cc
 std::optional<ModelName> model_named(std::string_view name);
 std::string to_string(ModelName model);
-std::vector<std::string> model_names();  // in the order of the table
 
 // What a cas that returned `fail` tells. `observes`: it was evaluated, and the value differed. `ignored`: nothing.
 // `by_error`: it observes if its error is "mismatch", as in our own histories, and tells nothing otherwise.

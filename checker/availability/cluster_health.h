@@ -38,10 +38,9 @@ class ClusterHealth {
  public:
   explicit ClusterHealth(const std::vector<std::string>& voters);
 
-  // Takes the events of the nemesis. True: it changed which nodes are healthy, and epoch() is a new one.
+  // Takes the events of the nemesis. True: it changed which nodes are healthy, and so began a new epoch.
   bool observe(const Event& event);
 
-  Epoch epoch() const { return epoch_; }
   const std::optional<LastingMajority>& majority() const { return majority_; }
   std::vector<std::string> names_of(const LastingMajority& majority) const;
   // Since when has the node run and been connected, in both directions, with enough running nodes for a majority?

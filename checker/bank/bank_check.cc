@@ -86,13 +86,10 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
   if (wrong.empty() && total != *rules_.total) {
     wrong = fmt::format("the total was read as {}, and it is {}", total, *rules_.total);
   }
-  if (!wrong.empty()) complain(place, std::move(wrong));
-}
-
-void BankCheck::complain(OperationPlace place, std::string what) {
+  if (wrong.empty()) return;
   ++wrong_;
   if (violation_) return;
-  violation_ = std::move(what);
+  violation_ = std::move(wrong);
   culprit_ = place;
 }
 

@@ -39,7 +39,6 @@ class BankCheck final : public ObjectCheck {
 
  private:
   void look_at(const Event& read, OperationPlace place);
-  void complain(OperationPlace place, std::string what);
 
   BankRules rules_;
   std::map<Process, std::uint64_t> calls_;  // of the reads that are open, by process

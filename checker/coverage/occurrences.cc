@@ -23,6 +23,10 @@ std::string node_in(const Value& map) {
   return name == nullptr ? std::string() : *name;
 }
 
+bool written_lately(const std::optional<nanoseconds>& last, nanoseconds time) {
+  return last && time - *last <= a_second;
+}
+
 }  // namespace
 
 Occurrences::Occurrences(const std::vector<std::string>& voters)
@@ -72,10 +76,6 @@ void Occurrences::client_event(const Event& event) {
   if (event.type == EventType::info) add(OccurrenceKind::write_unanswered, &asked, event.time);
 }
 
-bool Occurrences::written_lately(const std::optional<nanoseconds>& last, nanoseconds time) const {
-  return last && time - *last <= a_second;
-}
-
 Occurrence& Occurrences::add(OccurrenceKind what, const Node* node, nanoseconds time) {
   Occurrence& occurrence = occurrences_.emplace_back(Occurrence{.what = what});
   occurrence.written = !open_writes_.empty() || written_lately(last_write_, time);
@@ -89,7 +89,7 @@ void Occurrences::claimed(const LeaderClaim& claim, nanoseconds time) {
   reported_.leaders = true;
   Node& said = node(claim.node);
   if (!claim.leads) {
-    if (said.leads && !said.overtaken) depose(said, time);
+    if (said.leads && !said.overtaken) add(OccurrenceKind::deposed, &said, time);
     said.leads = said.overtaken = false;
     return;
   }
@@ -103,7 +103,7 @@ void Occurrences::claimed(const LeaderClaim& claim, nanoseconds time) {
 
 void Occurrences::elect(Node& node, const LeaderClaim& claim, nanoseconds time) {
   if (leader_ != nullptr && leader_->leads && !leader_->overtaken) {
-    depose(*leader_, time);
+    add(OccurrenceKind::deposed, leader_, time);
     leader_->overtaken = leader_ != &node;
   }
   // The first leader that is heard of may have led all along.
@@ -112,10 +112,6 @@ void Occurrences::elect(Node& node, const LeaderClaim& claim, nanoseconds time) 
   node.overtaken = false;
   node.term = claim.term;
   if (!led_before) add(OccurrenceKind::elected, &node, time);
-}
-
-void Occurrences::depose(Node& node, nanoseconds time) {
-  add(OccurrenceKind::deposed, &node, time);
 }
 
 // The commit index that some node had reported a second ago: a healthy node has reached it by now.

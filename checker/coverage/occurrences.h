@@ -101,12 +101,10 @@ class Occurrences {
   void client_event(const Event& event);
   void claimed(const LeaderClaim& claim, std::chrono::nanoseconds time);
   void elect(Node& node, const LeaderClaim& claim, std::chrono::nanoseconds time);
-  void depose(Node& node, std::chrono::nanoseconds time);
   void answered(const Event& event);
   std::int64_t reached_a_second_ago(std::chrono::nanoseconds time);
   void fault_changed(const Affected& fault, const Event& event);
   Occurrence& add(OccurrenceKind what, const Node* node, std::chrono::nanoseconds time);
-  bool written_lately(const std::optional<std::chrono::nanoseconds>& last, std::chrono::nanoseconds time) const;
 
   std::vector<Occurrence> occurrences_;  // what the last event showed
   Reported reported_;

@@ -50,8 +50,6 @@ std::optional<MonotonicCheck::Reported> MonotonicCheck::reported_in(const Value&
   return row ? std::optional(row->reported) : std::nullopt;
 }
 
-void MonotonicCheck::begin_with(const Value&) {}
-
 void MonotonicCheck::observe(const Event& event) {
   if (event.process == nemesis_process || !(takes(event.f) || event.f == "read" || event.f == "read-at")) return;
   if (event.type == EventType::invoke) {

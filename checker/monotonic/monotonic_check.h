@@ -35,7 +35,7 @@ namespace ordeal::checker {
 
 class MonotonicCheck final : public ObjectCheck {
  public:
-  void begin_with(const Value& initial) override;  // nothing follows from it
+  void begin_with(const Value&) override {}  // nothing follows from it
   void observe(const Event& event) override;
   const std::optional<std::string>& violation() const override { return violation_; }
   Finding finding(const History& history) const override;  // not_exercised: no number was told

@@ -32,9 +32,10 @@ struct Content {
 struct Point {
   KeyId key = no_key;
   Revision revision = 0;
-  bool is_change = false;
   std::uint32_t index = 0;  // into facts.certain, facts.open or facts.observations
   enum class Kind : std::uint8_t { certain, open, observed } kind = Kind::certain;
+
+  bool is_change() const { return kind != Kind::observed; }
 };
 
 // Both say which revision made the value, and these differ.
@@ -166,17 +167,17 @@ std::vector<Point> Planner::points() const {
   for (Revision revision = 1; revision <= facts_.last(); ++revision) {
     const std::uint32_t certain = facts_.makers[revision], planned = plan_.makers[revision];
     if (certain != nobody) {
-      all.push_back({facts_.certain[certain].key, revision, true, certain, Point::Kind::certain});
+      all.push_back({facts_.certain[certain].key, revision, certain, Point::Kind::certain});
     } else if (planned != nobody) {
-      all.push_back({facts_.open[planned].key, revision, true, planned, Point::Kind::open});
+      all.push_back({facts_.open[planned].key, revision, planned, Point::Kind::open});
     }
   }
   for (std::uint32_t i = 0; i < facts_.observations.size(); ++i) {
-    all.push_back({facts_.observations[i].key, facts_.observations[i].revision, false, i, Point::Kind::observed});
+    all.push_back({facts_.observations[i].key, facts_.observations[i].revision, i, Point::Kind::observed});
   }
   std::sort(all.begin(), all.end(), [](const Point& a, const Point& b) {
     if (a.key != b.key) return a.key < b.key;
-    return a.revision != b.revision ? a.revision > b.revision : a.is_change < b.is_change;
+    return a.revision != b.revision ? a.revision > b.revision : a.is_change() < b.is_change();
   });
   return all;
 }
@@ -219,7 +220,7 @@ void Planner::go_along_keys() {
 // `need` is what the key must hold after need.at according to later answers; need.at = unsaid: they demand nothing.
 void Planner::pass(const Point& point, Content& need) {
   const Content now = content(point);
-  if (!point.is_change) {
+  if (!point.is_change()) {
     if (now.value.is_absent()) return;
     // That the key did not hold u tells nothing new if it held v soon after.
     if (now.is_other && need.at != unsaid && !need.is_other && need.value != now.value) return;

@@ -3,11 +3,6 @@
 #include <algorithm>
 
 namespace ordeal::checker {
-namespace {
-
-using Answer = OrderResult::Answer;
-
-}  // namespace
 
 RevisionFacts::RevisionFacts(const OrderQuestion& question) {
   const List& parts = *question.vocabulary.named(question.initial).get_if<List>();

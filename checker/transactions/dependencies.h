@@ -38,8 +38,6 @@ class Dependencies {
   std::span<const Edge> before(std::uint32_t node) const {
     return {edges_.data() + first_[node], first_[node + 1] - first_[node]};
   }
-  bool empty() const { return edges_.empty(); }
-  std::size_t bytes() const { return edges_.capacity() * sizeof(Edge) + first_.capacity() * sizeof(std::uint32_t); }
 
  private:
   std::size_t transactions_;

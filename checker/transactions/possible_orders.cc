@@ -48,7 +48,6 @@ struct PointEdge {
 
 // Two writes to the same object, with what follows if the first came first, and if the second did.
 struct Choice {
-  Version one, other;
   std::vector<PointEdge> first, second;
 };
 
@@ -143,10 +142,7 @@ class Solver {
       const std::vector<Version> written = unordered(id);
       for (std::size_t a = 0; a < written.size(); ++a) {
         for (std::size_t b = a + 1; b < written.size() && choices_.size() < most_choices; ++b) {
-          choices_.push_back({.one = written[a],
-                              .other = written[b],
-                              .first = edges(written[a], written[b]),
-                              .second = edges(written[b], written[a])});
+          choices_.push_back({.first = edges(written[a], written[b]), .second = edges(written[b], written[a])});
         }
       }
     }

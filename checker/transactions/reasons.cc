@@ -15,12 +15,6 @@ bool reads(const Entry& entry) {
   return entry.kind == Access::Kind::read || entry.kind == Access::Kind::read_list;
 }
 
-// A transaction that left a value in a register, or found it there.
-struct Sighting {
-  TransactionId transaction;
-  std::uint64_t time;  // of the return if it left the value, of the call if it found it
-};
-
 class Reason {
  public:
   Reason(const JudgedTransactions& judged, const CycleStep& step, const TransactionNames& names)

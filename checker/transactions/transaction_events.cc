@@ -46,11 +46,6 @@ const List& accesses_in(const Event& event) {
 
 }  // namespace
 
-bool is_transaction(const Value& value) {
-  const List* list = value.get_if<List>();
-  return list != nullptr && !list->empty() && std::ranges::all_of(*list, is_access);
-}
-
 void TransactionEvents::begin_with(const Value& initial) {
   if (const List* list = initial.get_if<List>(); list != nullptr && !list->empty()) {
     throw std::invalid_argument(fmt::format("lists begin empty, not with {}", in_words(initial)));

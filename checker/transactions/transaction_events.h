@@ -22,8 +22,6 @@
 
 namespace ordeal::checker {
 
-bool is_transaction(const Value& value);  // a list of accesses that is not empty
-
 class TransactionEvents {
  public:
   // Sets the initial value of every register. Throws std::invalid_argument for a list that is not empty.

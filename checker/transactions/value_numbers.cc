@@ -57,8 +57,4 @@ std::uint32_t& ValueNumbers::at(std::uint32_t object, Atom value) {
   return slot.number;
 }
 
-std::size_t ValueNumbers::bytes() const {
-  return ranges_.size() * sizeof(Range) + dense_.size() * sizeof(std::uint32_t) + hashed_.size() * sizeof(Slot);
-}
-
 }  // namespace ordeal::checker

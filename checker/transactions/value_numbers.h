@@ -21,7 +21,6 @@ class ValueNumbers {
 
   std::uint32_t get(std::uint32_t object, Atom value) const;  // 0: it has no number yet
   std::uint32_t& at(std::uint32_t object, Atom value);        // 0: it has no number yet; valid until the next call
-  std::size_t bytes() const;
 
  private:
   struct Range {  // of an object's values that are integers

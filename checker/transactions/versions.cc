@@ -179,9 +179,4 @@ void Versions::explain_unwritten(TransactionLog& log, bool others_wrote_too) {
   }
 }
 
-std::size_t Versions::bytes() const {
-  return writers_.size() * (sizeof(TransactionId) + sizeof(Atom) + sizeof(std::uint32_t)) +
-         readers_.size() * sizeof(TransactionId) + objects_.size() * sizeof(Object);
-}
-
 }  // namespace ordeal::checker

@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <limits>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "checker/transactions/transaction_log.h"
@@ -56,7 +55,6 @@ class Versions {
   void explain_unwritten(TransactionLog& log, bool others_wrote_too);
 
   const std::vector<Oddity>& oddities() const { return oddities_; }
-  std::size_t bytes() const;
 
  private:
   struct Numbered {  // a value that is in no list, or twice in one
