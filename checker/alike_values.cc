@@ -27,11 +27,6 @@ std::string_view kind(const Value& value) {
   return std::visit(KindName{}, value.variant());
 }
 
-std::string bare(const Value& value) {
-  const std::string* text = value.get_if<std::string>();
-  return text != nullptr ? *text : to_string(value);
-}
-
 std::string_view trimmed(std::string_view text) {
   constexpr std::string_view blanks = " \t\r\n";
   const std::size_t begin = std::min(text.find_first_not_of(blanks), text.size());
@@ -74,7 +69,7 @@ std::string why_not_equal(const Value& one, const Value& other) {
     return fmt::format("the two differ in {}", fields);
   }
   if (kind(one) != kind(other)) {
-    return bare(one) == bare(other) ? fmt::format("{} is {} and {} {}", a, kind(one), b, kind(other)) : "";
+    return unquoted(one) == unquoted(other) ? fmt::format("{} is {} and {} {}", a, kind(one), b, kind(other)) : "";
   }
   const std::string *text = one.get_if<std::string>(), *other_text = other.get_if<std::string>();
   if (text == nullptr || trimmed(*text) != trimmed(*other_text)) return "";

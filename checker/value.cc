@@ -117,6 +117,16 @@ Value::Value(double value) {
   }
 }
 
+std::string Value::text_at(const std::string& field) const {
+  const std::string* text = find_as<std::string>(field);
+  return text == nullptr ? std::string() : *text;
+}
+
+std::optional<std::int64_t> Value::integer_at(const std::string& field) const {
+  const std::int64_t* integer = find_as<std::int64_t>(field);
+  return integer == nullptr ? std::nullopt : std::optional(*integer);
+}
+
 bool Value::operator==(const Value& other) const {
   const Map *map = get_if<Map>(), *other_map = other.get_if<Map>();
   if (map != nullptr && other_map != nullptr) return have_same_fields(*map, *other_map);
@@ -155,6 +165,11 @@ std::optional<Value> decimal_value(std::string_view text) {
 
 std::string to_string(const Value& value) {
   return std::visit(Printer{}, value.variant());
+}
+
+std::string unquoted(const Value& value) {
+  const std::string* text = value.get_if<std::string>();
+  return text != nullptr ? *text : to_string(value);
 }
 
 std::string in_words(const Value& value) {

@@ -67,6 +67,15 @@ class Value {
     return nullptr;
   }
 
+  // The same, but also nullptr if the field holds no T.
+  template <typename T>
+  const T* find_as(const std::string& field) const {
+    const Value* value = find(field);
+    return value == nullptr ? nullptr : value->get_if<T>();
+  }
+  std::string text_at(const std::string& field) const;  // empty: there is no text
+  std::optional<std::int64_t> integer_at(const std::string& field) const;
+
   bool operator==(const Value& other) const;
 
  private:
@@ -78,6 +87,8 @@ std::optional<Value> decimal_value(std::string_view text);
 
 // As a person writes it: nil, true, 41, 1.5, "text", [1, 2], {"id": 4}. Strings are quoted, with JSON's escapes.
 std::string to_string(const Value& value);
+// The same, but a string stands for itself: for names of keys and objects.
+std::string unquoted(const Value& value);
 // For sentences: shortens a long value to its start and its end, since appended elements are at the end.
 std::string in_words(const Value& value);
 

@@ -6,17 +6,6 @@
 namespace ordeal::checker {
 namespace {
 
-const List* list_in(const Value& value, const std::string& field) {
-  const Value* found = value.find(field);
-  return found == nullptr ? nullptr : found->get_if<List>();
-}
-
-std::string text_in(const Value& value, const std::string& field) {
-  const Value* found = value.find(field);
-  const auto* text = found == nullptr ? nullptr : found->get_if<std::string>();
-  return text == nullptr ? std::string() : *text;
-}
-
 std::vector<std::string> texts(const List* list) {
   std::vector<std::string> all;
   for (const Value& one : list == nullptr ? List() : *list) {
@@ -28,8 +17,7 @@ std::vector<std::string> texts(const List* list) {
 // {n1: [n2, n3]}: n1 does not hear n2 and n3.
 std::vector<std::pair<std::string, std::string>> links_in(const Value& value, const std::string& field) {
   std::vector<std::pair<std::string, std::string>> links;
-  const Value* found = value.find(field);
-  const auto* rows = found == nullptr ? nullptr : found->get_if<Map>();
+  const Map* rows = value.find_as<Map>(field);
   for (const Field& row : rows == nullptr ? Map() : *rows) {
     for (std::string& sender : texts(row.second.get_if<List>())) links.emplace_back(row.first, std::move(sender));
   }
@@ -48,10 +36,10 @@ void read_former(const Event& event, Affected& affected) {
       "kill",      "stop",      "pause", "partition",    "membership", "power-failure", "io-error",
       "slow-disk", "disk-full", "clock", "corrupt-file", "crash-loop", "starve",        "packets"};
   if (event.f == "transfer" || event.f == "upgrade") return;  // the exit of each upgraded node is in the history
-  affected.nodes = texts(list_in(event.value, "nodes"));
+  affected.nodes = texts(event.value.find_as<List>("nodes"));
   affected.links = links_in(event.value, "grudge");
   for (auto& link : links_in(event.value, "links")) affected.links.push_back(std::move(link));
-  const bool healed = text_in(event.value, "phase") == "healed";
+  const bool healed = event.value.text_at("phase") == "healed";
   const bool nobody = affected.nodes.empty() && affected.links.empty();
   affected.unknown = !healed && nobody && !strikes_nodes.contains(event.f);
   if (event.f == "membership" && !nobody) affected.voters = Affected::Voters{.known = false, .nodes = {}};
@@ -65,17 +53,16 @@ void read_former(const Event& event, Affected& affected) {
 }  // namespace
 
 std::optional<Affected> affected_by(const Event& event) {
-  const Value* id = event.process == nemesis_process ? event.value.find("id") : nullptr;
-  const auto* number = id == nullptr ? nullptr : id->get_if<std::int64_t>();
+  const auto* number = event.process == nemesis_process ? event.value.find_as<std::int64_t>("id") : nullptr;
   const Value* affects = event.value.find("affects");
-  if (number == nullptr || (affects == nullptr && text_in(event.value, "phase").empty())) return std::nullopt;
-  Affected affected{.fault = *number, .words = text_in(event.value, "fault")};
+  if (number == nullptr || (affects == nullptr && event.value.text_at("phase").empty())) return std::nullopt;
+  Affected affected{.fault = *number, .words = event.value.text_at("fault")};
   for (const char* field : {"nodes", "grudge", "links"})
     affected.aimed = affected.aimed || event.value.find(field) != nullptr;
   if (affects != nullptr) {
     affected.unknown = affects->find("everything") != nullptr;
-    affected.nodes = texts(list_in(*affects, "nodes"));
-    affected.doubtful = texts(list_in(*affects, "doubtful"));
+    affected.nodes = texts(affects->find_as<List>("nodes"));
+    affected.doubtful = texts(affects->find_as<List>("doubtful"));
     affected.links = links_in(*affects, "links");
     affected.voters = voters_in(event.value);
   } else {

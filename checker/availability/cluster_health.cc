@@ -10,12 +10,6 @@
 namespace ordeal::checker {
 namespace {
 
-std::string node_in(const Event& event) {
-  const Value* node = event.value.find("node");
-  const auto* name = node == nullptr ? nullptr : node->get_if<std::string>();
-  return name == nullptr ? std::string() : *name;
-}
-
 // Marks what is struck now as not whole, and what has just ceased to be struck as whole from `epoch` on.
 template <typename Key>
 void strike(std::map<Key, Epoch>& whole, const std::set<Key>& struck, Epoch epoch) {
@@ -56,19 +50,18 @@ bool ClusterHealth::observe(const Event& event) {
 }
 
 bool ClusterHealth::node_ended(const Event& event) {
-  const std::string node = node_in(event);
-  const Value* expected = event.value.find("expected");
-  const bool* flag = expected == nullptr ? nullptr : expected->get_if<bool>();
+  const std::string node = event.value.text_at("node");
+  const bool* expected = event.value.find_as<bool>("expected");
   ++epoch_;
   Epoch& since = whole_.nodes[number_of(node)];
   if (since != not_now) since = epoch_;
-  if (flag != nullptr && !*flag) doubtful_.insert_or_assign(node, "an end by itself");
+  if (expected != nullptr && !*expected) doubtful_.insert_or_assign(node, "an end by itself");
   look_again();
   return true;
 }
 
 bool ClusterHealth::node_answered(const Event& event) {
-  if (doubtful_.erase(node_in(event)) == 0) return false;
+  if (doubtful_.erase(event.value.text_at("node")) == 0) return false;
   ++epoch_;
   look_again();
   return true;

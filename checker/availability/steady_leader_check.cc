@@ -39,8 +39,7 @@ struct Fault {
 };
 
 nanoseconds began(const Event& event) {
-  const Value* field = event.value.find("began_ns");
-  const auto* time = field == nullptr ? nullptr : field->get_if<std::int64_t>();
+  const auto* time = event.value.find_as<std::int64_t>("began_ns");
   return time == nullptr ? event.time - longest_injection : nanoseconds(*time);
 }
 
@@ -98,8 +97,7 @@ struct SteadyLeaderCheck::State {
   void nemesis_event(const Event& event) {
     if (health.observe(event)) epochs.push_back(event.time);
     if (event.f == "exit") {
-      const Value* node = event.value.find("node");
-      if (const auto* name = node == nullptr ? nullptr : node->get_if<std::string>()) claims.erase(*name);
+      if (const auto* node = event.value.find_as<std::string>("node")) claims.erase(*node);
     } else if (const auto claim = leader_claim_of(event)) {
       heard(*claim, event.time);
     } else if (const auto fault = affected_by(event)) {

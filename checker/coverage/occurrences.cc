@@ -11,18 +11,6 @@ using std::chrono::nanoseconds;
 
 constexpr nanoseconds a_second = std::chrono::seconds(1);
 
-std::optional<std::int64_t> number_in(const Value& map, const std::string& field) {
-  const Value* found = map.find(field);
-  const auto* number = found == nullptr ? nullptr : found->get_if<std::int64_t>();
-  return number == nullptr ? std::nullopt : std::optional(*number);
-}
-
-std::string node_in(const Value& map) {
-  const Value* found = map.find("node");
-  const auto* name = found == nullptr ? nullptr : found->get_if<std::string>();
-  return name == nullptr ? std::string() : *name;
-}
-
 bool written_lately(const std::optional<nanoseconds>& last, nanoseconds time) {
   return last && time - *last <= a_second;
 }
@@ -43,7 +31,7 @@ const std::vector<Occurrence>& Occurrences::observe(const Event& event) {
   if (event.f == status_observation) {
     answered(event);
   } else if (event.f == "exit") {
-    node(node_in(event.value)).leads = false;
+    node(event.value.text_at("node")).leads = false;
   } else if (const auto fault = affected_by(event)) {
     fault_changed(*fault, event);
   }
@@ -122,16 +110,16 @@ std::int64_t Occurrences::reached_a_second_ago(nanoseconds time) {
 
 void Occurrences::answered(const Event& event) {
   const Value& value = event.value;
-  const std::optional<std::int64_t> commit = number_in(value, "commit");
-  const Log log{.begin = number_in(value, "log_begin"),
-                .end = number_in(value, "log_end"),
-                .life = number_in(value, "life").value_or(0),
-                .server = number_in(value, "server").value_or(0)};
+  const std::optional<std::int64_t> commit = value.integer_at("commit");
+  const Log log{.begin = value.integer_at("log_begin"),
+                .end = value.integer_at("log_end"),
+                .life = value.integer_at("life").value_or(0),
+                .server = value.integer_at("server").value_or(0)};
   if (!commit && !log.end) return;
   reported_.commits = true;
   reported_.log_ends = reported_.log_ends || log.end.has_value();
   reported_.log_begins = reported_.log_begins || (log.begin && log.end);
-  Node& node = this->node(node_in(value));
+  Node& node = this->node(value.text_at("node"));
   const std::int64_t reached = reached_a_second_ago(event.time);
   if (commit && (committed_.empty() || *commit > committed_.back().second))
     committed_.emplace_back(event.time, *commit);

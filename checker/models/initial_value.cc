@@ -185,10 +185,7 @@ class FirstRevision {
   void returned(const CompactEvent& call, const CompactEvent& completion) {
     const bool changes = call.f == verb::put || call.f == verb::write || call.f == verb::cas;
     if (completion.value.is_named()) {
-      const Value& answer = vocabulary_.named(completion.value);
-      const Value* revision = answer.find("revision");
-      const std::int64_t* number = revision == nullptr ? nullptr : revision->get_if<std::int64_t>();
-      if (number != nullptr) {
+      if (const auto* number = vocabulary_.named(completion.value).find_as<std::int64_t>("revision")) {
         const std::int64_t certain = before_[call.process] + (changes ? 1 : 0);
         if (*number - certain < most_) at_ = completion.index;
         most_ = std::min(most_, *number - certain);

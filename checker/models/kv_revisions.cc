@@ -10,12 +10,6 @@
 namespace ordeal::checker {
 namespace {
 
-// One key's entry in the state; nullptr: there is none.
-const List* entry_of(const Map& keys, const std::string& key) {
-  const auto found = std::find_if(keys.begin(), keys.end(), [&](const Field& field) { return field.first == key; });
-  return found == keys.end() ? nullptr : found->second.get_if<List>();
-}
-
 void set(Map& keys, const std::string& key, const Value& value, std::int64_t revision) {
   const auto at = std::lower_bound(keys.begin(), keys.end(), key,
                                    [](const Field& field, const std::string& name) { return field.first < name; });
@@ -97,9 +91,8 @@ Effect kv_revisions_effect(const CompactOperation& operation, const Vocabulary& 
 
 std::optional<Value> kv_revisions_step(const Value& state, const FullEffect& effect) {
   const List& parts = *state.get_if<List>();
-  const Map& keys = *parts[1].get_if<Map>();
   const std::string key = effect.key.value_or("");
-  const List* entry = entry_of(keys, key);
+  const List* entry = parts[1].find_as<List>(key);
   const Value held = entry == nullptr ? Value() : (*entry)[0];
   const AnsweredRevisions answer = effect.result ? answered_revisions(*effect.result) : AnsweredRevisions();
   const bool mismatch = effect.f == verb::cas && held != effect.argument;
@@ -115,7 +108,7 @@ std::optional<Value> kv_revisions_step(const Value& state, const FullEffect& eff
     if (answer.mod_revision != AnsweredRevisions::unsaid && answer.mod_revision != modified) return std::nullopt;
     return state;
   }
-  Map next = keys;
+  Map next = *parts[1].get_if<Map>();
   if (effect.f == verb::remove) {
     std::erase_if(next, [&](const Field& field) { return field.first == key; });
   } else {

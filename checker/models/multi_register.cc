@@ -9,11 +9,6 @@ namespace {
 
 using Access = RegisterAccess;
 
-std::string register_name(const Value& value) {
-  const std::string* text = value.get_if<std::string>();
-  return text != nullptr ? *text : to_string(value);
-}
-
 // Parses ["read", "x", 1]; nullopt if the value has another shape.
 std::optional<Access> access_of(const Value& value) {
   const List* triple = value.get_if<List>();
@@ -22,7 +17,7 @@ std::optional<Access> access_of(const Value& value) {
   if (f == nullptr) return std::nullopt;
   const bool reads = *f == "read" || *f == "r", writes = *f == "write" || *f == "w";
   if (!reads && !writes) return std::nullopt;
-  return Access{.writes = writes, .name = register_name((*triple)[1]), .value = (*triple)[2]};
+  return Access{.writes = writes, .name = unquoted((*triple)[1]), .value = (*triple)[2]};
 }
 
 std::vector<Access> checked(Atom atom, std::uint64_t event, const CompactOperation& operation,

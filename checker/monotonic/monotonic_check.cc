@@ -31,9 +31,9 @@ std::optional<MonotonicCheck::Moment> MonotonicCheck::moment_in(const Value& val
 }
 
 std::optional<MonotonicCheck::Row> MonotonicCheck::row_in(const Value& value) {
-  const Value* number = value.find("val");
-  if (number == nullptr || number->get_if<std::int64_t>() == nullptr) return std::nullopt;
-  Row row{.reported = {.number = *number->get_if<std::int64_t>(), .at = {}, .place = {}}, .client = {}};
+  const auto* number = value.find_as<std::int64_t>("val");
+  if (number == nullptr) return std::nullopt;
+  Row row{.reported = {.number = *number, .at = {}, .place = {}}, .client = {}};
   if (const Value* time = value.find("sts")) row.reported.at = moment_in(*time);
   if (const Value* client = value.find("proc")) row.client = to_string(*client);
   return row;

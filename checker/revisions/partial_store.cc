@@ -15,10 +15,10 @@ struct Entry {
   bool exactly = true;        // false: it was modified at that revision or later
 };
 
-Entry entry_of(const Map& keys, const std::string& key) {
-  const auto found = std::find_if(keys.begin(), keys.end(), [&](const Field& field) { return field.first == key; });
-  if (found == keys.end()) return {};
-  const List& parts = *found->second.get_if<List>();
+Entry entry_of(const Value& keys, const std::string& key) {
+  const Value* found = keys.find(key);
+  if (found == nullptr) return {};
+  const List& parts = *found->get_if<List>();
   return {.value = parts[0], .modified = *parts[1].get_if<std::int64_t>(), .exactly = *parts[2].get_if<bool>()};
 }
 
@@ -59,7 +59,7 @@ StateId PartialStore::step(StateId state, std::uint32_t source) {
   const Map& keys = *parts[1].get_if<Map>();
   const std::string key = effect.key.value_or("");
   const AnsweredRevisions answer = effect.result ? answered_revisions(*effect.result) : AnsweredRevisions();
-  Entry entry = entry_of(keys, key);
+  Entry entry = entry_of(parts[1], key);
   if (effect.f == verb::cas && (entry.value == effect.argument) == effect.reads_only) return no_state;
   const bool changes = !effect.reads_only && (effect.f != verb::remove || entry.modified != 0);
   const std::int64_t earliest = before + (changes ? 1 : 0);

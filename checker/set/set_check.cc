@@ -34,15 +34,6 @@ bool is_add(const Event& event) {
   return event.f == "add" || event.f == "broadcast" || event.f == "write";
 }
 
-const std::int64_t* as_number(const Value& value) {
-  return value.get_if<std::int64_t>();
-}
-
-const std::int64_t* number_in(const Value& map, const std::string& field) {
-  const Value* value = map.find(field);
-  return value == nullptr ? nullptr : as_number(*value);
-}
-
 [[noreturn]] void refuse_value(const Event& read) {
   throw MalformedHistory(read.index, fmt::format("the value of {} is {}; of a set it must be a list of its elements",
                                                  read.f, to_string(read.value)));
@@ -51,8 +42,8 @@ const std::int64_t* number_in(const Value& map, const std::string& field) {
 // Calls `visit` for every element that the read asked for and that somebody added.
 template <typename Visit>
 void for_each_asked(SetElements& set, const Value& asked, Visit visit) {
-  const std::int64_t* first = number_in(asked, "from");
-  const std::int64_t* last = number_in(asked, "to");
+  const std::int64_t* first = asked.find_as<std::int64_t>("from");
+  const std::int64_t* last = asked.find_as<std::int64_t>("to");
   if (first == nullptr || last == nullptr) {
     for (auto& [value, element] : set) visit(value, element);
     return;
@@ -60,7 +51,7 @@ void for_each_asked(SetElements& set, const Value& asked, Visit visit) {
   if (*last < *first) return;
   if (static_cast<std::uint64_t>(*last) - static_cast<std::uint64_t>(*first) >= set.size()) {
     for (auto& [value, element] : set) {
-      const std::int64_t* number = as_number(value);
+      const std::int64_t* number = std::get_if<std::int64_t>(&value.variant());
       if (number != nullptr && *number >= *first && *number <= *last) visit(value, element);
     }
     return;

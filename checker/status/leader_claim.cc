@@ -1,29 +1,18 @@
 #include "checker/status/leader_claim.h"
 
-#include <utility>
-
 #include "checker/status/status_check.h"
 
 namespace ordeal::checker {
-namespace {
-
-template <typename T>
-T field_or(const Value& map, const std::string& field, T otherwise) {
-  const Value* found = map.find(field);
-  const T* value = found == nullptr ? nullptr : found->get_if<T>();
-  return value == nullptr ? std::move(otherwise) : *value;
-}
-
-}  // namespace
 
 std::optional<LeaderClaim> leader_claim_of(const Event& event) {
   if (event.process != nemesis_process) return std::nullopt;
   const Value& value = event.value;
-  LeaderClaim claim{.node = field_or(value, "node", std::string()), .term = field_or(value, "term", std::int64_t{0})};
+  LeaderClaim claim{.node = value.text_at("node"), .term = value.integer_at("term").value_or(0)};
   if (event.f == leader_observation) {
-    claim.leads = field_or(value, "leads", false);
+    const bool* leads = value.find_as<bool>("leads");
+    claim.leads = leads != nullptr && *leads;
   } else if (event.f == status_observation) {
-    const std::string role = field_or(value, "role", std::string());
+    const std::string role = value.text_at("role");
     if (role.empty()) return std::nullopt;
     claim.leads = role == "leader";
   } else {
@@ -33,12 +22,10 @@ std::optional<LeaderClaim> leader_claim_of(const Event& event) {
 }
 
 Event leader_event(const LeaderClaim& claim) {
-  Event event;
-  event.process = nemesis_process;
-  event.type = EventType::info;
-  event.f = leader_observation;
-  event.value = Map{{"node", claim.node}, {"leads", claim.leads}, {"term", claim.term}};
-  return event;
+  return {.process = nemesis_process,
+          .type = EventType::info,
+          .f = leader_observation,
+          .value = Map{{"node", claim.node}, {"leads", claim.leads}, {"term", claim.term}}};
 }
 
 }  // namespace ordeal::checker

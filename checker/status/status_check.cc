@@ -33,31 +33,18 @@ struct Node {
   std::optional<Answer> durable;  // the one with the largest term that must survive a restart
 };
 
-std::string text_of(const Value& map, const std::string& field) {
-  const Value* value = map.find(field);
-  const auto* text = value == nullptr ? nullptr : value->get_if<std::string>();
-  return text == nullptr ? std::string() : *text;
-}
-
-std::optional<std::int64_t> number_of(const Value& map, const std::string& field) {
-  const Value* value = map.find(field);
-  const auto* number = value == nullptr ? nullptr : value->get_if<std::int64_t>();
-  return number == nullptr ? std::nullopt : std::optional(*number);
-}
-
 std::optional<Answer> answer_of(const Event& event) {
   if (event.process != nemesis_process || event.f != status_observation) return std::nullopt;
-  Answer answer{.node = text_of(event.value, "node"),
+  return Answer{.node = event.value.text_at("node"),
                 .time = event.time,
                 .event = event.index,
-                .life = number_of(event.value, "life").value_or(0),
-                .role = text_of(event.value, "role"),
-                .hash = text_of(event.value, "hash"),
-                .server = number_of(event.value, "server"),
-                .term = number_of(event.value, "term"),
-                .commit = number_of(event.value, "commit"),
-                .applied = number_of(event.value, "applied")};
-  return answer;
+                .life = event.value.integer_at("life").value_or(0),
+                .role = event.value.text_at("role"),
+                .hash = event.value.text_at("hash"),
+                .server = event.value.integer_at("server"),
+                .term = event.value.integer_at("term"),
+                .commit = event.value.integer_at("commit"),
+                .applied = event.value.integer_at("applied")};
 }
 
 // "n2 at 3.125 s: leader in term 7, commit index 210, state 91ab at 209 (event 88)"
@@ -75,14 +62,13 @@ std::string evidence(const Answer& answer) {
 // older histories tell no more.
 std::vector<std::string> emptied_by(const Event& event) {
   if (event.process != nemesis_process) return {};
-  if (event.f == folder_emptied) return {text_of(event.value, "node")};
+  if (event.f == folder_emptied) return {event.value.text_at("node")};
   if (event.f != "corrupt-file") return {};
   const Value* counts = event.value.find("evidence");
-  if (counts == nullptr || number_of(*counts, "folders_wiped").value_or(0) == 0) return {};
-  if (text_of(event.value, "phase") != "injected") return {};
+  if (counts == nullptr || counts->integer_at("folders_wiped").value_or(0) == 0) return {};
+  if (event.value.text_at("phase") != "injected") return {};
   std::vector<std::string> names;
-  const Value* nodes = event.value.find("nodes");
-  const auto* list = nodes == nullptr ? nullptr : nodes->get_if<List>();
+  const List* list = event.value.find_as<List>("nodes");
   for (const Value& node : list == nullptr ? List() : *list)
     if (const auto* name = node.get_if<std::string>()) names.push_back(*name);
   return names;
@@ -97,14 +83,6 @@ struct Violation {
   Answer before, now;
   std::chrono::nanoseconds since{0};
 };
-
-StatusConflict conflict_of(const Violation& violation) {
-  const auto side = [](const Answer& answer) {
-    return StatusConflict::Answer{.node = answer.node, .time = answer.time, .term = answer.term.value_or(0)};
-  };
-  return {
-      .kind = violation.kind, .before = side(violation.before), .now = side(violation.now), .since = violation.since};
-}
 
 }  // namespace
 
@@ -276,7 +254,11 @@ std::string StatusCheck::anomaly() const {
 
 std::optional<StatusConflict> StatusCheck::conflict() const {
   if (state_->violations.empty()) return std::nullopt;
-  return conflict_of(state_->violations.front());
+  const Violation& first = state_->violations.front();
+  const auto side = [](const Answer& answer) {
+    return StatusConflict::Answer{.node = answer.node, .time = answer.time, .term = answer.term.value_or(0)};
+  };
+  return StatusConflict{.kind = first.kind, .before = side(first.before), .now = side(first.now), .since = first.since};
 }
 
 Finding StatusCheck::finding(const History&) const {

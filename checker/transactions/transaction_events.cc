@@ -238,9 +238,7 @@ TransactionLog TransactionEvents::finish() {
 }
 
 std::string TransactionEvents::name(ObjectId object) const {
-  const Value value = vocabulary_.value(names_[object]);
-  const std::string* text = value.get_if<std::string>();
-  return text != nullptr ? *text : to_string(value);
+  return unquoted(vocabulary_.value(names_[object]));
 }
 
 std::string TransactionEvents::text(Atom value) const {

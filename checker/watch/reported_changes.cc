@@ -15,11 +15,6 @@ namespace {
                                event.type == EventType::invoke ? "a call" : "a return", in_words(event.value), right));
 }
 
-std::string name_in(const Value& key) {
-  const std::string* name = key.get_if<std::string>();
-  return name != nullptr ? *name : to_string(key);
-}
-
 }  // namespace
 
 std::vector<Written> written_by(const Event& change, Vocabulary& vocabulary) {
@@ -38,16 +33,13 @@ RevisionNumber revision_of(const Event& change) {
 }
 
 RevisionNumber asked_from(const Event& watch) {
-  const Value* from = watch.value.find("from");
-  const auto* revision = from == nullptr ? nullptr : from->get_if<std::int64_t>();
+  const auto* revision = watch.value.find_as<std::int64_t>("from");
   if (revision == nullptr) refuse(watch, R"({"from": 812}, the revision after which it begins)");
   return *revision;
 }
 
 RevisionNumber asked_until(const Event& watch) {
-  const Value* until = watch.value.find("until");
-  const auto* revision = until == nullptr ? nullptr : until->get_if<std::int64_t>();
-  return revision == nullptr ? 0 : *revision;
+  return watch.value.integer_at("until").value_or(0);
 }
 
 std::vector<ReportedChange> reported_by(const Event& watch, Vocabulary& vocabulary) {
@@ -61,7 +53,7 @@ std::vector<ReportedChange> reported_by(const Event& watch, Vocabulary& vocabula
     const auto* revision = change == nullptr || change->size() != 4 ? nullptr : change->front().get_if<std::int64_t>();
     if (revision == nullptr) refuse(watch, right);
     reported.push_back({.revision = *revision,
-                        .written = {vocabulary.key(name_in((*change)[1])), vocabulary.atom((*change)[2])},
+                        .written = {vocabulary.key(unquoted((*change)[1])), vocabulary.atom((*change)[2])},
                         .previous = vocabulary.atom((*change)[3])});
   }
   return reported;
