@@ -10,10 +10,6 @@ namespace {
 
 constexpr std::size_t enough_events = 100'000;
 
-bool reads(Verb f) {
-  return f == verb::read || f == verb::get;
-}
-
 constexpr Verb changes[] = {verb::write, verb::cas, verb::put, verb::remove};  // that change a register or key
 
 enum class WordKind : std::uint8_t {
@@ -133,12 +129,12 @@ void JudgeGuesser::see(const CompactEvent& event, const Vocabulary& vocabulary) 
       last_added_ = event.value;
     }
     if (event.value.is_named()) note_accesses(vocabulary.named(event.value));
-    (reads(event.f) ? asked_ : event.f == verb::append ? appended_ : written_).note(event.value, vocabulary);
+    (verb::reads(event.f) ? asked_ : event.f == verb::append ? appended_ : written_).note(event.value, vocabulary);
     return;
   }
   if (event.type != EventType::ok) return;
   if (event.value.is_named() && vocabulary.named(event.value).find("revision") != nullptr) revisions_ = true;
-  if (reads(event.f)) read_.note(event.value, vocabulary);
+  if (verb::reads(event.f)) read_.note(event.value, vocabulary);
   if (event.value.is_named() && vocabulary.verb_name(event.f) == "inc") {
     times_ = times_ || vocabulary.named(event.value).get_if<List>() != nullptr;
   }

@@ -15,10 +15,6 @@ namespace {
 constexpr std::size_t enough_events = 100'000;
 constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
 
-bool reads(Verb f) {
-  return f == verb::read || f == verb::get;
-}
-
 // Calls called(call) for each call, and returned(call, completion) for each operation that returned ok.
 template <typename Called, typename Returned>
 void for_each_operation(EventSource& source, const Called& called, const Returned& returned) {
@@ -101,7 +97,7 @@ class Begins {
       for_each_access(call, call.value, [&](Object& object, const RegisterAccess& access) {
         if (access.writes) object.carry(vocabulary_.atom(access.value));
       });
-    } else if (!reads(call.f)) {
+    } else if (!verb::reads(call.f)) {
       const Atom carried = call.f == verb::cas ? call.second : call.f == verb::remove ? Atom() : call.value;
       objects_[call.key].carry(carried);
     }
@@ -116,7 +112,7 @@ class Begins {
       return;
     }
     Object& object = objects_[call.key];
-    if (reads(call.f)) return saw(object, completion.value, call, completion);
+    if (verb::reads(call.f)) return saw(object, completion.value, call, completion);
     if (call.f == verb::cas) saw(object, call.value, call, completion);
     object.changed(completion.index);
   }
@@ -179,7 +175,7 @@ class FirstRevision {
 
   void called(const CompactEvent& call) {
     before_[call.process] = certain_;
-    if (!reads(call.f)) ++called_;
+    if (!verb::reads(call.f)) ++called_;
   }
 
   void returned(const CompactEvent& call, const CompactEvent& completion) {

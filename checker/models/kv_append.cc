@@ -25,7 +25,7 @@ Value kv_append_initial(const Value& asked) {
 }
 
 Effect kv_append_effect(const CompactOperation& operation, const Vocabulary& vocabulary) {
-  if (operation.f == verb::get || operation.f == verb::read) {
+  if (verb::reads(operation.f)) {
     if (operation.outcome != EventType::ok) return {.reads_only = true};
     return {.needs = checked_string(operation.result, operation.completion_event, operation, vocabulary),
             .reads_only = true};

@@ -26,7 +26,7 @@ bool is_revision(const Value* value) {
 
 // The answer in the form in which the effect keeps it; absent if it tells nothing.
 Atom checked_answer(const CompactOperation& operation, const Vocabulary& vocabulary) {
-  const bool reads = operation.f == verb::get || operation.f == verb::read;
+  const bool reads = verb::reads(operation.f);
   if (operation.outcome == EventType::info) return Atom::absent();
   const bool is_map = operation.result.is_named() && vocabulary.named(operation.result).get_if<Map>() != nullptr;
   if (!is_map && !reads) return Atom::absent();

@@ -15,9 +15,7 @@ Value list_append_initial(const Value& asked) {
 
 Effect list_append_effect(const CompactOperation& operation, const Vocabulary& vocabulary) {
   if (operation.f == verb::append) return {.steps = true, .f = operation.f, .argument = operation.argument};
-  if (operation.f != verb::read && operation.f != verb::get) {
-    refuse_unknown(operation, "list-append", "read and append", vocabulary);
-  }
+  if (!verb::reads(operation.f)) refuse_unknown(operation, "list-append", "read and append", vocabulary);
   if (operation.outcome != EventType::ok) return {.reads_only = true};
   const Atom read = operation.result;
   if (!read.is_named() || vocabulary.named(read).get_if<List>() == nullptr) {

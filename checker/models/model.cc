@@ -95,10 +95,6 @@ constexpr std::array<Model, 9> models = {{
      .state_text = kv_revisions_state_text},
 }};
 
-constexpr bool is_read(Verb f) {
-  return f == verb::read || f == verb::get;
-}
-
 std::optional<Value> in_full(Atom atom, const Vocabulary& vocabulary) {
   return atom.is_absent() ? std::nullopt : std::optional(vocabulary.value(atom));
 }
@@ -151,9 +147,9 @@ CompactOperation compact_operation(const Operation& operation, Vocabulary& vocab
 }
 
 bool says_something(const CompactOperation& operation, const Model& model, const LinearizableOptions& options) {
-  if (operation.outcome == EventType::info) return !is_read(operation.f);
+  if (operation.outcome == EventType::info) return !verb::reads(operation.f);
   if (operation.outcome == EventType::ok) {
-    return !options.nil_reads_say_nothing || options.initial.is_nil() || !is_read(operation.f) ||
+    return !options.nil_reads_say_nothing || options.initial.is_nil() || !verb::reads(operation.f) ||
            !operation.result.is_nil();
   }
   if (operation.f != verb::cas || !model.has_cas) return false;

@@ -7,15 +7,12 @@
 namespace ordeal::checker {
 namespace {
 
-bool reads_register(Verb f) {
-  return f == verb::read || f == verb::get;
-}
 bool writes_register(Verb f) {
   return f == verb::write || f == verb::put;
 }
 
 void require_register(const CompactEvent& event, const Vocabulary& vocabulary) {
-  if (reads_register(event.f) || writes_register(event.f)) return;
+  if (verb::reads(event.f) || writes_register(event.f)) return;
   const std::string& f = vocabulary.verb_name(event.f);
   if (event.f != verb::cas) {
     throw MalformedHistory(event.index, fmt::format("a register knows no {}; it knows read, write and cas", f));
@@ -32,7 +29,7 @@ void RegisterLog::observe(const CompactEvent& event, const Vocabulary& vocabular
     require_register(event, vocabulary);
     RegisterOperations& operations = registers_[event.key];
     open_[event.process] = {.call = event.index, .at = static_cast<std::uint32_t>(operations.size())};
-    if (reads_register(event.f)) return;
+    if (verb::reads(event.f)) return;
     RegisterOperation change{.place = {.call = event.index}, .process = event.process};
     change.found = event.f == verb::cas ? event.value : Atom::absent();
     change.left = event.f == verb::cas ? event.second : event.value;
@@ -46,7 +43,7 @@ void RegisterLog::observe(const CompactEvent& event, const Vocabulary& vocabular
   open_.erase(found);
   if (event.type == EventType::ok) ++operations_;
   RegisterOperations& operations = registers_[event.key];
-  if (!reads_register(event.f)) {
+  if (!verb::reads(event.f)) {
     RegisterOperation& change = operations[call.at];
     change.failed = event.type == EventType::fail;
     if (event.type != EventType::info) change.place.completion = event.index;

@@ -189,8 +189,7 @@ class TransactionJudge {
     if (log_.outcome(id) == EventType::ok) return true;
     const auto entries = log_.entries(id);
     return log_.happened(id) && std::any_of(entries.begin(), entries.end(), [&](const Entry& entry) {
-             if (entry.word == no_version || entry.kind == Access::Kind::read || entry.kind == Access::Kind::read_list)
-               return false;
+             if (entry.word == no_version || is_read(entry.kind)) return false;
              const auto version = static_cast<Version>(entry.word);
              const bool in_list =
                  entry.kind == Access::Kind::append && version <= versions_.objects()[entry.object].last_ordered();

@@ -95,7 +95,7 @@ class Finder {
       const Entry& entry = entries[i];
       if (entry.word == no_version) continue;
       const auto version = static_cast<Version>(entry.word);
-      const bool reads = entry.kind == Access::Kind::read || entry.kind == Access::Kind::read_list;
+      const bool reads = is_read(entry.kind);
       if (reads && entry.external) {
         const TransactionId writer = versions_.writer(version);
         if (writer != nobody && writer != id && versions_.was_replaced_within(version)) {
@@ -114,8 +114,7 @@ class Finder {
     for (const Entry& earlier : before) {
       if (earlier.object != entry.object || earlier.word == no_version) continue;
       const auto seen = static_cast<Version>(earlier.word);
-      if (earlier.kind != Access::Kind::read && earlier.kind != Access::Kind::read_list)
-        return;  // the transaction has written the object before
+      if (!is_read(earlier.kind)) return;  // the transaction has written the object before
       const bool stood_there = entry.kind == Access::Kind::append && version <= object.last_ordered() &&
                                seen >= version && seen <= object.last_ordered();
       if (stood_there || (entry.kind == Access::Kind::write && seen == version)) {

@@ -11,10 +11,6 @@ namespace {
 
 using Entry = TransactionLog::Entry;
 
-bool reads(const Entry& entry) {
-  return entry.kind == Access::Kind::read || entry.kind == Access::Kind::read_list;
-}
-
 class Reason {
  public:
   Reason(const JudgedTransactions& judged, const CycleStep& step, const TransactionNames& names)
@@ -41,7 +37,8 @@ class Reason {
 
   std::string read_over(TransactionId reader) const {
     return first_pair([&](const Entry& a, const Entry& b) -> std::string {
-      if (reads(a) || reads(b) || !std::ranges::binary_search(versions_.readers(static_cast<Version>(b.word)), reader))
+      if (is_read(a.kind) || is_read(b.kind) ||
+          !std::ranges::binary_search(versions_.readers(static_cast<Version>(b.word)), reader))
         return {};
       const std::string who = names_.transaction(reader);
       return fmt::format("{} read {}'s {} from {} and not {}'s {}", who, to(), value(b.word), object(a), from(),
@@ -74,7 +71,7 @@ class Reason {
   std::string read_from() const {
     return first_pair([&](const Entry& a, const Entry& b) -> std::string {
       const bool saw = a.kind == Access::Kind::append ? a.word <= b.word : a.word == b.word;
-      if (reads(a) || !reads(b) || !saw) return {};
+      if (is_read(a.kind) || !is_read(b.kind) || !saw) return {};
       return fmt::format("{} read {} from {}, which {} {}", to(), value(a.word), object(a), from(),
                          a.kind == Access::Kind::append ? "appended" : "wrote");
     });
@@ -82,7 +79,8 @@ class Reason {
 
   std::string replaced() const {
     return first_pair([&](const Entry& a, const Entry& b) -> std::string {
-      if (reads(a) || reads(b) || (a.kind == Access::Kind::append ? a.word >= b.word : !follows(a, b))) return {};
+      if (is_read(a.kind) || is_read(b.kind) || (a.kind == Access::Kind::append ? a.word >= b.word : !follows(a, b)))
+        return {};
       if (a.kind == Access::Kind::write) {
         return fmt::format("{} replaced {}'s {} in {} with {}{}", to(), from(), value(a.word), object(a), value(b.word),
                            why_replaced(a, b));
@@ -100,7 +98,7 @@ class Reason {
 
   std::string missed() const {
     return first_pair([&](const Entry& a, const Entry& b) -> std::string {
-      if (!reads(a) || reads(b)) return {};
+      if (!is_read(a.kind) || is_read(b.kind)) return {};
       if (b.kind == Access::Kind::append) {
         if (a.word >= b.word) return {};
         return fmt::format("{} read {} without {}, which {} appended", from(), object(a), value(b.word), to());
@@ -127,7 +125,7 @@ class Reason {
   bool read_it_itself(const Entry& a, const Entry& b) const {
     const auto entries = log_.entries(step_.to);
     return std::any_of(entries.begin(), entries.end(), [&](const Entry& entry) {
-      return entry.object == b.object && reads(entry) && entry.external && entry.word == a.word;
+      return entry.object == b.object && is_read(entry.kind) && entry.external && entry.word == a.word;
     });
   }
 
@@ -171,7 +169,7 @@ class Reason {
     const auto other = [&](TransactionId id, bool writes) {
       const auto entries = log_.entries(id);
       return std::any_of(entries.begin(), entries.end(), [&](const Entry& one) {
-        return one.object == entry.object && one.external && reads(one) != writes && one.word != version;
+        return one.object == entry.object && one.external && is_read(one.kind) != writes && one.word != version;
       });
     };
     if (const TransactionId writer = versions_.writer(version); writer != nobody)

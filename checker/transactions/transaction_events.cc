@@ -29,10 +29,6 @@ bool is_access(const Value& value) {
   return access_kind(value).has_value();
 }
 
-bool is_read(Access::Kind kind) {
-  return kind == Access::Kind::read || kind == Access::Kind::read_list;
-}
-
 const List& accesses_in(const Event& event) {
   static const List nothing;
   if (event.value.is_nil()) return nothing;

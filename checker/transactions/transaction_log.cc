@@ -13,10 +13,6 @@ bool is_begin(std::span<const Atom> part, std::span<const Atom> whole) {
   return part.size() <= whole.size() && std::equal(part.begin(), part.end(), whole.begin());
 }
 
-bool reads(const Access& access) {
-  return access.kind == Access::Kind::read || access.kind == Access::Kind::read_list;
-}
-
 // A transaction has only 29 bits for its session.
 constexpr std::uint32_t most_sessions = (std::uint32_t{1} << 29) - 1;
 
@@ -32,7 +28,7 @@ TransactionId TransactionLog::add(const TransactionTimes& times, std::span<const
                            .repeats = 0});
   for (std::size_t at = 0; at < accesses.size(); ++at) {
     const Access& access = accesses[at];
-    if (reads(access) && times.outcome != EventType::ok) continue;
+    if (is_read(access.kind) && times.outcome != EventType::ok) continue;
     if (access.object >= objects_.size()) objects_.resize(std::size_t{access.object} + 1);
     Object& object = objects_[access.object];
     object.appended = object.appended || access.kind == Access::Kind::append;
@@ -101,11 +97,10 @@ TransactionLog::Reading TransactionLog::read_otherwise(ObjectId id, std::span<co
 void TransactionLog::check_own_past(TransactionId id, std::span<const Access> accesses, std::size_t at, Entry& entry) {
   transactions_[id].repeats = 1;
   const Access& access = accesses[at];
-  if (!reads(access)) {
+  if (!is_read(access.kind)) {
     // The transaction's earlier writes are replaced before anybody else may see them.
     for (Entry& earlier : entries(id)) {
-      const bool writes = earlier.kind == Access::Kind::write || earlier.kind == Access::Kind::append;
-      if (writes && earlier.object == access.object) earlier.external = false;
+      if (!is_read(earlier.kind) && earlier.object == access.object) earlier.external = false;
     }
     return;
   }

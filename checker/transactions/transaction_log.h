@@ -35,6 +35,11 @@ struct Access {
   std::span<const Atom> list = {};  // what was read
 };
 
+// The other kinds change the object.
+constexpr bool is_read(Access::Kind kind) {
+  return kind == Access::Kind::read || kind == Access::Kind::read_list;
+}
+
 struct TransactionTimes {
   static constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
 

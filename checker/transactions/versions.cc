@@ -13,10 +13,6 @@ namespace {
 
 using Entry = TransactionLog::Entry;
 
-bool reads(const Entry& entry) {
-  return entry.kind == Access::Kind::read || entry.kind == Access::Kind::read_list;
-}
-
 // Collects the values of each object that will need numbers.
 ValueNumbers expected_values(const TransactionLog& log) {
   ValueNumbers numbers(log.objects());
@@ -121,7 +117,7 @@ void Versions::collect_writers(TransactionLog& log) {
     for (Entry& entry : log.entries(id)) {
       if (entry.word == no_version) continue;
       entry.word += objects_[entry.object].first;
-      if (!reads(entry)) claim(log, id, entry);
+      if (!is_read(entry.kind)) claim(log, id, entry);
     }
   }
 }
@@ -149,7 +145,7 @@ void Versions::collect_readers(const TransactionLog& log) {
   const auto each_read = [&](const auto& visit) {
     for (TransactionId id = 0; id < log.size(); ++id) {
       for (const Entry& entry : log.entries(id)) {
-        if (reads(entry) && entry.external && entry.word != no_version) visit(id, entry.word);
+        if (is_read(entry.kind) && entry.external && entry.word != no_version) visit(id, entry.word);
       }
     }
   };

@@ -16,10 +16,6 @@ using Steps = std::vector<CycleStep>;
 
 constexpr std::size_t least_steps = 100'000'000, steps_for_each = 500;
 
-bool writes(const Entry& entry) {
-  return entry.kind == Access::Kind::write || entry.kind == Access::Kind::append;
-}
-
 // The steps from `id` on, where each transaction has at most one that leads away from it.
 template <typename Onward>
 Steps follow(const Onward& onward, TransactionId id, TransactionId end) {
@@ -141,14 +137,15 @@ class VisibilityJudge {
     writers_.assign(log_.objects(), {});
     for (const TransactionId id : commits_.order()) {
       for (const Entry& entry : log_.entries(id)) {
-        if (log_.happened(id) && writes(entry) && entry.external) writers_[entry.object].push_back(commits_.place(id));
+        if (log_.happened(id) && !is_read(entry.kind) && entry.external)
+          writers_[entry.object].push_back(commits_.place(id));
       }
     }
   }
 
   // The version that others had left, as far as this entry shows one.
   std::optional<Version> read_by(TransactionId id, const Entry& entry) const {
-    if (writes(entry) || (entry.kind == Access::Kind::read && !entry.external)) return std::nullopt;
+    if (!is_read(entry.kind) || (entry.kind == Access::Kind::read && !entry.external)) return std::nullopt;
     auto version = static_cast<Version>(entry.word);
     while (entry.kind == Access::Kind::read_list && versions_.writer(version) == id) --version;
     return version;

@@ -69,7 +69,7 @@ class Rewriter {
 
   void lock(TransactionId id, bool is_split) {
     for (const Entry& entry : log_.entries(id)) {
-      if (!entry.external || entry.kind == Access::Kind::read || entry.kind == Access::Kind::read_list) continue;
+      if (!entry.external || is_read(entry.kind)) continue;
       const auto lock = static_cast<ObjectId>(log_.objects() + entry.object);
       reading_.push_back({.kind = Access::Kind::write, .object = lock, .value = Atom::integer(id)});
       if (is_split) writing_.push_back({.kind = Access::Kind::read, .object = lock, .value = Atom::integer(id)});
