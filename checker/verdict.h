@@ -74,9 +74,9 @@ struct Witness {
 struct Finding {
   std::string check;  // "linearizable", "liveness", "log-alarms", ...
   Verdict verdict = Verdict::valid;
-  std::string summary;               // one sentence
-  std::vector<std::string> details;  // further sentences; may be empty
-  std::optional<Witness> witness;    // for invalid, if the check can give one
+  std::string summary = {};               // one sentence
+  std::vector<std::string> details = {};  // further sentences; may be empty
+  std::optional<Witness> witness = {};    // for invalid, if the check can give one
 };
 
 }  // namespace ordeal::checker

@@ -135,8 +135,7 @@ struct AvailabilityCheck::State {
     longest_while_well = std::max(longest_while_well, age);
     wait.calm += counted;
     wait.longest_calm = std::max(wait.longest_calm, age);
-    if (age < settled) return;
-    wait.overdue += std::min(counted, age - settled);
+    if (age >= settled) wait.overdue += std::min(counted, age - settled);
   }
 
   // Must be called before a calm ends, whatever ends it: a fault, a successful write, or the end of the load.
@@ -254,7 +253,7 @@ void AvailabilityCheck::observe(const Event& event) {
 
 Finding AvailabilityCheck::finding() const {
   const State& seen = *state_;
-  Finding finding{.check = "availability", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "availability", .verdict = Verdict::valid};
   if (seen.worst) {
     finding.verdict = Verdict::unavailable;
     finding.summary = seen.worst->sentence;

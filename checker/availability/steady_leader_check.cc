@@ -175,7 +175,7 @@ bool SteadyLeaderCheck::deposes_again_and_again() const {
 Finding SteadyLeaderCheck::finding() const {
   const State& seen = *state_;
   const std::vector<Deposition>& all = seen.depositions;
-  Finding finding{.check = "steady-leader", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "steady-leader", .verdict = Verdict::valid};
   if (seen.claims.empty() && seen.ended == 0) {
     finding.verdict = Verdict::not_exercised;
     finding.summary = "no node ever said whether it leads";

@@ -94,12 +94,8 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
 }
 
 Finding BankCheck::finding(const History& history) const {
-  Finding finding{.check = "bank", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
-  if (reads_ == 0) {
-    finding.verdict = Verdict::not_exercised;
-    finding.summary = "no balance was read";
-    return finding;
-  }
+  if (reads_ == 0) return {.check = "bank", .verdict = Verdict::not_exercised, .summary = "no balance was read"};
+  Finding finding{.check = "bank", .verdict = Verdict::valid};
   const std::string total = fmt::format("the total of {} accounts is {}", rules_.accounts.size(), *rules_.total);
   finding.summary = fmt::format("{}, by {} reads", total, reads_);
   const std::string taken = first_.call == OperationPlace::nowhere

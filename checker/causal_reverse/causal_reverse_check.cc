@@ -93,7 +93,7 @@ void CausalReverseCheck::complain(Violation violation) {
 }
 
 Finding CausalReverseCheck::finding(const History& history) const {
-  Finding finding{.check = "causal-reverse", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "causal-reverse", .verdict = Verdict::valid};
   if (!first_) {
     finding.summary = fmt::format("{} reads of {} written elements saw with each write all that had ended before it",
                                   reads_, written_);

@@ -22,8 +22,7 @@ std::uint64_t returned(const CounterAdd& add) {
 
 // The smallest value that the read may see: all adds that had returned before its call, and all possible decrements.
 CounterFault below_acknowledged(const CounterHistory& counter, const CounterRead& read) {
-  CounterFault fault{
-      .kind = CounterFault::Kind::below_acknowledged, .read = read, .bound = counter.initial, .others = {}};
+  CounterFault fault{.kind = CounterFault::Kind::below_acknowledged, .read = read, .bound = counter.initial};
   for (const CounterAdd& add : counter.adds) {
     if (add.place.call > read.place.completion) break;
     const bool certain = returned(add) < read.place.call;
@@ -35,7 +34,7 @@ CounterFault below_acknowledged(const CounterHistory& counter, const CounterRead
 
 // The largest value that the read may see.
 CounterFault above_called(const CounterHistory& counter, const CounterRead& read) {
-  CounterFault fault{.kind = CounterFault::Kind::above_called, .read = read, .bound = counter.initial, .others = {}};
+  CounterFault fault{.kind = CounterFault::Kind::above_called, .read = read, .bound = counter.initial};
   for (const CounterAdd& add : counter.adds) {
     if (add.place.call > read.place.completion) break;
     fault.bound += returned(add) < read.place.call ? add.delta : std::max<std::int64_t>(add.delta, 0);
@@ -46,10 +45,8 @@ CounterFault above_called(const CounterHistory& counter, const CounterRead& read
 
 // The largest lower bound that an earlier read proves: what it saw, plus the adds that lie between the two reads.
 CounterFault below_seen(const CounterHistory& counter, const CounterRead& read) {
-  CounterFault best{.kind = CounterFault::Kind::below_seen,
-                    .read = read,
-                    .bound = std::numeric_limits<std::int64_t>::min(),
-                    .others = {}};
+  CounterFault best{
+      .kind = CounterFault::Kind::below_seen, .read = read, .bound = std::numeric_limits<std::int64_t>::min()};
   const CounterRead* proof = nullptr;
   std::int64_t between = 0;
   auto add = counter.adds.rbegin();
@@ -77,7 +74,7 @@ CounterFault too_low(const CounterHistory& counter, const CounterRead& read) {
   if (read.value < fault.bound) return fault;
   fault = below_seen(counter, read);
   if (read.value < fault.bound) return fault;
-  return {.kind = CounterFault::Kind::no_order, .read = read, .bound = 0, .others = {}};
+  return {.kind = CounterFault::Kind::no_order, .read = read};
 }
 
 // A call or return of an add or a read.
@@ -125,8 +122,7 @@ std::optional<CounterFault> fault_with_one_size(const CounterHistory& counter) {
       case Moment::What::read_returned: {
         const CounterRead& read = counter.reads[moment.which];
         const std::int64_t sum = read.value - counter.initial;
-        if (sum % size != 0)
-          return CounterFault{.kind = CounterFault::Kind::no_sum, .read = read, .bound = 0, .others = {}};
+        if (sum % size != 0) return CounterFault{.kind = CounterFault::Kind::no_sum, .read = read};
         if (sum / size < at_call[moment.which]) return too_low(counter, read);
         while (count < sum / size) {
           while (!waiting.empty() && counted[waiting.top().second]) waiting.pop();
@@ -202,7 +198,7 @@ std::optional<CounterFault> fault_with_many_sizes(const CounterHistory& counter)
         if (only_grows && read.value < then.highest) return below_seen(counter, read);
         const auto deltas = combines ? in_question(counter, read.place) : std::nullopt;
         if (deltas && !is_sum_of(*deltas, read.value - then.certain)) {
-          return CounterFault{.kind = CounterFault::Kind::no_sum, .read = read, .bound = then.certain, .others = {}};
+          return CounterFault{.kind = CounterFault::Kind::no_sum, .read = read, .bound = then.certain};
         }
         highest = std::max(highest, read.value);
         break;
@@ -257,7 +253,7 @@ LastReads judge_last_reads(const CounterHistory& counter) {
     out.fault = read->value < sum.least ? below_acknowledged(counter, *read)
                 : read->value > sum.most
                     ? above_called(counter, *read)
-                    : CounterFault{.kind = CounterFault::Kind::no_sum, .read = *read, .bound = certain, .others = {}};
+                    : CounterFault{.kind = CounterFault::Kind::no_sum, .read = *read, .bound = certain};
   }
   out.fault = shortened(std::move(out.fault));
   return out;

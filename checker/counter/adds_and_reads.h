@@ -56,7 +56,7 @@ struct CounterFault {
   Kind kind = Kind::no_order;
   CounterRead read;
   std::int64_t bound = 0;
-  std::vector<OperationPlace> others;
+  std::vector<OperationPlace> others = {};
 };
 
 // All adds are equal and positive: then linearizability_fault() is exact.

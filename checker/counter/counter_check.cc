@@ -260,7 +260,7 @@ struct CounterCheck::State {
 
   Finding judged(const History& history) const {
     const std::vector<Violation> all = all_violations();
-    Finding finding{.check = "counter", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "counter", .verdict = Verdict::valid};
     if (all.empty() && increments == 0) {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no increment was acknowledged";

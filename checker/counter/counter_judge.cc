@@ -116,7 +116,7 @@ class CounterJudge final : public ObjectCheck {
 
   Finding finding(const History& history) const override {
     if (answers_ && !changes_otherwise_) return by_answers_.finding(history);
-    Finding out{.check = "counter", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding out{.check = "counter", .verdict = Verdict::valid};
     std::size_t faults = 0, judged = 0;
     for (const auto& [key, counter] : counters_) {
       const CounterHistory all = without_failed(counter);

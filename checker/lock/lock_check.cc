@@ -259,7 +259,7 @@ struct LockCheck::State {
   }
 
   Finding judged(const History& history) const {
-    Finding finding{.check = "lock", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "lock", .verdict = Verdict::valid};
     if (violations.empty() && acquires == 0) {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no acquire succeeded";

@@ -164,7 +164,7 @@ void MonotonicCheck::complain(const Event& event, OperationPlace culprit, std::s
 }
 
 Finding MonotonicCheck::finding(const History& history) const {
-  Finding finding{.check = "monotonic", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "monotonic", .verdict = Verdict::valid};
   if (!first_) {
     finding.summary = fmt::format("no number fell, and none was given twice: {} answers on {} {}", reported_,
                                   sequences_.size(), sequences_.size() == 1 ? "sequence" : "sequences");

@@ -170,7 +170,6 @@ struct QueueCheck::State {
     return fault ? fault : queue.seen;
   }
 
-  // Sorted by the moment at which the history became impossible.
   std::vector<FaultyQueue> faults() const {
     std::vector<FaultyQueue> all;
     for (const auto& [key, queue] : queues) {
@@ -179,6 +178,7 @@ struct QueueCheck::State {
     return all;
   }
 
+  // The one at which the history became impossible first.
   static const FaultyQueue& first_of(const std::vector<FaultyQueue>& faults) {
     return *std::min_element(faults.begin(), faults.end(), [](const FaultyQueue& a, const FaultyQueue& b) {
       return a.fault.culprit.completion < b.fault.culprit.completion;
@@ -186,7 +186,7 @@ struct QueueCheck::State {
   }
 
   Finding judged_without_fault() const {
-    Finding finding{.check = "queue", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "queue", .verdict = Verdict::valid};
     std::size_t acknowledged = 0, came_out = 0, left = 0, empties = 0, used = 0;
     for (const auto& [key, queue] : queues) {
       if (queue.enqueued_again) {
@@ -212,11 +212,8 @@ struct QueueCheck::State {
       finding.summary = acknowledged == 0 ? "no enqueue was acknowledged" : "no dequeue was answered";
       return finding;
     }
-    finding.summary = promise == QueuePromise::total
-                          ? fmt::format("{} values came out of {} {}, and none is lost", came_out, used,
-                                        used == 1 ? "queue" : "queues")
-                          : fmt::format("{} values came out of {} {}, once each and in order", came_out, used,
-                                        used == 1 ? "queue" : "queues");
+    finding.summary = fmt::format("{} values came out of {} {}, {}", came_out, used, used == 1 ? "queue" : "queues",
+                                  promise == QueuePromise::total ? "and none is lost" : "once each and in order");
     if (left > 0) finding.summary += fmt::format("; {} are still inside, or were taken without an answer", left);
     return finding;
   }
@@ -228,7 +225,6 @@ struct QueueCheck::State {
     Finding finding{.check = "queue",
                     .verdict = Verdict::invalid,
                     .summary = sentence(worst.fault, worst.queue.record, worst.key),
-                    .details = {},
                     .witness = witness_of(worst.fault, worst.queue.record, worst.key, history)};
     if (all.size() > 1) finding.summary += fmt::format("; {} queues are wrong, and this one was first", all.size());
     for (const FaultyQueue& other : all) {

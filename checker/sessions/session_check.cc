@@ -27,17 +27,23 @@ struct Breach {
   KeyId key = no_key;
 };
 
+// The indices of these events, sorted.
+std::vector<std::uint64_t> returns_before(std::uint64_t bound, const RegisterOperations& operations) {
+  std::vector<std::uint64_t> returns;
+  for (const RegisterOperation& operation : operations) {
+    if (operation.place.completion < bound) returns.push_back(operation.place.completion);
+  }
+  std::ranges::sort(returns);
+  return returns;
+}
+
 // The first event that shows a fault, if it comes before `bound`. Mostly it is the last of the returns that prove the
 // fault. If not, it is searched for in longer and longer beginnings of the history.
 std::uint64_t first_fault(const RegisterOperations& operations, Atom initial, const Demands& demands,
                           std::uint64_t bound) {
   const std::optional<OrderFault> fault = order_fault(operations, initial, demands, bound);
   if (!fault) return never_broken;
-  std::vector<std::uint64_t> returns;
-  for (const RegisterOperation& operation : operations) {
-    if (operation.place.completion < bound) returns.push_back(operation.place.completion);
-  }
-  std::ranges::sort(returns);
+  const std::vector<std::uint64_t> returns = returns_before(bound, operations);
   const auto is_faulty = [&](std::uint64_t event) {
     return order_fault(operations, initial, demands, event + 1).has_value();
   };
@@ -71,9 +77,7 @@ class SessionCheck final : public ObjectCheck {
     const Judged& judged = judgement();
     Finding out{.check = promised_.size() == 1 ? std::string(promised_.front()->name) : "promises",
                 .verdict = Verdict::valid,
-                .summary = {},
-                .details = others(judged),
-                .witness = {}};
+                .details = others(judged)};
     if (judged.breach.event != never_broken) {
       blame(out, judged.breach, history);
     } else if (!judged.why_unknown.empty()) {
@@ -171,11 +175,7 @@ class SessionCheck final : public ObjectCheck {
     if (gave_up || promised == Kept::unless_writes_are_linearizable) return false;
     for (std::size_t i = 0; i < named.size(); ++i) out.named[i] = std::max(out.named[i], named[i]);
     if (promised == Kept::yes) return true;
-    std::vector<std::uint64_t> returns;
-    for (const RegisterOperation& one : operations) {
-      if (one.place.completion != OperationPlace::nowhere) returns.push_back(one.place.completion);
-    }
-    std::ranges::sort(returns);
+    const std::vector<std::uint64_t> returns = returns_before(OperationPlace::nowhere, operations);
     const std::uint64_t event = *std::partition_point(returns.begin(), returns.end() - 1, [&](std::uint64_t last) {
       return some_match_has_order(operations, began, demands_, last + 1) != std::optional(false);
     });
@@ -206,32 +206,31 @@ class SessionCheck final : public ObjectCheck {
     std::ranges::copy_if(promised_, std::back_inserter(broken),
                          [&](const SessionPromise* promise) { return fault_of(promise->demands).has_value(); });
     const OrderFault fault = *fault_of(broken.empty() ? demands_ : broken.front()->demands);
-    std::vector<OperationPlace> places = places_of(fault, operations);
-    const auto culprit =
-        std::ranges::find(operations, breach.event, [](const RegisterOperation& one) { return one.place.completion; });
-    std::erase(places, culprit->place);
-    out.verdict = Verdict::invalid;
-    out.summary =
-        fmt::format("not {}: {}no order of the values explains what process {} saw at event {}",
-                    names_of(broken.empty() ? promised_ : broken), prefix(breach.key), culprit->process, breach.event);
-    out.witness = witness_of(history, vocabulary_.key_name(breach.key), culprit->place, std::move(places),
-                             in_words(fault, operations, vocabulary_));
+    accuse(out, breach, broken.empty() ? promised_ : broken, places_of(fault, operations),
+           in_words(fault, operations, vocabulary_), history);
   }
 
   void blame_every_match(Finding& out, const Breach& breach, const History& history) const {
-    const RegisterOperations& operations = log_.registers().at(breach.key);
-    const auto culprit =
-        std::ranges::find(operations, breach.event, [](const RegisterOperation& one) { return one.place.completion; });
     std::vector<OperationPlace> before;
-    for (const RegisterOperation& one : operations) {
-      if (one.place.call < breach.event && one.place != culprit->place) before.push_back(one.place);
+    for (const RegisterOperation& one : log_.registers().at(breach.key)) {
+      if (one.place.call < breach.event) before.push_back(one.place);
     }
+    accuse(out, breach, promised_, std::move(before),
+           "A value was written more than once. Whichever of its writes each read saw, there is no "
+           "order of the writes that explains all reads up to this one.",
+           history);
+  }
+
+  void accuse(Finding& out, const Breach& breach, const PromisedTogether& broken, std::vector<OperationPlace> places,
+              std::string explanation, const History& history) const {
+    const auto culprit = std::ranges::find(log_.registers().at(breach.key), breach.event,
+                                           [](const RegisterOperation& one) { return one.place.completion; });
+    std::erase(places, culprit->place);
     out.verdict = Verdict::invalid;
     out.summary = fmt::format("not {}: {}no order of the values explains what process {} saw at event {}",
-                              names_of(promised_), prefix(breach.key), culprit->process, breach.event);
-    out.witness = witness_of(history, vocabulary_.key_name(breach.key), culprit->place, std::move(before),
-                             "A value was written more than once. Whichever of its writes each read saw, there is no "
-                             "order of the writes that explains all reads up to this one.");
+                              names_of(broken), prefix(breach.key), culprit->process, breach.event);
+    out.witness = witness_of(history, vocabulary_.key_name(breach.key), culprit->place, std::move(places),
+                             std::move(explanation));
   }
 
   // Which promises hold, and which do not.

@@ -190,7 +190,7 @@ struct SetCheck::State {
   }
 
   Finding judged_without_violation() const {
-    Finding finding{.check = "set", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "set", .verdict = Verdict::valid};
     std::uint64_t acknowledged = 0;
     std::uint64_t unread = 0;
     for (const auto& [key, set] : sets) {
@@ -223,7 +223,7 @@ struct SetCheck::State {
   Finding judged(const History& history) const {
     const std::vector<SetViolation> all = violations();
     if (all.empty()) return judged_without_violation();
-    Finding finding{.check = "set", .verdict = Verdict::invalid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "set", .verdict = Verdict::invalid};
     std::uint64_t counts[4] = {};
     for (const SetViolation& violation : all) ++counts[static_cast<std::size_t>(violation.kind)];
     finding.summary = sentence(all.front());

@@ -213,7 +213,7 @@ struct StatusCheck::State {
   }
 
   Finding judged() const {
-    Finding finding{.check = "status", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "status", .verdict = Verdict::valid};
     if (answers == 0) {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no node ever told its status";

@@ -15,20 +15,25 @@ class Teller {
  public:
   Teller(const JudgedTransactions& judged, const TransactionEvents& events) : judged_(judged), events_(events) {}
 
-  Story tell(Anomaly anomaly) {
+  Story tell(Anomaly anomaly) && {
+    story_.text = text_of(anomaly);
+    return std::move(story_);
+  }
+
+ private:
+  std::string text_of(Anomaly anomaly) {
     for (const Cycle& cycle : judged_.judgement.cycles) {
-      if (cycle.anomaly == anomaly) return tell(cycle);
+      if (cycle.anomaly == anomaly) return text_of(cycle);
     }
     for (const Oddity& oddity : judged_.judgement.oddities) {
-      if (oddity.anomaly == anomaly) return tell(oddity);
+      if (oddity.anomaly == anomaly) return text_of(oddity);
     }
     for (const Impossible& impossible : judged_.judgement.impossible) {
-      if (impossible.anomaly == anomaly) return tell(impossible);
+      if (impossible.anomaly == anomaly) return text_of(impossible);
     }
     return {};
   }
 
- private:
   std::string name(TransactionId id) {
     if (id == nobody) return "somebody";
     if (!judged_.log.was_recorded(id)) return "a transaction that nobody recorded";
@@ -39,7 +44,7 @@ class Teller {
   }
   std::string object(ObjectId id) const { return events_.name(id); }
 
-  Story tell(const Cycle& cycle) {
+  std::string text_of(const Cycle& cycle) {
     const TransactionNames names{.transaction = [this](TransactionId id) { return name(id); },
                                  .object = [this](ObjectId id) { return object(id); },
                                  .value = [this](Atom value) { return events_.text(value); }};
@@ -53,9 +58,8 @@ class Teller {
       reasons += fmt::format("{} must come before {}, because {}. ", from, to, why);
       story_.reasons.push_back(why);
     }
-    story_.text = reasons + "So none of them can have been the first.";
     story_.cycle = cycle.steps;
-    return std::move(story_);
+    return reasons + "So none of them can have been the first.";
   }
 
   std::string list(const std::vector<Atom>& values) const {
@@ -65,7 +69,7 @@ class Teller {
     return fmt::format("{}", fmt::join(texts, ", "));
   }
 
-  Story tell(const Oddity& oddity) {
+  std::string text_of(const Oddity& oddity) {
     const std::string where = object(oddity.object);
     std::vector<std::string> who;
     for (const TransactionId id : oddity.transactions) who.push_back(name(id));
@@ -73,69 +77,53 @@ class Teller {
     const std::string read = oddity.read.empty() ? "nothing" : list(oddity.read);
     switch (oddity.anomaly) {
       case Anomaly::garbage_read:
-        story_.text = fmt::format("{} read {} in {}, which nobody had written there.", first, read, where);
-        break;
+        return fmt::format("{} read {} in {}, which nobody had written there.", first, read, where);
       case Anomaly::duplicate_elements:
-        story_.text = fmt::format("{} read {} with {} in it twice, which was appended once.", first, where, read);
-        break;
+        return fmt::format("{} read {} with {} in it twice, which was appended once.", first, where, read);
       case Anomaly::g1a:
-        story_.text =
-            fmt::format("{} read {} in {}, although {}, which wrote it, had failed, and so never took effect.", first,
-                        read, where, second);
-        break;
+        return fmt::format("{} read {} in {}, although {}, which wrote it, had failed, and so never took effect.",
+                           first, read, where, second);
       case Anomaly::dirty_update:
-        story_.text =
-            fmt::format("{}'s element stands in {} behind that of {}, which had failed, and so never took effect: {}.",
-                        first, where, second, read);
-        break;
+        return fmt::format(
+            "{}'s element stands in {} behind that of {}, which had failed, and so never took effect: {}.", first,
+            where, second, read);
       case Anomaly::g1b:
-        story_.text =
-            fmt::format("{} read {} in {}, which {} replaced before it ended, so that nobody else can have seen it.",
-                        first, read, where, second);
-        break;
+        return fmt::format("{} read {} in {}, which {} replaced before it ended, so that nobody else can have seen it.",
+                           first, read, where, second);
       case Anomaly::future_read:
-        story_.text = fmt::format("{} read {} in {} before it wrote that itself.", first, read, where);
-        break;
+        return fmt::format("{} read {} in {} before it wrote that itself.", first, read, where);
       case Anomaly::reordered_appends:
-        story_.text = fmt::format("{0} read {1} in {2} without {3} in front of it, although {4} appended {3} first.",
-                                  first, read, where, list(oddity.expected), second);
-        break;
+        return fmt::format("{0} read {1} in {2} without {3} in front of it, although {4} appended {3} first.", first,
+                           read, where, list(oddity.expected), second);
       case Anomaly::internal:
-        story_.text = fmt::format(
-            "{} read {} in {}, although by what it had read and written before, {} must {} there.", first,
-            oddity.read.empty() ? "nothing" : read, where, oddity.expected.empty() ? "nothing" : list(oddity.expected),
-            oddity.expected.size() == 1 ? "stand" : "have stood");
-        break;
+        return fmt::format("{} read {} in {}, although by what it had read and written before, {} must {} there.",
+                           first, read, where, oddity.expected.empty() ? "nothing" : list(oddity.expected),
+                           oddity.expected.size() == 1 ? "stand" : "have stood");
       case Anomaly::incompatible_order:
-        story_.text = fmt::format(
+        return fmt::format(
             "{} read {} as beginning with [{}], and {} as beginning with [{}], although elements were only appended.",
             first, where, read, second, list(oddity.expected));
-        break;
       case Anomaly::cyclic_versions:
-        story_.text = fmt::format("{} must have held {} before {}, and {} before {}.", where, list(oddity.expected),
-                                  read, read, list(oddity.expected));
-        break;
+        return fmt::format("{} must have held {} before {}, and {} before {}.", where, list(oddity.expected), read,
+                           read, list(oddity.expected));
       case Anomaly::lost_update:
-        story_.text = fmt::format(
+        return fmt::format(
             "{} and {} both read {} from {} and then replaced it, each without seeing what the other "
             "wrote: one of the updates is lost.",
             second, first, read, where);
-        break;
       default:
-        break;
+        return {};
     }
-    return std::move(story_);
   }
 
-  Story tell(const Impossible& impossible) {
+  std::string text_of(const Impossible& impossible) {
     std::vector<std::string> who;
     for (const TransactionId id : impossible.transactions) who.push_back(name(id));
     if (who.size() > Story::most_named) who.resize(Story::most_named), who.emplace_back("...");
-    story_.text = fmt::format(
+    return fmt::format(
         "In whatever order the writes of {} took effect, one of them must have come before itself: "
         "every order was tried. Without any one of them there would be an order.",
         fmt::join(who, ", "));
-    return std::move(story_);
   }
 
   const JudgedTransactions& judged_;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 #include <vector>
 
@@ -92,31 +91,27 @@ struct TransactionCheck::State {
   std::size_t transactions = 0;
   std::optional<JudgedTransactions> judged;
 
-  bool broken(Consistency model) const { return judged->judgement.broken.test(static_cast<std::size_t>(model)); }
+  bool found(Anomaly anomaly) const { return judged->judgement.anomalies.test(static_cast<std::size_t>(anomaly)); }
 
   // The first anomaly that breaks `model`.
   std::optional<Anomaly> reason_against(Consistency model) const {
     for (const Anomaly anomaly : by_clarity) {
-      const bool found = judged->judgement.anomalies.test(static_cast<std::size_t>(anomaly));
-      if (found && broken_by(anomaly).test(static_cast<std::size_t>(model))) return anomaly;
+      if (found(anomaly) && broken_by(anomaly).test(static_cast<std::size_t>(model))) return anomaly;
     }
     return std::nullopt;
   }
 
-  ConsistencySet holding() const {
-    ConsistencySet set = decided() & ~judged->judgement.broken;
+  // With all stronger ones.
+  ConsistencySet undecided() const {
+    ConsistencySet set;
     for (std::size_t i = 0; i < consistency_models; ++i) {
-      if (judged->judgement.undecided.test(i)) set &= ~stronger_than(static_cast<Consistency>(i));
+      if (judged->judgement.undecided.test(i)) set |= stronger_than(static_cast<Consistency>(i));
     }
     return set;
   }
-  bool is_undecided(Consistency model) const {
-    for (std::size_t i = 0; i < consistency_models; ++i) {
-      const bool open = judged->judgement.undecided.test(i);
-      if (open && stronger_than(static_cast<Consistency>(i)).test(static_cast<std::size_t>(model))) return true;
-    }
-    return false;
-  }
+
+  ConsistencySet holding() const { return decided() & ~judged->judgement.broken & ~undecided(); }
+  bool is_undecided(Consistency model) const { return undecided().test(static_cast<std::size_t>(model)); }
 
   std::string holds_in_words() const {
     const std::vector<Consistency> strongest = strongest_of(holding());
@@ -126,7 +121,6 @@ struct TransactionCheck::State {
 
   // A cycle within a session is also one in real time; it is reported only once.
   bool is_told_already(Anomaly anomaly) const {
-    const auto found = [&](Anomaly other) { return judged->judgement.anomalies.test(static_cast<std::size_t>(other)); };
     // No order exists in sessions or real time; implied if none exists without these.
     const bool impossible = anomaly > Anomaly::no_serial_order;
     if (impossible && (found(Anomaly::no_snapshot_order) || found(Anomaly::no_serial_order))) return true;
@@ -140,8 +134,7 @@ struct TransactionCheck::State {
     const TransactionJudgement& judgement = judged->judgement;
     std::vector<std::string> others;
     for (const Anomaly anomaly : by_clarity) {
-      if (!judgement.anomalies.test(static_cast<std::size_t>(anomaly)) || anomaly == main || is_told_already(anomaly))
-        continue;
+      if (!found(anomaly) || anomaly == main || is_told_already(anomaly)) continue;
       others.push_back(fmt::format("{} ({})", to_string(anomaly), in_words(anomaly)));
     }
     if (!others.empty()) finding.details.push_back(fmt::format("Also found: {}", fmt::join(others, "; ")));
@@ -156,7 +149,7 @@ struct TransactionCheck::State {
   }
 
   Finding judge(const History& history) const {
-    Finding finding{.check = "transactions", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+    Finding finding{.check = "transactions", .verdict = Verdict::valid};
     const std::string promised(to_string(promise.model));
     const std::string count = fmt::format("{} transactions on {} objects", transactions, judged->log.objects());
     const std::optional<Anomaly> against = reason_against(promise.model);

@@ -75,7 +75,7 @@ void WatchCheck::returned(const Event& event, const Call& call) {
 }
 
 Finding WatchCheck::finding(const History& history) const {
-  Finding finding{.check = "watch", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "watch", .verdict = Verdict::valid};
   const ChangeOrder* order = &*order_;
   std::optional<ChangeOrder> whole;
   if (order->has_gaps()) {
