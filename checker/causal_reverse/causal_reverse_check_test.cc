@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checker/testing/histories.h"
+#include "checker/testing/judged.h"
 #include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
@@ -14,9 +15,7 @@ namespace {
 using testing::HasSubstr;
 
 Finding finding_of(const History& history) {
-  CausalReverseCheck check;
-  for (const Event& event : history) check.observe(event);
-  return check.finding(history);
+  return judged(CausalReverseCheck(), history);
 }
 
 TEST(CausalReverse, IsAWriteThatWasSeenWithoutAnEarlierOne) {

@@ -72,37 +72,80 @@ struct Open {
 // The value itself if it is a number, or the number in its field `field`.
 std::optional<std::int64_t> number_in(const Value& value, const std::string& field) {
   const Value* inner = value.find(field);
-  const Value& said = inner == nullptr ? value : *inner;
-  return whole_number(said);
+  return whole_number(inner == nullptr ? value : *inner);
 }
 
 std::string what(const Open& call) {
   return call.f == "read" ? "a read" : "an increment";
 }
 
-}  // namespace
+class CounterCheck final : public ObjectCheck {
+ public:
+  explicit CounterCheck(CounterBegin begin) : began_(begin) {}
 
-struct CounterCheck::State {
-  explicit State(CounterBegin begin) : began(begin) {}
+  void begin_with(const Value& initial) override {
+    if (initial == Value(0)) return;
+    throw std::invalid_argument("a counter whose increments are answered with its value begins with 0");
+  }
 
-  CounterBegin began;
-  std::string initially = "0";
-  std::map<Key, Counter> counters;
-  std::unordered_map<Process, Open> open;
-  std::vector<Violation> violations;
-  std::optional<std::string> first;
-  std::uint64_t increments = 0;
-  std::uint64_t reads = 0;
+  void observe(const Event& event) override {
+    if (event.process == nemesis_process || (event.f != "increment" && event.f != "read")) return;
+    if (event.type == EventType::invoke) return called(event);
+    const auto found = open_.find(event.process);
+    if (found == open_.end() || found->second.f != event.f) return;
+    const Open call = std::move(found->second);
+    open_.erase(found);
+    returned(call, event);
+  }
 
+  const std::optional<std::string>& violation() const override { return first_; }
+  std::string initially() const override { return initially_; }
+
+  Finding finding(const History& history) const override {
+    const std::vector<Violation> all = all_violations();
+    Finding finding{.check = "counter", .verdict = Verdict::valid};
+    if (all.empty() && increments_ == 0) {
+      finding.verdict = Verdict::not_exercised;
+      finding.summary = "no increment was acknowledged";
+    } else if (all.empty()) {
+      finding.summary = fmt::format("all {} acknowledged increments of {} counters count once, as {} reads say",
+                                    increments_, counters_.size(), reads_);
+    } else {
+      finding.verdict = Verdict::invalid;
+      finding.summary = all.front().sentence;
+      if (all.size() > 1) finding.summary += fmt::format(" (and {} more)", all.size() - 1);
+      for (std::size_t at = 1; at < std::min(all.size(), most_details + 1); ++at) {
+        finding.details.push_back(all[at].sentence);
+      }
+      finding.witness = witness(all.front(), history);
+    }
+    return finding;
+  }
+
+  std::string anomaly() const override {
+    const auto all = all_violations();
+    return all.empty() ? "" : all.front().anomaly;
+  }
+
+  std::size_t bytes() const override {
+    std::size_t bytes = 0;
+    for (const auto& [key, counter] : counters_) {
+      bytes += counter.observations.size() * sizeof(Observation) +
+               (counter.steps.size() + counter.unanswered.size()) * (sizeof(Step) + 48);
+    }
+    return bytes;
+  }
+
+ private:
   void complain(Violation violation) {
     violation.sentence = prefix(violation.key) + violation.sentence;
-    if (!first) first = violation.sentence;
-    violations.push_back(std::move(violation));
+    if (!first_) first_ = violation.sentence;
+    violations_.push_back(std::move(violation));
   }
 
   void called(const Event& event) {
-    Counter& counter = counters[event.key];
-    Open& call = open[event.process];
+    Counter& counter = counters_[event.key];
+    Open& call = open_[event.process];
     call = {.f = event.f,
             .key = event.key,
             .delta = event.f == "read" ? 0 : number_in(event.value, "delta").value_or(1),
@@ -115,7 +158,7 @@ struct CounterCheck::State {
   }
 
   void returned(const Open& call, const Event& completion) {
-    Counter& counter = counters[call.key];
+    Counter& counter = counters_[call.key];
     if (completion.type == EventType::fail && call.f != "read") {
       counter.possible -= call.delta;
       counter.unanswered.erase(call.call);
@@ -132,9 +175,9 @@ struct CounterCheck::State {
                 "no-number"});
       return;
     }
-    if (began == CounterBegin::unknown && counter.observations.empty() && *value > counter.possible) {
+    if (began_ == CounterBegin::unknown && counter.observations.empty() && *value > counter.possible) {
       counter.begin_with(*value - call.delta);
-      if (initially == "0") initially = fmt::format("{}, as event {} says", counter.began_with, completion.index);
+      if (initially_ == "0") initially_ = fmt::format("{}, as event {} says", counter.began_with, completion.index);
     }
     check_at_least(call, place, *value);
     check_at_most(call, place, *value, counter);
@@ -144,7 +187,7 @@ struct CounterCheck::State {
       counter.acknowledged += call.delta;
       counter.unanswered.erase(call.call);
     }
-    ++(call.f == "read" ? reads : increments);
+    ++(call.f == "read" ? reads_ : increments_);
     counter.observations.push_back({place, *value});
     if (*value > counter.highest.value) counter.highest = {place, *value};
   }
@@ -250,78 +293,28 @@ struct CounterCheck::State {
   }
 
   std::vector<Violation> all_violations() const {
-    std::vector<Violation> all = violations;
+    std::vector<Violation> all = violations_;
     if (!all.empty()) return all;
-    for (const auto& [key, counter] : counters) {
+    for (const auto& [key, counter] : counters_) {
       if (auto violation = uncounted(key, counter)) all.push_back(std::move(*violation));
     }
     return all;
   }
 
-  Finding judged(const History& history) const {
-    const std::vector<Violation> all = all_violations();
-    Finding finding{.check = "counter", .verdict = Verdict::valid};
-    if (all.empty() && increments == 0) {
-      finding.verdict = Verdict::not_exercised;
-      finding.summary = "no increment was acknowledged";
-    } else if (all.empty()) {
-      finding.summary = fmt::format("all {} acknowledged increments of {} counters count once, as {} reads say",
-                                    increments, counters.size(), reads);
-    } else {
-      finding.verdict = Verdict::invalid;
-      finding.summary = all.front().sentence;
-      if (all.size() > 1) finding.summary += fmt::format(" (and {} more)", all.size() - 1);
-      for (std::size_t at = 1; at < std::min(all.size(), most_details + 1); ++at) {
-        finding.details.push_back(all[at].sentence);
-      }
-      finding.witness = witness(all.front(), history);
-    }
-    return finding;
-  }
+  CounterBegin began_;
+  std::string initially_ = "0";
+  std::map<Key, Counter> counters_;
+  std::unordered_map<Process, Open> open_;
+  std::vector<Violation> violations_;
+  std::optional<std::string> first_;
+  std::uint64_t increments_ = 0;
+  std::uint64_t reads_ = 0;
 };
 
-CounterCheck::CounterCheck(CounterBegin begin) : state_(std::make_unique<State>(begin)) {}
-CounterCheck::~CounterCheck() = default;
+}  // namespace
 
-void CounterCheck::begin_with(const Value& initial) {
-  if (initial == Value(0)) return;
-  throw std::invalid_argument("a counter whose increments are answered with its value begins with 0");
-}
-
-void CounterCheck::observe(const Event& event) {
-  if (event.process == nemesis_process || (event.f != "increment" && event.f != "read")) return;
-  if (event.type == EventType::invoke) return state_->called(event);
-  const auto found = state_->open.find(event.process);
-  if (found == state_->open.end() || found->second.f != event.f) return;
-  const Open call = std::move(found->second);
-  state_->open.erase(found);
-  state_->returned(call, event);
-}
-
-std::string CounterCheck::initially() const {
-  return state_->initially;
-}
-
-const std::optional<std::string>& CounterCheck::violation() const {
-  return state_->first;
-}
-
-std::string CounterCheck::anomaly() const {
-  const auto all = state_->all_violations();
-  return all.empty() ? "" : all.front().anomaly;
-}
-
-Finding CounterCheck::finding(const History& history) const {
-  return state_->judged(history);
-}
-
-std::size_t CounterCheck::bytes() const {
-  std::size_t bytes = 0;
-  for (const auto& [key, counter] : state_->counters) {
-    bytes += counter.observations.size() * sizeof(Observation) +
-             (counter.steps.size() + counter.unanswered.size()) * (sizeof(Step) + 48);
-  }
-  return bytes;
+std::unique_ptr<ObjectCheck> counter_check(CounterBegin begin) {
+  return std::make_unique<CounterCheck>(begin);
 }
 
 }  // namespace ordeal::checker

@@ -29,8 +29,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
-#include <string>
 
 #include "checker/event_check.h"
 
@@ -40,26 +38,7 @@ namespace ordeal::checker {
 // increments that were called by then come to.
 enum class CounterBegin : std::uint8_t { zero, unknown };
 
-class CounterCheck final : public ObjectCheck {
- public:
-  explicit CounterCheck(CounterBegin begin = CounterBegin::zero);
-  ~CounterCheck() override;
-  CounterCheck(const CounterCheck&) = delete;
-  CounterCheck& operator=(const CounterCheck&) = delete;
-
-  void begin_with(const Value& initial) override;  // accepts only 0
-  void observe(const Event& event) override;
-
-  const std::optional<std::string>& violation() const override;
-
-  Finding finding(const History& history) const override;  // not_exercised: no increment succeeded
-  std::string anomaly() const override;
-  std::size_t bytes() const override;
-  std::string initially() const override;
-
- private:
-  struct State;
-  std::unique_ptr<State> state_;
-};
+// It accepts only 0 as the initial value. not_exercised: no increment succeeded.
+std::unique_ptr<ObjectCheck> counter_check(CounterBegin begin = CounterBegin::zero);
 
 }  // namespace ordeal::checker

@@ -147,12 +147,12 @@ const std::vector<Case>& cases() {
 TEST(CounterCheck, EveryIncrementCountsExactlyOnce) {
   for (const Case& c : cases()) {
     SCOPED_TRACE(c.about);
-    CounterCheck check;
-    const Finding finding = judged(check, history_of("c", c.lines));
+    const auto check = counter_check();
+    const Finding finding = judged(*check, history_of("c", c.lines));
     EXPECT_EQ(finding.verdict, c.verdict) << finding.summary;
     EXPECT_THAT(finding.summary, HasSubstr(c.summary));
     EXPECT_EQ(finding.witness.has_value(), c.verdict == Verdict::invalid);
-    EXPECT_EQ(check.violation().has_value(), c.verdict == Verdict::invalid && !c.at_the_end);
+    EXPECT_EQ(check->violation().has_value(), c.verdict == Verdict::invalid && !c.at_the_end);
   }
 }
 
@@ -226,7 +226,7 @@ TEST(CounterCheck, PassesExactlyWhatIsLinearizable) {
     const History history = random_history(engine);
     const bool expected = !is_linearizable(history);
     broken += expected ? 1 : 0;
-    const Finding finding = judged(CounterCheck(), history);
+    const Finding finding = judged(*counter_check(), history);
     ASSERT_EQ(finding.verdict == Verdict::invalid, expected) << "round " << round << ": " << finding.summary;
   }
   EXPECT_GT(broken, rounds / 10);

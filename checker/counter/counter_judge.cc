@@ -102,9 +102,9 @@ class CounterJudge final : public ObjectCheck {
     if (is_increment(event.f) && event.f != "increment") {
       Event same = event;
       same.f = "increment";
-      by_answers_.observe(same);
+      by_answers_->observe(same);
     } else {
-      by_answers_.observe(event);
+      by_answers_->observe(event);
     }
     if (event.type == EventType::invoke) return called(event);
     const auto found = open_.find(event.process);
@@ -115,7 +115,7 @@ class CounterJudge final : public ObjectCheck {
   }
 
   Finding finding(const History& history) const override {
-    if (answers_ && !changes_otherwise_) return by_answers_.finding(history);
+    if (answers_ && !changes_otherwise_) return by_answers_->finding(history);
     Finding out{.check = "counter", .verdict = Verdict::valid};
     std::size_t faults = 0, judged = 0;
     for (const auto& [key, counter] : counters_) {
@@ -142,7 +142,7 @@ class CounterJudge final : public ObjectCheck {
   std::size_t bytes() const override { return bytes_; }
 
   std::string initially() const override {
-    if (answers_ && !changes_otherwise_) return by_answers_.initially();
+    if (answers_ && !changes_otherwise_) return by_answers_->initially();
     return began_.empty() ? "0" : began_;
   }
 
@@ -244,7 +244,7 @@ class CounterJudge final : public ObjectCheck {
   }
 
   CounterPromise promise_;
-  CounterCheck by_answers_{CounterBegin::unknown};
+  const std::unique_ptr<ObjectCheck> by_answers_ = counter_check(CounterBegin::unknown);
   bool answers_ = false;            // some increment was answered with the counter's new value
   bool changes_otherwise_ = false;  // by adds or decrements, which are answered with nothing
   std::map<Key, Counter> counters_;

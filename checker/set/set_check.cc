@@ -17,6 +17,7 @@ namespace ordeal::checker {
 namespace {
 
 constexpr std::size_t most_details = 20;
+constexpr std::size_t most_kept = 100'000;  // phantoms and duplicates
 
 struct Set {
   SetElements elements;
@@ -62,31 +63,75 @@ void for_each_asked(SetElements& set, const Value& asked, Visit visit) {
   }
 }
 
-}  // namespace
+class SetCheck final : public ObjectCheck {
+ public:
+  explicit SetCheck(const SetOptions& options) : options_(options) {}
 
-struct SetCheck::State {
-  explicit State(const SetOptions& with) : options(with) {}
+  void begin_with(const Value& initial) override {
+    const List* elements = initial.get_if<List>();
+    if (elements == nullptr) {
+      throw std::invalid_argument(
+          fmt::format("the initial value of a set is {}; it must be a list of its elements", to_string(initial)));
+    }
+    initial_ = *elements;
+    options_.began_empty = true;  // except for these elements
+    began_with_ = to_string(initial);
+  }
 
-  SetOptions options;
-  std::map<SetKey, Set> sets;
-  std::unordered_map<Process, Open> open;
-  std::vector<SetViolation> wrong;               // phantoms and duplicates, in the order in which they were noticed
-  std::vector<std::pair<SetKey, Value>> missed;  // elements, in the order in which they were first missed
-  std::optional<std::string> first;
-  std::uint64_t reads = 0;
-  List initial;            // the initial elements of every set
-  std::string began_with;  // empty: with nothing
-  std::size_t bytes = 0;
+  void observe(const Event& event) override {
+    const bool adds = is_add(event);
+    if (event.process == nemesis_process || (!adds && event.f != "read")) return;
+    if (event.type == EventType::invoke) {
+      Open& call = open_[event.process];
+      call = {.adds = adds, .key = event.key, .value = event.value, .call = event.index};
+      if (adds) add_called(call);
+      return;
+    }
+    const auto found = open_.find(event.process);
+    if (found == open_.end() || found->second.adds != adds) return;
+    const Open call = std::move(found->second);
+    open_.erase(found);
+    adds ? add_returned(call, event) : read_returned(call, event);
+  }
 
+  const std::optional<std::string>& violation() const override { return first_; }
+  std::size_t bytes() const override { return bytes_; }
+  std::string initially() const override { return began_with_.empty() ? "empty" : "holding " + began_with_; }
+
+  Finding finding(const History& history) const override {
+    const std::vector<SetViolation> all = violations();
+    if (all.empty()) return judged_without_violation();
+    Finding finding{.check = "set", .verdict = Verdict::invalid};
+    std::uint64_t counts[4] = {};
+    for (const SetViolation& violation : all) ++counts[static_cast<std::size_t>(violation.kind)];
+    finding.summary = sentence(all.front());
+    if (all.size() > 1) {
+      finding.summary += fmt::format("; in all {} lost, {} stale, {} phantom, {} duplicate", counts[0], counts[1],
+                                     counts[2], counts[3]);
+    }
+    for (std::size_t at = 1; at < std::min(all.size(), most_details + 1); ++at) {
+      finding.details.push_back(sentence(all[at]));
+    }
+    finding.witness = witness_of(all.front(), sets_.at(all.front().key).elements, history);
+    return finding;
+  }
+
+  std::string anomaly() const override {
+    constexpr const char* words[] = {"lost", "stale", "phantom", "duplicate"};
+    const std::vector<SetViolation> all = violations();
+    return all.empty() ? "" : words[static_cast<std::size_t>(all.front().kind)];
+  }
+
+ private:
   void complain(SetViolation violation) {
-    if (!first) first = sentence(violation);
-    if (wrong.size() < most_kept) wrong.push_back(std::move(violation));
+    if (!first_) first_ = sentence(violation);
+    if (wrong_.size() < most_kept) wrong_.push_back(std::move(violation));
   }
 
   Set& set_of(const SetKey& key) {
-    const auto [found, is_new] = sets.try_emplace(key);
+    const auto [found, is_new] = sets_.try_emplace(key);
     if (!is_new) return found->second;
-    for (const Value& value : initial) {
+    for (const Value& value : initial_) {
       SetElement& element = found->second.elements[value];
       element.adds = 1;
       element.known = SetElement::from_the_begin;
@@ -98,12 +143,12 @@ struct SetCheck::State {
     Set& set = set_of(call.key);
     set.has_begun = true;
     const auto [found, is_new] = set.elements.try_emplace(call.value);
-    if (is_new) bytes += sizeof(SetElement) + sizeof(Value) + 32 + owned_bytes(call.value);
+    if (is_new) bytes_ += sizeof(SetElement) + sizeof(Value) + 32 + owned_bytes(call.value);
     if (found->second.adds++ == 0) found->second.add.call = call.call;
   }
 
   void add_returned(const Open& call, const Event& completion) {
-    SetElement& element = sets[call.key].elements[call.value];
+    SetElement& element = sets_[call.key].elements[call.value];
     if (element.add.call == call.call) element.add.completion = completion.index;
     if (completion.type == EventType::ok) {
       element.acknowledged = true;
@@ -119,30 +164,30 @@ struct SetCheck::State {
 
   void read_returned(const Open& call, const Event& completion) {
     if (completion.type != EventType::ok) return;
-    ++reads;
+    ++reads_;
     const OperationPlace place{.call = call.call, .completion = completion.index};
     Set& set = set_of(call.key);
     std::unordered_set<Value, ValueHash> seen;
     const List nothing;
     const List* list = completion.value.get_if<List>();
     if (list == nullptr && !completion.value.is_nil()) {
-      if (!options.began_empty) refuse_value(completion);
+      if (!options_.began_empty) refuse_value(completion);
       complain({.kind = SetViolation::Kind::phantom, .key = call.key, .element = completion.value, .culprit = place});
     }
     for (const Value& value : list == nullptr ? nothing : *list) {
       if (seen.insert(value).second) continue;
       complain({.kind = SetViolation::Kind::duplicate, .key = call.key, .element = value, .culprit = place});
     }
-    if (!options.began_empty && !set.has_begun && !seen.empty()) begin_with(set, seen, completion);
+    if (!options_.began_empty && !set.has_begun && !seen.empty()) begin_as_read(set, seen, completion);
     set.has_begun = true;
     miss(call, place, set.elements, seen);
     for (const Value& value : seen) see(call, place, set.elements, value);
   }
 
-  void begin_with(Set& set, const std::unordered_set<Value, ValueHash>& seen, const Event& read) {
+  void begin_as_read(Set& set, const std::unordered_set<Value, ValueHash>& seen, const Event& read) {
     for (const Value& value : seen) set.elements[value].adds = 1;
-    if (began_with.empty())
-      began_with = fmt::format("what was read at event {}, before anything was added", read.index);
+    if (began_with_.empty())
+      began_with_ = fmt::format("what was read at event {}, before anything was added", read.index);
   }
 
   void miss(const Open& call, OperationPlace read, SetElements& set, const std::unordered_set<Value, ValueHash>& seen) {
@@ -151,9 +196,9 @@ struct SetCheck::State {
       element.read_since_known = true;
       if (seen.contains(value)) return;
       if (element.first_missed.call == OperationPlace::nowhere) {
-        missed.emplace_back(call.key, value);
-        if (!first)
-          first = sentence({.kind = SetViolation::Kind::lost, .key = call.key, .element = value, .culprit = read});
+        missed_.emplace_back(call.key, value);
+        if (!first_)
+          first_ = sentence({.kind = SetViolation::Kind::lost, .key = call.key, .element = value, .culprit = read});
       }
       element.miss(read);
     });
@@ -168,14 +213,14 @@ struct SetCheck::State {
     }
   }
 
-  const SetElement& element(const SetKey& key, const Value& value) const { return sets.at(key).elements.at(value); }
+  const SetElement& element(const SetKey& key, const Value& value) const { return sets_.at(key).elements.at(value); }
 
   // Everything that is wrong; lost elements come first.
   std::vector<SetViolation> violations() const {
     std::vector<SetViolation> all;
-    for (const auto& [key, value] : missed) {
+    for (const auto& [key, value] : missed_) {
       const SetElement& one = element(key, value);
-      if (one.came_back() && options.promise == SetPromise::eventual) continue;
+      if (one.came_back() && options_.promise == SetPromise::eventual) continue;
       const OperationPlace since =
           one.missing_since.call != OperationPlace::nowhere ? one.missing_since : one.last_missed;
       all.push_back({.kind = one.came_back() ? SetViolation::Kind::stale : SetViolation::Kind::lost,
@@ -183,7 +228,7 @@ struct SetCheck::State {
                      .element = value,
                      .culprit = one.came_back() ? one.first_missed : since});
     }
-    all.insert(all.end(), wrong.begin(), wrong.end());
+    all.insert(all.end(), wrong_.begin(), wrong_.end());
     std::stable_sort(all.begin(), all.end(),
                      [](const SetViolation& a, const SetViolation& b) { return a.kind < b.kind; });
     return all;
@@ -193,12 +238,12 @@ struct SetCheck::State {
     Finding finding{.check = "set", .verdict = Verdict::valid};
     std::uint64_t acknowledged = 0;
     std::uint64_t unread = 0;
-    for (const auto& [key, set] : sets) {
+    for (const auto& [key, set] : sets_) {
       for (const auto& [value, element] : set.elements) {
         if (!element.acknowledged) continue;
         ++acknowledged;
         // If the history does not end with a read of everything, a read during the add is enough.
-        const bool was_seen = !options.ends_with_a_read && element.first_seen.call != OperationPlace::nowhere;
+        const bool was_seen = !options_.ends_with_a_read && element.first_seen.call != OperationPlace::nowhere;
         if (!element.read_since_known && !was_seen) ++unread;
       }
     }
@@ -208,93 +253,38 @@ struct SetCheck::State {
     if (acknowledged == 0) {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no add was acknowledged";
-    } else if (unread > 0 && (options.ends_with_a_read || unread == acknowledged)) {
-      finding.verdict = options.ends_with_a_read ? Verdict::unknown : Verdict::not_exercised;
+    } else if (unread > 0 && (options_.ends_with_a_read || unread == acknowledged)) {
+      finding.verdict = options_.ends_with_a_read ? Verdict::unknown : Verdict::not_exercised;
       finding.summary = never_read;
     } else {
       finding.summary = fmt::format(
           "all {} acknowledged elements were there {}, by {} reads", acknowledged - unread,
-          options.promise == SetPromise::eventual ? "when they were last read" : "whenever they were read", reads);
+          options_.promise == SetPromise::eventual ? "when they were last read" : "whenever they were read", reads_);
       if (unread > 0) finding.summary += "; " + never_read;
     }
     return finding;
   }
 
-  Finding judged(const History& history) const {
-    const std::vector<SetViolation> all = violations();
-    if (all.empty()) return judged_without_violation();
-    Finding finding{.check = "set", .verdict = Verdict::invalid};
-    std::uint64_t counts[4] = {};
-    for (const SetViolation& violation : all) ++counts[static_cast<std::size_t>(violation.kind)];
-    finding.summary = sentence(all.front());
-    if (all.size() > 1) {
-      finding.summary += fmt::format("; in all {} lost, {} stale, {} phantom, {} duplicate", counts[0], counts[1],
-                                     counts[2], counts[3]);
-    }
-    for (std::size_t at = 1; at < std::min(all.size(), most_details + 1); ++at) {
-      finding.details.push_back(sentence(all[at]));
-    }
-    finding.witness = witness_of(all.front(), sets.at(all.front().key).elements, history);
-    return finding;
-  }
-
-  static constexpr std::size_t most_kept = 100'000;
+  SetOptions options_;
+  std::map<SetKey, Set> sets_;
+  std::unordered_map<Process, Open> open_;
+  std::vector<SetViolation> wrong_;               // phantoms and duplicates, in the order in which they were noticed
+  std::vector<std::pair<SetKey, Value>> missed_;  // elements, in the order in which they were first missed
+  std::optional<std::string> first_;
+  std::uint64_t reads_ = 0;
+  List initial_;            // the initial elements of every set
+  std::string began_with_;  // empty: with nothing
+  std::size_t bytes_ = 0;
 };
 
-SetCheck::SetCheck(const SetOptions& options) : state_(std::make_unique<State>(options)) {}
-SetCheck::~SetCheck() = default;
+}  // namespace
 
-void SetCheck::begin_with(const Value& initial) {
-  const List* elements = initial.get_if<List>();
-  if (elements == nullptr) {
-    throw std::invalid_argument(
-        fmt::format("the initial value of a set is {}; it must be a list of its elements", to_string(initial)));
-  }
-  state_->initial = *elements;
-  state_->options.began_empty = true;  // except for these elements
-  state_->began_with = to_string(initial);
-}
-
-void SetCheck::observe(const Event& event) {
-  const bool adds = is_add(event);
-  if (event.process == nemesis_process || (!adds && event.f != "read")) return;
-  if (event.type == EventType::invoke) {
-    Open& call = state_->open[event.process];
-    call = {.adds = adds, .key = event.key, .value = event.value, .call = event.index};
-    if (adds) state_->add_called(call);
-    return;
-  }
-  const auto found = state_->open.find(event.process);
-  if (found == state_->open.end() || found->second.adds != adds) return;
-  const Open call = std::move(found->second);
-  state_->open.erase(found);
-  adds ? state_->add_returned(call, event) : state_->read_returned(call, event);
-}
-
-const std::optional<std::string>& SetCheck::violation() const {
-  return state_->first;
-}
-
-std::string SetCheck::anomaly() const {
-  constexpr const char* words[] = {"lost", "stale", "phantom", "duplicate"};
-  const std::vector<SetViolation> all = state_->violations();
-  return all.empty() ? "" : words[static_cast<std::size_t>(all.front().kind)];
-}
-
-Finding SetCheck::finding(const History& history) const {
-  return state_->judged(history);
-}
-
-std::size_t SetCheck::bytes() const {
-  return state_->bytes;
-}
-
-std::string SetCheck::initially() const {
-  return state_->began_with.empty() ? "empty" : "holding " + state_->began_with;
+std::unique_ptr<ObjectCheck> set_check(const SetOptions& options) {
+  return std::make_unique<SetCheck>(options);
 }
 
 std::unique_ptr<ObjectCheck> set_judge(SetPromise promise) {
-  return std::make_unique<SetCheck>(SetOptions{.promise = promise, .began_empty = false, .ends_with_a_read = false});
+  return set_check({.promise = promise, .began_empty = false, .ends_with_a_read = false});
 }
 
 }  // namespace ordeal::checker

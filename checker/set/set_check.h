@@ -23,8 +23,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
-#include <string>
 
 #include "checker/event_check.h"
 
@@ -40,32 +38,12 @@ struct SetOptions {
   bool ends_with_a_read = true;
 };
 
-// Takes events one by one, and knows at each moment whether the events so far contain a violation.
-class SetCheck final : public ObjectCheck {
- public:
-  explicit SetCheck(const SetOptions& options = {});
-  ~SetCheck() override;
-  SetCheck(const SetCheck&) = delete;
-  SetCheck& operator=(const SetCheck&) = delete;
-
-  void begin_with(const Value& initial) override;  // accepts a list of elements
-  void observe(const Event& event) override;
-
-  // An element that is lost according to the events so far may later turn out to be stale.
-  const std::optional<std::string>& violation() const override;
-
-  // not_exercised: no element was acknowledged, or none of them was read. unknown: with SetOptions::ends_with_a_read,
-  // some element was never read after it was known.
-  Finding finding(const History& history) const override;
-  std::string anomaly() const override;
-
-  std::size_t bytes() const override;
-  std::string initially() const override;
-
- private:
-  struct State;
-  std::unique_ptr<State> state_;
-};
+// Knows at each moment whether the events so far contain a violation, though an element that is lost by them may later
+// turn out to be stale. The initial value must be a list of elements.
+//
+// not_exercised: no element was acknowledged, or none of them was read. unknown: with SetOptions::ends_with_a_read,
+// some element was never read after it was known.
+std::unique_ptr<ObjectCheck> set_check(const SetOptions& options = {});
 std::unique_ptr<ObjectCheck> set_judge(SetPromise promise);  // for a history of which nothing else is known
 
 }  // namespace ordeal::checker

@@ -131,7 +131,7 @@ const std::vector<Case>& cases() {
 TEST(SetCheck, JudgesEachElementByTheMomentWhenItWasKnown) {
   for (const Case& c : cases()) {
     SCOPED_TRACE(c.about);
-    const Finding finding = judged(SetCheck(), history_of("s", c.lines));
+    const Finding finding = judged(*set_check(), history_of("s", c.lines));
     EXPECT_EQ(finding.verdict, c.verdict);
     EXPECT_THAT(finding.summary, HasSubstr(c.summary));
     EXPECT_EQ(finding.witness.has_value(), c.verdict == Verdict::invalid);
@@ -141,20 +141,20 @@ TEST(SetCheck, JudgesEachElementByTheMomentWhenItWasKnown) {
 TEST(SetCheck, KnowsAViolationAsSoonAsTheReadHasReturned) {
   const History history =
       history_of("s", {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{}}});
-  SetCheck check;
-  for (std::size_t at = 0; at < 3; ++at) check.observe(history[at]);
-  EXPECT_FALSE(check.violation());
-  check.observe(history[3]);
-  EXPECT_EQ(check.violation(), "element 1 was added to set s and is lost");
+  const auto check = set_check();
+  for (std::size_t at = 0; at < 3; ++at) check->observe(history[at]);
+  EXPECT_FALSE(check->violation());
+  check->observe(history[3]);
+  EXPECT_EQ(check->violation(), "element 1 was added to set s and is lost");
 }
 
 TEST(SetCheck, TheWitnessHoldsTheAddAndTheReadAndNothingElse) {
-  const Finding finding = judged(SetCheck(), history_of("s", {{0, call, "add", 1},
-                                                              {5, call, "add", 2},
-                                                              {0, ok, "add", 1},
-                                                              {5, ok, "add", 2},
-                                                              {1, call, "read", {}},
-                                                              {1, ok, "read", List{2}}}));
+  const Finding finding = judged(*set_check(), history_of("s", {{0, call, "add", 1},
+                                                                {5, call, "add", 2},
+                                                                {0, ok, "add", 1},
+                                                                {5, ok, "add", 2},
+                                                                {1, call, "read", {}},
+                                                                {1, ok, "read", List{2}}}));
   ASSERT_TRUE(finding.witness);
   std::vector<std::uint64_t> indexes;
   for (const Event& event : finding.witness->operations) indexes.push_back(event.index);
@@ -164,14 +164,14 @@ TEST(SetCheck, TheWitnessHoldsTheAddAndTheReadAndNothingElse) {
 }
 
 TEST(SetCheck, CountsWhatIsWrongByKind) {
-  const Finding finding = judged(SetCheck(), history_of("s", {{0, call, "add", 1},
-                                                              {0, ok, "add", 1},
-                                                              {0, call, "add", 2},
-                                                              {0, ok, "add", 2},
-                                                              {1, call, "read", {}},
-                                                              {1, ok, "read", List{8, 8}},
-                                                              {1, call, "read", {}},
-                                                              {1, ok, "read", List{2}}}));
+  const Finding finding = judged(*set_check(), history_of("s", {{0, call, "add", 1},
+                                                                {0, ok, "add", 1},
+                                                                {0, call, "add", 2},
+                                                                {0, ok, "add", 2},
+                                                                {1, call, "read", {}},
+                                                                {1, ok, "read", List{8, 8}},
+                                                                {1, call, "read", {}},
+                                                                {1, ok, "read", List{2}}}));
   EXPECT_EQ(finding.summary,
             "element 1 was added to set s and is lost; in all 1 lost, 1 stale, 1 phantom, 1 duplicate");
 }
@@ -243,7 +243,7 @@ TEST(SetCheck, AgreesWithItsSlowTwinOnRandomHistories) {
     const History history = random_history(engine);
     const bool expected = is_broken(history);
     broken += expected ? 1 : 0;
-    ASSERT_EQ(judged(SetCheck(), history).verdict == Verdict::invalid, expected) << "round " << round;
+    ASSERT_EQ(judged(*set_check(), history).verdict == Verdict::invalid, expected) << "round " << round;
   }
   EXPECT_GT(broken, rounds / 10);
   EXPECT_LT(broken, rounds * 9 / 10);
