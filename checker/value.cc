@@ -7,7 +7,6 @@
 #include <charconv>
 #include <cmath>
 #include <functional>
-#include <limits>
 #include <string_view>
 
 namespace ordeal::checker {

@@ -25,12 +25,14 @@ namespace ordeal::checker {
 // A function's name ("f"). Those that models know have fixed numbers; any other gets the next free one.
 using Verb = std::uint8_t;
 namespace verb {
+
 inline constexpr Verb read = 0, write = 1, cas = 2, get = 3, put = 4, append = 5, remove = 6 /* "delete" */,
                       acquire = 7, release = 8, txn = 9;
 
 constexpr bool reads(Verb f) {
   return f == read || f == get;
 }
+
 }  // namespace verb
 
 using KeyId = std::uint32_t;

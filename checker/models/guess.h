@@ -6,8 +6,6 @@
 
 #pragma once
 
-#include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_set>

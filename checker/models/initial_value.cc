@@ -6,7 +6,6 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checker/models/kv_revisions.h"
 #include "checker/models/multi_register.h"
 
 namespace ordeal::checker {

@@ -9,8 +9,6 @@
 
 #include <bitset>
 #include <cstdint>
-#include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 

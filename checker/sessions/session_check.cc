@@ -27,7 +27,7 @@ struct Breach {
   KeyId key = no_key;
 };
 
-// The indices of these events, sorted.
+// The indices of the events at which operations returned, sorted.
 std::vector<std::uint64_t> returns_before(std::uint64_t bound, const RegisterOperations& operations) {
   std::vector<std::uint64_t> returns;
   for (const RegisterOperation& operation : operations) {

@@ -1,7 +1,6 @@
 #include "checker/sessions/value_order.h"
 
 #include <algorithm>
-#include <limits>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>

@@ -1,6 +1,5 @@
 #include "checker/transactions/consistency.h"
 
-#include <algorithm>
 #include <array>
 #include <iterator>
 

@@ -101,7 +101,7 @@ struct TransactionCheck::State {
     return std::nullopt;
   }
 
-  // With all stronger ones.
+  // The models that were left undecided, and all stronger ones.
   ConsistencySet undecided() const {
     ConsistencySet set;
     for (std::size_t i = 0; i < consistency_models; ++i) {

@@ -13,7 +13,6 @@
 #include <limits>
 #include <map>
 #include <span>
-#include <utility>
 #include <vector>
 
 #include "checker/atom.h"
