@@ -54,7 +54,7 @@ struct Counter {
     began_with = value;
     acknowledged += value;
     possible += value;
-    highest.value = std::max(highest.value, value);
+    highest.value = value;
   }
   // Calls that are open or ended as info: their delta by the index of the call.
   std::map<std::uint64_t, std::int64_t> unanswered;
@@ -81,11 +81,18 @@ std::string what(const Open& call) {
 
 class CounterCheck final : public ObjectCheck {
  public:
-  explicit CounterCheck(CounterBegin begin) : began_(begin) {}
+  explicit CounterCheck(CounterBegin begin) {
+    if (begin == CounterBegin::zero) initial_ = 0;
+  }
 
   void begin_with(const Value& initial) override {
-    if (initial == Value(0)) return;
-    throw std::invalid_argument("a counter whose increments are answered with its value begins with 0");
+    const auto* number = initial.get_if<std::int64_t>();
+    if (number == nullptr) {
+      throw std::invalid_argument(
+          fmt::format("the initial value of a counter is {}; it must be a whole number", to_string(initial)));
+    }
+    initial_ = *number;
+    initially_ = to_string(initial);
   }
 
   void observe(const Event& event) override {
@@ -144,7 +151,9 @@ class CounterCheck final : public ObjectCheck {
   }
 
   void called(const Event& event) {
-    Counter& counter = counters_[event.key];
+    const auto [found, is_new] = counters_.try_emplace(event.key);
+    Counter& counter = found->second;
+    if (is_new) counter.begin_with(initial_.value_or(0));
     Open& call = open_[event.process];
     call = {.f = event.f,
             .key = event.key,
@@ -175,7 +184,7 @@ class CounterCheck final : public ObjectCheck {
                 "no-number"});
       return;
     }
-    if (began_ == CounterBegin::unknown && counter.observations.empty() && *value > counter.possible) {
+    if (!initial_ && counter.observations.empty() && *value > counter.possible) {
       counter.begin_with(*value - call.delta);
       if (initially_ == "0") initially_ = fmt::format("{}, as event {} says", counter.began_with, completion.index);
     }
@@ -194,7 +203,7 @@ class CounterCheck final : public ObjectCheck {
 
   void check_at_least(const Open& call, OperationPlace place, std::int64_t value) {
     const std::int64_t before = value - call.delta;
-    if (before < call.highest.value) {
+    if (before < call.highest.value && call.highest.place.call != OperationPlace::nowhere) {
       complain({call.key,
                 fmt::format("{} saw {} though {} had been seen before it began", what(call), value, call.highest.value),
                 place,
@@ -301,7 +310,7 @@ class CounterCheck final : public ObjectCheck {
     return all;
   }
 
-  CounterBegin began_;
+  std::optional<std::int64_t> initial_;  // nullopt: the first answer tells
   std::string initially_ = "0";
   std::map<Key, Counter> counters_;
   std::unordered_map<Process, Open> open_;

@@ -38,7 +38,7 @@ namespace ordeal::checker {
 // increments that were called by then come to.
 enum class CounterBegin : std::uint8_t { zero, unknown };
 
-// It accepts only 0 as the initial value. not_exercised: no increment succeeded.
+// not_exercised: no increment succeeded.
 std::unique_ptr<ObjectCheck> counter_check(CounterBegin begin = CounterBegin::zero);
 
 }  // namespace ordeal::checker

@@ -88,12 +88,8 @@ class CounterJudge final : public ObjectCheck {
   explicit CounterJudge(CounterPromise promise) : promise_(promise) {}
 
   void begin_with(const Value& initial) override {
-    const auto* number = initial.get_if<std::int64_t>();
-    if (number == nullptr) {
-      throw std::invalid_argument(
-          fmt::format("the initial value of a counter is {}; it must be a whole number", to_string(initial)));
-    }
-    reported_ = *number;
+    by_answers_->begin_with(initial);  // which takes only whole numbers
+    reported_ = *initial.get_if<std::int64_t>();
     began_ = to_string(initial);
   }
 

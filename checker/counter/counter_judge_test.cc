@@ -7,6 +7,7 @@
 #include <numeric>
 #include <random>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "checker/counter/adds_and_reads.h"
@@ -29,6 +30,18 @@ struct Case {
   Verdict verdict, eventual;
   std::string said;  // a part of the summary or of the witness
 };
+
+TEST(CounterJudge, HoldsTheAnswersOfIncrementsAgainstTheInitialValueThatItWasTold) {
+  const std::tuple<int, int, Verdict> cases[] = {
+      {0, 7, Verdict::invalid}, {6, 7, Verdict::valid}, {9, 7, Verdict::invalid}, {-5, -4, Verdict::valid}};
+  for (const auto& [initial, answer, verdict] : cases) {
+    const auto judge = counter_judge(CounterPromise::linearizable);
+    judge->begin_with(initial);
+    const History history = history_of("0 invoke increment 1; 0 ok increment " + std::to_string(answer));
+    EXPECT_EQ(judged(*judge, history).verdict, verdict) << initial;
+    EXPECT_EQ(judge->initially(), std::to_string(initial));
+  }
+}
 
 TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
   const std::vector<Case> cases = {
