@@ -24,7 +24,10 @@ void CausalReverseCheck::observe(const Event& event) {
   if (event.type == EventType::invoke) {
     open_[event.process] = {.call = event.index, .value = event.value};
     // A read may see the element before its write has returned.
-    if (event.f == "write") written_ += table.writes.try_emplace(event.value, Write{{.call = event.index}}).second;
+    if (event.f != "write") return;
+    const auto [write, is_new] = table.writes.try_emplace(event.value, Write{{.call = event.index}});
+    write->second.has_other_source = !is_new || began_with(event.value);
+    written_ += is_new ? 1 : 0;
     return;
   }
   const auto found = open_.find(event.process);
@@ -35,12 +38,26 @@ void CausalReverseCheck::observe(const Event& event) {
   if (event.type == EventType::ok) was_read(event, {.call = call.call, .completion = event.index});
 }
 
+bool CausalReverseCheck::began_with(const Value& element) const {
+  const List* initial = began_with_.get_if<List>();
+  return initial != nullptr && std::ranges::find(*initial, element) != initial->end();
+}
+
 // An element that is written twice counts from its first write on.
 void CausalReverseCheck::wrote(const Event& event, const Open& call) {
   Table& table = tables_[event.key.value_or("")];
   const auto write = table.writes.find(call.value);
   if (write == table.writes.end() || write->second.place.call != call.call) return;
-  if (event.type == EventType::fail) table.writes.erase(write);
+  if (event.type == EventType::fail && !write->second.has_other_source) {
+    if (write->second.seen_by.call != OperationPlace::nowhere) {
+      complain({.anomaly = "made-up",
+                .sentence = fmt::format("{} was read, although its write failed", in_words(call.value)),
+                .key = event.key,
+                .read = write->second.seen_by,
+                .writes = {{.call = call.call, .completion = event.index}}});
+    }
+    table.writes.erase(write);
+  }
   if (event.type != EventType::ok) return;
   write->second.place.completion = event.index;
   table.acknowledged.push_back(&*write);
@@ -58,22 +75,21 @@ void CausalReverseCheck::was_read(const Event& read, OperationPlace place) {
   for (const Value& element : *elements) {
     const auto write = table.writes.find(element);
     if (write == table.writes.end()) {
-      const List* initial = began_with_.get_if<List>();
-      if (initial != nullptr && std::ranges::find(*initial, element) != initial->end()) continue;
+      if (began_with(element)) continue;
       return complain({.anomaly = "made-up",
                        .sentence = fmt::format("{} was read, which nobody had written", in_words(element)),
                        .key = read.key,
                        .read = place,
                        .writes = {}});
     }
-    write->second.seen_by = read.index;
+    write->second.seen_by = place;
     if (newest == nullptr || write->second.place.call > newest->second.place.call) newest = &*write;
   }
   if (newest == nullptr) return;
   ++reads_;
   for (const Writes::value_type* earlier : table.acknowledged) {
     if (earlier->second.place.completion > newest->second.place.call) return;
-    if (earlier->second.seen_by == read.index) continue;
+    if (earlier->second.seen_by == place) continue;
     return complain({.anomaly = "causal-reverse",
                      .sentence = fmt::format("{} was read without {}, although {} had been written before the write of "
                                              "{} began",

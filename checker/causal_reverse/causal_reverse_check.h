@@ -41,7 +41,8 @@ class CausalReverseCheck final : public ObjectCheck {
  private:
   struct Write {
     OperationPlace place;
-    std::uint64_t seen_by = OperationPlace::nowhere;  // the last read that saw it, by its return
+    OperationPlace seen_by{};       // the last read that saw it
+    bool has_other_source = false;  // it was there from the start, or was written again
   };
   using Writes = std::unordered_map<Value, Write, ValueHash>;
   struct Table {
@@ -59,6 +60,7 @@ class CausalReverseCheck final : public ObjectCheck {
     std::vector<OperationPlace> writes;
   };
 
+  bool began_with(const Value& element) const;
   void wrote(const Event& event, const Open& call);
   void was_read(const Event& read, OperationPlace place);
   void complain(Violation violation);

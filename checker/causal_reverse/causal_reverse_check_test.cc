@@ -38,6 +38,11 @@ TEST(CausalReverse, IsAWriteThatWasSeenWithoutAnEarlierOne) {
       {"an earlier one that may not exist", unanswered + "2 invoke read; 2 ok read [2]", Verdict::valid, ""},
       {"one that failed", "0 invoke write 1; 0 fail write 1; 1 invoke read; 1 ok read [1]", Verdict::invalid,
        "1 was read, which nobody had written"},
+      {"one that fails later", "0 invoke write 1; 1 invoke read; 1 ok read [1]; 0 fail write 1", Verdict::invalid,
+       "1 was read, although its write failed"},
+      {"one that failed, and was written again meanwhile",
+       "0 invoke write 1; 1 invoke write 1; 0 fail write 1; 1 ok write 1; 2 invoke read; 2 ok read [1]", Verdict::valid,
+       ""},
       {"a read before its write", "1 invoke read; 1 ok read [1]; 0 invoke write 1; 0 ok write 1", Verdict::invalid,
        "1 was read, which nobody had written"},
   };
