@@ -4,6 +4,9 @@
 
 #include <set>
 
+#include "checker/testing/histories.h"
+#include "checker/testing/judged.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -22,6 +25,16 @@ TEST(Catalogue, HasOneCompleteLineForEachJudge) {
     }
   }
   EXPECT_EQ(judge_named("stack"), nullptr);
+}
+
+TEST(Catalogue, HasAReentrantMutexThatStopsWhenItIsInterrupted) {
+  std::string text = "0 invoke acquire; 0 ok acquire; 0 invoke acquire; 0 ok acquire; 0 invoke release; 0 ok release";
+  for (int i = 0; i < 10'000; ++i) text += "; 0 invoke release; 0 ok release; 0 invoke acquire; 0 ok acquire";
+  for (const bool interrupted : {false, true}) {
+    const auto check = judge_named("reentrant-mutex")->event_check();
+    check->keep_to({.cancelled = [interrupted] { return interrupted; }});
+    EXPECT_EQ(judged(*check, history_of(text)).verdict, interrupted ? Verdict::unknown : Verdict::valid);
+  }
 }
 
 TEST(Catalogue, KnowsWhatThePlansOfRunsCallAJudge) {

@@ -12,6 +12,8 @@
 
 namespace ordeal::checker {
 
+struct LinearizableOptions;
+
 class EventCheck {
  public:
   virtual ~EventCheck() = default;
@@ -45,6 +47,9 @@ class ObjectCheck : public EventCheck {
   // Tells what every object holds when the history begins. Only before the first event, and only if it is known. Throws
   // std::invalid_argument when no such object can hold that.
   virtual void begin_with(const Value& initial) = 0;
+
+  // For checks that search in finding(): tells them their limits of time and memory, and when they are interrupted.
+  virtual void keep_to(const LinearizableOptions& /*limits*/) {}
 
   // A faster way in for checks of transactions, without making events of these. nullptr: the check needs events.
   virtual class TransactionEvents* transactions() { return nullptr; }

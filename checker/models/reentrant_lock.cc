@@ -36,11 +36,14 @@ class ReentrantLock final : public ObjectCheck {
     if (event.type == EventType::ok) depth += *acquires ? 1 : depth > 0 ? -1 : 0;
   }
 
-  Finding finding(const History&) const override {
-    LinearizableOptions options;
-    options.model = ModelName::mutex;
-    return check_linearizable(outer_, options).finding;
+  void keep_to(const LinearizableOptions& limits) override {
+    options_.time_limit = limits.time_limit;
+    options_.memory_limit = limits.memory_limit;
+    options_.elapsed = limits.elapsed;
+    options_.cancelled = limits.cancelled;
   }
+
+  Finding finding(const History&) const override { return check_linearizable(outer_, options_).finding; }
 
   std::size_t bytes() const override { return outer_.size() * sizeof(Event); }
   std::string initially() const override { return "free"; }
@@ -48,6 +51,7 @@ class ReentrantLock final : public ObjectCheck {
  private:
   std::map<std::pair<std::optional<std::string>, Process>, int> depths_;  // how often a process holds a lock
   History outer_;
+  LinearizableOptions options_{.model = ModelName::mutex};
 };
 
 }  // namespace

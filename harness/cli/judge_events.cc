@@ -121,6 +121,7 @@ Finding finding_of(const ObjectCheck& check, checker::HistoryStream& history) {
 EventJudgement judge_events(checker::HistoryStream& history, const checker::Judge& judge,
                             const checker::LinearizableOptions& limits, const checker::Value* initial) {
   Hearing hearing(judge, limits, history.vocabulary());
+  hearing.check().keep_to(limits);
   if (initial != nullptr) hearing.check().begin_with(*initial);
   hearing.hear(history);
   EventJudgement out{.result = {.finding = finding_of(hearing.check(), history),
