@@ -133,7 +133,7 @@ add_library(checker_inner_loops OBJECT
   linearizability/outline.cc linearizability/frontier.cc linearizability/quick_walk.cc
   linearizability/append_first_look.cc linearizability/append_order.cc linearizability/append_eras.cc
   linearizability/append_values.cc models/machine.cc
-  streaming/pairing.cc streaming/register_keys.cc streaming/register_keys_usual.cc
+  streaming/pairing.cc streaming/register_keys.cc streaming/register_keys_fast_path.cc
   transactions/transaction_log.cc transactions/versions.cc transactions/value_numbers.cc
   transactions/dependencies.cc transactions/serial_order.cc)
 target_include_directories(checker_inner_loops PRIVATE ${PROJECT_SOURCE_DIR})
@@ -157,8 +157,8 @@ ordeal_library(checker_formats
     formats/piece_reader.cc
     formats/json_scanner.cc
     formats/json_transactions.cc
-    formats/json_usual_lines.cc
-    formats/json_usual_parts.cc
+    formats/json_fast_path.cc
+    formats/json_fast_path_parts.cc
     formats/json_lines_stream.cc
     formats/history_stream.cc
     formats/order_of_times.cc
@@ -168,7 +168,7 @@ ordeal_library(checker_formats
     formats/binary_writer.cc
     formats/binary_stream.cc
     formats/binary_definitions.cc
-    formats/binary_usual_events.cc
+    formats/binary_fast_path.cc
     formats/edn_number.cc
     formats/edn_forms.cc
     formats/edn.cc
@@ -259,7 +259,7 @@ ordeal_test(checker_formats_test
     formats/foreign_history_test.cc
     formats/etcd_report_test.cc
     formats/json_lines_stream_test.cc
-    formats/json_usual_lines_test.cc
+    formats/json_fast_path_test.cc
     formats/binary_test.cc
     formats/recorded_histories_test.cc
   LINK checker_testing)

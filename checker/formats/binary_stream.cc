@@ -21,7 +21,7 @@ std::uint32_t u32_at(const char* at) {
   return number;
 }
 
-constexpr std::size_t usual_batch = 512;  // such a batch fits into the first-level cache, with the data that checks it
+constexpr std::size_t batch_size = 512;  // such a batch fits into the first-level cache, with the data that checks it
 
 }  // namespace
 
@@ -298,7 +298,7 @@ Event BinaryStream::full_event() {
 }
 
 std::span<const CompactEvent> BinaryStream::next() {
-  batch_.resize(usual_batch);
+  batch_.resize(batch_size);
   return {batch_.data(), next_into(batch_)};
 }
 

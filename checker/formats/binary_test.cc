@@ -125,7 +125,7 @@ History clients_history(Random& random, std::uint64_t events, std::uint64_t proc
   return history;
 }
 
-TEST(Binary, DecodesTheUsualEventsManyAtOnceAsItWouldOneByOne) {
+TEST(Binary, DecodesByTheFastPathAsItWouldOneByOne) {
   Random random(4);
   for (const bool may_use_pext : {true, false}) {
     for (const std::uint64_t processes : {1U, 3U, 127U, 300U, 20000U}) {

@@ -111,7 +111,7 @@ EventField event_field_named(std::string_view name) {
   return static_cast<EventField>(place_of(name, field_names));
 }
 
-std::string usual_function(std::string_view name) {
+std::string canonical_function(std::string_view name) {
   return !name.empty() && is_upper(name.front()) ? lower(name) : std::string(name);
 }
 
@@ -148,11 +148,11 @@ void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std:
       if (has && (text == nullptr || text->empty())) {
         cursor.fail_at(at, to_string(value), "the name of an operation as f");
       }
-      if (has) event_.f = usual_function(*text);
+      if (has) event_.f = canonical_function(*text);
       return;
     case EventField::op:
       has = text != nullptr && !text->empty();
-      if (has) op_ = usual_function(*text);
+      if (has) op_ = canonical_function(*text);
       return;
     case EventField::key:
       if (!value.is_nil()) event_.key = as_text(value);
@@ -177,7 +177,7 @@ Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint
   if (!has_process) event_.process = unnamed_process;
   if (!has(EventField::f)) event_.f = op_;
   if (has_colons_) {
-    event_.f = usual_function(without_colon(std::move(event_.f)));
+    event_.f = canonical_function(without_colon(std::move(event_.f)));
     event_.value = without_colons(event_.value);
   }
   if (event_.f == "cas") event_.value = as_pair(event_.value);

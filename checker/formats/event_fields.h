@@ -27,7 +27,7 @@ enum class EventField : std::uint8_t { index, time, process, client, type, f, op
 EventField event_field_named(std::string_view name);
 
 // The name under which models know a function: READ and Read are read.
-std::string usual_function(std::string_view name);
+std::string canonical_function(std::string_view name);
 
 // Collects the fields of one event, in any order. The positions in the text are only for messages.
 class EventBuilder {

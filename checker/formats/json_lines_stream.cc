@@ -41,11 +41,11 @@ bool JsonLinesStream::scan(CompactEvent& event) {
   return true;
 }
 
-// Takes as many of the next lines as the fast reader accepts.
-std::size_t JsonLinesStream::take_usual(std::span<CompactEvent> out) {
+// Takes as many of the next lines as the fast path accepts.
+std::size_t JsonLinesStream::take_by_fast_path(std::span<CompactEvent> out) {
   const char* const begin = reader_.available().data();
   const char* end = begin;
-  const std::size_t taken = usual_.take(end, out);
+  const std::size_t taken = fast_path_.take(end, out);
   if (taken == 0) return 0;
   reader_.consume(static_cast<std::size_t>(end - begin));
   lines_ += taken;
@@ -126,11 +126,11 @@ const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary
 std::span<const CompactEvent> JsonLinesStream::next() {
   std::size_t size = 0;
   while (size < largest_batch) {
-    size += take_usual(std::span(batch_).subspan(size));
+    size += take_by_fast_path(std::span(batch_).subspan(size));
     if (size == largest_batch) break;
     const char* const line = reader_.available().data();
     if (scan(batch_[size])) {
-      usual_.learn(line, batch_[size++]);
+      fast_path_.learn(line, batch_[size++]);
       continue;
     }
     const std::optional<Event> event = parse();

@@ -1,4 +1,4 @@
-// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonUsualLines for lines like earlier
+// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonFastPath for lines like earlier
 // ones, JsonScanner for any line that our recorder writes, and the parser of json_lines.h for everything else.  Not
 // thread-safe.
 
@@ -12,9 +12,9 @@
 
 #include "checker/formats/event_fields.h"
 #include "checker/formats/history_stream.h"
+#include "checker/formats/json_fast_path.h"
 #include "checker/formats/json_scanner.h"
 #include "checker/formats/json_transactions.h"
-#include "checker/formats/json_usual_lines.h"
 #include "checker/formats/piece_reader.h"
 
 namespace ordeal::checker {
@@ -22,7 +22,7 @@ namespace ordeal::checker {
 class JsonLinesStream final : public HistoryStream {
  public:
   // `bytes` must outlive the stream and stand at their start.
-  JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::usual_size);
+  JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::default_size);
 
   const std::string& format() const override;
   std::span<const CompactEvent> next() override;
@@ -37,7 +37,7 @@ class JsonLinesStream final : public HistoryStream {
   void warn(std::string warning) { noted_.push_back(std::move(warning)); }
 
  private:
-  std::size_t take_usual(std::span<CompactEvent> out);
+  std::size_t take_by_fast_path(std::span<CompactEvent> out);
   bool scan(CompactEvent& event);  // false: the scanner refuses the next line, or part of it is not in the buffer yet
   std::optional<Event> parse();    // the next line that is not blank; nullopt at the end
   CompactEvent compacted(const Event& event);
@@ -48,7 +48,7 @@ class JsonLinesStream final : public HistoryStream {
   PieceReader reader_;
   Vocabulary vocabulary_;
   JsonScanner scanner_{vocabulary_};
-  JsonUsualLines usual_;
+  JsonFastPath fast_path_;
   JsonTransactions transactions_;
   PlainTransaction transaction_;
   std::vector<CompactEvent> batch_;

@@ -131,7 +131,7 @@ TEST(JsonLinesStream, AgreesWithTheParserOnRandomEvents) {
     if (random() % 8 == 0) text.pop_back();
     SCOPED_TRACE(text);
     const Outcome expected = whole(text);
-    EXPECT_EQ(in_pieces(text, PieceReader::usual_size), expected);
+    EXPECT_EQ(in_pieces(text, PieceReader::default_size), expected);
     EXPECT_EQ(in_pieces(text, 1 + random() % 200), expected);
     (expected.error.empty() ? accepted : refused) += 1;
   }
@@ -140,7 +140,7 @@ TEST(JsonLinesStream, AgreesWithTheParserOnRandomEvents) {
 }
 
 // Mostly a line as a run writes it; with the number of the line, index and time grow longer.
-std::string usual_line(Random& random, std::uint64_t index) {
+std::string fast_path_line(Random& random, std::uint64_t index) {
   static const std::vector<std::string> functions = {"read", "write", "cas"},
                                         errors = {"", "", "", "mismatch", "timeout"};
   Event event{.index = index,
@@ -170,14 +170,14 @@ TEST(JsonLinesStream, AgreesWithTheParserOnLongHistories) {
     for (std::uint64_t i = 0; i < lines; ++i) {
       const std::uint64_t kind = random() % strange;
       text += (kind == 0   ? write_json_line(awkward_event(random, index))
-               : kind == 1 ? varied(usual_line(random, index), random)
-                           : usual_line(random, index)) +
+               : kind == 1 ? varied(fast_path_line(random, index), random)
+                           : fast_path_line(random, index)) +
               "\n";
       index += 1 + random() % 2;
     }
     if (random() % 8 == 0) text.resize(random() % text.size());
     const Outcome expected = whole(text);
-    EXPECT_EQ(in_pieces(text, PieceReader::usual_size), expected);
+    EXPECT_EQ(in_pieces(text, PieceReader::default_size), expected);
     EXPECT_EQ(in_pieces(text, 1 + random() % 5000), expected);
     accepted += expected.events.size();
   }
@@ -230,7 +230,7 @@ TEST(JsonLinesStream, UnderstandsWhatOthersWriteAndSaysWhatIsBroken) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.line);
-    const Outcome outcome = in_pieces(first + c.line + "\n", PieceReader::usual_size);
+    const Outcome outcome = in_pieces(first + c.line + "\n", PieceReader::default_size);
     EXPECT_EQ(outcome.error, c.error);
     EXPECT_EQ(outcome.events.size(), c.error.empty() ? 2U : 0U);
     EXPECT_EQ(outcome, whole(first + c.line + "\n"));

@@ -70,7 +70,7 @@ const char* JsonScanner::scan_f(const char* at, Verb& f) {
   const char* const end = end_of_string(at);
   if (end == nullptr) return nullptr;
   const std::string_view name(at, static_cast<std::size_t>(end - at));
-  if (usual_function(name) != name) return nullptr;
+  if (canonical_function(name) != name) return nullptr;
   try {
     f = vocabulary_.verb({at, static_cast<std::size_t>(end - at)});
   } catch (const std::length_error&) {

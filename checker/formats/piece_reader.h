@@ -17,10 +17,10 @@ namespace ordeal::checker {
 class PieceReader {
  public:
   static constexpr std::size_t padding = 256;
-  static constexpr std::size_t usual_size = std::size_t{256} << 10;
+  static constexpr std::size_t default_size = std::size_t{256} << 10;
 
   // `bytes` must outlive the reader.
-  explicit PieceReader(ByteSource& bytes, std::size_t size = usual_size)
+  explicit PieceReader(ByteSource& bytes, std::size_t size = default_size)
       : bytes_(bytes), buffer_(size + padding, '\0') {}
 
   // The bytes that were read but not consumed. Valid until more() or rewind().

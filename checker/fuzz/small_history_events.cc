@@ -29,11 +29,11 @@ Value value_of(ModelName model, std::uint64_t code) {
 }
 
 Verb verb_of(const SmallHistory& history, SmallKind kind) {
-  const bool usual_get = history.model == ModelName::kv || history.model == ModelName::kv_append ||
-                         history.model == ModelName::kv_revisions;
+  const bool gets_by_default = history.model == ModelName::kv || history.model == ModelName::kv_append ||
+                               history.model == ModelName::kv_revisions;
   const bool has_both = history.model == ModelName::kv || history.model == ModelName::list_append ||
                         history.model == ModelName::kv_revisions;
-  const bool get = has_both ? usual_get != history.other_names : usual_get;
+  const bool get = has_both ? gets_by_default != history.other_names : gets_by_default;
   switch (kind) {
     case SmallKind::read:
       return get ? verb::get : verb::read;

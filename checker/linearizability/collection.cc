@@ -63,7 +63,7 @@ bool OngoingCollection::add(std::span<const CompactEvent> events) {
 
 Collection OngoingCollection::finish() {
   for (const OpenCalls::Call* call : calls_.open_calls()) {
-    if (call->note != nobody) note_unusual_end(*call, nullptr, PreparedOperation::forever);
+    if (call->note != nobody) note_end_by_slow_path(*call, nullptr, PreparedOperation::forever);
   }
   for (const JudgedObject& object : collection_.objects) collection_.operations += object.operations.operations.size();
   collection_.bytes = bytes();
@@ -78,7 +78,7 @@ bool OngoingCollection::settle(const CompactEvent& event) {
     calls_.begin(event).note = nobody;
   } else if (const OpenCalls::Call& call = calls_.complete(event); call.note != nobody) {
     --*unsettled_;
-    if (event.type != EventType::fail) note_unusual_end(call, nullptr, PreparedOperation::forever);
+    if (event.type != EventType::fail) note_end_by_slow_path(call, nullptr, PreparedOperation::forever);
   }
   return *unsettled_ > 0;
 }
@@ -130,7 +130,7 @@ void OngoingCollection::make_room(KeyOperations& key, std::size_t events_to_come
   const Atom value = kind == KeyOperation::Kind::needs ? completion.value : call.event.value;
   if (kind == KeyOperation::Kind::steps || (nil_reads_say_nothing_ && value.is_nil()) ||
       (texts_ && !vocabulary_.is_text(value))) [[unlikely]] {
-    return note_unusual_end(call, &completion, position);
+    return note_end_by_slow_path(call, &completion, position);
   }
   KeyOperation& operation = key_of(call).operations[slot_of(call)];
   operation.returned = completion.type == EventType::info ? KeyOperation::forever : position;
@@ -142,7 +142,7 @@ void OngoingCollection::make_room(KeyOperations& key, std::size_t events_to_come
 
 // Completes what a cas needs beyond other operations.
 void OngoingCollection::note_swap(const OpenCalls::Call& call, const CompactEvent& completion, std::uint32_t position) {
-  if (call.event.second.is_absent()) return note_unusual_end(call, &completion, position);
+  if (call.event.second.is_absent()) return note_end_by_slow_path(call, &completion, position);
   KeyOperations& key = key_of(call);
   KeyOperation& operation = key.operations[slot_of(call)];
   if (operation.kind == KeyOperation::Kind::forbids) {
@@ -157,8 +157,8 @@ void OngoingCollection::note_swap(const OpenCalls::Call& call, const CompactEven
 
 // Does the same as effect_of() of model.h, but without copying the operation: the copy would load wide words that were
 // just stored in small pieces, and that stall takes as long as all the rest.
-void OngoingCollection::note_unusual_end(const OpenCalls::Call& call, const CompactEvent* completion,
-                                         std::uint32_t position) {
+void OngoingCollection::note_end_by_slow_path(const OpenCalls::Call& call, const CompactEvent* completion,
+                                              std::uint32_t position) {
   const CompactOperation operation = compact_operation(call.event, completion);
   const bool is_open = operation.outcome == EventType::info;
   KeyOperations& key = key_of(call);

@@ -68,7 +68,7 @@ class OngoingCollection {
 
   std::uint64_t note_call(KeyId key, std::uint32_t position, std::size_t events_to_come);
   void note_end(const OpenCalls::Call& call, const CompactEvent& completion, std::uint32_t position);
-  void note_unusual_end(const OpenCalls::Call& call, const CompactEvent* completion, std::uint32_t position);
+  void note_end_by_slow_path(const OpenCalls::Call& call, const CompactEvent* completion, std::uint32_t position);
   bool settle(const CompactEvent& event);
   std::uint32_t object_of(KeyId key) {
     const KeyId group = key & group_mask_;

@@ -12,7 +12,7 @@ namespace {
 
 // Below this size the table always doubles. Rebuilding it again and again for processes that come and go would cost
 // more than the memory.
-constexpr std::size_t usual_size = 64;
+constexpr std::size_t small_size = 64;
 
 std::string name(const Vocabulary& vocabulary, KeyId key) {
   const std::optional<std::string> text = vocabulary.key_name(key);
@@ -73,7 +73,7 @@ void OpenCalls::make_room() {
   std::vector<Entry> open;
   std::copy_if(entries_.begin(), entries_.end(), std::back_inserter(open), [](const Entry& e) { return e.is_open(); });
   std::size_t size = entries_.size();
-  if (size < usual_size || 4 * open.size() > size) size *= 2;
+  if (size < small_size || 4 * open.size() > size) size *= 2;
   many_.assign(size, Entry());
   entries_ = many_;
   shift_ = 64 - static_cast<unsigned>(std::countr_zero(size));

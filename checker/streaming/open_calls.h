@@ -28,9 +28,9 @@
 namespace ordeal::checker {
 
 class OpenCalls {
-  // Parts of last_word(). `unusual_part` is zero only in the call or ok of a read or write.
+  // Parts of last_word(). `slow_part` is zero only in the call or ok of a read or write.
   static constexpr std::uint64_t key_and_verb = 0xff'ffff'ffff, type_part = 0xffULL << LastWord::type_at,
-                                 ok_part = std::uint64_t{1} << LastWord::type_at, unusual_part = 0xff'fefe'0000'0000;
+                                 ok_part = std::uint64_t{1} << LastWord::type_at, slow_part = 0xff'fefe'0000'0000;
   static_assert(static_cast<unsigned>(EventType::invoke) == 0 && static_cast<unsigned>(EventType::ok) == 1 &&
                 verb::read == 0 && verb::write == 1);
 
@@ -81,10 +81,10 @@ class OpenCalls {
   };
   // Does the work of begin() or complete() for the calls and oks of reads and writes, which are nearly all events. It
   // has no branch that depends on which of them comes, and leaves no note. Calls use(pair) for each event until one is
-  // anything else or is_usual(key) is false, and returns how many it has used. The event at which it stopped must go to
+  // anything else or is_known(key) is false, and returns how many it has used. The event at which it stopped must go to
   // begin() or complete(), which also report all errors.
-  template <typename IsUsual, typename Use>
-  std::size_t pair(std::span<const CompactEvent> events, const IsUsual& is_usual, const Use& use) {
+  template <typename IsKnown, typename Use>
+  std::size_t pair(std::span<const CompactEvent> events, const IsKnown& is_known, const Use& use) {
     Entry* entries = entries_.data();
     unsigned shift = shift_;
     std::uint64_t next_index = next_index_, oks = 0;
@@ -103,8 +103,8 @@ class OpenCalls {
       const std::uint64_t is_ok = pair.what >> LastWord::type_at & 1, if_ok = std::uint64_t{0} - is_ok;
       // An ok must have the key and function of its call; a call is allowed if the last event of its process was an ok.
       const std::uint64_t differs = (pair.what ^ last_word(call)) & (type_part | (key_and_verb & if_ok));
-      const bool is_other = ((pair.what & unusual_part) | (differs ^ ok_part)) != 0;
-      if (is_other || pair.index < next_index || !is_usual(pair.key())) [[unlikely]]
+      const bool is_other = ((pair.what & slow_part) | (differs ^ ok_part)) != 0;
+      if (is_other || pair.index < next_index || !is_known(pair.key())) [[unlikely]]
         break;
       next_index = pair.index + 1;
       const auto chosen = [](std::uint64_t mask, std::uint64_t a, std::uint64_t b) { return b ^ ((a ^ b) & mask); };

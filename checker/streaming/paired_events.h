@@ -5,10 +5,10 @@
 //   1 process 5 key 7 invoke read          (left out: a read matters only when it returns)
 //   2 process 3 key 7 ok     write 41      oks: now 3, called 1, write 41
 //   3 process 5 key 7 ok     read  41      oks: now 4, called 2, read 41
-//   4 process 5 key 7 invoke cas [41 42]   unusual, after 1 write and 2 oks: now 5, cas 41 42
+//   4 process 5 key 7 invoke cas [41 42]   slow, after 1 write and 2 oks: now 5, cas 41 42
 //
-// Nobody can predict which kind of event comes next. So events of the two frequent kinds are stored separately, and
-// each of the others tells how many of each kind precede it.
+// Nobody can predict which kind of event comes next. So events of the two frequent kinds are stored separately, for
+// the fast path. Each of the others, which are called slow, tells how many of each kind precede it.
 
 #pragma once
 
@@ -41,10 +41,10 @@ struct PairedEvent {
 
 // How many events of each kind precede an event.
 struct PairedPlace {
-  std::size_t writes = 0, oks = 0, unusual = 0;
+  std::size_t writes = 0, oks = 0, slow = 0;
 };
 
-struct UnusualEvent {
+struct SlowEvent {
   PairedEvent event = {};
   Atom second = Atom::absent();
   PairedPlace place = {};
@@ -67,7 +67,7 @@ class PairedEvents {
  public:
   void clear() {
     writes_.size = oks_.size = 0;
-    unusual_.clear();
+    slow_.clear();
     horizons_.clear();
     stragglers_.clear();
   }
@@ -83,8 +83,8 @@ class PairedEvents {
     writes_.size = static_cast<std::size_t>(end_of_writes - writes_.events.get());
     oks_.size = static_cast<std::size_t>(end_of_oks - oks_.events.get());
   }
-  void add_unusual(const PairedEvent& event, Atom second) {
-    unusual_.push_back({.event = event, .second = second, .place = place()});
+  void add_slow(const PairedEvent& event, Atom second) {
+    slow_.push_back({.event = event, .second = second, .place = place()});
   }
   void add_straggler(Straggler straggler) { stragglers_.push_back(straggler); }
   void add_horizon(Moment oldest) {
@@ -93,12 +93,12 @@ class PairedEvents {
 
   std::span<const PairedEvent> writes() const { return {writes_.events.get(), writes_.size}; }  // the calls of writes
   std::span<const PairedEvent> oks() const { return {oks_.events.get(), oks_.size}; }  // the oks of reads and writes
-  std::span<const UnusualEvent> unusual() const { return unusual_; }  // all others, and the first event of each key
+  std::span<const SlowEvent> slow() const { return slow_; }  // all others, and the first event of each key
   std::span<const Horizon> horizons() const { return horizons_; }
   std::span<const Straggler> stragglers() const { return stragglers_; }
-  PairedPlace place() const { return {writes_.size, oks_.size, unusual_.size()}; }  // the end of all three
+  PairedPlace place() const { return {writes_.size, oks_.size, slow_.size()}; }  // the end of all three
   std::size_t bytes() const {
-    return (writes_.size + oks_.size) * sizeof(PairedEvent) + unusual_.capacity() * sizeof(UnusualEvent) +
+    return (writes_.size + oks_.size) * sizeof(PairedEvent) + slow_.capacity() * sizeof(SlowEvent) +
            horizons_.capacity() * sizeof(Horizon) + stragglers_.capacity() * sizeof(Straggler);
   }
 
@@ -116,7 +116,7 @@ class PairedEvents {
     }
   };
   Row writes_, oks_;
-  std::vector<UnusualEvent> unusual_;
+  std::vector<SlowEvent> slow_;
   std::vector<Horizon> horizons_;
   std::vector<Straggler> stragglers_;
 };

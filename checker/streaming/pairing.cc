@@ -50,23 +50,23 @@ void Pairing::add_some(std::span<const CompactEvent> events, std::span<PairedEve
     end += int{pair.is_ok()} | int{pair.is_write()};
   };
   while (true) {
-    const auto is_usual = [known = std::span(known_)](KeyId key) { return key < known.size() && known[key] != 0; };
-    events = events.subspan(open_.pair(events, is_usual, use));
+    const auto is_known = [known = std::span(known_)](KeyId key) { return key < known.size() && known[key] != 0; };
+    events = events.subspan(open_.pair(events, is_known, use));
     if (events.empty()) break;
     const std::size_t share = events.front().key & mask;
     shares[share].end_at(ends[share][0], ends[share][1]);
-    add_unusual(events.front(), shares[share]);
+    add_slow(events.front(), shares[share]);
     events = events.subspan(1);
   }
   for (std::size_t i = 0; i < shares.size(); ++i) shares[i].end_at(ends[i][0], ends[i][1]);
 }
 
-void Pairing::add_unusual(const CompactEvent& event, PairedEvents& share) {
+void Pairing::add_slow(const CompactEvent& event, PairedEvents& share) {
   const bool is_call = event.type == EventType::invoke, is_read = event.f == verb::read;
   const CompactEvent& call = (is_call ? open_.begin(event) : open_.complete(event)).event;
   PairedEvent paired{.now = event.index + 1, .called = call.index + 1, .value = is_read ? event.value : call.value};
   set_last_word(paired, last_word(event));
-  share.add_unusual(paired, is_read ? event.second : call.second);
+  share.add_slow(paired, is_read ? event.second : call.second);
   if (event.key >= known_.size()) known_.resize(std::max<std::size_t>(std::size_t{event.key} + 1, 2 * known_.size()));
   known_[event.key] = 1;
 }

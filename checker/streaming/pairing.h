@@ -50,7 +50,7 @@ class Pairing {
   }
   void tell_horizon(Moment now, std::span<PairedEvents> shares);
   void add_some(std::span<const CompactEvent> events, std::span<PairedEvents> shares);
-  void add_unusual(const CompactEvent& event, PairedEvents& share);
+  void add_slow(const CompactEvent& event, PairedEvents& share);
 
   OpenCalls open_;
   std::uint64_t between_horizons_;

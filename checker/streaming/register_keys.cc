@@ -12,8 +12,8 @@
 namespace ordeal::checker {
 namespace {
 
-bool is_effectless(const UnusualEvent& unusual) {  // a cas from a value to itself counts as a read of it
-  return unusual.event.f == verb::cas && unusual.second == unusual.event.value;
+bool is_effectless(const SlowEvent& slow) {  // a cas from a value to itself counts as a read of it
+  return slow.event.f == verb::cas && slow.second == slow.event.value;
 }
 
 }  // namespace
@@ -40,24 +40,24 @@ void RegisterKeys::add(const PairedEvents& paired) {
 }
 
 void RegisterKeys::add_until(const PairedPlace& end, const PairedEvents& paired, PairedPlace& done) {
-  const auto add_usual_until = [&](const PairedPlace& place) {
-    add_usual(paired.writes().subspan(done.writes, place.writes - done.writes),
-              paired.oks().subspan(done.oks, place.oks - done.oks));
+  const auto add_fast_until = [&](const PairedPlace& place) {
+    add_fast(paired.writes().subspan(done.writes, place.writes - done.writes),
+             paired.oks().subspan(done.oks, place.oks - done.oks));
   };
-  for (const UnusualEvent& unusual : paired.unusual().subspan(done.unusual, end.unusual - done.unusual)) {
-    add_usual_until(unusual.place);
-    add_unusual(unusual);
-    done = unusual.place;
+  for (const SlowEvent& slow : paired.slow().subspan(done.slow, end.slow - done.slow)) {
+    add_fast_until(slow.place);
+    add_slow(slow);
+    done = slow.place;
   }
-  add_usual_until(end);
+  add_fast_until(end);
   done = end;
 }
 
-void RegisterKeys::add_unusual(const UnusualEvent& unusual) {
-  if (unusual.event.type == EventType::invoke) {
-    call(unusual);
+void RegisterKeys::add_slow(const SlowEvent& slow) {
+  if (slow.event.type == EventType::invoke) {
+    call(slow);
   } else {
-    complete(unusual);
+    complete(slow);
   }
 }
 
@@ -84,18 +84,18 @@ void RegisterKeys::account(Key& key) {
   key.accounted = bytes;
 }
 
-void RegisterKeys::call(const UnusualEvent& unusual) {
-  const PairedEvent& event = unusual.event;
+void RegisterKeys::call(const SlowEvent& slow) {
+  const PairedEvent& event = slow.event;
   Key& key = key_of(event.key);
   now_ = event.now;
-  if (key.status != Status::followed || event.f == verb::read || is_effectless(unusual)) return;
-  const bool is_cas = event.f == verb::cas && has_cas_ && !unusual.second.is_absent();
+  if (key.status != Status::followed || event.f == verb::read || is_effectless(slow)) return;
+  const bool is_cas = event.f == verb::cas && has_cas_ && !slow.second.is_absent();
   if (!is_cas && event.f != verb::write) {
     give_up(event.key, fmt::format("event {} is a {} that the model does not know", event.now - 1,
                                    vocabulary_.verb_name(event.f)));
     return;
   }
-  const Atom value = is_cas ? unusual.second : event.value, expected = is_cas ? event.value : Atom::absent();
+  const Atom value = is_cas ? slow.second : event.value, expected = is_cas ? event.value : Atom::absent();
   if (!write(key, event, value, expected)) give_up_repeated(key, event);
 }
 
@@ -112,29 +112,29 @@ void RegisterKeys::give_up_repeated(const Key& key, const PairedEvent& event) {
   give_up(event.key, fmt::format("event {} writes a value that may have been written before", event.now - 1));
 }
 
-bool RegisterKeys::writes(const UnusualEvent& unusual) const {
-  return unusual.event.f == verb::write || (unusual.event.f == verb::cas && has_cas_ && !is_effectless(unusual));
+bool RegisterKeys::writes(const SlowEvent& slow) const {
+  return slow.event.f == verb::write || (slow.event.f == verb::cas && has_cas_ && !is_effectless(slow));
 }
 
 // The stage that the call of this completion began; no_stage: it wrote nothing, or the stage is gone.
-StageId RegisterKeys::written_by(const Key& key, const UnusualEvent& unusual) const {
-  if (!writes(unusual)) return no_stage;
-  const PairedEvent& event = unusual.event;
-  const StageId id = find(key, event.key, event.f == verb::cas ? unusual.second : event.value);
+StageId RegisterKeys::written_by(const Key& key, const SlowEvent& slow) const {
+  if (!writes(slow)) return no_stage;
+  const PairedEvent& event = slow.event;
+  const StageId id = find(key, event.key, event.f == verb::cas ? slow.second : event.value);
   return id != no_stage && table_[id].written == event.called ? id : no_stage;
 }
 
-void RegisterKeys::complete(const UnusualEvent& unusual) {
-  const PairedEvent& event = unusual.event;
+void RegisterKeys::complete(const SlowEvent& slow) {
+  const PairedEvent& event = slow.event;
   Key& key = keys_[event.key];
   now_ = event.now;
   called_ = event.called;
-  if (key.status != Status::followed) return complete_stopped(key, unusual);
-  if (event.type == EventType::fail) return fail(key, unusual);
-  const StageId id = written_by(key, unusual);
+  if (key.status != Status::followed) return complete_stopped(key, slow);
+  if (event.type == EventType::fail) return fail(key, slow);
+  const StageId id = written_by(key, slow);
   if (id != no_stage) table_[id].open = false;
   if (event.type != EventType::ok) return;
-  if (event.f == verb::read || is_effectless(unusual)) {
+  if (event.f == verb::read || is_effectless(slow)) {
     const bool says_nothing = event.f == verb::read && nil_reads_say_nothing_ && event.value.is_nil();
     if (!says_nothing) see(key, event.key, event.value, event.called);
   } else if (id != no_stage && !table_[id].is_seen()) {
@@ -145,21 +145,21 @@ void RegisterKeys::complete(const UnusualEvent& unusual) {
 // A violation is withdrawn if a write that was seen before it turns out to have failed. Of a violated key, only the
 // stages of writes that were open are kept. If the stage of a completing write is missing, it was seen and then
 // forgotten.
-void RegisterKeys::complete_stopped(Key& key, const UnusualEvent& unusual) {
-  const PairedEvent& event = unusual.event;
-  const StageId id = written_by(key, unusual);
+void RegisterKeys::complete_stopped(Key& key, const SlowEvent& slow) {
+  const PairedEvent& event = slow.event;
+  const StageId id = written_by(key, slow);
   const bool was_seen = id == no_stage ? event.called < key.stopped : table_[id].is_seen();
   if (id != no_stage) table_.release(key.window, id);
-  if (key.status == Status::violated && event.type == EventType::fail && writes(unusual) && was_seen) {
+  if (key.status == Status::violated && event.type == EventType::fail && writes(slow) && was_seen) {
     give_up(event.key, "a violation, but among its values is one whose write failed");
   }
 }
 
 // The operation did not take effect, and never will.
-void RegisterKeys::fail(Key& key, const UnusualEvent& unusual) {
-  const PairedEvent& event = unusual.event;
-  if (writes(unusual)) {
-    const StageId id = written_by(key, unusual);
+void RegisterKeys::fail(Key& key, const SlowEvent& slow) {
+  const PairedEvent& event = slow.event;
+  if (writes(slow)) {
+    const StageId id = written_by(key, slow);
     if (id == no_stage || table_[id].is_seen()) {  // not found means that it was seen and then forgotten
       give_up(event.key, fmt::format("the write of event {} failed, but its value was seen", event.called - 1));
       return;

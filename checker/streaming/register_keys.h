@@ -73,22 +73,22 @@ class RegisterKeys {
     Moment stopped = before_all;
   };
 
-  // In register_keys_usual.cc: the frequent events.
-  void add_usual(std::span<const PairedEvent> writes, std::span<const PairedEvent> oks);
+  // In register_keys_fast_path.cc: the frequent events.
+  void add_fast(std::span<const PairedEvent> writes, std::span<const PairedEvent> oks);
   void add_oks(std::span<const PairedEvent> oks);
 
   // In register_keys.cc: all other events, and dropping values.
   void add_until(const PairedPlace& end, const PairedEvents& paired, PairedPlace& done);
   void look(const Horizon& horizon, std::span<const Straggler> stragglers);
-  void add_unusual(const UnusualEvent& unusual);
-  void call(const UnusualEvent& unusual);
-  void complete(const UnusualEvent& unusual);
-  void complete_stopped(Key& key, const UnusualEvent& unusual);
-  bool writes(const UnusualEvent& unusual) const;
-  StageId written_by(const Key& key, const UnusualEvent& unusual) const;
+  void add_slow(const SlowEvent& slow);
+  void call(const SlowEvent& slow);
+  void complete(const SlowEvent& slow);
+  void complete_stopped(Key& key, const SlowEvent& slow);
+  bool writes(const SlowEvent& slow) const;
+  StageId written_by(const Key& key, const SlowEvent& slow) const;
   bool write_elsewhere(Key& key, Atom value);
   bool write(Key& key, const PairedEvent& event, Atom value, Atom expected);
-  void fail(Key& key, const UnusualEvent& unusual);
+  void fail(Key& key, const SlowEvent& slow);
   void forget(KeyId key);
   void forget_before(Key& key, Moment oldest);
   void judge_chains(const Key& key, Moment oldest);
@@ -115,7 +115,7 @@ class RegisterKeys {
   ChainId chain_with(Key& key, StageId stage);
   void raise(Key& key, StageId stage, Moment called);
   void check_raised(Key& key, StageId stage, Moment called);
-  // Calls of writes are processed before oks that may precede them (see register_keys_usual.cc).
+  // Calls of writes are processed before oks that may precede them (see register_keys_fast_path.cc).
   static bool is_early(const Stage& stage, Moment now) { return stage.written > now; }
   StageId find(const Key& key, KeyId id, Atom value) const { return table_.find(key.window, id, value); }
   StageId find_written(const Key& key, KeyId id, Atom value) const {

@@ -26,7 +26,7 @@ class Scanners {
     const std::string padded = std::string(line) + "\n" + std::string(PieceReader::padding, '\0');
     CompactEvent event;
     const char* end = padded.data();
-    if (usual_.take(end, {&event, 1}) == 1) {
+    if (fast_path_.take(end, {&event, 1}) == 1) {
       expect_parsed(line, event);
       expect(end == padded.data() + line.size() + 1);
     }
@@ -34,7 +34,7 @@ class Scanners {
     if (end == nullptr) return;
     expect(end == padded.data() + line.size() + 1);
     expect_parsed(line, event);
-    usual_.learn(padded.data(), event);
+    fast_path_.learn(padded.data(), event);
   }
 
  private:
@@ -49,7 +49,7 @@ class Scanners {
 
   Vocabulary vocabulary_;
   JsonScanner scanner_{vocabulary_};
-  JsonUsualLines usual_;
+  JsonFastPath fast_path_;
 };
 
 // Includes the warnings about fields that nobody reads.

@@ -17,7 +17,7 @@
 
 namespace ordeal::checker {
 
-struct JsonUsualParts {
+struct JsonFastPathParts {
   // A text of up to 64 bytes. `largest` is the largest value of each byte, `smaller` how much less it may be: 0 for a
   // fixed character, 9 for a digit. A part that was not learned is all zeros, which no valid line matches.
   struct alignas(32) Part {

@@ -1,6 +1,6 @@
 // The fast reader must agree with JsonScanner, which the tests of JsonLinesStream compare with the parser.
 
-#include "checker/formats/json_usual_lines.h"
+#include "checker/formats/json_fast_path.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@ namespace {
 
 using Random = std::mt19937_64;
 
-static_assert(PieceReader::padding >= JsonUsualLines::reach);
+static_assert(PieceReader::padding >= JsonFastPath::reach);
 
 // Two events are equal if this text is.
 std::string described(const CompactEvent& event) {
@@ -31,7 +31,7 @@ std::string described(const CompactEvent& event) {
 // A text that ends where its readable memory ends.
 class PaddedText {
  public:
-  explicit PaddedText(const std::string& text) : bytes_(new char[text.size() + JsonUsualLines::reach]()) {
+  explicit PaddedText(const std::string& text) : bytes_(new char[text.size() + JsonFastPath::reach]()) {
     std::copy(text.begin(), text.end(), bytes_.get());
   }
   const char* begin() const { return bytes_.get(); }
@@ -40,10 +40,10 @@ class PaddedText {
   std::unique_ptr<char[]> bytes_;
 };
 
-class UsualLines : public testing::Test {
+class FastPath : public testing::Test {
  protected:
   void SetUp() override {
-    if (!JsonUsualLines::possible()) GTEST_SKIP() << "this processor has not the instructions";
+    if (!JsonFastPath::possible()) GTEST_SKIP() << "this processor has not the instructions";
   }
 
   // Learns lines without their newlines, until all are known, as a lesson may displace an earlier one.
@@ -54,10 +54,10 @@ class UsualLines : public testing::Test {
       const char* at = text.begin();
       CompactEvent event;
       ++in_a_row;
-      if (usual_.take(at, {&event, 1}) == 1) continue;
+      if (fast_path_.take(at, {&event, 1}) == 1) continue;
       in_a_row = 0;
       ASSERT_NE(scanner_.scan(text.begin(), event), nullptr) << lines[i % lines.size()];
-      usual_.learn(text.begin(), event);
+      fast_path_.learn(text.begin(), event);
     }
   }
 
@@ -66,7 +66,7 @@ class UsualLines : public testing::Test {
     const PaddedText text(lines);
     const char* at = text.begin();
     std::vector<CompactEvent> events(16);
-    const std::size_t size = usual_.take(at, events);
+    const std::size_t size = fast_path_.take(at, events);
     const char* scanned_to = text.begin();
     for (std::size_t i = 0; i < size; ++i) {
       CompactEvent scanned;
@@ -83,19 +83,19 @@ class UsualLines : public testing::Test {
   }
 
  private:
-  // After too many unusual lines the fast reader gives up for a while. This feeds it usual ones, so that it goes on.
+  // After too many refused lines the fast path gives up for a while. This feeds it known ones, so that it goes on.
   void pay() {
     std::string text;
     for (int i = 0; i < 8; ++i) text += lesson_.back() + "\n";
     const PaddedText padded(text);
     const char* at = padded.begin();
     std::vector<CompactEvent> events(8);
-    usual_.take(at, events);
+    fast_path_.take(at, events);
   }
 
   Vocabulary vocabulary_;
   JsonScanner scanner_{vocabulary_};
-  JsonUsualLines usual_;
+  JsonFastPath fast_path_;
   std::vector<std::string> lesson_;
 };
 
@@ -112,7 +112,7 @@ const std::vector<std::string> lesson = {
     R"({"index":599,"time":59900,"process":18,"type":"invoke","f":"write","key":"45","value":1405,"node":"n4"})",
 };
 
-TEST_F(UsualLines, TakesALineWhosePartsItHasSeen) {
+TEST_F(FastPath, TakesALineWhosePartsItHasSeen) {
   teach(lesson);
   for (const std::string& line : lesson) EXPECT_EQ(taken(line + "\n"), 1U) << line;
   EXPECT_EQ(
@@ -126,7 +126,7 @@ TEST_F(UsualLines, TakesALineWhosePartsItHasSeen) {
       3U);
 }
 
-TEST_F(UsualLines, TakesIndexesOfAnyLength) {
+TEST_F(FastPath, TakesIndexesOfAnyLength) {
   std::string index, text;
   for (const char digit : std::string("987654321012345678")) {
     index += digit;
@@ -139,7 +139,7 @@ TEST_F(UsualLines, TakesIndexesOfAnyLength) {
   }
 }
 
-TEST_F(UsualLines, RefusesWhatIsNearlyUsual) {
+TEST_F(FastPath, RefusesWhatIsNearlyKnown) {
   teach(lesson);
   struct Line {
     std::string index = "600", time = "60000", process = "1", f = "write", key = "\"9\"", value = "4", end = "}";
@@ -178,7 +178,7 @@ TEST_F(UsualLines, RefusesWhatIsNearlyUsual) {
 }
 
 // A list, or a string in it, may contain what looks like the end of a value; the reader must not learn from that.
-TEST_F(UsualLines, LearnsNoTailFromTheMiddleOfAValue) {
+TEST_F(FastPath, LearnsNoTailFromTheMiddleOfAValue) {
   const std::string begin = R"({"index":600,"time":60000,"process":1,"type":"ok","f":"cas","key":"9","value":)";
   const std::string end = R"(,"node":"n2"})";
   for (const std::string value : {R"([1,2])", R"(["1,","x"])", R"(["","x"])", R"([-1,2])", R"([1,-2])", R"([1,"x"])",
@@ -192,12 +192,12 @@ TEST_F(UsualLines, LearnsNoTailFromTheMiddleOfAValue) {
 }
 
 // What the fast reader takes the scanner must take, too: tried with each byte changed, added or cut off.
-TEST_F(UsualLines, AgreesWithTheScannerOnEveryLineNearToAUsualOne) {
+TEST_F(FastPath, AgreesWithTheScannerOnEveryLineNearToAKnownOne) {
   teach(lesson);
-  std::size_t all = 0, usual = 0;
+  std::size_t all = 0, accepted = 0;
   const auto read = [&](const std::string& line) {
     ++all;
-    usual += taken(line + "\n" + lesson.back() + "\n") > 0 ? 1 : 0;
+    accepted += taken(line + "\n" + lesson.back() + "\n") > 0 ? 1 : 0;
   };
   for (const std::string& line : lesson) {
     for (std::size_t at = 0; at < line.size(); ++at) {
@@ -214,17 +214,17 @@ TEST_F(UsualLines, AgreesWithTheScannerOnEveryLineNearToAUsualOne) {
       taken(line.substr(0, at));  // which ends the text
     }
   }
-  EXPECT_GT(usual, 1000U);  // the digits
-  EXPECT_LT(usual, all / 10);
+  EXPECT_GT(accepted, 1000U);  // the digits
+  EXPECT_LT(accepted, all / 10);
 }
 
 // Lines that are put together at random from all kinds of pieces.
-TEST_F(UsualLines, AgreesWithTheScannerOnMixedLines) {
+TEST_F(FastPath, AgreesWithTheScannerOnMixedLines) {
   teach(lesson);
   Random random(5);
   const auto one_of = [&](const std::vector<std::string>& texts) { return texts[random() % texts.size()]; };
   const auto number = [&] { return std::to_string(random() >> random() % 64); };
-  std::size_t usual = 0;
+  std::size_t accepted = 0;
   for (int round = 0; round < 100'000; ++round) {
     std::string text;
     for (std::uint64_t lines = 1 + random() % 3; lines > 0; --lines) {
@@ -240,13 +240,13 @@ TEST_F(UsualLines, AgreesWithTheScannerOnMixedLines) {
               "\n";
     }
     if (random() % 4 == 0) text.erase(random() % text.size(), 1 + random() % 3);
-    usual += taken(text);
+    accepted += taken(text);
   }
-  EXPECT_GT(usual, 1000U);
+  EXPECT_GT(accepted, 1000U);
 }
 
 // The fast reader looks for the end of a line between bytes 80 and 144. Two of the shortest lines end there as well.
-TEST_F(UsualLines, LeavesShortAndLongLines) {
+TEST_F(FastPath, LeavesShortAndLongLines) {
   const std::string begin = R"({"index":1,"time":1,"process":1,"type":"ok","f":")";
   const std::string shortest = begin + R"(r","key":"","node":""})";
   for (const std::size_t size : {71U, 79U, 80U, 144U, 145U}) {
@@ -260,7 +260,7 @@ TEST_F(UsualLines, LeavesShortAndLongLines) {
 }
 
 // Tried with the memory ending at each byte of the text.
-TEST_F(UsualLines, LooksNoFurtherThanItsReach) {
+TEST_F(FastPath, LooksNoFurtherThanItsReach) {
   teach(lesson);
   std::string text;
   for (const std::string& line : lesson) text += line + "\n";
@@ -271,7 +271,7 @@ TEST_F(UsualLines, LooksNoFurtherThanItsReach) {
   }
 }
 
-TEST_F(UsualLines, FindsManyTailsAndMiddlesAgain) {
+TEST_F(FastPath, FindsManyTailsAndMiddlesAgain) {
   std::vector<std::string> lines;
   for (int i = 0; i < 40; ++i) {
     lines.push_back(R"({"index":1000,"time":1,"process":1,"type":"ok","f":"f)" + std::to_string(i % 8) +
@@ -281,30 +281,30 @@ TEST_F(UsualLines, FindsManyTailsAndMiddlesAgain) {
   for (const std::string& line : lines) EXPECT_EQ(taken(line + "\n"), 1U) << line;
 }
 
-// A failed attempt costs time. So if lines are never usual, most are left to the scanner; but not for ever.
-TEST_F(UsualLines, AreLookedForAgainAfterAllOthers) {
-  JsonUsualLines usual;
-  const PaddedText unusual("{}\n"), good(lesson.back() + "\n");
+// A failed attempt costs time. So if no line is ever taken, most are left to the scanner; but not for ever.
+TEST_F(FastPath, IsTriedAgainAfterItGaveUp) {
+  JsonFastPath fast_path;
+  const PaddedText odd("{}\n"), good(lesson.back() + "\n");
   Vocabulary vocabulary;
   JsonScanner scanner(vocabulary);
   CompactEvent event;
   scanner.scan(good.begin(), event);
-  usual.learn(good.begin(), event);  // before any line was refused
+  fast_path.learn(good.begin(), event);  // before any line was refused
   const char* at = good.begin();
-  EXPECT_EQ(usual.take(at, {&event, 1}), 0U);
+  EXPECT_EQ(fast_path.take(at, {&event, 1}), 0U);
   for (int i = 0; i < 10'000; ++i) {
-    at = unusual.begin();
-    EXPECT_EQ(usual.take(at, {&event, 1}), 0U);
+    at = odd.begin();
+    EXPECT_EQ(fast_path.take(at, {&event, 1}), 0U);
   }
   std::size_t taken_in_the_end = 0;
   for (int i = 0; i < 10'000; ++i) {
     at = good.begin();
-    if (usual.take(at, {&event, 1}) == 1) {
+    if (fast_path.take(at, {&event, 1}) == 1) {
       ++taken_in_the_end;
       continue;
     }
     scanner.scan(good.begin(), event);
-    usual.learn(good.begin(), event);
+    fast_path.learn(good.begin(), event);
   }
   EXPECT_GT(taken_in_the_end, 9000U);
 }

@@ -7,7 +7,7 @@
 //   {"index":13,"time":1253100400,"process":3,"type":"ok","f":"write","key":"7","value":41,"node":"n2"}\n
 //                                                        ^           ^         ^          ^
 
-#include "checker/formats/json_usual_lines.h"
+#include "checker/formats/json_fast_path.h"
 
 #include <algorithm>
 #include <array>
@@ -26,10 +26,10 @@
 namespace ordeal::checker {
 namespace {
 
-using Part = JsonUsualParts::Part;
+using Part = JsonFastPathParts::Part;
 
 constexpr std::size_t index_at = 9, newline_from = 80;  // positions in a line
-static_assert(newline_from + 64 < JsonUsualLines::reach);
+static_assert(newline_from + 64 < JsonFastPath::reach);
 
 // Eight characters as the word that word_at() would load.
 constexpr std::uint64_t word_of(const char (&text)[9]) {
@@ -126,7 +126,7 @@ struct Front {
   std::size_t length, index_end;
 };
 
-ORDEAL_WIDE_INLINE Front front_of(const JsonUsualParts& parts) {
+ORDEAL_WIDE_INLINE Front front_of(const JsonFastPathParts& parts) {
   const auto digits = static_cast<std::ptrdiff_t>(parts.index_digits);
   // Only the last eight digits of the index are read, and any of them may be 0.
   return {text_of(parts.front), _mm_move_epi64(digits_of(std::min(digits, most_digits))),
@@ -210,7 +210,7 @@ ORDEAL_WIDE_INLINE __m256i take_numbers(const Front& front, const char* line, co
 }
 
 // Parses the line at `at` and returns where the next one begins; nullptr: refused, and `event` is undefined.
-ORDEAL_WIDE_INLINE const char* take_line(const JsonUsualParts& parts, const Front& front, const char* at,
+ORDEAL_WIDE_INLINE const char* take_line(const JsonFastPathParts& parts, const Front& front, const char* at,
                                          CompactEvent& event) {
   const char* const next = at + newline_from + first_of(where_are('\n', at + newline_from)) + 1;
   const char* const process_at = at + front.length;
@@ -233,7 +233,7 @@ ORDEAL_WIDE_INLINE const char* take_line(const JsonUsualParts& parts, const Fron
       _mm256_or_si256(_mm256_or_si256(odd_bytes(at, front.text), odd_bytes(middle_at, text_of(middle))),
                       _mm256_or_si256(odd_bytes(value.end, text_of(tail)),
                                       take_numbers(front, at, {middle_at, process_digits}, value, event)));
-  const std::uint64_t wrong = (key.word ^ JsonUsualParts::Keys::sized(key_word, key_size)) | value.wrong |
+  const std::uint64_t wrong = (key.word ^ JsonFastPathParts::Keys::sized(key_word, key_size)) | value.wrong |
                               (static_cast<std::size_t>(commas_at + key_from - middle_at) ^ middle.length) |
                               (static_cast<std::size_t>(next - value.end) ^ tail.length);
   set_last_word(event, std::uint64_t{key.number} | middle.meaning | tail.meaning);
@@ -241,7 +241,7 @@ ORDEAL_WIDE_INLINE const char* take_line(const JsonUsualParts& parts, const Fron
 }
 
 // Needs a front: numbers are loaded with the eight bytes before their end, which lie in the front for short numbers.
-ORDEAL_WIDE std::size_t take_lines(const JsonUsualParts& parts, const char*& at, std::span<CompactEvent> out) {
+ORDEAL_WIDE std::size_t take_lines(const JsonFastPathParts& parts, const char*& at, std::span<CompactEvent> out) {
   const Front front = front_of(parts);
   const char* line = at;
   CompactEvent* event = out.data();
@@ -258,7 +258,7 @@ ORDEAL_WIDE std::size_t take_lines(const JsonUsualParts& parts, const char*& at,
 
 }  // namespace
 
-bool JsonUsualLines::possible() {
+bool JsonFastPath::possible() {
   static const bool it_is =
       __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("bmi") != 0 && __builtin_cpu_supports("bmi2") != 0;
   return it_is;
@@ -267,12 +267,12 @@ bool JsonUsualLines::possible() {
 #else
 namespace ordeal::checker {
 namespace {
-std::size_t take_lines(const JsonUsualParts&, const char*&, std::span<CompactEvent>) {
+std::size_t take_lines(const JsonFastPathParts&, const char*&, std::span<CompactEvent>) {
   return 0;
 }
 }  // namespace
 
-bool JsonUsualLines::possible() {
+bool JsonFastPath::possible() {
   return false;
 }
 }  // namespace ordeal::checker
@@ -280,7 +280,7 @@ bool JsonUsualLines::possible() {
 
 namespace ordeal::checker {
 
-std::size_t JsonUsualLines::take(const char*& at, std::span<CompactEvent> out) {
+std::size_t JsonFastPath::take(const char*& at, std::span<CompactEvent> out) {
   constexpr std::size_t debt_of_a_stop = 4, most_debt = 8192;
   constexpr unsigned try_again = 256;
   stopped_ = false;
@@ -292,7 +292,7 @@ std::size_t JsonUsualLines::take(const char*& at, std::span<CompactEvent> out) {
   return taken;
 }
 
-void JsonUsualLines::learn(const char* line, const CompactEvent& event) {
+void JsonFastPath::learn(const char* line, const CompactEvent& event) {
   if (stopped_) parts_.learn(line, event);
 }
 

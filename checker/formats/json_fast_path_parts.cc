@@ -1,4 +1,4 @@
-#include "checker/formats/json_usual_parts.h"
+#include "checker/formats/json_fast_path_parts.h"
 
 #include <cstring>
 
@@ -22,8 +22,8 @@ bool take(const char*& at, const char (&text)[size]) {
   return true;
 }
 
-// The end of the value, if the line has one here. If it is not of the usual kind, returns a place without a comma, so
-// that no tail is learned. The scanner has checked that the value is complete.
+// The end of the value, if the line has one here. If it is not one for the fast path, returns a place without a comma,
+// so that no tail is learned. The scanner has checked that the value is complete.
 const char* past_value(const char* at) {
   if (!take(at, ",\"value\":")) return at;
   if (*at != '[') return past_digits(at);
@@ -44,7 +44,7 @@ std::size_t bytes_between(const char* begin, const char* end) {
 
 }  // namespace
 
-JsonUsualParts::Part::Part(const char* text, std::size_t size, std::uint64_t means) : length(size), meaning(means) {
+JsonFastPathParts::Part::Part(const char* text, std::size_t size, std::uint64_t means) : length(size), meaning(means) {
   largest.fill(0xff);
   smaller.fill(0xff);
   std::memcpy(largest.data(), text, size);
@@ -52,7 +52,7 @@ JsonUsualParts::Part::Part(const char* text, std::size_t size, std::uint64_t mea
 }
 
 // Lets any digits stand at this place, but no leading zero where the number begins here.
-void JsonUsualParts::Part::allow_digits(std::size_t at, std::size_t digits, bool begin) {
+void JsonFastPathParts::Part::allow_digits(std::size_t at, std::size_t digits, bool begin) {
   for (std::size_t i = 0; i < digits; ++i) {
     largest[at + i] = '9';
     smaller[at + i] = begin && i == 0 && digits > 1 ? 8 : 9;
@@ -61,7 +61,7 @@ void JsonUsualParts::Part::allow_digits(std::size_t at, std::size_t digits, bool
 
 // On a collision the multipliers of the hash are changed and everything is learned anew, but only a few times.
 template <unsigned bits>
-void JsonUsualParts::Parts<bits>::put(std::uint64_t one, std::uint64_t other, const Part& part) {
+void JsonFastPathParts::Parts<bits>::put(std::uint64_t one, std::uint64_t other, const Part& part) {
   constexpr unsigned most_changes = 16;
   const Part& there = of(one, other);
   if (there.length != 0 && there.largest != part.largest && changes_ < most_changes) {
@@ -73,7 +73,7 @@ void JsonUsualParts::Parts<bits>::put(std::uint64_t one, std::uint64_t other, co
   parts_[place_of(one, other)] = part;
 }
 
-void JsonUsualParts::learn_front(const char* line, const char* process) {
+void JsonFastPathParts::learn_front(const char* line, const char* process) {
   const std::size_t size = bytes_between(line, process);
   const std::size_t digits = bytes_between(line + index_at, past_digits(line + index_at));
   const std::size_t time_at = index_at + digits + 8;
@@ -86,7 +86,7 @@ void JsonUsualParts::learn_front(const char* line, const char* process) {
 }
 
 // Returns the start of the key; nullptr: the line has none.
-const char* JsonUsualParts::learn_middle(const char* at, const CompactEvent& event) {
+const char* JsonFastPathParts::learn_middle(const char* at, const CompactEvent& event) {
   const char* const type_end = std::strchr(at + 9, '"');
   const char* end = std::strchr(type_end + 7, '"');
   if (!take(end, "\",\"key\":\"") || bytes_between(at, end) > Part::longest) return nullptr;
@@ -97,14 +97,14 @@ const char* JsonUsualParts::learn_middle(const char* at, const CompactEvent& eve
   return end;
 }
 
-void JsonUsualParts::learn_tail(const char* at, const CompactEvent& event) {
+void JsonFastPathParts::learn_tail(const char* at, const CompactEvent& event) {
   const char* const newline = std::strchr(at, '\n');
   if (*at != ',' || bytes_between(at, newline) >= Part::longest) return;
   tails.put(word_at(at + 6), word_at(newline - 7),
             Part(at, bytes_between(at, newline + 1), std::uint64_t{event.mismatch} << LastWord::mismatch_at));
 }
 
-void JsonUsualParts::learn(const char* line, const CompactEvent& event) {
+void JsonFastPathParts::learn(const char* line, const CompactEvent& event) {
   const char* at = past_digits(past_digits(line + index_at) + 8) + 11;
   learn_front(line, at);
   at = learn_middle(past_digits(at), event);

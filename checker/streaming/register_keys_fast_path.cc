@@ -1,6 +1,6 @@
 // The fast path for calls of writes and oks of reads and writes, which make up nearly every history.
 //
-// The call of a write only tells that its value may be read from now on. So between two unusual events all calls of
+// The call of a write only tells that its value may be read from now on. So between two other events all calls of
 // writes are processed first, and then all oks. A read counts as too early if the write of its value comes after it
 // (is_early). What remains is the work of see() for an ok, done without asking whether it is a read or a write, and
 // whether its value is seen for the first time: these cases are equally likely, so no branch on them could be
@@ -13,7 +13,7 @@
 
 namespace ordeal::checker {
 
-void RegisterKeys::add_usual(std::span<const PairedEvent> writes, std::span<const PairedEvent> oks) {
+void RegisterKeys::add_fast(std::span<const PairedEvent> writes, std::span<const PairedEvent> oks) {
   for (const PairedEvent& event : writes) {
     Key& key = keys_[event.key];
     if (key.status != Status::followed || write(key, event, event.value, Atom::absent())) [[likely]]

@@ -1,4 +1,4 @@
-// The fastest reader of JSON Lines, for lines that consist of parts that were seen before (JsonUsualParts) and of
+// The fast path of JSON Lines, for lines that consist of parts that were seen before (JsonFastPathParts) and of
 // numbers. That is nearly every line of a history. Compares 32 bytes at once, without a branch on their content.  Not
 // thread-safe.
 //
@@ -13,11 +13,11 @@
 #include <cstddef>
 #include <span>
 
-#include "checker/formats/json_usual_parts.h"
+#include "checker/formats/json_fast_path_parts.h"
 
 namespace ordeal::checker {
 
-class JsonUsualLines {
+class JsonFastPath {
  public:
   // It may read this many bytes from the start of a line, whatever they contain.
   static constexpr std::size_t reach = 256;
@@ -33,7 +33,7 @@ class JsonUsualLines {
   void learn(const char* line, const CompactEvent& event);
 
  private:
-  JsonUsualParts parts_;
+  JsonFastPathParts parts_;
   bool stopped_ = false;    // take() stopped at a line that has not been learned yet
   std::size_t debt_ = 0;    // the cost of the lines at which it stopped, minus what the others saved
   unsigned let_alone_ = 0;  // calls of take() that were skipped while the debt was too high

@@ -15,7 +15,7 @@ namespace ordeal::checker {
 
 using binary::up_to;
 
-// Stops before the first event that is not usual, that is damaged, or that is the nemesis'.
+// Stops before the first event that does not fit, that is damaged, or that is the nemesis'.
 template <typename Number>
 [[gnu::always_inline]] inline void BinaryStream::take_events_by() {
   // The data bits of all bytes but the first, which is the shape.
