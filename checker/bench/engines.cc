@@ -42,7 +42,6 @@ Prepare prepare_stream(const Input& input) {
       source->rewind();
       RegisterStream stream(source->vocabulary(), input.options);
       for (auto events = source->next(); !events.empty(); events = source->next()) stream.add(events);
-      stream.finish();
       if (stream.violation_count() > 0) return "invalid";
       return stream.undecided_count() == 0 ? "valid" : "-";
     };

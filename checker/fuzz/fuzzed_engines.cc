@@ -114,10 +114,9 @@ FuzzedAnswer by_walk(FuzzedHistory& history, const FrontierOptions& options) {
   if (!outline.lay_out(history.problem().problem())) return {};
   Budget budget = plenty();
   const FrontierResult walk = walk_frontier(outline, history.workspace().frontier, budget, options);
-  const bool exact = !options.unlimited && !walk.merged;
-  if (walk.end == FrontierResult::End::reached_the_end && exact) return {.answer = Answer::valid};
+  if (walk.end == FrontierResult::End::reached_the_end && !walk.merged) return {.answer = Answer::valid};
   if (walk.end != FrontierResult::End::empty || walk.dropped) return {};
-  if (walk.foresaw || !exact) return {.answer = Answer::invalid};
+  if (walk.foresaw || walk.merged) return {.answer = Answer::invalid};
   return {.answer = Answer::invalid, .failing = walk.reached};
 }
 
@@ -127,10 +126,6 @@ FuzzedAnswer by_frontier(FuzzedHistory& history) {
 
 FuzzedAnswer by_frontier_without_look_ahead(FuzzedHistory& history) {
   return by_walk(history, {.width = 1 << 20, .may_drop = false, .look_ahead = false});
-}
-
-FuzzedAnswer by_frontier_without_limits(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1 << 20, .may_drop = false, .unlimited = true});
 }
 
 FuzzedAnswer by_merging_frontier(FuzzedHistory& history) {
@@ -251,7 +246,6 @@ FuzzedAnswer by_stream(FuzzedHistory& history) {
   if (!is_register(history.model())) return {};
   RegisterStream stream(history.words(), history.options());
   stream.add(history.events());
-  stream.finish();
   return verdict_of(stream);
 }
 
@@ -265,7 +259,6 @@ FuzzedAnswer by_stream_online(FuzzedHistory& history) {
     stream.add(event);
     if (!shown && !stream.violations().empty()) shown = event.index;
   }
-  stream.finish();
   FuzzedAnswer answer = verdict_of(stream);
   if (answer.answer == Answer::invalid) answer.failing = shown;
   return answer;
@@ -281,7 +274,6 @@ FuzzedAnswer by_stream_in_shares(FuzzedHistory& history) {
     stream.add(left.first(count));
     left = left.subspan(count);
   }
-  stream.finish();
   return verdict_of(stream);
 }
 
@@ -328,7 +320,6 @@ constexpr std::array engines = {
     FuzzedEngine{.name = "depth first", .judge = by_depth_first},
     FuzzedEngine{.name = "frontier", .may_be_silent = true, .judge = by_frontier},
     FuzzedEngine{.name = "frontier, no look-ahead", .may_be_silent = true, .judge = by_frontier_without_look_ahead},
-    FuzzedEngine{.name = "frontier, no limits", .may_be_silent = true, .judge = by_frontier_without_limits},
     FuzzedEngine{.name = "frontier, merging", .may_be_silent = true, .judge = by_merging_frontier},
     FuzzedEngine{.name = "frontier, from the middle", .may_be_silent = true, .judge = by_frontier_from_the_middle},
     FuzzedEngine{.name = "frontier, from the middle, merging",

@@ -100,8 +100,8 @@ struct Zone {
 bool can_be_ordered(std::span<Zone> zones);
 
 struct Era {
-  Era(bool initial, Span put, Atom value, std::pmr::memory_resource* memory)
-      : is_initial(initial), source(put), source_value(value), reads(memory), pieces(memory) {}
+  Era(Span put, Atom value, std::pmr::memory_resource* memory)
+      : source(put), source_value(value), reads(memory), pieces(memory) {}
 
   static constexpr std::uint32_t unknown = UINT32_MAX;
 
@@ -111,7 +111,6 @@ struct Era {
     AppendStage after = {};             // the reads that end with it
   };
 
-  bool is_initial = false;
   Span source;        // when the put ran; for the initial value before everything
   Atom source_value;  // the value that it put
   std::pmr::vector<AppendRead> reads;

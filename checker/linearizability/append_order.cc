@@ -145,7 +145,7 @@ bool Orderer::collect() {
   era_of_.resize(puts_.size(), 0);
   taken_.resize(appends_.size(), false);
   for (std::uint32_t value = 0; value < appends_.values(); ++value) first_free_.push_back(appends_.begin_of(value));
-  eras_.emplace_back(true, Span{.called = Span::before_all, .returned = Span::before_all}, initial_, &memory_);
+  eras_.emplace_back(Span{.called = Span::before_all, .returned = Span::before_all}, initial_, &memory_);
   looks_left_ = 100'000 + 64 * std::uint64_t{key_.operations.size()};
   return true;
 }
@@ -176,7 +176,7 @@ bool Orderer::initial_fits(const AppendRead& read) const {
 Era& Orderer::era_of_put(std::uint32_t put) {
   if (era_of_[put] == 0) {
     era_of_[put] = static_cast<std::uint32_t>(eras_.size());
-    eras_.emplace_back(false, puts_[put], puts_.value(puts_.value_of(put)), &memory_);
+    eras_.emplace_back(puts_[put], source_value(put), &memory_);
   }
   return eras_[era_of_[put]];
 }

@@ -19,7 +19,6 @@ class StringValues final : public AppendValues {
       : vocabulary_(vocabulary), appended_(vocabulary, appended, memory), puts_(vocabulary, puts, memory) {}
 
   std::size_t length(Atom value) const override { return text_of(vocabulary_, value).size(); }
-  std::size_t appended_length(Atom value) const override { return length(value); }
   bool starts_with(Atom whole, Atom part) const override {
     return text_of(vocabulary_, whole).starts_with(text_of(vocabulary_, part));
   }
@@ -47,7 +46,6 @@ class ListValues final : public AppendValues {
   }
 
   std::size_t length(Atom value) const override { return list(value).size(); }
-  std::size_t appended_length(Atom) const override { return 1; }
   bool starts_with(Atom whole, Atom part) const override {
     const List &longer = list(whole), &shorter = list(part);
     return shorter.size() <= longer.size() && std::equal(shorter.begin(), shorter.end(), longer.begin());

@@ -26,7 +26,6 @@ class AppendValues {
 
   virtual ~AppendValues() = default;
   virtual std::size_t length(Atom value) const = 0;
-  virtual std::size_t appended_length(Atom value) const = 0;  // how much longer a value becomes when this is appended
   virtual bool starts_with(Atom whole, Atom part) const = 0;  // `part` may be longer than `whole`
   // Which appended value follows the first `from` of `whole`.
   virtual Match match(Atom whole, std::size_t from) const = 0;

@@ -8,7 +8,6 @@
 #include "checker/linearizability/rounds.h"
 
 namespace ordeal::checker {
-namespace {}  // namespace
 
 OngoingCollection::OngoingCollection(const Vocabulary& vocabulary, const LinearizableOptions& options,
                                      const CollectionOptions& which)

@@ -71,7 +71,7 @@ class Walk {
         budget_(budget),
         options_(options),
         open_(outline),
-        ask_(open_, options.unlimited) {}
+        ask_(open_) {}
 
   FrontierResult run();
 
@@ -200,7 +200,7 @@ void Walk<Words>::take_optional(const Configuration& c, std::uint32_t number) {
     Configuration child = c;
     child.state = k.makes;
     child.duties = in_block;
-    if (!options_.unlimited) child.used[k.word] += std::uint64_t{1} << k.shift;
+    child.used[k.word] += std::uint64_t{1} << k.shift;
     if (k.needs == no_state) child.hideable |= open_.writes() & ~child.linearized;
     finish(child, c.state, true);
   }

@@ -13,9 +13,8 @@
 // Options for histories where the set becomes too large:
 //   - `width` bounds the set. The most promising configurations are kept, as in a beam search. One that reaches the end
 //     still proves that there is a linearization.
-//   - `unlimited` lets optional operations happen any number of times, and `merge` replaces several configurations by
-//     one that can do at least as much. Then more is possible than in reality, so only an empty set proves something:
-//     that there is no linearization.
+//   - `merge` replaces several configurations by one that can do at least as much. Then more is possible than in
+//     reality, so only an empty set proves something: that there is no linearization.
 //   - `begin_behind` starts in the middle, with every configuration that could be there. If that set becomes empty, the
 //     place where other walks got stuck is a wall, and nothing long before it needs to be searched.
 //   - `go_back` lays the configurations beyond `width` aside, and returns to them when the others have failed. With a
@@ -48,7 +47,6 @@ struct FrontierMemory {
 struct FrontierOptions {
   std::size_t width = 64;  // the largest number of configurations
   bool may_drop = true;    // false: give up if there are more
-  bool unlimited = false;
   // Instead of dropping configurations, replace several by one that can do whatever they can.
   bool merge = false;
   // Instead of dropping configurations, lay those beyond `width` aside, and go back to them when the others have
@@ -80,7 +78,7 @@ struct FrontierEnd {
 
 struct FrontierResult {
   enum class End : std::uint8_t {
-    reached_the_end,  // linearizable, unless `unlimited` or `merged` was in effect
+    reached_the_end,  // linearizable, unless `merged`
     empty,            // not linearizable, unless `dropped`
     too_wide,      // a bound was reached: `width` without `may_drop`, `steps_a_return`, `steps_in_vain` or `end_behind`
     exceeded,      // the budget ended

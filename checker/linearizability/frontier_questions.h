@@ -11,13 +11,10 @@ class FrontierQuestions {
  public:
   using Configuration = FrontierConfiguration<Words>;
 
-  // `unlimited`: optional operations may happen any number of times.
-  FrontierQuestions(const OpenOperations& open, bool unlimited) : open_(open), unlimited_(unlimited) {}
+  explicit FrontierQuestions(const OpenOperations& open) : open_(open) {}
 
   // Whether an operation of this class was called that the configuration has not used.
-  bool has_left(const Outline::Class& k, const Configuration& c) const {
-    return unlimited_ ? k.called > 0 : c.used_of(k) < k.called;
-  }
+  bool has_left(const Outline::Class& k, const Configuration& c) const { return c.used_of(k) < k.called; }
   // Whether an optional operation that needs the state was called and is unused.
   bool optional_needer_called(StateId state, const Configuration& c) const {
     return any_needer(state, [&](const Outline::Class& k) { return has_left(k, c); });
@@ -36,8 +33,7 @@ class FrontierQuestions {
   // `now` is the position of the present return.
   bool may_be_looked_at(StateId state, const Configuration& c, std::uint32_t now) const {
     return open_.outline().last_forbidding_return > now || someone_needs(state, c) ||
-           any_needer(state,
-                      [&](const Outline::Class& k) { return unlimited_ ? k.total > 0 : c.used_of(k) < k.total; });
+           any_needer(state, [&](const Outline::Class& k) { return c.used_of(k) < k.total; });
   }
   // Whether an operation that was already called would look at the state.
   bool worth_making(StateId state, const Configuration& c) const {
@@ -61,14 +57,13 @@ class FrontierQuestions {
     if constexpr (Words > 0) {
       const auto& classes = open_.outline().classes;
       for (std::uint32_t i = open_.row(state).first_maker; i != Outline::none; i = classes[i].next_maker) {
-        if (unlimited_ || c.used_of(classes[i]) < classes[i].total) return true;
+        if (c.used_of(classes[i]) < classes[i].total) return true;
       }
     }
     return false;
   }
 
   const OpenOperations& open_;
-  bool unlimited_;
 };
 
 }  // namespace ordeal::checker

@@ -43,11 +43,9 @@ class Stages : public testing::TestWithParam<StageCase> {};
 
 TEST_P(Stages, NeverContradictTheBruteForce) {
   constexpr int histories = fewer_if_sanitized(150'000);
-  std::array<Stage, 13> stages = {{{"exact", {.width = 4096, .may_drop = false}},
+  std::array<Stage, 11> stages = {{{"exact", {.width = 4096, .may_drop = false}},
                                    {"beam of one", {.width = 1}},
                                    {"beam of two", {.width = 2}},
-                                   {"unlimited", {.width = 4096, .may_drop = false, .unlimited = true}},
-                                   {"narrow and unlimited", {.width = 1, .may_drop = true, .unlimited = true}},
                                    {"without foresight", {.width = 4096, .may_drop = false, .look_ahead = false}},
                                    {"merged into one", {.width = 1, .may_drop = false, .merge = true}},
                                    {"merged into two", {.width = 2, .may_drop = false, .merge = true}},
@@ -76,7 +74,7 @@ TEST_P(Stages, NeverContradictTheBruteForce) {
       const FrontierResult result = walk_frontier(outline, shelves, budget, stage.options);
       stage.dropped += result.dropped ? 1 : 0;
       stage.merged += result.merged ? 1 : 0;
-      const bool exact = !stage.options.unlimited && !result.merged;
+      const bool exact = !result.merged;
       if (result.end == End::reached_the_end && exact) {
         ASSERT_TRUE(*twin) << stage.name << "\n" << text_of(history);
         ++stage.said_yes;
@@ -84,7 +82,7 @@ TEST_P(Stages, NeverContradictTheBruteForce) {
         ASSERT_FALSE(*twin) << stage.name << "\n" << text_of(history);
         ++stage.said_no;
         stage.refuted_merged += result.merged ? 1 : 0;
-        if (!exact && !result.foresaw && !stage.options.unlimited) {
+        if (!exact && !result.foresaw) {
           const std::uint64_t event = key.event_indices[result.reached];
           ASSERT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false)
               << stage.name << "\n"
@@ -104,23 +102,21 @@ TEST_P(Stages, NeverContradictTheBruteForce) {
         << text_of(history);
   }
   EXPECT_EQ(stages[0].said_yes + stages[0].said_no, histories);
-  EXPECT_EQ(stages[5].said_yes + stages[5].said_no, histories);
-  EXPECT_EQ(stages[5].located, stages[5].said_no);
-  EXPECT_EQ(stages[8].said_yes + stages[8].said_no, histories);
-  EXPECT_EQ(stages[9].said_yes + stages[9].said_no, histories);
-  EXPECT_EQ(stages[9].located, stages[9].said_no);
+  EXPECT_EQ(stages[3].said_yes + stages[3].said_no, histories);
+  EXPECT_EQ(stages[3].located, stages[3].said_no);
+  EXPECT_EQ(stages[6].said_yes + stages[6].said_no, histories);
+  EXPECT_EQ(stages[7].said_yes + stages[7].said_no, histories);
+  EXPECT_EQ(stages[7].located, stages[7].said_no);
   EXPECT_GT(stages[1].said_yes, histories / 20);
   EXPECT_GT(stages[2].said_yes, stages[1].said_yes - histories / 100);
-  EXPECT_GT(stages[3].said_no, histories / 20);
-  EXPECT_EQ(stages[10].said_yes + stages[11].said_yes, 0);
+  EXPECT_EQ(stages[8].said_yes + stages[9].said_yes, 0);
   if (GetParam().model == ModelName::cas_register) {
     EXPECT_GT(stages[1].dropped, histories / 1000);
-    EXPECT_GT(stages[4].dropped, histories / 1000);
-    EXPECT_GT(stages[6].merged, histories / 1000);
-    EXPECT_GT(stages[7].merged, 0);
-    EXPECT_GT(stages[6].refuted_merged, 0);
-    EXPECT_GT(stages[10].refuted_merged, histories / 100);
-    EXPECT_GT(stages[11].refuted_merged, histories / 100);
+    EXPECT_GT(stages[4].merged, histories / 1000);
+    EXPECT_GT(stages[5].merged, 0);
+    EXPECT_GT(stages[4].refuted_merged, 0);
+    EXPECT_GT(stages[8].refuted_merged, histories / 100);
+    EXPECT_GT(stages[9].refuted_merged, histories / 100);
   }
 }
 

@@ -76,7 +76,6 @@ class Check {
       if (must_stop(bytes, round.last)) break;
       if (options_.progress) options_.progress(operations_, operations_);
     }
-    stream.finish();
     keys_ = stream.keys();
     if (!stopped_) collection_ = early.finish(stream);
     for (const UndecidedKey& key : stream.undecided()) {

@@ -138,11 +138,11 @@ class Portfolio {
     result_.configurations += walk.configurations;
     result_.bytes = std::max(result_.bytes, walk.bytes);
     result_.exceeded = walk.exceeded;
-    if (!options.unlimited && !walk.merged) result_.reached = std::max(result_.reached, walk.reached);
+    if (!walk.merged) result_.reached = std::max(result_.reached, walk.reached);
     if (options.go_back) stuck_ = {.returns = walk.returns, .steps = steps_before - budget_.steps_left()};
     switch (walk.end) {
       case FrontierResult::End::reached_the_end:
-        if (options.unlimited || walk.merged) return false;
+        if (walk.merged) return false;
         result_.answer = Answer::linearizable;
         return true;
       case FrontierResult::End::empty:

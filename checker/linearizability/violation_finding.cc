@@ -67,9 +67,9 @@ void conclude_violation(EventSource& source, const LinearizableOptions& options,
   const auto at = std::lower_bound(key.event_indices.begin(), key.event_indices.end(), place.event);
   const auto position = static_cast<std::uint32_t>(at - key.event_indices.begin());
   const Operation& refused = operations[key.prepared[returning_at(key, position)].source];
-  JudgedWitness judged = make_witness(key, position, own, {.verdict_steps = place.steps, .in_part = found->in_part});
-  judged.witness.prefix_operations = found->calls;
-  if (judged.confirmed == false) {
+  Witness witness = make_witness(key, position, own, {.verdict_steps = place.steps, .in_part = found->in_part});
+  witness.prefix_operations = found->calls;
+  if (witness.confirmed == false) {
     finding.verdict = Verdict::unknown;
     finding.summary = fmt::format(
         "an engine refuses {} of {} at event {}, but trying every order does not: a bug of "
@@ -79,10 +79,10 @@ void conclude_violation(EventSource& source, const LinearizableOptions& options,
     finding.verdict = Verdict::invalid;
     finding.summary = fmt::format("not linearizable: {}, {} (event {}) cannot be linearized",
                                   name_of(refused.call->key), describe(refused), place.event);
-    finding.details.push_back(judged.confirmed ? "confirmed by trying every order of the operations that matter"
-                                               : "too many operations matter to try every order of them");
+    finding.details.push_back(witness.confirmed ? "confirmed by trying every order of the operations that matter"
+                                                : "too many operations matter to try every order of them");
   }
-  finding.witness = std::move(judged.witness);
+  finding.witness = std::move(witness);
 }
 
 }  // namespace ordeal::checker

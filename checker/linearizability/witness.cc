@@ -47,7 +47,7 @@ class WitnessMaker {
     if (scope.in_part && key.model->name == ModelName::kv_revisions) store_.emplace(key);
   }
 
-  JudgedWitness make() {
+  Witness make() {
     find_core();
     Witness witness{.key = refused_.call->key, .call = *refused_.call, .completion = *refused_.completion};
     budget_.limit_steps(steps_ / 4);
@@ -65,8 +65,7 @@ class WitnessMaker {
     witness.blocks = contradicting_blocks(key_, position_, core_);
     witness.confirmed = confirmed(operations);
     witness.explanation = explain(key_, position_, core_, witness);
-    const std::optional<bool> agreed = witness.confirmed;
-    return {.witness = std::move(witness), .confirmed = agreed};
+    return witness;
   }
 
  private:
@@ -152,8 +151,8 @@ class WitnessMaker {
 
 }  // namespace
 
-JudgedWitness make_witness(KeyHistory& key, std::uint32_t position, const LinearizableOptions& options,
-                           const WitnessScope& scope) {
+Witness make_witness(KeyHistory& key, std::uint32_t position, const LinearizableOptions& options,
+                     const WitnessScope& scope) {
   return WitnessMaker(key, position, options, scope).make();
 }
 

@@ -32,19 +32,15 @@ std::string where_it_begins(const KeyHistory& key, const Core& core);
 // before the other (the zones of Gibbons and Korach).
 std::optional<Contradiction> contradicting_blocks(const KeyHistory& key, std::uint32_t position, const Core& core);
 
-// The complete witness, except for Witness::prefix_operations, which needs the whole history. `confirmed`: whether
-// brute force and second opinion agree that the core is contradictory; nullopt: it has too many operations for both.
-struct JudgedWitness {
-  Witness witness;
-  std::optional<bool> confirmed = {};
-};
 struct WitnessScope {
   // The search steps that the verdict took. The witness may take about as many; whatever is not small or confirmed by
   // then is shown as it is.
   std::uint64_t verdict_steps = 0;
   bool in_part = false;  // the operations are only those that an engine named as contradictory
 };
-JudgedWitness make_witness(KeyHistory& key, std::uint32_t position, const LinearizableOptions& options,
-                           const WitnessScope& scope = {});
+// The complete witness, except for Witness::prefix_operations, which needs the whole history. Witness::confirmed tells
+// whether brute force and second opinion agree that the core is contradictory; nullopt: it is too large for both.
+Witness make_witness(KeyHistory& key, std::uint32_t position, const LinearizableOptions& options,
+                     const WitnessScope& scope = {});
 
 }  // namespace ordeal::checker

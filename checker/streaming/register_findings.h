@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "checker/atom.h"
 #include "checker/vocabulary.h"
 
 namespace ordeal::checker {
@@ -15,19 +14,18 @@ namespace ordeal::checker {
 // The contradiction found on one key.
 struct StreamViolation {
   enum class Kind : std::uint8_t {
-    never_written,  // `value` was read, or expected by a cas, but nobody had written it
-    overwritten,    // `value` was read, or expected by a cas, but had been replaced for good before the call
-    two_values,     // operations on `value` and on `other` would each have to precede the other
-    chain,          // `value` was read after a cas had replaced it
-    two_cas,        // two cas took effect that both expect `value`
+    never_written,  // a value was read, or expected by a cas, but nobody had written it
+    overwritten,    // a value was read, or expected by a cas, but had been replaced for good before the call
+    two_values,     // operations on two values would each have to precede the other
+    chain,          // a value was read after a cas had replaced it
+    two_cas,        // two cas took effect that both expect the same value
     cas_cycle,      // cas that each wait for another one's value
-    failed_cas,     // a cas saw another value than `value`, although nothing can have replaced that
+    failed_cas,     // a cas saw another value than it expected, although nothing can have replaced that
   };
   Kind kind = Kind::never_written;
   KeyId key = no_key;
-  std::uint64_t event = 0;  // Event::index of the completion that ends the shortest failing prefix
-  std::uint64_t call = 0;   // Event::index of its call
-  Atom value = {}, other = Atom::absent();
+  std::uint64_t event = 0;                 // Event::index of the completion that ends the shortest failing prefix
+  std::uint64_t call = 0;                  // Event::index of its call
   std::vector<std::uint64_t> events = {};  // calls or completions of the operations that contradict each other
 };
 

@@ -83,11 +83,7 @@ void RegisterKeys::see(Key& key, KeyId id, Atom value, Moment called) {
 // For a read of a value whose chain had gone on before the read was called.
 void RegisterKeys::violate_chain(Key& key, KeyId id, StageId found) {
   const Stage& stage = table_[found];
-  violate(key, {.kind = StreamViolation::Kind::chain,
-                .key = id,
-                .value = stage.value,
-                .other = table_[block_of(found).tail].value,
-                .events = {stage.written, stage.next_return}});
+  violate(key, {.kind = StreamViolation::Kind::chain, .key = id, .events = {stage.written, stage.next_return}});
 }
 
 // For a value that a cas wrote: follows its chain back to a value that was seen, or to a plain write.
@@ -111,8 +107,6 @@ void RegisterKeys::see_chain(Key& key, StageId id, Moment called) {
     if (is_seen && block_of(before).tail == before) break;
     violate(key, {.kind = is_seen ? StreamViolation::Kind::two_cas : StreamViolation::Kind::cas_cycle,
                   .key = key_id,
-                  .value = table_[before].value,
-                  .other = table_[at].value,
                   .events = {table_[before].written, table_[before].next_return, table_[at].written}});
     return;
   }
@@ -159,7 +153,6 @@ void RegisterKeys::check_raised(Key& key, StageId id, Moment called) {
   if (key.dead_call > block.first_return) {
     violate(key, {.kind = StreamViolation::Kind::two_values,
                   .key = stage.key,
-                  .value = stage.value,
                   .events = {stage.written, block.first_return, called, key.dead_call}});
     return;
   }
@@ -173,8 +166,6 @@ void RegisterKeys::check_raised(Key& key, StageId id, Moment called) {
   violate(key,
           {.kind = StreamViolation::Kind::two_values,
            .key = stage.key,
-           .value = stage.value,
-           .other = its.value,
            .events = {stage.written, block.first_return, called, its.written, other.first_return, other.last_call}});
 }
 
@@ -205,10 +196,7 @@ void RegisterKeys::forbid(Key& key, KeyId id, Atom value, Moment called) {
     }
   }
   if (candidates == 0) {
-    violate(key, {.kind = StreamViolation::Kind::failed_cas,
-                  .key = id,
-                  .value = value,
-                  .events = {stage.written, stage.first_return}});
+    violate(key, {.kind = StreamViolation::Kind::failed_cas, .key = id, .events = {stage.written, stage.first_return}});
   } else if (candidates > 1) {
     give_up(id, "a failed cas that several values may have made fail");
   } else if (table_[candidate].is_seen()) {
@@ -223,19 +211,15 @@ void RegisterKeys::violate_missing(Key& key, KeyId id, Atom value, Moment called
   // If the value is still found, it was not dropped: its write only comes after this event.
   const bool was_written = key.written.contains(value) && find(key, id, value) == no_stage;
   StreamViolation violation{
-      .kind = was_written ? StreamViolation::Kind::overwritten : StreamViolation::Kind::never_written,
-      .key = id,
-      .value = value};
-  if (violation.kind == StreamViolation::Kind::overwritten) {
+      .kind = was_written ? StreamViolation::Kind::overwritten : StreamViolation::Kind::never_written, .key = id};
+  if (was_written) {
     violation.events = {key.dead_call};
     Moment last = key.dead_call;
     for (const StageId stage : key.values) {
       const Block block = block_of(stage);
       if (block.first_return > called || block.last_call < last) continue;
       last = block.last_call;
-      const Stage& its = table_[block.tail];
-      violation.other = its.value;
-      violation.events = {its.written, block.first_return, block.last_call};
+      violation.events = {table_[block.tail].written, block.first_return, block.last_call};
     }
   }
   violate(key, std::move(violation));

@@ -26,14 +26,13 @@ RegisterStream::RegisterStream(Vocabulary& vocabulary, const LinearizableOptions
 }
 
 void RegisterStream::add(std::span<const CompactEvent> events) {
-  assert(!finished_);
   for (PairedEvents& paired : paired_) paired.clear();
   pair(events, paired_);
   for (std::size_t i = 0; i < shares_.size(); ++i) check(i, paired_);
 }
 
 void RegisterStream::pair(std::span<const CompactEvent> events, PairedShares& paired) {
-  assert(!finished_ && paired.size() == shares_.size());
+  assert(paired.size() == shares_.size());
   pairing_.add(events, paired);
 }
 

@@ -3,7 +3,6 @@
 //
 //   RegisterStream stream(vocabulary, options);
 //   while (!(events = source.next()).empty()) stream.add(events);
-//   stream.finish();
 //
 // For register and cas-register histories in which the values written to each key are unique. It is exact: if it
 // reports neither a violation nor "undecided" for a key, that key is linearizable, and a violation comes with the event
@@ -39,12 +38,10 @@ class RegisterStream {
   RegisterStream(Vocabulary& vocabulary, const LinearizableOptions& options, StreamLimits limits = {},
                  std::size_t shares = 1);
 
-  // Throws MalformedHistory like pair_operations.
+  // Throws MalformedHistory like pair_operations. Verdicts are about the events so far. At the end of the history
+  // nothing is left to check, since whatever is still open may or may not have taken effect.
   void add(std::span<const CompactEvent> events);
   void add(const CompactEvent& event) { add({&event, 1}); }
-  // Must be called at the end of the history. Nothing more has to be checked, since whatever is still open may or may
-  // not have taken effect. Before that, a verdict is about the events so far.
-  void finish() { finished_ = true; }
 
   // The two halves of add(). pair() adds to `paired`.
   void pair(std::span<const CompactEvent> events, PairedShares& paired);
@@ -67,7 +64,6 @@ class RegisterStream {
   Pairing pairing_;
   std::vector<RegisterKeys> shares_;
   PairedShares paired_;  // used by add()
-  bool finished_ = false;
 };
 
 }  // namespace ordeal::checker

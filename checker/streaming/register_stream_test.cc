@@ -44,7 +44,6 @@ Answer streamed(const History& history, const LinearizableOptions& options = {},
   for (std::size_t i = 0; i < events.size(); i += batch) {
     stream.add(std::span(events).subspan(i, std::min(batch, events.size() - i)));
   }
-  stream.finish();
   Answer answer;
   if (!stream.violations().empty()) answer.violation = stream.violations()[0].event;
   if (!stream.undecided().empty()) answer.undecided = stream.undecided()[0].reason;
