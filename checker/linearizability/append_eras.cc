@@ -31,6 +31,13 @@ std::uint32_t ByValue::called_before(std::uint32_t number, std::int64_t time) co
   return static_cast<std::uint32_t>(found - begin);
 }
 
+std::uint32_t ByValue::returned_before(std::uint32_t from, std::uint32_t end, std::int64_t time) const {
+  const auto begin = operations_.begin();
+  const auto found = std::partition_point(begin + from, begin + end,
+                                          [&](const Grouped& operation) { return operation.last_return_until < time; });
+  return static_cast<std::uint32_t>(found - begin);
+}
+
 // Blocks with f < s, sorted by f, must not overlap, and no other block may lie within one of them.
 bool can_be_ordered(std::span<Zone> zones) {
   const auto middle =

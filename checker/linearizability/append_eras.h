@@ -44,6 +44,8 @@ class ByValue {
   std::uint32_t begin_of(std::uint32_t number) const { return begins_[number]; }
   std::uint32_t end_of(std::uint32_t number) const { return begins_[number + 1]; }  // ... and the end of its group
   std::uint32_t called_before(std::uint32_t number, std::int64_t time) const;  // the end of those called before `time`
+  // Within a part of one group: the end of the first operations, which all returned before `time`.
+  std::uint32_t returned_before(std::uint32_t from, std::uint32_t end, std::int64_t time) const;
   // Of the operations with the same value: the last return up to this one, and the first return from this one on.
   std::int64_t last_return_until(std::uint32_t operation) const { return operations_[operation].last_return_until; }
   std::int64_t first_return_from(std::uint32_t operation) const { return operations_[operation].first_return_from; }

@@ -10,10 +10,6 @@ namespace {
 
 using Answer = OrderResult::Answer;
 
-std::string_view text_of(const Vocabulary& vocabulary, Atom atom) {
-  return *vocabulary.named(atom).get_if<std::string>();
-}
-
 // Whether no operations overlap and every outcome is known.
 bool is_a_sequence(const OrderQuestion& question) {
   std::uint32_t last_return = 0;

@@ -286,16 +286,7 @@ std::uint32_t Orderer::earliest_candidate(const Era::Piece& piece, const Span& w
   std::uint32_t& first_free = first_free_[piece.appended];
   const std::uint32_t end = appends_.end_of(piece.appended);
   while (first_free < end && taken_[first_free]) ++first_free;
-  // All before `low` had returned before the window.
-  std::uint32_t low = first_free, high = end;
-  while (low < high) {
-    const std::uint32_t middle = low + (high - low) / 2;
-    if (appends_.last_return_until(middle) < window.called) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
+  const std::uint32_t low = appends_.returned_before(first_free, end, window.called);
   std::uint32_t best = nothing;
   count = 0;
   for (std::uint32_t i = low; i < end && appends_[i].called <= window.returned && count < most; ++i) {

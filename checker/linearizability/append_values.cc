@@ -8,10 +8,6 @@ namespace {
 
 constexpr std::uint32_t nothing = AppendValues::nothing;
 
-std::string_view text_of(const Vocabulary& vocabulary, Atom atom) {
-  return *vocabulary.named(atom).get_if<std::string>();
-}
-
 class StringValues final : public AppendValues {
  public:
   StringValues(const Vocabulary& vocabulary, std::span<const Atom> appended, std::span<const Atom> puts,

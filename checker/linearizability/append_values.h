@@ -14,6 +14,11 @@
 
 namespace ordeal::checker {
 
+// The atom must stand for a string.
+inline std::string_view text_of(const Vocabulary& vocabulary, Atom atom) {
+  return *vocabulary.named(atom).get_if<std::string>();
+}
+
 class AppendValues {
  public:
   struct Match {

@@ -14,6 +14,10 @@ Budget::Exceeded over_a_limit(const LinearizableOptions& options, std::size_t by
   return Budget::Exceeded::nothing;
 }
 
+bool is_out_of_time(const LinearizableOptions& options) {
+  return (options.cancelled && options.cancelled()) || (options.elapsed && options.elapsed() > options.time_limit);
+}
+
 std::string in_words(Budget::Exceeded exceeded, const LinearizableOptions& options) {
   switch (exceeded) {
     case Budget::Exceeded::time:

@@ -66,6 +66,8 @@ class Budget {
 
 // The same question for a check that holds `bytes` outside of any search.
 Budget::Exceeded over_a_limit(const LinearizableOptions& options, std::size_t bytes);
+// Whether the check was interrupted or has reached its time limit.
+bool is_out_of_time(const LinearizableOptions& options);
 
 // "the time limit of 20 s was reached", and how to allow more.
 std::string in_words(Budget::Exceeded exceeded, const LinearizableOptions& options);

@@ -24,16 +24,13 @@ OngoingCollection::OngoingCollection(const Vocabulary& vocabulary, const Lineari
 
 // A read that ended as info tells nothing, nor does a failed operation, unless it is a cas that observes the value.
 OngoingCollection::Kinds OngoingCollection::kinds_of(const Model& model, const LinearizableOptions& options) {
+  using enum KeyOperation::Kind;
   const bool observes = model.has_cas && options.failed_cas != FailedCas::ignored;
-  const KeyOperation::Kind failed_cas = observes ? KeyOperation::Kind::forbids : KeyOperation::Kind::nothing;
+  const KeyOperation::Kind failed_cas = observes ? forbids : nothing;
   const std::array<KeyOperation::Kind, 4> by_effect[] = {
-      {KeyOperation::Kind::steps, KeyOperation::Kind::steps, KeyOperation::Kind::steps, KeyOperation::Kind::steps},
-      {KeyOperation::Kind::nothing, KeyOperation::Kind::needs, KeyOperation::Kind::nothing,
-       KeyOperation::Kind::nothing},
-      {KeyOperation::Kind::nothing, KeyOperation::Kind::makes, KeyOperation::Kind::nothing, KeyOperation::Kind::makes},
-      {KeyOperation::Kind::nothing, KeyOperation::Kind::cas, failed_cas, KeyOperation::Kind::cas},
-      {KeyOperation::Kind::nothing, KeyOperation::Kind::argument, KeyOperation::Kind::nothing,
-       KeyOperation::Kind::argument},
+      // invoke, ok, fail, info
+      {steps, steps, steps, steps},    {nothing, needs, nothing, nothing},     {nothing, makes, nothing, makes},
+      {nothing, cas, failed_cas, cas}, {nothing, argument, nothing, argument},
   };
   Kinds kinds;
   Verb f = 0;

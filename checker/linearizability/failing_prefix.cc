@@ -8,11 +8,7 @@ namespace ordeal::checker {
 
 std::optional<std::uint32_t> first_failing_return(const Problem& problem, Budget& budget, SearchWorkspace& workspace,
                                                   std::uint32_t reached, std::uint32_t below) {
-  std::vector<std::uint32_t> returns;
-  for (const PreparedOperation& operation : problem.operations) {
-    if (!operation.optional()) returns.push_back(operation.returned);
-  }
-  std::sort(returns.begin(), returns.end());
+  const std::vector<std::uint32_t> returns = sorted_returns(problem.operations);
   const auto index_of = [&](std::uint32_t position) {
     const auto found = std::lower_bound(returns.begin(), returns.end(), position);
     return static_cast<std::size_t>(found - returns.begin());

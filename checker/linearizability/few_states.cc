@@ -1,6 +1,6 @@
 #include "checker/linearizability/few_states.h"
 
-#include <algorithm>
+#include <utility>
 
 namespace ordeal::checker {
 
@@ -8,7 +8,7 @@ Problem FewStates::problem(KeyHistory& key, std::vector<PreparedOperation> opera
   operations_ = std::move(operations);
   Problem problem = key.problem(operations_);
   problem.initial = initial;
-  if (std::any_of(operations_.begin(), operations_.end(), [](const auto& o) { return o.transforms; })) return problem;
+  if (any_transforms(operations_)) return problem;
   seen_.clear();
   number_of_.resize(key.known_states.size(), no_state);
   const auto number = [&](StateId& state) {

@@ -1,23 +1,11 @@
 // The rules that keep the frontier small, and why each loses no linearization. `o` is the required operation whose
 // return comes next. The steps that are taken for one return are a block.
 //
-//  1. Just in time (Lowe 2017). Steps are only taken when o returns without being linearized, and they end with o. A
-//     step after o can as well wait for a later return: an operation that is open now and is not o will still be open
-//     then.
-//  2. Eager observers. An open operation that never changes the state is linearized as soon as the state suits it.
-//  3. Hiding. When a write overwrites the state, every other open write could have happened just before it, unseen. So
-//     could an open write, in a state that it would only write again. Such a write is `hideable`: when it returns it
-//     may count as done. So the subsets of overwritten writes need not be tried one by one.
-//       W1 open, W2 open, read -> 2 returns: {state 2, W2 done, W1 hideable}, and no configuration with W1 done.
-//  4. Justified steps. A write other than o, or an optional operation, is only taken if something that looks at its
-//     state follows directly: an observer that sees it, or a cas that needs it (the duty `must_look`). If nothing did,
-//     an overwriting operation would follow in the same block, since the block ends with o. That hides the write (rule
-//     3), and an optional operation can be left out: nobody saw it, and whatever it hid the overwriting one hides as
-//     well.
-//  5. A hideable o is only linearized if somebody may still look at its state; otherwise hiding it is as good.
-//  6. Dead states. A state is not left for good while a required operation still needs it. (This is the only rule that
-//     sees a failure before it happens; `look_ahead` turns it on.)
-//  7. Equal optional operations are used in the order of their calls, so only their number matters.
+// Rules 1 to 7 are stated and justified in depth_first.cc. Here its total operations are the writes, and
+//  3. (Hiding) W1 open, W2 open, read -> 2 returns: {state 2, W2 done, W1 hideable}, and none with W1 done.
+//  4. (Justified steps) What follows is an observer that sees the state, or a cas that needs it (the duty `must_look`).
+//  6. (Dead states) This is the only rule that sees a failure before it happens; `look_ahead` turns it on.
+// The frontier has four more:
 //  8. Covering. X covers Y if both have the same state, X has no more duties, and X can do next all that Y can: the
 //     same cas are done; X has done every observer that Y has done, and no write that Y has not; the writes that only Y
 //     has done are hideable in X, and so is whatever is hideable in Y; and X has used no optional operation more often.
@@ -95,7 +83,7 @@ class Walk {
   void enter_block(const Configuration& c);
   void expand(const Configuration& c);
   void take(const Configuration& c, std::uint32_t slot);
-  void take_optional(const Configuration& c, std::uint32_t number);
+  void take_optional(const Configuration& c, std::uint32_t number);  // only if Words > 0
   void finish(Configuration& child, StateId before, bool needs_follower);
   void observe(Configuration& c) const;
   bool dead(StateId state, const Configuration& c) {
@@ -194,16 +182,14 @@ void Walk<Words>::take(const Configuration& c, std::uint32_t slot) {
 
 template <std::size_t Words>
 void Walk<Words>::take_optional(const Configuration& c, std::uint32_t number) {
-  if constexpr (Words > 0) {
-    const Outline::Class& k = outline_.classes[number];
-    if (!ask_.has_left(k, c) || !ask_.worth_making(k.makes, c)) return;
-    Configuration child = c;
-    child.state = k.makes;
-    child.duties = in_block;
-    child.used[k.word] += std::uint64_t{1} << k.shift;
-    if (k.needs == no_state) child.hideable |= open_.writes() & ~child.linearized;
-    finish(child, c.state, true);
-  }
+  const Outline::Class& k = outline_.classes[number];
+  if (!ask_.has_left(k, c) || !ask_.worth_making(k.makes, c)) return;
+  Configuration child = c;
+  child.state = k.makes;
+  child.duties = in_block;
+  child.used[k.word] += std::uint64_t{1} << k.shift;
+  if (k.needs == no_state) child.hideable |= open_.writes() & ~child.linearized;
+  finish(child, c.state, true);
 }
 
 template <std::size_t Words>
@@ -326,7 +312,7 @@ void Walk<Words>::begin_with_anything() {
     for (StateId state = 0; state < outline_.rows.size(); ++state) {
       now_.append({.linearized = open_.observers() | done, .hideable = open_.writes(), .state = state});
     }
-    done = (done - open_.cas()) & open_.cas();  // the next subset, by the usual trick with a borrow
+    done = (done - open_.cas()) & open_.cas();  // the next subset: the borrow passes over the other bits
   } while (done != 0);
 }
 
@@ -336,8 +322,7 @@ bool Walk<Words>::skip_return() {
   open_.pass_return();
   ++returns_;
   if (outline_.rows.size() > options_.width || is_far_enough()) return end(End::too_wide);
-  if (returns_ < options_.begin_behind || std::popcount(open_.cas()) > most_open_cas) return true;
-  begin_with_anything();
+  if (returns_ >= options_.begin_behind && std::popcount(open_.cas()) <= most_open_cas) begin_with_anything();
   return true;
 }
 

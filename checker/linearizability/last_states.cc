@@ -75,10 +75,6 @@ std::optional<Scope> end_of_one_order(KeyHistory& key, const std::vector<Prepare
   return scope;
 }
 
-bool any_steps(const std::vector<PreparedOperation>& operations) {
-  return std::any_of(operations.begin(), operations.end(), [](const auto& operation) { return operation.transforms; });
-}
-
 // Starts at one of the last operations that fixes the state; nullopt: none does.
 std::optional<Scope> from_the_middle(const KeyHistory& key, const std::vector<PreparedOperation>& operations,
                                      std::uint32_t most) {
@@ -104,7 +100,7 @@ std::optional<Scope> scope_of(KeyHistory& key, std::vector<PreparedOperation> op
           .operations = std::move(cropped->operations), .initial = cropped->initial, .cut = operations[i].called};
     }
   }
-  if (key.begins_in_the_middle || (any_steps(operations) && operations.size() > many_that_step)) {
+  if (key.begins_in_the_middle || (any_transforms(operations) && operations.size() > many_that_step)) {
     return from_the_middle(key, operations, many_that_step);
   }
   if (operations.size() > many && operations.size() <= most_in_full) {
@@ -122,7 +118,7 @@ std::optional<Scope> scope_of(KeyHistory& key, std::vector<PreparedOperation> op
 
 std::vector<SearchEnd> ends_in(KeyHistory& key, const Scope& scope, std::size_t limit, Budget& budget) {
   if (scope.one_of_many) budget.limit_steps(std::min(budget.steps_left(), steps_for_other_orders));
-  if (any_steps(scope.operations)) budget.limit_steps(std::min(budget.steps_left(), steps_that_step));
+  if (any_transforms(scope.operations)) budget.limit_steps(std::min(budget.steps_left(), steps_that_step));
   Problem problem = key.problem(scope.operations);
   problem.initial = scope.initial;
   return search(problem, budget, {.ends = limit, .exact_states = true}).ends;
@@ -150,11 +146,6 @@ std::string still_to_come(const KeyHistory& key, const std::vector<std::uint32_t
   if (open.size() > 1) names += (open.size() == 2 ? " and " : ", ") + describe(key.operations[open[1]]);
   if (open.size() > 2) names += fmt::format(" and {} more", open.size() - 2);
   return names + " may still take effect";
-}
-
-std::optional<StateId> after(KeyHistory& key, StateId state, std::uint32_t operation) {
-  const std::optional<Value> next = step(key.known_states[state], key.effects[operation]);
-  return next ? std::optional(key.known_states.id_of(*next)) : std::nullopt;
 }
 
 }  // namespace
@@ -191,8 +182,8 @@ std::vector<LastState> last_states(KeyHistory& key, std::uint32_t position, std:
   for (const SearchEnd& end : ends) {
     for (const std::uint32_t i : left_at(end)) {
       if (states.size() == limit) break;
-      const std::optional<StateId> next = after(key, end.state, i);
-      if (next) add(*next, fmt::format("if {} took effect", describe(key.operations[i])));
+      const StateId next = key.step(end.state, i);
+      if (next != no_state) add(next, fmt::format("if {} took effect", describe(key.operations[i])));
     }
   }
   return states;

@@ -24,10 +24,6 @@ using Exceeded = Budget::Exceeded;
 // this is less often than batches come, but often enough to keep the limits.
 constexpr std::size_t events_between_looks = 8192;
 
-std::string name_of(const std::optional<std::string>& key) {
-  return key ? "key " + *key : "the history";
-}
-
 class Check {
  public:
   Check(EventSource& source, const LinearizableOptions& options)
@@ -168,7 +164,7 @@ class Check {
     if (verdict.answer == Answer::unknown) {
       if (unknown_++ == 0) {
         unknown_reason_ = fmt::format("{}: {} after {} configurations ({} MiB), with {} operations, at event {}",
-                                      name_of(key_name(i)), in_words(verdict.exceeded, options_),
+                                      object_name(key_name(i)), in_words(verdict.exceeded, options_),
                                       verdict.configurations, verdict.bytes >> 20,
                                       collection_.objects[i].operations.operations.size(), event_at(verdict.reached));
       }

@@ -1,15 +1,13 @@
 #include "checker/linearizability/linearization.h"
 
-#include <algorithm>
+#include <utility>
 
 #include "checker/linearizability/depth_first.h"
 
 namespace ordeal::checker {
 
 std::optional<std::vector<std::uint32_t>> linearization(const Problem& problem, Budget& budget) {
-  const bool transforms = std::any_of(problem.operations.begin(), problem.operations.end(),
-                                      [](const PreparedOperation& operation) { return operation.transforms; });
-  if (!transforms) {
+  if (!any_transforms(problem.operations)) {
     std::vector<std::uint32_t> order = order_by_blocks(problem);
     if (!replay(problem, order)) return order;
   }

@@ -49,7 +49,6 @@ KeyHistory prepare(std::span<const Operation> operations, const LinearizableOpti
     PreparedOperation& operation = key.prepared[events[position].second / 2];
     const bool is_return = events[position].second % 2 == 1;
     (is_return ? operation.returned : operation.called) = position;
-    if (is_return) key.returns.push_back(position);
     const Operation& source = operations[operation.source];
     key.event_indices.push_back((is_return ? source.completion : source.call)->index);
   }
@@ -65,6 +64,19 @@ std::vector<PreparedOperation> prefix(std::span<const PreparedOperation> prepare
     out.push_back(operation);
   }
   return out;
+}
+
+std::vector<std::uint32_t> sorted_returns(std::span<const PreparedOperation> operations, std::uint32_t below) {
+  std::vector<std::uint32_t> returns;
+  for (const PreparedOperation& operation : operations) {
+    if (!operation.optional() && operation.returned < below) returns.push_back(operation.returned);
+  }
+  std::sort(returns.begin(), returns.end());
+  return returns;
+}
+
+bool any_transforms(std::span<const PreparedOperation> operations) {
+  return std::any_of(operations.begin(), operations.end(), [](const auto& operation) { return operation.transforms; });
 }
 
 }  // namespace ordeal::checker

@@ -81,7 +81,6 @@ struct KeyHistory final : Steps {
   std::span<const Operation> operations = {};     // in the order of their calls
   std::vector<FullEffect> effects = {};           // for each operation; empty for those that do not matter
   std::vector<PreparedOperation> prepared = {};   // those that matter, in the order of their calls
-  std::vector<std::uint32_t> returns = {};        // the positions at which a required operation returns, ascending
   std::vector<std::uint64_t> event_indices = {};  // Event::index for each position
   States known_states = {};
   StateId initial = 0;
@@ -104,5 +103,11 @@ KeyHistory prepare(std::span<const Operation> operations, const LinearizableOpti
 
 // The operations as of the first `cut` positions: those called later are left out, those that return later optional.
 std::vector<PreparedOperation> prefix(std::span<const PreparedOperation> prepared, std::uint32_t cut);
+
+// The positions before `below` at which a required operation returns, ascending.
+std::vector<std::uint32_t> sorted_returns(std::span<const PreparedOperation> operations,
+                                          std::uint32_t below = PreparedOperation::forever);
+
+bool any_transforms(std::span<const PreparedOperation> operations);
 
 }  // namespace ordeal::checker

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "checker/linearizability/budget.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -22,10 +24,6 @@ Rounds::Rounds(EventSource& source, const LinearizableOptions& options, Preparat
       preparation_(preparation) {}
 
 // Reading may block on a program that still writes the history. An interrupt then ends the round with what was read.
-bool Rounds::is_over_a_limit() const {
-  return (options_.cancelled && options_.cancelled()) || (options_.elapsed && options_.elapsed() > options_.time_limit);
-}
-
 void Rounds::read(Piece& piece) {
   piece.room.resize(events_of_a_round);
   piece.count = 0;
@@ -37,7 +35,7 @@ void Rounds::read(Piece& piece) {
       const std::size_t count = source_.next_into(std::span(piece.room).subspan(piece.count));
       piece.last = count == 0;
       piece.count += count;
-      if (piece.last || is_over_a_limit()) break;
+      if (piece.last || is_out_of_time(options_)) break;
     }
   } catch (...) {
     piece.failure = std::current_exception();

@@ -77,7 +77,6 @@ class Rounds {
   void read(Piece& piece);
   void prepare(Piece& piece, std::size_t side);
   void work(std::span<const Work> works);
-  bool is_over_a_limit() const;
 
   EventSource& source_;
   const LinearizableOptions& options_;

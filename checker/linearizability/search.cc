@@ -115,26 +115,33 @@ class Portfolio {
 
   // Optional, so it may take only as many steps as the verdict did.
   void look_for_first_failure() {
-    const FrontierOptions options{.width = 4096, .may_drop = false, .look_ahead = false};
-    const std::uint64_t steps_before = budget_.steps_left();
-    const std::uint64_t steps = std::min(std::uint64_t{1000} + result_.configurations, steps_before);
     if (!laid_out_) return;
-    budget_.limit_steps(steps);
-    const FrontierResult walk = walk_frontier(workspace_.outline, workspace_.frontier, budget_, options);
-    budget_.limit_steps(steps_before - (steps - budget_.steps_left()));
+    const FrontierResult walk =
+        walk_within(1000 + result_.configurations, {.width = 4096, .may_drop = false, .look_ahead = false});
     result_.reached = std::max(result_.reached, walk.reached);
     result_.reached_is_first_failure = walk.end == FrontierResult::End::empty;
   }
 
   static constexpr std::uint64_t unlimited = std::numeric_limits<std::uint64_t>::max();
 
-  // True: the search has ended.
-  bool walk(const FrontierOptions& options, std::uint64_t most_steps) {
+  // Lets `work` take at most so many of the budget's steps. Those that it does not take remain.
+  template <typename Work>
+  auto within(std::uint64_t most_steps, const Work& work) {
     const std::uint64_t steps_before = budget_.steps_left();
     const std::uint64_t steps = std::min(most_steps, steps_before);
     budget_.limit_steps(steps);
-    const FrontierResult walk = walk_frontier(workspace_.outline, workspace_.frontier, budget_, options);
+    auto result = work();
     budget_.limit_steps(steps_before - (steps - budget_.steps_left()));
+    return result;
+  }
+  FrontierResult walk_within(std::uint64_t most_steps, const FrontierOptions& options) {
+    return within(most_steps, [&] { return walk_frontier(workspace_.outline, workspace_.frontier, budget_, options); });
+  }
+
+  // True: the search has ended.
+  bool walk(const FrontierOptions& options, std::uint64_t most_steps) {
+    const std::uint64_t steps_before = budget_.steps_left();
+    const FrontierResult walk = walk_within(most_steps, options);
     result_.configurations += walk.configurations;
     result_.bytes = std::max(result_.bytes, walk.bytes);
     result_.exceeded = walk.exceeded;
@@ -164,11 +171,7 @@ class Portfolio {
   }
 
   bool search_deep(std::uint64_t most_steps) {
-    const std::uint64_t steps_before = budget_.steps_left();
-    const std::uint64_t steps = std::min(most_steps, steps_before);
-    budget_.limit_steps(steps);
-    SearchResult deep = search_depth_first(problem_, budget_);
-    budget_.limit_steps(steps_before - (steps - budget_.steps_left()));
+    SearchResult deep = within(most_steps, [&] { return search_depth_first(problem_, budget_); });
     deep.configurations += result_.configurations;
     deep.bytes = std::max(deep.bytes, result_.bytes);
     deep.reached = std::max(deep.reached, result_.reached);

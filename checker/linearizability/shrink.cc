@@ -133,8 +133,7 @@ class Shrinker {
     const StateId needed = operations_[culprit_].needs;
     std::size_t about_it = 0;
     for (const std::uint32_t i : core_.operations) about_it += is_about(i, needed) ? 1 : 0;
-    const bool appends = std::any_of(original_.begin(), original_.end(), [](const auto& o) { return o.transforms; });
-    if ((about_it > most_crops || appends) && crop_near_the_end()) return;
+    if ((about_it > most_crops || any_transforms(original_)) && crop_near_the_end()) return;
     for (std::size_t recent = 16; recent < core_.operations.size() / 2; recent *= 4) {
       const std::size_t begin = core_.operations.size() - recent;
       // A failed cas may look at any state, so if it were kept, all the relaxed writes would have to stay.

@@ -157,7 +157,7 @@ TEST(Shrink, FindsTheFewOperationsOfALongHistory) {
             c.distance),
         {});
     Budget budget = steps(4'000'000);
-    const std::uint32_t position = p.key.returns.back();
+    const std::uint32_t position = sorted_returns(p.key.prepared).back();
     const Core core = shrink(p.key, position, budget);
     EXPECT_LE(core.operations.size(), 20U) << budget.steps_left() << " steps left";
     if (core.operations.size() <= 20) expect_contradictory_and_minimal(p, core, position);
@@ -197,9 +197,9 @@ TEST(Shrink, CropsTheHistoryOfALock) {
   options.model = ModelName::mutex;
   Prepared p(history_of(text), options);
   Budget budget = steps(4'000'000);
-  const Core core = shrink(p.key, p.key.returns.back(), budget);
+  const Core core = shrink(p.key, sorted_returns(p.key.prepared).back(), budget);
   EXPECT_LE(core.operations.size(), 3U) << describe_all(p, core);
-  expect_contradictory_and_minimal(p, core, p.key.returns.back());
+  expect_contradictory_and_minimal(p, core, sorted_returns(p.key.prepared).back());
 }
 
 }  // namespace

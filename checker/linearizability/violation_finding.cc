@@ -28,21 +28,13 @@ std::size_t events_that_fit(const LinearizableOptions& options) {
 LinearizableOptions limits_of_the_witness(const LinearizableOptions& options) {
   LinearizableOptions own = options;
   own.elapsed = {};
-  const bool is_over =
-      (options.cancelled && options.cancelled()) || (options.elapsed && options.elapsed() > options.time_limit);
-  if (!is_over) {
-    own.cancelled = [&options] {
-      return (options.cancelled && options.cancelled()) || (options.elapsed && options.elapsed() > options.time_limit);
-    };
+  if (!is_out_of_time(options)) {
+    own.cancelled = [&options] { return is_out_of_time(options); };
   } else if (options.elapsed) {
     const auto end = options.elapsed() + std::min<std::chrono::nanoseconds>(options.time_limit / 20, longest_moment);
     own.cancelled = [&options, end] { return options.elapsed() > end; };
   }
   return own;
-}
-
-std::string name_of(const std::optional<std::string>& key) {
-  return key ? "key " + *key : "the history";
 }
 
 void say_without_witness(const ViolationPlace& place, Finding& finding) {
@@ -55,6 +47,10 @@ void say_without_witness(const ViolationPlace& place, Finding& finding) {
 }
 
 }  // namespace
+
+std::string object_name(const std::optional<std::string>& key) {
+  return key ? "key " + *key : "the history";
+}
 
 void conclude_violation(EventSource& source, const LinearizableOptions& options, const ViolationPlace& place,
                         Finding& finding) {
@@ -74,11 +70,11 @@ void conclude_violation(EventSource& source, const LinearizableOptions& options,
     finding.summary = fmt::format(
         "an engine refuses {} of {} at event {}, but trying every order does not: a bug of "
         "the checker; please report it with this history",
-        describe(refused), name_of(refused.call->key), place.event);
+        describe(refused), object_name(refused.call->key), place.event);
   } else {
     finding.verdict = Verdict::invalid;
     finding.summary = fmt::format("not linearizable: {}, {} (event {}) cannot be linearized",
-                                  name_of(refused.call->key), describe(refused), place.event);
+                                  object_name(refused.call->key), describe(refused), place.event);
     finding.details.push_back(witness.confirmed ? "confirmed by trying every order of the operations that matter"
                                                 : "too many operations matter to try every order of them");
   }

@@ -2,11 +2,17 @@
 
 #pragma once
 
+#include <optional>
+#include <string>
+
 #include "checker/event_source.h"
 #include "checker/linearizability/violation_events.h"
 #include "checker/linearizable.h"
 
 namespace ordeal::checker {
+
+// "key 7", or "the history" if it has no keys.
+std::string object_name(const std::optional<std::string>& key);
 
 // Fetches the events and makes the witness, within the check's limits. If the limits end that, the finding only says so
 // and where the violation is. If a limit had been reached before the violation was found, the witness may take a

@@ -84,6 +84,9 @@ class Zones {
   Moment returned(std::uint32_t i) const { return times_.returned(i); }
   bool optional(std::uint32_t i) const { return times_.optional(i); }
   const PreparedOperation& operation(std::uint32_t i) const { return problem_.operations[i]; }
+  StateId state_of(StageId stage) const {
+    return stages_[stage].writer == nobody ? problem_.initial : operation(stages_[stage].writer).makes;
+  }
 
   std::size_t bytes() const {
     return stages_.capacity() * sizeof(Stage) + of_state_.capacity() * sizeof(StageId) +
@@ -110,7 +113,7 @@ class Zones {
   StageId stage_made_by(std::uint32_t writer) const;
   StageId stage_needed_by(std::uint32_t reader);
   StageId forced_stage(std::uint32_t reader);
-  bool out_of_question(std::uint32_t writer, std::uint32_t reader) const;
+  bool out_of_question(StageId stage, std::uint32_t reader) const;
   void see(std::uint32_t operation);
   void link_chains();
   void sum_up_blocks();
@@ -118,7 +121,6 @@ class Zones {
   std::uint32_t operation_at(Moment moment) const;
   std::uint32_t who_saw(StageId stage) const;
   std::vector<std::uint32_t> extremes(const Block& block) const;
-  [[noreturn]] void contradict_blocks(const Block& a, const Block& b);
   [[noreturn]] void contradict_cycle();
 
   const Problem& problem_;
@@ -194,9 +196,6 @@ void Zones::collect_overwriting() {
   const auto return_of = [&](StageId stage) {
     return stages_[stage].writer == nobody ? before_all : returned(stages_[stage].writer);
   };
-  const auto state_of = [&](StageId stage) {
-    return stages_[stage].writer == nobody ? problem_.initial : operation(stages_[stage].writer).makes;
-  };
   for (StageId stage = 0; stage < stages_.size(); ++stage) others_.push_back(stage);
   std::sort(others_.begin(), others_.end(), [&](StageId a, StageId b) {  // by return; of_state_ is not needed for these
     return std::pair(return_of(a), a) > std::pair(return_of(b), b);
@@ -212,18 +211,15 @@ void Zones::collect_overwriting() {
   std::stable_sort(others_.begin(), others_.end(), [&](StageId a, StageId b) { return state_of(a) < state_of(b); });
 }
 
-bool Zones::out_of_question(std::uint32_t stage, std::uint32_t reader) const {
+// Whether the stage's writer is the reader itself, or was called only after the reader had returned.
+bool Zones::out_of_question(StageId stage, std::uint32_t reader) const {
   const std::uint32_t writer = stages_[stage].writer;
-  return overwritten_[stage] < called(reader) || (writer != nobody && called(writer) > returned(reader)) ||
-         writer == reader;
+  return writer != nobody && (called(writer) > returned(reader) || writer == reader);
 }
 
 // Which stage a read of a state with several writers must have seen, if that is certain.
 StageId Zones::forced_stage(std::uint32_t reader) {
   const StateId needed = operation(reader).needs;
-  const auto state_of = [&](StageId stage) {
-    return stages_[stage].writer == nobody ? problem_.initial : operation(stages_[stage].writer).makes;
-  };
   auto at = std::lower_bound(others_.begin(), others_.end(), needed,
                              [&](StageId stage, StateId state) { return state_of(stage) < state; });
   StageId found = no_stage;
@@ -244,8 +240,7 @@ StageId Zones::forced_stage(std::uint32_t reader) {
 StageId Zones::stage_needed_by(std::uint32_t reader) {
   const StageId stage = of_state_[operation(reader).needs];
   if (stage == several) return forced_stage(reader);
-  if (stage == no_stage || stages_[stage].writer == nobody) return stage;
-  return called(stages_[stage].writer) > returned(reader) || stages_[stage].writer == reader ? no_stage : stage;
+  return stage == no_stage || out_of_question(stage, reader) ? no_stage : stage;
 }
 
 // Works by binary search, as the stages are in the order of their writers.
@@ -348,15 +343,13 @@ std::vector<std::uint32_t> Zones::extremes(const Block& block) const {
   return out;
 }
 
-void Zones::contradict_blocks(const Block& a, const Block& b) {
-  std::vector<std::uint32_t> operations = extremes(a);
-  for (const std::uint32_t i : extremes(b)) operations.push_back(i);
-  contradict(std::move(operations));
-}
-
 void Zones::compare_blocks() {
   spend();
-  if (const auto pair = find_contradiction(blocks_)) contradict_blocks(pair->first, pair->second);
+  const auto pair = find_contradiction(blocks_);
+  if (!pair) return;
+  std::vector<std::uint32_t> operations = extremes(pair->first);
+  for (const std::uint32_t i : extremes(pair->second)) operations.push_back(i);
+  contradict(std::move(operations));
 }
 
 // The operation whose call or return stands at this moment.
@@ -393,17 +386,12 @@ ZonesResult judge_by_zones(const Problem& problem, Budget& budget, std::uint32_t
 
 FirstFailing first_failing_by_zones(const Problem& problem, Budget& budget, std::uint32_t below) {
   using Answer = ZonesResult::Answer;
-  std::vector<std::uint32_t> returns;
-  for (const PreparedOperation& operation : problem.operations) {
-    if (!operation.optional() && operation.returned < below) returns.push_back(operation.returned);
-  }
-  std::sort(returns.begin(), returns.end());
+  const std::vector<std::uint32_t> returns = sorted_returns(problem.operations, below);
   // Counts returns: the prefix that ends with the good-th is linearizable, the one with the bad-th is not.
   std::size_t good = 0, bad = returns.size() + 1;
   while (bad - good > 1) {
     const std::size_t middle = bad > returns.size() ? returns.size() : good + (bad - good) / 2;
-    const Answer answer =
-        middle == 0 ? Answer::linearizable : judge_by_zones(problem, budget, returns[middle - 1] + 1).answer;
+    const Answer answer = judge_by_zones(problem, budget, returns[middle - 1] + 1).answer;
     if (answer == Answer::not_applicable) return {};
     (answer == Answer::linearizable ? good : bad) = middle;
   }
