@@ -10,16 +10,9 @@
 namespace ordeal::checker {
 
 std::unique_ptr<HistoryStream> with_new_processes_after_info(HistoryStream& history) {
-  HistoryFile file{.events = {},
-                   .format = history.format(),
-                   .nil_reads_say_nothing = history.nil_reads_say_nothing(),
-                   .warnings = {}};
+  HistoryFile file = read_in_full(history);
   Process last = 0;
-  history.for_each([&](const Event& event) {
-    last = std::max(last, event.process);
-    file.events.push_back(event);
-    return true;
-  });
+  for (const Event& event : file.events) last = std::max(last, event.process);
   std::unordered_map<Process, Process> numbers;  // of those that have gone on, by the old one
   std::unordered_set<Process> unknown;           // those whose last operation ended as info
   bool goes_on = false;

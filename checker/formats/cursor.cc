@@ -6,12 +6,10 @@
 #include <charconv>
 #include <optional>
 
+#include "checker/formats/characters.h"
+
 namespace ordeal::checker {
 namespace {
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 std::string printable(std::string_view text) {
   std::string out;

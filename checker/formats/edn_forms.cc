@@ -6,19 +6,17 @@
 #include <set>
 #include <utility>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/field_names.h"
 
 namespace ordeal::checker {
 namespace {
 
 bool is_blank(char c) {
-  return c == ' ' || c == '\t' || c == '\r' || c == '\n' || c == ',' || c == '\f';
-}
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
+  return is_space(c) || c == ',' || c == '\f';
 }
 bool is_symbol(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+  return is_digit(c) || is_letter(c) ||
          (c != '\0' && std::string_view("-_.*+!?$%&=<>/:#'|").find(c) != std::string_view::npos) ||
          static_cast<unsigned char>(c) >= 0x80;
 }

@@ -5,17 +5,12 @@
 #include <cmath>
 #include <optional>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/edn_forms.h"
 
 namespace ordeal::checker {
 namespace {
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-bool is_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
 bool is_of_number(char c) {
   return is_digit(c) || is_letter(c) || c == '.' || c == '/' || c == '_';
 }

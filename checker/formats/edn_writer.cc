@@ -6,6 +6,7 @@
 #include <iterator>
 #include <string_view>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/event_fields.h"
 #include "checker/formats/json_value.h"
 
@@ -14,9 +15,8 @@ namespace {
 
 // Whether the name reads back unchanged as a keyword: it begins with a letter, and no character in it ends a keyword.
 bool is_keyword(std::string_view name) {
-  const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
-  return !name.empty() && is_letter(name[0]) && std::all_of(name.begin(), name.end(), [&](char c) {
-    return is_letter(c) || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.' || c == '?' || c == '!';
+  return !name.empty() && is_letter(name[0]) && std::all_of(name.begin(), name.end(), [](char c) {
+    return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.' || c == '?' || c == '!';
   });
 }
 

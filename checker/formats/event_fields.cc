@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/edn_forms.h"
 #include "checker/formats/unnamed_processes.h"
 #include "checker/whole_number.h"
@@ -17,23 +18,13 @@ constexpr std::array<std::string_view, 4> type_names = {"invoke", "ok", "fail", 
 constexpr std::array<std::string_view, 11> field_names = {"index", "time", "process", "client", "type", "f",
                                                           "op",    "key",  "value",   "node",   "error"};
 
-bool is_upper(char c) {
-  return c >= 'A' && c <= 'Z';
-}
-
-std::string lower(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) c = is_upper(c) ? static_cast<char>(c | 0x20) : c;
-  return out;
-}
-
 template <std::size_t size>
 std::size_t place_of(std::string_view name, const std::array<std::string_view, size>& names) {
   const auto place = [&](std::string_view wanted) {
     return static_cast<std::size_t>(std::find(names.begin(), names.end(), wanted) - names.begin());
   };
   const std::size_t found = place(name);
-  return found < size || std::none_of(name.begin(), name.end(), is_upper) ? found : place(lower(name));
+  return found < size || std::none_of(name.begin(), name.end(), is_upper) ? found : place(in_lower_case(name));
 }
 
 // A string stays as it is, anything else becomes its text; nil becomes empty.
@@ -55,7 +46,7 @@ std::string without_colon(std::string text) {
 
 Process process_of(const Value& value, const Cursor& cursor, std::size_t at) {
   const std::string* text = value.get_if<std::string>();
-  if (text != nullptr && without_colon(lower(*text)) == "nemesis") return nemesis_process;
+  if (text != nullptr && without_colon(in_lower_case(*text)) == "nemesis") return nemesis_process;
   const std::optional<std::int64_t> number = whole_number(value);
   if (!number || *number < 0) cursor.fail_at(at, to_string(value), "a process: a whole number from 0, or nemesis");
   return *number;
@@ -112,7 +103,7 @@ EventField event_field_named(std::string_view name) {
 }
 
 std::string canonical_function(std::string_view name) {
-  return !name.empty() && is_upper(name.front()) ? lower(name) : std::string(name);
+  return !name.empty() && is_upper(name.front()) ? in_lower_case(name) : std::string(name);
 }
 
 void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std::size_t at) {

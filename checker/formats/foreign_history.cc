@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/client_processes.h"
 #include "checker/formats/edn_forms.h"
 #include "checker/formats/record_words.h"

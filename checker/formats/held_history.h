@@ -11,4 +11,7 @@ namespace ordeal::checker {
 
 std::unique_ptr<HistoryStream> held(HistoryFile file);
 
+// The other way round: all events of a stream, without its warnings.
+HistoryFile read_in_full(HistoryStream& history);
+
 }  // namespace ordeal::checker

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/cursor.h"
 #include "checker/formats/edn.h"
 #include "checker/formats/edn_forms.h"
@@ -12,10 +13,6 @@
 
 namespace ordeal::checker {
 namespace {
-
-bool is_space(char c) {
-  return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-}
 
 HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name) {
   switch (format) {
@@ -52,10 +49,9 @@ HistoryFile read_history(std::string_view text, const std::string& file_name) {
 
 Value parse_value(std::string_view text) {
   Cursor cursor(text, "value");
-  const auto skip_spaces = [&] { cursor.take_while(is_space); };
-  skip_spaces();
+  cursor.take_while(is_space);
   Value value = parse_edn(cursor);
-  skip_spaces();
+  cursor.take_while(is_space);
   if (!cursor.at_end()) cursor.fail("nothing after the value; put quotes around a text with blanks");
   return value;
 }

@@ -104,6 +104,15 @@ std::unique_ptr<HistoryStream> held(HistoryFile file) {
   return std::make_unique<HeldHistory>(std::move(file));
 }
 
+HistoryFile read_in_full(HistoryStream& history) {
+  HistoryFile file{.events = {}, .format = history.format(), .nil_reads_say_nothing = history.nil_reads_say_nothing()};
+  history.for_each([&](const Event& event) {
+    file.events.push_back(event);
+    return true;
+  });
+  return file;
+}
+
 void HistoryStream::for_each(const std::function<bool(const Event&)>& visit) {
   rewind_in_full();
   for (auto event = next_in_full(); event && visit(*event); event = next_in_full()) {

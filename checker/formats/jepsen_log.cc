@@ -27,6 +27,13 @@ bool is_process(std::string_view word) {
          (!word.empty() && word.find_first_not_of("0123456789") == word.npos);
 }
 
+// Whether the beginning of a line may come before an event: either nothing, or a logger that Jepsen uses for
+// operations.
+bool is_prefix_of_events(std::string_view prefix) {
+  return prefix.find_first_not_of(blanks) == prefix.npos || prefix.find("jepsen.util") != prefix.npos ||
+         prefix.find("jepsen.print") != prefix.npos;
+}
+
 // The position of the event in the line: where its process begins, which is in front of the type. nullopt: there is
 // none.
 std::optional<std::size_t> event_in(std::string_view line) {
@@ -35,19 +42,13 @@ std::optional<std::size_t> event_in(std::string_view line) {
     const std::size_t end = std::min(line.find_first_of(blanks, begin), line.size());
     const std::string_view word = line.substr(begin, end - begin);
     if (word.starts_with(':') && event_type_named(word.substr(1)) && is_process(before)) {
-      return static_cast<std::size_t>(before.data() - line.data());
+      const auto at = static_cast<std::size_t>(before.data() - line.data());
+      return is_prefix_of_events(line.substr(0, at)) ? std::optional(at) : std::nullopt;
     }
     before = word;
     begin = end;
   }
   return std::nullopt;
-}
-
-// Whether the beginning of a line may come before an event: either nothing, or a logger that Jepsen uses for
-// operations.
-bool is_prefix_of_events(std::string_view prefix) {
-  return prefix.find_first_not_of(blanks) == prefix.npos || prefix.find("jepsen.util") != prefix.npos ||
-         prefix.find("jepsen.print") != prefix.npos;
 }
 
 void set(EventBuilder& builder, Cursor& cursor, EventField field, std::string_view expected) {
@@ -130,8 +131,7 @@ std::string_view line_at(std::string_view text, std::size_t begin) {
 bool holds_jepsen_events(std::string_view text) {
   for (std::size_t begin = 0; begin < text.size();) {
     const std::string_view line = line_at(text, begin);
-    const std::optional<std::size_t> event = event_in(line);
-    if (event && is_prefix_of_events(line.substr(0, *event))) return true;
+    if (event_in(line)) return true;
     begin += line.size() + 1;
   }
   return false;
@@ -145,8 +145,7 @@ HistoryFile read_jepsen_log(std::string_view original, const std::string& file_n
   while (!cursor.at_end()) {
     const std::size_t begin = cursor.at();
     const std::string_view line = line_at(text, begin);
-    const std::optional<std::size_t> event = event_in(line);
-    if (event && is_prefix_of_events(line.substr(0, *event))) {
+    if (const std::optional<std::size_t> event = event_in(line)) {
       cursor.jump(begin + *event);
       try {
         file.events.push_back(parse_event(cursor, file.events.size()));

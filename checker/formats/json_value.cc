@@ -6,15 +6,12 @@
 #include <cmath>
 #include <iterator>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/field_names.h"
 #include "checker/formats/utf8.h"
 
 namespace ordeal::checker {
 namespace {
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 // The elements of all lists that are still being read, the innermost list's last. So each list is allocated only once.
 using Elements = boost::container::small_vector<Value, 16>;
@@ -127,7 +124,7 @@ struct JsonWriter {
 
 void skip_json_blanks(Cursor& cursor) {
   if (static_cast<unsigned char>(cursor.peek()) > ' ') return;
-  cursor.take_while([](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+  cursor.take_while(is_space);
 }
 
 Value parse_json(Cursor& cursor) {

@@ -52,14 +52,8 @@ std::optional<std::string> contradiction_of_times(HistoryStream& history) {
 }
 
 std::unique_ptr<HistoryStream> in_order_of_times(HistoryStream& history) {
-  HistoryFile file{.events = {},
-                   .format = history.format(),
-                   .nil_reads_say_nothing = history.nil_reads_say_nothing(),
-                   .warnings = {}};
-  history.for_each([&](const Event& event) {
-    if (event.process != nemesis_process) file.events.push_back(event);
-    return true;
-  });
+  HistoryFile file = read_in_full(history);
+  std::erase_if(file.events, [](const Event& event) { return event.process == nemesis_process; });
   std::stable_sort(file.events.begin(), file.events.end(),
                    [](const Event& one, const Event& other) { return one.time < other.time; });
   for (std::size_t i = 0; i < file.events.size(); ++i) file.events[i].index = i;

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "checker/formats/characters.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -36,18 +38,10 @@ std::string_view names_of(Meaning meaning) {
   return "";
 }
 
-bool is_letter_or_digit(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
-
 std::string plain(std::string_view name) {
   std::string out = in_lower_case(name);
-  std::erase_if(out, [](char c) { return !is_letter_or_digit(c); });
+  std::erase_if(out, [](char c) { return !is_letter(c) && !is_digit(c); });
   return out;
-}
-
-bool is_decimal(char c) {
-  return c >= '0' && c <= '9';
 }
 
 int number_from(std::string_view digits) {
@@ -61,9 +55,9 @@ std::optional<long double> seconds_of_date(const std::string& text) {
   constexpr std::string_view form = "0000-00-00T00:00:";
   const bool fits =
       text.size() > form.size() && std::equal(form.begin(), form.end(), text.begin(), [](char wanted, char c) {
-        return wanted == '0' ? is_decimal(c) : c == wanted || (wanted == 'T' && c == ' ');
+        return wanted == '0' ? is_digit(c) : c == wanted || (wanted == 'T' && c == ' ');
       });
-  if (!fits || !is_decimal(text[form.size()])) return std::nullopt;
+  if (!fits || !is_digit(text[form.size()])) return std::nullopt;
   const auto part = [&](std::size_t at, std::size_t size) {
     return number_from(std::string_view(text).substr(at, size));
   };
@@ -71,7 +65,7 @@ std::optional<long double> seconds_of_date(const std::string& text) {
   const long double seconds = std::strtold(text.c_str() + form.size(), &zone);
   std::string east;  // hours and minutes
   if (*zone == '+' || *zone == '-')
-    std::copy_if(zone + 1, zone + std::string_view(zone).size(), std::back_inserter(east), is_decimal);
+    std::copy_if(zone + 1, zone + std::string_view(zone).size(), std::back_inserter(east), is_digit);
   east.resize(4, '0');
   const int minutes_east = 60 * number_from(east.substr(0, 2)) + number_from(east.substr(2));
   const int minutes = 60 * part(11, 2) + part(14, 2) + (*zone == '-' ? minutes_east : -minutes_east);
@@ -95,12 +89,6 @@ const Value* RecordWords::find(Meaning meaning) const {
     found = &value;
   }
   return found;
-}
-
-std::string in_lower_case(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
-  return out;
 }
 
 std::string function_meant_by(std::string_view word) {

@@ -23,8 +23,6 @@ class RecordWords {
   const Map& fields_;
 };
 
-std::string in_lower_case(std::string_view word);
-
 // "Set" is write. Words that may mean several functions stay as they are, and checker/models/guess.h asks about them.
 std::string function_meant_by(std::string_view word);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checker/formats/characters.h"
 #include "checker/formats/cursor.h"
 #include "checker/formats/jepsen_log.h"
 #include "checker/formats/json_value.h"
@@ -16,10 +17,6 @@ namespace {
 constexpr std::string_view histories =
     "a history: JSON Lines ({\"index\":0,...), a JSON array, EDN ({:process 0,... or [{...), or Jepsen's log (INFO "
     "...)";
-
-bool is_space(char c) {
-  return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-}
 
 // Common files that are no text, recognised by their first bytes.
 struct Kind {
@@ -111,7 +108,7 @@ bool begins_log_line(std::string_view text) {
   // 2026-03-01 10:00:00,100
   constexpr std::string_view date = "0000-00-00 00:00:00";
   return text.size() >= date.size() && std::equal(date.begin(), date.end(), text.begin(), [](char wanted, char c) {
-           return wanted == '0' ? c >= '0' && c <= '9' : c == wanted;
+           return wanted == '0' ? is_digit(c) : c == wanted;
          });
 }
 

@@ -10,14 +10,13 @@
 #include "checker/formats/byte_source.h"
 #include "checker/formats/json_lines.h"
 #include "checker/formats/json_lines_stream.h"
+#include "checker/formats/text_format.h"
 #include "checker/fuzz/readers/counted_memory.h"
 #include "checker/fuzz/readers/outcome.h"
 
 using namespace ordeal::checker;
 
 namespace {
-
-constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
 
 // Every line that a scanner accepts must be one that the parser accepts, and all must read it in the same way.
 class Scanners {
