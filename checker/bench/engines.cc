@@ -48,43 +48,17 @@ Prepare prepare_stream(const Input& input) {
   };
 }
 
-// The operations of all keys, prepared for engines that judge one key.
-struct PreparedKeys {
-  std::unique_ptr<EventSource> source;
-  Collection collection;
-  std::vector<KeyProblem> problems;
-};
-
-PreparedKeys prepare_keys(const Input& input, std::unique_ptr<EventSource> source) {
-  PreparedKeys keys{.source = std::move(source), .collection = {}, .problems = {}};
-  const Model& model = model_of(input.options.model);
-  keys.collection = collect(*keys.source, input.options, {});
-  const Atom initial = keys.source->vocabulary().atom(model.initial(input.options.initial));
-  keys.problems.reserve(keys.collection.objects.size());
-  for (const JudgedObject& object : keys.collection.objects) {
-    keys.problems.push_back(prepare_compact(object.operations, model, initial, keys.source->vocabulary()));
-  }
-  return keys;
-}
-
-std::string search_keys(PreparedKeys& keys) {
+// Judges the keys until one is invalid. `judge` returns the result of any engine; `undecided` is the verdict if it
+// cannot tell for some key.
+template <typename Keys, typename Judge>
+std::string verdict_of(Keys& keys, const char* undecided, const Judge& judge) {
   std::string verdict = "valid";
-  for (KeyProblem& key : keys.problems) {
+  for (auto& key : keys) {
     Budget budget({}, {}, std::size_t{4} << 30);
-    const SearchResult::Answer answer = search(key.problem(), budget).answer;
-    if (answer == SearchResult::Answer::not_linearizable) return "invalid";
-    if (answer == SearchResult::Answer::unknown) verdict = "unknown";
-  }
-  return verdict;
-}
-
-std::string zones_of_keys(PreparedKeys& keys) {
-  std::string verdict = "valid";
-  for (KeyProblem& key : keys.problems) {
-    Budget budget({}, {}, std::size_t{4} << 30);
-    const ZonesResult::Answer answer = judge_by_zones(key.problem(), budget).answer;
-    if (answer == ZonesResult::Answer::not_linearizable) return "invalid";
-    if (answer == ZonesResult::Answer::not_applicable) verdict = "-";
+    const auto answer = judge(key, budget).answer;
+    using Answer = decltype(answer);
+    if (answer == Answer::not_linearizable) return "invalid";
+    if (answer != Answer::linearizable) verdict = undecided;
   }
   return verdict;
 }
@@ -92,53 +66,13 @@ std::string zones_of_keys(PreparedKeys& keys) {
 std::string portfolio_of(const Input& input, const Collection& collection, Vocabulary& words) {
   const Model& model = model_of(input.options.model);
   const Atom initial = words.atom(model.initial(input.options.initial));
-  std::string verdict = "valid";
-  for (const JudgedObject& object : collection.objects) {
-    Budget budget({}, {}, std::size_t{4} << 30);
-    const auto answer =
-        judge_object({.operations = object.operations, .model = model, .initial = initial, .vocabulary = words}, budget)
-            .answer;
-    if (answer == SearchResult::Answer::not_linearizable) return "invalid";
-    if (answer == SearchResult::Answer::unknown) verdict = "unknown";
-  }
-  return verdict;
+  return verdict_of(collection.objects, "unknown", [&](const JudgedObject& object, Budget& budget) {
+    return judge_object({.operations = object.operations, .model = model, .initial = initial, .vocabulary = words},
+                        budget);
+  });
 }
 
-std::string quick_walk_of_keys(const Input& input, PreparedKeys& keys) {
-  const Model& model = model_of(input.options.model);
-  const Atom initial = keys.source->vocabulary().atom(model.initial(input.options.initial));
-  std::string verdict = "valid";
-  for (const JudgedObject& object : keys.collection.objects) {
-    Budget budget({}, {}, std::size_t{4} << 30);
-    const SearchResult::Answer answer = walk_quickly(object.operations, initial, budget).answer;
-    if (answer == SearchResult::Answer::not_linearizable) return "invalid";
-    if (answer == SearchResult::Answer::unknown) verdict = "-";
-  }
-  return verdict;
-}
-
-Prepare prepare_quick_walk(const Input& input) {
-  return [&input]() -> Work {
-    const auto keys = std::make_shared<PreparedKeys>(prepare_keys(input, input.open()));
-    return [&input, keys] { return quick_walk_of_keys(input, *keys); };
-  };
-}
-
-Prepare prepare_zones(const Input& input) {
-  return [&input]() -> Work {
-    const auto keys = std::make_shared<PreparedKeys>(prepare_keys(input, input.open()));
-    return [keys] { return zones_of_keys(*keys); };
-  };
-}
-
-Prepare prepare_portfolio(const Input& input) {
-  return [&input]() -> Work {
-    const auto keys = std::make_shared<PreparedKeys>(prepare_keys(input, input.open()));
-    return [&input, keys] { return portfolio_of(input, keys->collection, keys->source->vocabulary()); };
-  };
-}
-
-// The same, but starting from the events: the work includes finding the completion and the key of each call.
+// The engines in turn, starting from the events: the work includes finding the completion and the key of each call.
 Prepare prepare_verdict(const Input& input) {
   return [&input]() -> Work {
     const auto source = std::shared_ptr<EventSource>(input.open());
@@ -154,43 +88,72 @@ Prepare prepare_verdict(const Input& input) {
   };
 }
 
-Prepare prepare_search(const Input& input) {
-  return [&input]() -> Work {
-    const auto keys = std::make_shared<PreparedKeys>(prepare_keys(input, input.open()));
-    return [keys] { return search_keys(*keys); };
-  };
-}
-
-std::string order_keys(const Input& input, const PreparedKeys& keys) {
-  const Model& model = model_of(input.options.model);
-  Vocabulary& words = keys.source->vocabulary();
-  const Atom initial = words.atom(model.initial(input.options.initial));
-  std::string verdict = "valid";
-  for (const JudgedObject& object : keys.collection.objects) {
-    const OrderResult result =
-        judge_by_order({.key = object.operations, .model = model, .initial = initial, .vocabulary = words});
-    if (result.answer == OrderResult::Answer::not_linearizable) return "invalid";
-    if (result.answer == OrderResult::Answer::not_applicable) verdict = "-";
+// The operations of all keys, prepared for engines that judge one key.
+struct PreparedKeys {
+  explicit PreparedKeys(const Input& of)
+      : input(of),
+        model(model_of(of.options.model)),
+        source(of.open()),
+        collection(collect(*source, of.options, {})),
+        initial(source->vocabulary().atom(model.initial(of.options.initial))) {
+    problems.reserve(collection.objects.size());
+    for (const JudgedObject& object : collection.objects) {
+      problems.push_back(prepare_compact(object.operations, model, initial, source->vocabulary()));
+    }
   }
-  return verdict;
+
+  const Input& input;
+  const Model& model;
+  std::unique_ptr<EventSource> source;
+  Collection collection;
+  Atom initial;
+  std::vector<KeyProblem> problems;
+};
+
+template <std::string (*judge)(PreparedKeys&)>
+Prepare prepare_keys(const Input& input) {
+  return [&input]() -> Work { return [keys = std::make_shared<PreparedKeys>(input)] { return judge(*keys); }; };
 }
 
-Prepare prepare_order(const Input& input) {
-  return [&input]() -> Work {
-    const auto keys = std::make_shared<PreparedKeys>(prepare_keys(input, input.open()));
-    return [&input, keys] { return order_keys(input, *keys); };
-  };
+std::string by_order(PreparedKeys& keys) {
+  const Vocabulary& words = keys.source->vocabulary();
+  return verdict_of(keys.collection.objects, "-", [&](const JudgedObject& object, Budget&) {
+    return judge_by_order(
+        {.key = object.operations, .model = keys.model, .initial = keys.initial, .vocabulary = words});
+  });
+}
+
+std::string by_zones(PreparedKeys& keys) {
+  return verdict_of(keys.problems, "-",
+                    [](KeyProblem& key, Budget& budget) { return judge_by_zones(key.problem(), budget); });
+}
+
+std::string by_portfolio(PreparedKeys& keys) {
+  return portfolio_of(keys.input, keys.collection, keys.source->vocabulary());
+}
+
+std::string by_quick_walk(PreparedKeys& keys) {
+  return verdict_of(keys.collection.objects, "-", [&](const JudgedObject& object, Budget& budget) {
+    return walk_quickly(object.operations, keys.initial, budget);
+  });
+}
+
+std::string by_search(PreparedKeys& keys) {
+  return verdict_of(keys.problems, "unknown",
+                    [](KeyProblem& key, Budget& budget) { return search(key.problem(), budget); });
 }
 
 constexpr std::array engines = {
     BenchEngine{"check", "the whole check, from events to the verdict and its witness", prepare_check},
     BenchEngine{"stream", "registers with unique values: one pass over the events of all keys", prepare_stream},
-    BenchEngine{"order", "the model's own fast path, each key after the other, already collected", prepare_order},
-    BenchEngine{"zones", "blocks and zones, each key after the other, already prepared", prepare_zones},
-    BenchEngine{"portfolio", "the engines in turn, each key after the other, already collected", prepare_portfolio},
+    BenchEngine{"order", "the model's own fast path, each key after the other, already collected",
+                prepare_keys<by_order>},
+    BenchEngine{"zones", "blocks and zones, each key after the other, already prepared", prepare_keys<by_zones>},
+    BenchEngine{"portfolio", "the engines in turn, each key after the other, already collected",
+                prepare_keys<by_portfolio>},
     BenchEngine{"verdict", "the same from the events in memory, who completes which call included", prepare_verdict},
-    BenchEngine{"quick", "the first look, each key after the other, already collected", prepare_quick_walk},
-    BenchEngine{"search", "the search, each key after the other, already prepared", prepare_search},
+    BenchEngine{"quick", "the first look, each key after the other, already collected", prepare_keys<by_quick_walk>},
+    BenchEngine{"search", "the search, each key after the other, already prepared", prepare_keys<by_search>},
 };
 
 }  // namespace

@@ -41,31 +41,9 @@ class MemorySource final : public EventSource {
   std::size_t at_ = 0;
 };
 
-// A history together with the source that reads it.
-class OwnedHistory {
- protected:
-  explicit OwnedHistory(History history) : history_(std::move(history)) {}
-  History history_;
-};
-
-class OwningSource final : private OwnedHistory, public EventSource {
- public:
-  explicit OwningSource(History history) : OwnedHistory(std::move(history)), source_(history_) {}
-  std::span<const CompactEvent> next() override { return source_.next(); }
-  void rewind() override { source_.rewind(); }
-  const Vocabulary& vocabulary() const override { return source_.vocabulary(); }
-  Vocabulary& vocabulary() override { return source_.vocabulary(); }
-  History fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) override {
-    return source_.fetch(wanted, last);
-  }
-
- private:
-  HistorySource source_;
-};
-
 std::function<std::unique_ptr<EventSource>()> in_memory(History history) {
   return [events = std::move(history)]() -> std::unique_ptr<EventSource> {
-    return std::make_unique<MemorySource>(std::make_unique<OwningSource>(events));
+    return std::make_unique<MemorySource>(std::make_unique<HistorySource>(events));
   };
 }
 

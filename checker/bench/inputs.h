@@ -18,7 +18,7 @@ struct Input {
   std::string name;
   std::string expected;  // the expected verdict; empty: unknown
   LinearizableOptions options = {};
-  std::function<std::unique_ptr<EventSource>()> open = {};
+  std::function<std::unique_ptr<EventSource>()> open = {};  // the input must outlive the source
 };
 
 // `name` is the name of a class (checker/testing/generator.h, model_histories.h). A history of up to two million

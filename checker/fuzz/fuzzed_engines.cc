@@ -120,40 +120,10 @@ FuzzedAnswer by_walk(FuzzedHistory& history, const FrontierOptions& options) {
   return {.answer = Answer::invalid, .failing = walk.reached};
 }
 
-FuzzedAnswer by_frontier(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1 << 20, .may_drop = false});
-}
-
-FuzzedAnswer by_frontier_without_look_ahead(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1 << 20, .may_drop = false, .look_ahead = false});
-}
-
-FuzzedAnswer by_merging_frontier(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1, .may_drop = false, .merge = true});
-}
-
-FuzzedAnswer by_frontier_from_the_middle(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1 << 20, .may_drop = false, .begin_behind = 1});
-}
-
-FuzzedAnswer by_merging_frontier_from_the_middle(FuzzedHistory& history) {
-  return by_walk(history, {.width = 16, .may_drop = false, .merge = true, .begin_behind = 2, .look_ahead = false});
-}
-
-FuzzedAnswer by_beam(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1});
-}
-
-FuzzedAnswer by_going_back(FuzzedHistory& history) {
-  return by_walk(history, {.width = 1, .go_back = true});
-}
-
-FuzzedAnswer by_going_back_without_look_ahead(FuzzedHistory& history) {
-  return by_walk(history, {.width = 2, .go_back = true, .look_ahead = false});
-}
-
-FuzzedAnswer by_wider_beam(FuzzedHistory& history) {
-  return by_walk(history, {.width = 3, .look_ahead = false});
+FuzzedEngine frontier_engine(std::string_view name, const FrontierOptions& options) {
+  return {.name = name, .may_be_silent = true, .judge = [options](FuzzedHistory& history) {
+            return by_walk(history, options);
+          }};
 }
 
 FuzzedAnswer answer_of(const QuickWalkResult& result) {
@@ -167,14 +137,12 @@ FuzzedAnswer by_quick_walk(FuzzedHistory& history) {
   return answer_of(walk_quickly(history.operations(), history.initial(), budget));
 }
 
-FuzzedAnswer by_wide_quick_walk(FuzzedHistory& history) {
-  Budget budget = plenty();
-  return answer_of(walk_quickly(history.operations(), history.initial(), budget, {.width = 48, .beam = 8}));
-}
-
-FuzzedAnswer by_narrow_quick_walk(FuzzedHistory& history) {
-  Budget budget = plenty();
-  return answer_of(walk_quickly(history.operations(), history.initial(), budget, {.width = 2, .beam = 1}));
+FuzzedEngine quick_walk_engine(std::string_view name, const QuickWalkOptions& options) {
+  const auto judge = [options](FuzzedHistory& history) {
+    Budget budget = plenty();
+    return answer_of(walk_quickly(history.operations(), history.initial(), budget, options));
+  };
+  return {.name = name, .may_be_silent = true, .judge = judge};
 }
 
 FuzzedAnswer by_portfolio(FuzzedHistory& history) {
@@ -314,40 +282,38 @@ FuzzedAnswer by_whole_check(FuzzedHistory& history) {
   return {.answer = Answer::invalid, .failing = finding.witness->completion.index};
 }
 
-constexpr std::array engines = {
-    FuzzedEngine{.name = "search", .judge = by_search},
-    FuzzedEngine{.name = "search, first failure", .judge = by_search_for_the_first_failure},
-    FuzzedEngine{.name = "depth first", .judge = by_depth_first},
-    FuzzedEngine{.name = "frontier", .may_be_silent = true, .judge = by_frontier},
-    FuzzedEngine{.name = "frontier, no look-ahead", .may_be_silent = true, .judge = by_frontier_without_look_ahead},
-    FuzzedEngine{.name = "frontier, merging", .may_be_silent = true, .judge = by_merging_frontier},
-    FuzzedEngine{.name = "frontier, from the middle", .may_be_silent = true, .judge = by_frontier_from_the_middle},
-    FuzzedEngine{.name = "frontier, from the middle, merging",
-                 .may_be_silent = true,
-                 .judge = by_merging_frontier_from_the_middle},
-    FuzzedEngine{.name = "beam of 1", .may_be_silent = true, .judge = by_beam},
-    FuzzedEngine{.name = "going back", .may_be_silent = true, .judge = by_going_back},
-    FuzzedEngine{.name = "going back, no look-ahead", .may_be_silent = true, .judge = by_going_back_without_look_ahead},
-    FuzzedEngine{.name = "beam of 3", .may_be_silent = true, .judge = by_wider_beam},
-    FuzzedEngine{.name = "quick walk", .may_be_silent = true, .judge = by_quick_walk},
-    FuzzedEngine{.name = "quick walk, wide", .may_be_silent = true, .judge = by_wide_quick_walk},
-    FuzzedEngine{.name = "quick walk, narrow", .may_be_silent = true, .judge = by_narrow_quick_walk},
-    FuzzedEngine{.name = "portfolio", .judge = by_portfolio},
-    FuzzedEngine{.name = "zones", .may_be_silent = true, .judge = by_zones},
-    FuzzedEngine{.name = "order of answers", .may_be_silent = true, .judge = by_order},
-    FuzzedEngine{.name = "appends at first sight", .may_be_silent = true, .judge = by_appends_at_first_sight},
-    FuzzedEngine{.name = "appends in full", .may_be_silent = true, .judge = by_appends_in_full},
-    FuzzedEngine{.name = "register stream", .may_be_silent = true, .judge = by_stream},
-    FuzzedEngine{.name = "register stream, online", .may_be_silent = true, .judge = by_stream_online},
-    FuzzedEngine{.name = "register stream, in shares", .may_be_silent = true, .judge = by_stream_in_shares},
-    FuzzedEngine{.name = "store known in part", .may_be_silent = true, .one_in = 16, .judge = by_partial_store},
-    FuzzedEngine{.name = "appends that are seen", .may_be_silent = true, .one_in = 16, .judge = by_seen_appends},
-    FuzzedEngine{.name = "whole check", .one_in = 64, .judge = by_whole_check},
-};
-
 }  // namespace
 
 std::span<const FuzzedEngine> fuzzed_engines() {
+  static const std::array engines = {
+      FuzzedEngine{.name = "search", .judge = by_search},
+      FuzzedEngine{.name = "search, first failure", .judge = by_search_for_the_first_failure},
+      FuzzedEngine{.name = "depth first", .judge = by_depth_first},
+      frontier_engine("frontier", {.width = 1 << 20, .may_drop = false}),
+      frontier_engine("frontier, no look-ahead", {.width = 1 << 20, .may_drop = false, .look_ahead = false}),
+      frontier_engine("frontier, merging", {.width = 1, .may_drop = false, .merge = true}),
+      frontier_engine("frontier, from the middle", {.width = 1 << 20, .may_drop = false, .begin_behind = 1}),
+      frontier_engine("frontier, from the middle, merging",
+                      {.width = 16, .may_drop = false, .merge = true, .begin_behind = 2, .look_ahead = false}),
+      frontier_engine("beam of 1", {.width = 1}),
+      frontier_engine("going back", {.width = 1, .go_back = true}),
+      frontier_engine("going back, no look-ahead", {.width = 2, .go_back = true, .look_ahead = false}),
+      frontier_engine("beam of 3", {.width = 3, .look_ahead = false}),
+      FuzzedEngine{.name = "quick walk", .may_be_silent = true, .judge = by_quick_walk},
+      quick_walk_engine("quick walk, wide", {.width = 48, .beam = 8}),
+      quick_walk_engine("quick walk, narrow", {.width = 2, .beam = 1}),
+      FuzzedEngine{.name = "portfolio", .judge = by_portfolio},
+      FuzzedEngine{.name = "zones", .may_be_silent = true, .judge = by_zones},
+      FuzzedEngine{.name = "order of answers", .may_be_silent = true, .judge = by_order},
+      FuzzedEngine{.name = "appends at first sight", .may_be_silent = true, .judge = by_appends_at_first_sight},
+      FuzzedEngine{.name = "appends in full", .may_be_silent = true, .judge = by_appends_in_full},
+      FuzzedEngine{.name = "register stream", .may_be_silent = true, .judge = by_stream},
+      FuzzedEngine{.name = "register stream, online", .may_be_silent = true, .judge = by_stream_online},
+      FuzzedEngine{.name = "register stream, in shares", .may_be_silent = true, .judge = by_stream_in_shares},
+      FuzzedEngine{.name = "store known in part", .may_be_silent = true, .one_in = 16, .judge = by_partial_store},
+      FuzzedEngine{.name = "appends that are seen", .may_be_silent = true, .one_in = 16, .judge = by_seen_appends},
+      FuzzedEngine{.name = "whole check", .one_in = 64, .judge = by_whole_check},
+  };
   return engines;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -56,7 +57,7 @@ struct FuzzedEngine {
   std::string_view name;
   bool may_be_silent = false;
   std::uint32_t one_in = 1;  // a slow engine judges only one in so many histories
-  FuzzedAnswer (*judge)(FuzzedHistory& history) = nullptr;
+  std::function<FuzzedAnswer(FuzzedHistory& history)> judge = {};
 };
 
 std::span<const FuzzedEngine> fuzzed_engines();
