@@ -267,6 +267,50 @@ TEST(JsonLines, ReplaceWhatIsNoUtf8) {
   EXPECT_THAT(write_json_line(event), testing::HasSubstr(R"("a\ufffd\ufffd(\ufffd\ufffd\ufffdb")"));
 }
 
+TEST(Numbers, AreWhatTheyAreWorth) {
+  const auto number = [](const std::string& text) {
+    return read_history(R"({"process":1,"type":"ok","f":"read","value":)" + text + "}\n", "h").events.at(0).value;
+  };
+  const std::vector<std::vector<std::string>> equals = {
+      {"1", "1.0", "1e0", "10e-1", "0.1e1", "1.000"},
+      {"0", "-0", "0.0", "-0.0", "0e5"},
+      {"1.5", "15e-1", "1.50"},
+      {"9223372036854775807"},
+      {"9223372036854775808", "9223372036854775808.0", "9.223372036854775808e18"},
+      {"9223372036854775809"},
+      {"-9223372036854775808"},
+      {"-9223372036854775809"},
+      {"18446744073709551615"},
+      {"1e300", "1.0E+300", "10e299"},
+      {"0.1", "1e-1"},
+      {"\"1\""},
+  };
+  for (std::size_t i = 0; i < equals.size(); ++i) {
+    for (const std::string& one : equals[i]) {
+      for (std::size_t j = 0; j < equals.size(); ++j) {
+        for (const std::string& other : equals[j]) {
+          EXPECT_EQ(number(one) == number(other), i == j) << one << " and " << other;
+          if (i == j) {
+            EXPECT_EQ(ValueHash()(number(one)), ValueHash()(number(other))) << one << " and " << other;
+          }
+        }
+      }
+    }
+  }
+  EXPECT_EQ(number("NaN"), number("NaN"));
+  EXPECT_EQ(number("-Infinity"), Value("##-Inf"));
+  EXPECT_EQ(number("9007199254740993.0"), Value(std::int64_t{9007199254740993}));
+}
+
+TEST(Values, AreEqualWhateverTheOrderOfTheirFields) {
+  const Value one = Map{{"a", 1}, {"b", List{Map{{"c", 1}, {"d", 2}}}}},
+              other = Map{{"b", List{Map{{"d", 2}, {"c", 1}}}}, {"a", 1}};
+  EXPECT_EQ(one, other);
+  EXPECT_EQ(ValueHash()(one), ValueHash()(other));
+  EXPECT_FALSE(one == Value(Map{{"a", 1}, {"b", 2}}));
+  EXPECT_FALSE(Value(Map{{"a", 1}}) == Value(Map{{"a", 1}, {"b", 2}}));
+}
+
 TEST(ParseValue, ReadsWhatAPersonTypes) {
   EXPECT_EQ(parse_value("nil"), Value());
   EXPECT_EQ(parse_value("0"), Value(0));

@@ -7,7 +7,6 @@
 #include <map>
 #include <numeric>
 
-#include "checker/formats/json_lines.h"
 #include "checker/fuzz/small_twin.h"
 #include "checker/testing/generator.h"
 #include "checker/testing/histories.h"
@@ -134,12 +133,8 @@ TEST_P(ValidHistories, StayValidWhateverIsTakenBack) {
       for (int times = 0; times < 3; ++times) change.apply(history, random);
       number_anew(history);
       done += std::string(change.name) + "; ";
-      const Judged now = judged(history);
-      std::string text;
-      if (now != valid) {
-        for (const Event& event : history) text += write_json_line(event) + "\n";
-      }
-      ASSERT_EQ(now, valid) << GetParam() << " of seed " << seed << ": " << done << "\n" << text;
+      ASSERT_EQ(judged(history), valid) << GetParam() << " of seed " << seed << ": " << done << "\n"
+                                        << json_lines_of(history);
     }
   }
 }
@@ -280,12 +275,8 @@ TEST_P(Keys, AreJudgedByThemselvesAndTheFirstFailureCountsWhateverRanFirst) {
         (static_cast<void>(ended(number)), ...);
       }
     };
-    std::string text;
-    const Judged now = judged(all.history, options);
-    if (now != all.expected) {
-      for (const Event& event : all.history) text += write_json_line(event) + "\n";
-    }
-    ASSERT_EQ(now, all.expected) << check_options(pattern) << "\n" << text;
+    ASSERT_EQ(judged(all.history, options), all.expected) << check_options(pattern) << "\n"
+                                                          << json_lines_of(all.history);
     invalid += all.expected == valid ? 0 : 1;
   }
   EXPECT_GT(invalid, histories / 3);

@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "checker/formats/json_lines.h"
 #include "checker/linearizability/append_first_look.h"
 #include "checker/linearizability/brute_force.h"
 #include "checker/testing/compact_histories.h"
@@ -17,12 +16,6 @@ namespace {
 
 using Answer = OrderResult::Answer;
 constexpr std::uint64_t twin_steps = 20'000'000;
-
-std::string text_of(const History& history) {
-  std::string text;
-  for (const Event& event : history) text += write_json_line(event) + "\n";
-  return text;
-}
 
 using Judge = OrderResult (*)(const OrderQuestion& question);
 
@@ -58,12 +51,12 @@ TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
     for (const Judge part : {append_first_look, append_order_in_full}) {
       const OrderResult result = judge(part, history, options);
       if (result.answer == Answer::not_applicable) continue;
-      ASSERT_EQ(result.answer == Answer::linearizable, twin) << text_of(history);
+      ASSERT_EQ(result.answer == Answer::linearizable, twin) << json_lines_of(history);
     }
     const OrderResult result = judge(append_order, history, options);
     if (result.answer == Answer::not_applicable) continue;
     ++decided;
-    ASSERT_EQ(result.answer == Answer::linearizable, twin) << text_of(history);
+    ASSERT_EQ(result.answer == Answer::linearizable, twin) << json_lines_of(history);
     if (twin) continue;
     const CollectedKey key(history, options);
     const std::optional<std::uint32_t> failure = first_failure_by_order({.key = key.operations,
@@ -71,8 +64,9 @@ TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
                                                                          .initial = key.initial,
                                                                          .vocabulary = key.vocabulary});
     if (!failure) continue;
-    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure + 1, twin_steps), false) << text_of(history);
-    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure, twin_steps), true) << text_of(history);
+    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure + 1, twin_steps), false)
+        << json_lines_of(history);
+    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure, twin_steps), true) << json_lines_of(history);
   }
   EXPECT_GE(100 * decided, param.decided_percent * histories);
   EXPECT_GT(10 * linearizable, histories);

@@ -11,7 +11,6 @@
 #include <string>
 #include <tuple>
 
-#include "checker/formats/json_lines.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
 #include "checker/testing/sanitizers.h"
@@ -146,8 +145,7 @@ TEST(Collection, SaysOfEachOperationWhatItsEffectSays) {
     Vocabulary vocabulary;
     const auto expected = slowly(history, options, before, vocabulary);
     const auto found = collected(random, history, options, before, vocabulary);
-    std::string text = to_string(model) + "\n";
-    for (const Event& event : history) text += write_json_line(event) + "\n";
+    const std::string text = to_string(model) + "\n" + json_lines_of(history);
     ASSERT_EQ(expected.has_value(), found.has_value()) << text;
     if (!expected) {
       ++refused;

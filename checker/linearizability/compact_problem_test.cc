@@ -6,7 +6,6 @@
 
 #include <unordered_map>
 
-#include "checker/formats/json_lines.h"
 #include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/search.h"
 #include "checker/testing/compact_histories.h"
@@ -19,12 +18,6 @@ namespace {
 
 constexpr std::size_t memory = std::size_t{1} << 30;
 constexpr std::uint64_t twin_steps = 20'000'000;
-
-std::string text_of(const History& history) {
-  std::string text;
-  for (const Event& event : history) text += write_json_line(event) + "\n";
-  return text;
-}
 
 LinearizableOptions with_another_begin(LinearizableOptions options) {
   switch (options.model) {
@@ -73,8 +66,8 @@ TEST_P(CompactAndFull, GiveTheAnswerOfTheBruteForce) {
     ASSERT_EQ(compact.key.prepared.size(), full.prepared.size());
     const auto expected = twin ? SearchResult::Answer::linearizable : SearchResult::Answer::not_linearizable;
     Budget budget({}, {}, memory);
-    ASSERT_EQ(search(compact.key.problem(), budget).answer, expected) << text_of(history);
-    ASSERT_EQ(search(full.problem(full.prepared), budget).answer, expected) << text_of(history);
+    ASSERT_EQ(search(compact.key.problem(), budget).answer, expected) << json_lines_of(history);
+    ASSERT_EQ(search(full.problem(full.prepared), budget).answer, expected) << json_lines_of(history);
   }
   EXPECT_GT(10 * linearizable, histories);
   EXPECT_LT(10 * linearizable, 9 * histories);

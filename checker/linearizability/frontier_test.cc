@@ -7,7 +7,6 @@
 #include <array>
 #include <optional>
 
-#include "checker/formats/json_lines.h"
 #include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/depth_first.h"
 #include "checker/linearizability/outline.h"
@@ -27,12 +26,6 @@ struct Stage {
   FrontierOptions options;
   int said_yes = 0, said_no = 0, dropped = 0, merged = 0, refuted_merged = 0, located = 0;
 };
-
-std::string text_of(const History& history) {
-  std::string text;
-  for (const Event& event : history) text += write_json_line(event) + "\n";
-  return text;
-}
 
 struct StageCase {
   ModelName model;
@@ -76,30 +69,31 @@ TEST_P(Stages, NeverContradictTheBruteForce) {
       stage.merged += result.merged ? 1 : 0;
       const bool exact = !result.merged;
       if (result.end == End::reached_the_end && exact) {
-        ASSERT_TRUE(*twin) << stage.name << "\n" << text_of(history);
+        ASSERT_TRUE(*twin) << stage.name << "\n" << json_lines_of(history);
         ++stage.said_yes;
       } else if (result.end == End::empty && !result.dropped) {
-        ASSERT_FALSE(*twin) << stage.name << "\n" << text_of(history);
+        ASSERT_FALSE(*twin) << stage.name << "\n" << json_lines_of(history);
         ++stage.said_no;
         stage.refuted_merged += result.merged ? 1 : 0;
         if (!exact && !result.foresaw) {
           const std::uint64_t event = key.event_indices[result.reached];
           ASSERT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false)
               << stage.name << "\n"
-              << text_of(history);
+              << json_lines_of(history);
         }
         if (!exact || result.foresaw) continue;
         ++stage.located;
         const std::uint64_t event = key.event_indices[result.reached];
-        ASSERT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false) << text_of(history);
-        ASSERT_EQ(linearizable_by_brute_force(operations, options, event, twin_steps), true) << text_of(history);
+        ASSERT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false)
+            << json_lines_of(history);
+        ASSERT_EQ(linearizable_by_brute_force(operations, options, event, twin_steps), true) << json_lines_of(history);
       } else {
-        ASSERT_NE(stage.name, stages[0].name) << "the exact one must know\n" << text_of(history);
+        ASSERT_NE(stage.name, stages[0].name) << "the exact one must know\n" << json_lines_of(history);
       }
     }
     Budget budget({}, {}, memory);
     ASSERT_EQ(search_depth_first(key.problem(key.prepared), budget).answer == SearchResult::Answer::linearizable, *twin)
-        << text_of(history);
+        << json_lines_of(history);
   }
   EXPECT_EQ(stages[0].said_yes + stages[0].said_no, histories);
   EXPECT_EQ(stages[3].said_yes + stages[3].said_no, histories);

@@ -4,9 +4,13 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "checker/linearizability/brute_force.h"
+#include "checker/linearizability/orders.h"
 #include "checker/linearizability/second_opinion.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/model_histories.h"
 
 namespace ordeal::checker {
 namespace {
@@ -15,19 +19,6 @@ Budget steps(std::uint64_t count) {
   Budget budget({}, {}, std::size_t{1} << 30);
   budget.limit_steps(count);
   return budget;
-}
-
-std::string text_of(const History& history) {
-  std::string text;
-  for (const Event& event : history) {
-    text += std::to_string(event.process) +
-            (event.type == EventType::invoke ? " invoke "
-             : event.type == EventType::ok   ? " ok "
-             : event.type == EventType::info ? " info "
-                                             : " fail ") +
-            event.f + " " + to_string(event.value) + " " + event.error + "; ";
-  }
-  return text;
 }
 
 TEST(Linearization, ExistsExactlyWhenTheBruteForceFindsOneAndIsProvedByReplay) {
@@ -45,11 +36,11 @@ TEST(Linearization, ExistsExactlyWhenTheBruteForceFindsOneAndIsProvedByReplay) {
       const auto order = linearization(problem, budget);
       const auto expected = linearizable_by_brute_force(operations, options, history.size(), 1'000'000);
       ASSERT_TRUE(expected.has_value());
-      ASSERT_EQ(order.has_value(), *expected) << text_of(history);
-      ASSERT_EQ(second_opinion(problem, 1'000'000), expected) << text_of(history);
+      ASSERT_EQ(order.has_value(), *expected) << json_lines_of(history);
+      ASSERT_EQ(second_opinion(problem, 1'000'000), expected) << json_lines_of(history);
       if (order) {
         const auto error = replay(problem, *order);
-        ASSERT_FALSE(error.has_value()) << error->why << ": " << text_of(history);
+        ASSERT_FALSE(error.has_value()) << error->why << ": " << json_lines_of(history);
       }
     }
   }
@@ -127,6 +118,27 @@ TEST(OrderByBlocks, OrdersUniqueValuesWithCasChainsAndFailedCas) {
     right += replay(problem, order_by_blocks(problem)) ? 0 : 1;
   }
   EXPECT_GT(right, 150);  // it fails only for failed cas, because they have no block
+}
+
+// orders_of() replays each order; this test checks that there is one whenever the history is valid.
+TEST(Orders, AreFoundForWhateverIsValid) {
+  std::mt19937_64 random(37);
+  for (const ModelName model : {ModelName::register_, ModelName::cas_register, ModelName::kv, ModelName::mutex,
+                                ModelName::owned_mutex, ModelName::kv_append, ModelName::list_append}) {
+    SCOPED_TRACE(to_string(model));
+    const LinearizableOptions options{.model = model};
+    std::size_t valid = 0;
+    for (int round = 0; round < 3'000; ++round) {
+      const History history = model_history(random, {.model = model, .most_operations = 12, .wrong_percent = 30});
+      const bool holds = check_linearizable(history, options).finding.verdict == Verdict::valid;
+      const std::vector<ObjectOrder> orders = orders_of(history, options);
+      const bool all =
+          std::all_of(orders.begin(), orders.end(), [](const ObjectOrder& order) { return order.verified; });
+      ASSERT_EQ(all, holds);
+      valid += holds ? 1 : 0;
+    }
+    EXPECT_GT(valid, 300U);
+  }
 }
 
 }  // namespace

@@ -6,7 +6,6 @@
 #include <optional>
 #include <ostream>
 
-#include "checker/formats/json_lines.h"
 #include "checker/linearizability/quick_walk.h"
 #include "checker/linearizability/search.h"
 #include "checker/linearizability/search_workspace.h"
@@ -77,11 +76,7 @@ TEST_P(MiddlingHistories, AreJudgedAsWingAndGongJudgeThem) {
     KeyHistory key = prepare(operations, options);
     Budget budget({}, {}, std::size_t{1} << 30);
     const bool found = search(key.problem(key.prepared), budget).answer == SearchResult::Answer::linearizable;
-    std::string text;
-    if (found != *twin) {
-      for (const Event& event : history) text += write_json_line(event) + "\n";
-    }
-    ASSERT_EQ(found, *twin) << "history " << i << "\n" << text;
+    ASSERT_EQ(found, *twin) << "history " << i << "\n" << json_lines_of(history);
     const CollectedKey compact(history, options);
     const SearchResult::Answer quick = walk_quickly(compact.operations, compact.initial, budget).answer;
     if (quick != SearchResult::Answer::unknown) {

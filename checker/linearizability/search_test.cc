@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "checker/formats/json_lines.h"
 #include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/failing_prefix.h"
 #include "checker/linearizability/search_workspace.h"
@@ -22,12 +21,6 @@ LinearizableOptions options_for(ModelName model) {
   options.model = model;
   if (model == ModelName::register_ || model == ModelName::cas_register) options.initial = 0;
   return options;
-}
-
-std::string text_of(const History& history) {
-  std::string text;
-  for (const Event& event : history) text += write_json_line(event) + "\n";
-  return text;
 }
 
 SearchResult::Answer answer_to(const std::string& text, const LinearizableOptions& options) {
@@ -52,7 +45,7 @@ void compare_with_twin(const History& history, const LinearizableOptions& option
   const SearchResult result = search(key.problem(key.prepared), budget);
   const std::optional<bool> twin = linearizable_by_brute_force(operations, options, Operation::never, twin_steps);
   ASSERT_TRUE(twin.has_value());
-  ASSERT_EQ(result.answer == SearchResult::Answer::linearizable, *twin) << text_of(history);
+  ASSERT_EQ(result.answer == SearchResult::Answer::linearizable, *twin) << json_lines_of(history);
   if (*twin) return;
   SearchWorkspace workspace;
   const std::optional<std::uint32_t> position =
@@ -171,7 +164,7 @@ TEST(Search, DecidesWhatCorrectClientsSeeWithFewConfigurations) {
       KeyHistory key = prepare(operations, options);
       Budget budget({}, {}, memory);
       const SearchResult result = search(key.problem(key.prepared), budget);
-      ASSERT_EQ(result.answer, SearchResult::Answer::linearizable) << text_of(history);
+      ASSERT_EQ(result.answer, SearchResult::Answer::linearizable) << json_lines_of(history);
       EXPECT_LT(result.configurations, 20'000U);
       EXPECT_LT(result.bytes, std::size_t{8} << 20);
     }

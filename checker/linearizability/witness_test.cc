@@ -9,7 +9,6 @@
 #include <algorithm>
 
 #include "checker/formats/history_reader.h"
-#include "checker/linearizability/orders.h"
 #include "checker/linearizability/second_opinion.h"
 #include "checker/testing/generator.h"
 #include "checker/testing/histories.h"
@@ -18,11 +17,8 @@
 namespace ordeal::checker {
 namespace {
 
-std::optional<Witness> witness_of(const std::string& history, ModelName model, const Value& initial = {}) {
-  LinearizableOptions options;
-  options.model = model;
-  options.initial = initial;
-  return check_linearizable(history_of(history), options).finding.witness;
+std::optional<Witness> witness_of(const std::string& history, ModelName model) {
+  return check_linearizable(history_of(history), {.model = model}).finding.witness;
 }
 
 struct Case {
@@ -253,12 +249,23 @@ bool possible(KeyHistory& key, std::uint32_t position, std::uint32_t refused, co
   return false;
 }
 
+void expect_possible_states(History history, const LinearizableOptions& options, const Witness& witness) {
+  std::erase_if(history, [&](const Event& event) { return event.key != witness.key; });
+  const std::vector<Operation> operations = pair_operations(history);
+  KeyHistory key = prepare(operations, options);
+  const auto found = std::find(key.event_indices.begin(), key.event_indices.end(), witness.completion.index);
+  const auto position = static_cast<std::uint32_t>(found - key.event_indices.begin());
+  const std::uint32_t refused = key.prepared[returning_at(key, position)].source;
+  for (const LastState& state : witness.states) {
+    ASSERT_TRUE(possible(key, position, refused, state.state)) << state.state;
+  }
+}
+
 TEST(Witness, OfAnyModelIsConfirmedAndItsStatesWerePossible) {
   std::mt19937_64 random(31);
   for (const ModelName model : models) {
     SCOPED_TRACE(to_string(model));
-    LinearizableOptions options;
-    options.model = model;
+    const LinearizableOptions options{.model = model};
     std::size_t violations = 0, states = 0;
     for (int round = 0; round < 3'000; ++round) {
       const History history = model_history(random, {.model = model, .most_operations = 12, .wrong_percent = 100});
@@ -269,17 +276,8 @@ TEST(Witness, OfAnyModelIsConfirmedAndItsStatesWerePossible) {
       ASSERT_FALSE(witness->explanation.empty());
       ASSERT_LE(witness->last_states.size(), 5U);
       if (!model_of(model).keys_are_independent) continue;
-      History own = history;
-      std::erase_if(own, [&](const Event& event) { return event.key != witness->key; });
-      const std::vector<Operation> operations = pair_operations(own);
-      KeyHistory key = prepare(operations, options);
-      const auto found = std::find(key.event_indices.begin(), key.event_indices.end(), witness->completion.index);
-      const auto position = static_cast<std::uint32_t>(found - key.event_indices.begin());
-      const std::uint32_t refused = key.prepared[returning_at(key, position)].source;
-      for (const LastState& state : witness->states) {
-        ASSERT_TRUE(possible(key, position, refused, state.state)) << state.state;
-        ++states;
-      }
+      ASSERT_NO_FATAL_FAILURE(expect_possible_states(history, options, *witness));
+      states += witness->states.size();
     }
     EXPECT_GT(violations, 300U);
     EXPECT_GT(states, model_of(model).keys_are_independent ? 300U : 0U);
@@ -302,16 +300,7 @@ TEST(Witness, OfALongHistorySaysOnlyStatesThatWerePossible) {
     LinearizableOptions options;
     const std::optional<Witness> witness = check_linearizable(history, options).finding.witness;
     if (!witness) continue;
-    History own = history;
-    std::erase_if(own, [&](const Event& event) { return event.key != witness->key; });
-    const std::vector<Operation> operations = pair_operations(own);
-    KeyHistory key = prepare(operations, options);
-    const auto found = std::find(key.event_indices.begin(), key.event_indices.end(), witness->completion.index);
-    const auto position = static_cast<std::uint32_t>(found - key.event_indices.begin());
-    const std::uint32_t refused = key.prepared[returning_at(key, position)].source;
-    for (const LastState& state : witness->states) {
-      ASSERT_TRUE(possible(key, position, refused, state.state)) << state.state;
-    }
+    ASSERT_NO_FATAL_FAILURE(expect_possible_states(history, options, *witness));
     states += witness->states.size();
     several += witness->states.size() > 1 ? 1 : 0;
   }
@@ -319,34 +308,12 @@ TEST(Witness, OfALongHistorySaysOnlyStatesThatWerePossible) {
   EXPECT_GT(several, 10U);
 }
 
-// orders_of() replays each order; this test checks that there is one whenever the history is valid.
-TEST(Orders, AreFoundForWhateverIsValid) {
-  std::mt19937_64 random(37);
-  for (const ModelName model : models) {
-    SCOPED_TRACE(to_string(model));
-    LinearizableOptions options;
-    options.model = model;
-    std::size_t valid = 0;
-    for (int round = 0; round < 3'000; ++round) {
-      const History history = model_history(random, {.model = model, .most_operations = 12, .wrong_percent = 30});
-      const bool holds = check_linearizable(history, options).finding.verdict == Verdict::valid;
-      const std::vector<ObjectOrder> orders = orders_of(history, options);
-      const bool all =
-          std::all_of(orders.begin(), orders.end(), [](const ObjectOrder& order) { return order.verified; });
-      ASSERT_EQ(all, holds);
-      valid += holds ? 1 : 0;
-    }
-    EXPECT_GT(valid, 300U);
-  }
-}
-
 // For models that step from state to state, a long history cannot be searched again and again for what matters.
 TEST(Witness, OfHundredsOfOperationsIsSmallAndConfirmedForModelsThatStep) {
   std::mt19937_64 random(41);
   for (const ModelName model : {ModelName::kv_append, ModelName::list_append, ModelName::kv_revisions}) {
     SCOPED_TRACE(to_string(model));
-    LinearizableOptions options;
-    options.model = model;
+    const LinearizableOptions options{.model = model};
     std::size_t violations = 0, confirmed = 0, few_operations = 0;
     for (int round = 0; round < 300; ++round) {
       const History history = model_history(

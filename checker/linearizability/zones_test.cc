@@ -20,16 +20,6 @@ Budget unlimited() {
   return {{}, std::chrono::hours(1), std::size_t{1} << 40};
 }
 
-std::string text(const History& history) {
-  std::string out;
-  for (const Event& event : history) {
-    const char* types[] = {"invoke", "ok", "fail", "info"};
-    out += std::to_string(event.process) + " " + types[static_cast<int>(event.type)] + " " + event.f + " " +
-           to_string(event.value) + " " + event.error + ";\n";
-  }
-  return out;
-}
-
 struct Counts {
   std::size_t valid = 0, invalid = 0;
   std::map<std::string_view, std::size_t> not_applicable;
@@ -64,19 +54,20 @@ void compare(const History& history, const LinearizableOptions& options, bool un
     return;
   }
   ++(result.answer == Answer::linearizable ? counts.valid : counts.invalid);
-  ASSERT_EQ(result.answer == Answer::linearizable, linearizable(operations, options, history.size())) << text(history);
+  ASSERT_EQ(result.answer == Answer::linearizable, linearizable(operations, options, history.size()))
+      << json_lines_of(history);
   if (result.answer == Answer::linearizable) return;
   ASSERT_LE(result.contradiction.size(), 8U);
   if (unique) {
-    expect_contradiction(key, result.contradiction, text(history));
+    expect_contradiction(key, result.contradiction, json_lines_of(history));
   }
   const FirstFailing first = first_failing_by_zones(key.problem(key.prepared), budget);
   if (first.answer == Answer::not_applicable) return;
-  ASSERT_EQ(first.answer, Answer::not_linearizable) << text(history);
+  ASSERT_EQ(first.answer, Answer::not_linearizable) << json_lines_of(history);
   std::size_t position = 0;  // position among the history's events
   while (history[position].index != key.event_indices[first.position]) ++position;
-  ASSERT_FALSE(linearizable(operations, options, position + 1)) << position << "\n" << text(history);
-  ASSERT_TRUE(linearizable(operations, options, position)) << position << "\n" << text(history);
+  ASSERT_FALSE(linearizable(operations, options, position + 1)) << position << "\n" << json_lines_of(history);
+  ASSERT_TRUE(linearizable(operations, options, position)) << position << "\n" << json_lines_of(history);
 }
 
 void expect_share(const Counts& counts, std::size_t rounds, std::size_t decided_percent) {

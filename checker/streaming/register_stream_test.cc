@@ -14,16 +14,6 @@
 namespace ordeal::checker {
 namespace {
 
-std::string text(const History& history) {
-  std::string out;
-  for (const Event& event : history) {
-    const char* types[] = {"invoke", "ok", "fail", "info"};
-    out += std::to_string(event.process) + " " + types[static_cast<int>(event.type)] + " " + event.f + " " +
-           to_string(event.value) + " " + event.error + ";\n";
-  }
-  return out;
-}
-
 struct Answer {
   std::optional<std::uint64_t> violation;
   std::optional<std::string> undecided;
@@ -64,7 +54,7 @@ void compare(const History& history, const LinearizableOptions& options, Counts&
   const Answer answer = streamed(history, options, {.forget_after = 1, .events_between_horizons = 1});
   for (const std::size_t batch : {5U, 1000U}) {
     ASSERT_TRUE(agree(answer, streamed(history, options, {.forget_after = 1, .events_between_horizons = batch}, batch)))
-        << text(history);
+        << json_lines_of(history);
   }
   if (answer.undecided) {
     const std::size_t words = answer.undecided->find_last_of("0123456789");
@@ -75,11 +65,12 @@ void compare(const History& history, const LinearizableOptions& options, Counts&
   if (answer.violation) {
     ++counts.invalid;
     ASSERT_FALSE(linearizable(operations, options, *answer.violation + 1)) << *answer.violation << "\n"
-                                                                           << text(history);
-    ASSERT_TRUE(linearizable(operations, options, *answer.violation)) << *answer.violation << "\n" << text(history);
+                                                                           << json_lines_of(history);
+    ASSERT_TRUE(linearizable(operations, options, *answer.violation)) << *answer.violation << "\n"
+                                                                      << json_lines_of(history);
   } else {
     ++counts.valid;
-    ASSERT_TRUE(linearizable(operations, options, history.size())) << text(history);
+    ASSERT_TRUE(linearizable(operations, options, history.size())) << json_lines_of(history);
   }
 }
 

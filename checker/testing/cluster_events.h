@@ -33,24 +33,20 @@ inline Event exits(double seconds, const std::string& node) {
 
 // `affects` has the form that fault_event.h of the harness gives it: {{"nodes", List{"n1"}}}, or {{"links", Map{{"n3",
 // List{"n1"}}}}}.
-inline Event injected(double seconds, const std::string& kind, std::int64_t id, Map affects) {
+inline Event fault_phase(double seconds, const std::string& kind, std::int64_t id, const char* phase, Map affects) {
   return of_nemesis(seconds, kind,
                     {{"id", id},
-                     {"phase", "injected"},
+                     {"phase", phase},
                      {"fault", kind},
                      {"began_ns", static_cast<std::int64_t>((seconds - 0.01) * 1e9)},
                      {"nodes", List{"somebody"}},
                      {"affects", std::move(affects)}});
 }
+inline Event injected(double seconds, const std::string& kind, std::int64_t id, Map affects) {
+  return fault_phase(seconds, kind, id, "injected", std::move(affects));
+}
 inline Event healed(double seconds, const std::string& kind, std::int64_t id) {
-  Event event = injected(seconds, kind, id, {});
-  event.value = Map{{"id", id},
-                    {"phase", "healed"},
-                    {"fault", kind},
-                    {"began_ns", static_cast<std::int64_t>((seconds - 0.01) * 1e9)},
-                    {"nodes", List{"somebody"}},
-                    {"affects", Map()}};
-  return event;
+  return fault_phase(seconds, kind, id, "healed", {});
 }
 
 inline Event calls(double seconds, Process client, const std::string& f, const std::string& node) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checker/formats/event_fields.h"
+#include "checker/formats/json_lines.h"
 
 namespace ordeal::checker {
 namespace {
@@ -114,6 +115,12 @@ History history_of(std::string_view text) {
     history.push_back(event);
   }
   return history;
+}
+
+std::string json_lines_of(const History& history) {
+  std::string text;
+  for (const Event& event : history) text += write_json_line(event) + "\n";
+  return text;
 }
 
 std::uint64_t draw(std::mt19937_64& random, std::uint64_t below) {

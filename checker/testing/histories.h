@@ -16,6 +16,9 @@ namespace ordeal::checker {
 // Semicolons separate events; a fifth word is the error. Values are as in parse_value, but without quotes.
 History history_of(std::string_view text);
 
+// For the messages of failed tests; `ordeal check` reads it.
+std::string json_lines_of(const History& history);
+
 // A random number from 0 to below - 1, the same with every standard library.
 std::uint64_t draw(std::mt19937_64& random, std::uint64_t below);
 
