@@ -27,10 +27,13 @@ OngoingCollection::Kinds OngoingCollection::kinds_of(const Model& model, const L
   using enum KeyOperation::Kind;
   const bool observes = model.has_cas && options.failed_cas != FailedCas::ignored;
   const KeyOperation::Kind failed_cas = observes ? forbids : nothing;
+  // The columns are invoke, ok, fail and info.
   const std::array<KeyOperation::Kind, 4> by_effect[] = {
-      // invoke, ok, fail, info
-      {steps, steps, steps, steps},    {nothing, needs, nothing, nothing},     {nothing, makes, nothing, makes},
-      {nothing, cas, failed_cas, cas}, {nothing, argument, nothing, argument},
+      {steps, steps, steps, steps},            // none
+      {nothing, needs, nothing, nothing},      // reads
+      {nothing, makes, nothing, makes},        // makes
+      {nothing, cas, failed_cas, cas},         // swaps
+      {nothing, argument, nothing, argument},  // appends
   };
   Kinds kinds;
   Verb f = 0;

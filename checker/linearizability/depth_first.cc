@@ -78,7 +78,7 @@ class Search {
   std::span<const std::uint32_t> open(const Timeline::Return& at) const { return timeline_.open_at(at); }
 
   bool accepts(StateId state, const PreparedOperation& operation) const;
-  StateId result(StateId state, const PreparedOperation& operation, std::uint32_t index);
+  StateId result(StateId state, const PreparedOperation& operation);
   void make_hideable(Configuration at, std::uint32_t slot) {
     at.make_hideable(slot);
     if (placement_ != nullptr) placement_->may_hide(slot);
@@ -139,9 +139,9 @@ bool Search::accepts(StateId state, const PreparedOperation& operation) const {
   return (operation.needs == no_state || operation.needs == state) && operation.forbids != state;
 }
 
-StateId Search::result(StateId state, const PreparedOperation& operation, std::uint32_t index) {
+StateId Search::result(StateId state, const PreparedOperation& operation) {
   if (!operation.transforms) return operation.makes == no_state ? state : operation.makes;
-  return problem_.steps->step(state, timeline_.operations[index].source);
+  return problem_.steps->step(state, operation.source);
 }
 
 // Applies rules 2 and 3 to the present state. True: an observer was linearized.
@@ -260,7 +260,7 @@ std::optional<std::uint32_t> Search::take(Choice choice, const Configuration& at
   if ((at.flags() & must_depend) != 0 && operation.overwrites()) return {};
   const bool is_returning = i == next(at).operation;
   const StateId before = at.state();
-  const StateId after = result(before, operation, i);
+  const StateId after = result(before, operation);
   const bool needs_follower = optional || (operation.total() && !is_returning);
   if (needs_follower && !worth_taking(after)) return {};
 
@@ -331,9 +331,7 @@ std::vector<std::uint32_t> Search::order_of_way() {
 }
 
 void Search::record_end(const Configuration& at) {
-  for (const SearchEnd& end : result_.ends) {
-    if (end.state == at.state()) return;
-  }
+  if (std::ranges::find(result_.ends, at.state(), &SearchEnd::state) != result_.ends.end()) return;
   SearchEnd end{.state = at.state()};
   for (std::uint32_t bit = 0; bit < timeline_.optional.size(); ++bit) {
     if (at.used(bit)) end.used.push_back(timeline_.given[timeline_.optional[bit]]);

@@ -1,7 +1,7 @@
 // The rules that keep the frontier small, and why each loses no linearization. `o` is the required operation whose
 // return comes next. The steps that are taken for one return are a block.
 //
-// Rules 1 to 7 are stated and justified in depth_first.cc. Here its total operations are the writes, and
+// Rules 1 to 7 are stated and justified in depth_first.cc. Its total operations are the writes here, and:
 //  3. (Hiding) W1 open, W2 open, read -> 2 returns: {state 2, W2 done, W1 hideable}, and none with W1 done.
 //  4. (Justified steps) What follows is an observer that sees the state, or a cas that needs it (the duty `must_look`).
 //  6. (Dead states) This is the only rule that sees a failure before it happens; `look_ahead` turns it on.
@@ -153,9 +153,8 @@ void Walk<Words>::finish(Configuration& child, StateId before, bool needs_follow
   observe(child);
   if (child.state != before && dead(before, child)) return;
   if (needs_follower && child.linearized == had) {
-    if ((open_.row(child.state).cas & ~child.linearized) == 0 && !ask_.optional_needer_called(child.state, child)) {
-      return;
-    }
+    const bool cas_follows = (open_.row(child.state).cas & ~child.linearized) != 0;
+    if (!cas_follows && !ask_.optional_needer_called(child.state, child)) return;
     child.duties |= must_look;
   }
   if ((child.linearized & o_bit_) != 0) {
@@ -361,9 +360,7 @@ bool Walk<Words>::look_for_more_ends() {
   if (options_.ends == 1) return false;
   if (result_.ends.empty()) budget_.limit_steps(std::min(budget_.steps_left(), options_.steps_for_more_ends));
   const Configuration& c = now_.items[0];
-  const bool known = std::any_of(result_.ends.begin(), result_.ends.end(),
-                                 [&](const FrontierEnd& other) { return other.state == c.state; });
-  if (!known) {
+  if (std::ranges::find(result_.ends, c.state, &FrontierEnd::state) == result_.ends.end()) {
     result_.ends.push_back({.state = c.state});
     for (const Outline::Class& k : outline_.classes) result_.ends.back().used.push_back(c.used_of(k));
   }

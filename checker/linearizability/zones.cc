@@ -141,16 +141,12 @@ class Zones {
 
 void Zones::collect_writers() {
   of_state_.assign(problem_.state_count, no_stage);
-  size_ = static_cast<std::uint32_t>(problem_.operations.size());
   std::size_t writers = 1;
-  for (std::uint32_t i = 0; i < size_; ++i) {
-    if (operation(i).called >= times_.cut) {
-      size_ = i;
-      break;
-    }
-    if (operation(i).transforms) throw NotApplicable{.reason = "an operation is neither a read, a write nor a cas"};
-    writers += operation(i).observes() ? 0 : 1;
-    forbids_ |= operation(i).forbids != no_state;
+  for (; size_ < problem_.operations.size() && operation(size_).called < times_.cut; ++size_) {
+    const PreparedOperation& next = operation(size_);
+    if (next.transforms) throw NotApplicable{.reason = "an operation is neither a read, a write nor a cas"};
+    writers += next.observes() ? 0 : 1;
+    forbids_ |= next.forbids != no_state;
   }
   stages_.reserve(writers);
   spend();
