@@ -17,17 +17,10 @@ std::int64_t jump_of(const ClockChange& change) {
   return change.kind == ClockKind::jump ? change.by.count() : 0;
 }
 
-bool strikes_wall(const ClockChange& change) {
-  return change.clock != AffectedClock::monotonic;
-}
-bool strikes_monotonic(const ClockChange& change) {
-  return change.clock != AffectedClock::wall;
-}
-
 ClockSkew wall_under(const std::vector<LastingChange>& lasting, std::int64_t now) {
   ClockSkew sum{.since = now};
   for (const auto& [change, since] : lasting) {
-    if (!strikes_wall(change)) continue;
+    if (!change.strikes_wall()) continue;
     const ClockSkew alone{.since = since.wall, .offset = jump_of(change), .slope = slope_of(change)};
     sum.offset += alone.at(now);
     sum.slope += alone.slope;
@@ -41,9 +34,9 @@ ClockSkew wall_under(const std::vector<LastingChange>& lasting, std::int64_t now
 ClockSkew monotonic_under(const std::vector<LastingChange>& lasting, const ClockSkew& before, const ClockChange* begun,
                           std::int64_t now) {
   ClockSkew skew{.since = now, .offset = before.at(now)};
-  if (begun != nullptr && strikes_monotonic(*begun)) skew.offset += jump_of(*begun);
+  if (begun != nullptr && begun->strikes_monotonic()) skew.offset += jump_of(*begun);
   for (const auto& [change, since] : lasting) {
-    if (strikes_monotonic(change)) skew.slope += slope_of(change);
+    if (change.strikes_monotonic()) skew.slope += slope_of(change);
   }
   skew.slope = std::max(skew.slope, -ClockSkew::slope_one);
   return skew;

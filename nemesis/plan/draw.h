@@ -6,6 +6,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cassert>
 #include <chrono>
 #include <cstdint>
@@ -31,6 +32,11 @@ class Draw {
     return least + std::chrono::nanoseconds(static_cast<std::int64_t>(below(span + 1)));
   }
 
+  // The same for whole numbers; `least` if `most` is smaller.
+  int between(int least, int most) {
+    return least + static_cast<int>(below(static_cast<std::uint64_t>(std::max(most - least, 0)) + 1));
+  }
+
   // least <= result <= most. Every doubling of `least` is equally likely, so that 20 ms come as often as 2 s. Draws a
   // doubling and then a number within it, since logarithms differ between libraries.
   std::chrono::nanoseconds spread(std::chrono::nanoseconds least, std::chrono::nanoseconds most) {
@@ -43,6 +49,12 @@ class Draw {
   }
 
   bool heads() { return below(2) == 0; }
+
+  // A seed for another Draw. Only 53 bits, since some readers of JSON lose the others.
+  std::uint64_t next_seed() { return below(std::uint64_t{1} << 53); }
+
+  // `items` must not be empty.
+  const auto& one_of(const auto& items) { return items[below(items.size())]; }
 
   // Fisher-Yates shuffle.
   template <typename T>

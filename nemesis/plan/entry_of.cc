@@ -1,6 +1,5 @@
 // Turns a fault of a schedule back into an entry of a plan, in which each setting has only the value of that fault.
 
-#include <cstdlib>
 #include <functional>
 
 #include "nemesis/plan/schedule.h"

@@ -14,11 +14,6 @@ using std::chrono::nanoseconds;
 // would defeat their purpose.
 constexpr std::chrono::milliseconds overlap{20};
 
-// Only 53 bits, since some readers of JSON lose the others.
-std::uint64_t draw_of_fault(Draw& draw) {
-  return draw.below(std::uint64_t{1} << 53);
-}
-
 nanoseconds begin_of_next(const ScheduledFault& last, const Episodes& episodes, Draw& draw) {
   switch (draw.below(3)) {
     case 0:
@@ -39,25 +34,18 @@ Schedule draw_episodes(const NemesisSpec& spec, nanoseconds duration, Draw& draw
   FaultBags faults(spec.faults);
   nanoseconds end = draw.between(nanoseconds(0), std::min(episodes.calm.most, duration / 10));
   while (end < duration) {
-    const int more = std::max(episodes.faults.most - episodes.faults.least, 0);
-    const int count = episodes.faults.least + static_cast<int>(draw.below(static_cast<std::uint64_t>(more) + 1));
-    const std::optional<std::uint64_t> shared = draw.heads() ? std::optional(draw_of_fault(draw)) : std::nullopt;
+    const int count = draw.between(episodes.faults.least, episodes.faults.most);
+    const std::optional<std::uint64_t> shared = draw.heads() ? std::optional(draw.next_seed()) : std::nullopt;
     const bool at_leader = shared && draw.heads();
     nanoseconds at = end;
     for (int i = 0; i < count; ++i) {
-      const auto [entry, fault] = at_leader ? faults.next_at_leader(draw) : faults.next(draw);
-      const DurationRange range = entry->lasting.value_or(spec.lasting);
-      const nanoseconds least = std::min(range.least, duration);
-      nanoseconds lasting = draw.between(least, std::max(least, range.most));
-      const nanoseconds waiting = entry->when ? std::min(entry->when->within, duration - least) : nanoseconds(0);
-      if (schedule.empty()) at = std::min(at, duration - least - waiting);
-      if (at + waiting + least > duration) return schedule;
-      lasting = std::min(lasting, duration - at - waiting);
-      ScheduledFault one{0, at, lasting, fault, shared.value_or(draw_of_fault(draw)), entry->when};
-      if (one.when) one.when->within = waiting;
-      add_fault(one, *entry, draw, schedule);
-      end = std::max(end, at + waiting + lasting);
-      at = begin_of_next(one, episodes, draw);
+      const FaultBags::Drawn drawn = faults.next(draw, at_leader);
+      std::optional<ScheduledFault> one = place(drawn, spec.lasting, at, schedule.empty(), duration, draw);
+      if (!one) return schedule;
+      if (shared) one->draw = *shared;
+      add_fault(*one, *drawn.entry, draw, schedule);
+      end = std::max(end, latest_end(*one));
+      at = begin_of_next(*one, episodes, draw);
     }
     end += draw.between(episodes.calm.least, episodes.calm.most);
   }

@@ -13,13 +13,12 @@ namespace {
 using std::chrono::nanoseconds;
 
 // Draws an amount within the range, in the way that the setting demands.
-std::chrono::nanoseconds amount_in(const About& about, const DurationRange& range, Draw& draw) {
+nanoseconds amount_in(const About& about, const DurationRange& range, Draw& draw) {
   const nanoseconds most = std::max(range.least, range.most);
   return about.by_doublings ? draw.spread(range.least, most) : draw.between(range.least, most);
 }
 int amount_in(const About&, const Range<int>& range, Draw& draw) {
-  return range.least +
-         static_cast<int>(draw.below(static_cast<std::uint64_t>(std::max(range.most - range.least, 0)) + 1));
+  return draw.between(range.least, range.most);
 }
 
 template <typename Spec>
@@ -95,20 +94,29 @@ FaultBags::FaultBags(const std::vector<FaultSpec>& specs) : specs_(specs), bag_(
   }
 }
 
-FaultBags::Drawn FaultBags::next(Draw& draw) {
+FaultBags::Drawn FaultBags::next(Draw& draw, bool at_leader) {
   const std::size_t entry = bag_.next(draw);
-  Drawn drawn{&specs_[entry], choices_[entry][bags_[entry].next(draw)]};
+  const bool takes_leader = at_leader && !at_leader_[entry].empty();
+  Drawn drawn{&specs_[entry], takes_leader ? draw.one_of(at_leader_[entry]) : choices_[entry][bags_[entry].next(draw)]};
   draw_amounts(*drawn.entry, drawn.fault, draw);
   return drawn;
 }
 
-FaultBags::Drawn FaultBags::next_at_leader(Draw& draw) {
-  const std::size_t entry = bag_.next(draw);
-  const std::vector<Fault>& at_leader = at_leader_[entry];
-  Drawn drawn{&specs_[entry],
-              at_leader.empty() ? choices_[entry][bags_[entry].next(draw)] : at_leader[draw.below(at_leader.size())]};
-  draw_amounts(*drawn.entry, drawn.fault, draw);
-  return drawn;
+std::optional<ScheduledFault> place(const FaultBags::Drawn& drawn, const DurationRange& usual_lasting, nanoseconds at,
+                                    bool is_first, nanoseconds duration, Draw& draw) {
+  const DurationRange range = drawn.entry->lasting.value_or(usual_lasting);
+  const nanoseconds least = std::min(range.least, duration);
+  const nanoseconds lasting = draw.between(least, std::max(least, range.most));
+  std::optional<Trigger> when = drawn.entry->when;
+  if (when) when->within = std::min(when->within, duration - least);
+  const nanoseconds waiting = when ? when->within : nanoseconds(0);
+  if (is_first) at = std::min(at, duration - least - waiting);
+  if (at + waiting + least > duration) return std::nullopt;
+  return ScheduledFault{0, at, std::min(lasting, duration - at - waiting), drawn.fault, draw.next_seed(), when};
+}
+
+nanoseconds latest_end(const ScheduledFault& fault) {
+  return fault.at + (fault.when ? fault.when->within : nanoseconds(0)) + fault.lasting;
 }
 
 void add_fault(const ScheduledFault& fault, const FaultSpec& entry, Draw& draw, Schedule& schedule) {

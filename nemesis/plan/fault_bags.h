@@ -11,6 +11,7 @@
 #include <cassert>
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <vector>
 
 #include "nemesis/plan/draw.h"
@@ -43,9 +44,8 @@ class FaultBags {
   };
 
   explicit FaultBags(const std::vector<FaultSpec>& specs);  // `specs` must outlive it
-  Drawn next(Draw& draw);
-  // The same, but if the entry can strike the leader, chooses one of the faults that do.
-  Drawn next_at_leader(Draw& draw);
+  // `at_leader`: if the entry can strike the leader, chooses one of the faults that do.
+  Drawn next(Draw& draw, bool at_leader = false);
 
  private:
   const std::vector<FaultSpec>& specs_;
@@ -54,6 +54,15 @@ class FaultBags {
   Bag bag_;
   std::vector<Bag> bags_;
 };
+
+// Draws how long a fault that begins at `at` lasts, and shortens it so that it heals within `duration`. nullopt: it
+// would be shorter than its minimum. The first fault of a schedule begins earlier instead.
+std::optional<ScheduledFault> place(const FaultBags::Drawn& drawn, const DurationRange& usual_lasting,
+                                    std::chrono::nanoseconds at, bool is_first, std::chrono::nanoseconds duration,
+                                    Draw& draw);
+
+// When it heals if the event that it waits for comes at the last moment.
+std::chrono::nanoseconds latest_end(const ScheduledFault& fault);
 
 // Appends the fault. If its entry has `repeat`, appends several shorter faults instead, one after the other, within the
 // time that the single one would have lasted. They share one draw, so they strike the same node as long as all run.

@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "nemesis/plan/schedule.h"
 #include "nemesis/plan/targets.h"

@@ -2,6 +2,12 @@
 
 namespace ordeal::nemesis {
 
+std::size_t count_links(const Grudge& links) {
+  std::size_t count = 0;
+  for (const auto& [receiver, senders] : links) count += senders.size();
+  return count;
+}
+
 const Words<Scope>& words(Scope) {
   static const Words<Scope> table{
       {Scope::nodes, "nodes", "all that nodes send to nodes"},
@@ -10,6 +16,11 @@ const Words<Scope>& words(Scope) {
       {Scope::all, "all", "nodes and clients"},
   };
   return table;
+}
+
+std::vector<Demand> demands_of(Scope scope) {
+  if (scope != Scope::peers) return {};
+  return {{Ability::peer_port, "scope: peers"}};
 }
 
 }  // namespace ordeal::nemesis

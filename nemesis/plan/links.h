@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <map>
 #include <string_view>
+#include <vector>
 
+#include "nemesis/plan/description.h"
 #include "nemesis/plan/selector.h"
 
 namespace ordeal::nemesis {
@@ -17,6 +19,7 @@ inline constexpr std::string_view clients_name = "clients";
 
 // Who drops whose packets: grudge["n1"] = {"n2"} means that n1 does not receive what n2 sends. The term is Jepsen's.
 using Grudge = std::map<Node, Nodes>;
+std::size_t count_links(const Grudge& links);
 
 // Whose packets a fault of links affects.
 enum class Scope : std::uint8_t {
@@ -26,5 +29,6 @@ enum class Scope : std::uint8_t {
   all,      // packets of nodes and of clients
 };
 const Words<Scope>& words(Scope);
+std::vector<Demand> demands_of(Scope scope);
 
 }  // namespace ordeal::nemesis

@@ -15,7 +15,7 @@
 namespace ordeal::nemesis {
 
 struct Loss {
-  enum class What : std::uint8_t { bytes, created, removed, renamed };  // the last three: that a name was ...
+  enum class What : std::uint8_t { bytes, created, removed, renamed };  // bytes of a file, or a change of its name
 
   Node node{};
   What what = What::bytes;

@@ -8,22 +8,14 @@
 namespace ordeal::nemesis {
 namespace {
 
-// Removes those nodes from the members.
-Members without(const Nodes& nodes, Members members) {
-  std::erase_if(members, [&](const Member& member) { return nodes.contains(member.node); });
-  return members;
-}
-
-std::size_t running_voters(const Members& members, const Nodes& running) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      members, [&](const Member& member) { return member.voter && running.contains(member.node); }));
-}
-
 bool may_lose(const Nodes& nodes, const MembershipView& view) {
-  const Members left = without(nodes, view.members);
-  const std::size_t count = voters(left);
-  return count >= 1 && count >= static_cast<std::size_t>(std::max(view.least_voters, 1)) &&
-         running_voters(left, view.running) >= count / 2 + 1;
+  std::size_t left = 0, running = 0;
+  for (const Member& member : view.members) {
+    if (!member.voter || nodes.contains(member.node)) continue;
+    ++left;
+    if (view.running.contains(member.node)) ++running;
+  }
+  return left >= static_cast<std::size_t>(std::max(view.least_voters, 1)) && running >= left / 2 + 1;
 }
 
 bool is_voter(const Node& node, const Members& members) {
@@ -41,8 +33,8 @@ std::vector<Node> removable_followers(const MembershipView& view, Draw& draw) {
 }
 
 Struck first_of(std::vector<Node> candidates, std::string why_none) {
-  if (candidates.empty()) return {.nodes = {}, .why_none = std::move(why_none)};
-  return {.nodes = {candidates.front()}, .why_none = {}};
+  if (candidates.empty()) return {.why_none = std::move(why_none)};
+  return {.nodes = {candidates.front()}};
 }
 
 std::vector<Node> shuffled(const Nodes& nodes, Draw& draw) {
@@ -57,10 +49,10 @@ constexpr const char* too_few = "without it too few voters, or too few that run,
 Struck choose_two(const std::vector<Node>& followers, const MembershipView& view) {
   for (const Node& one : followers) {
     for (const Node& other : followers) {
-      if (one < other && may_lose({one, other}, view)) return {.nodes = {one, other}, .why_none = {}};
+      if (one < other && may_lose({one, other}, view)) return {.nodes = {one, other}};
     }
   }
-  return {.nodes = {}, .why_none = too_few};
+  return {.why_none = too_few};
 }
 
 }  // namespace
@@ -79,7 +71,7 @@ bool may_promote(const Node& node, const MembershipView& view) {
 
 Struck choose(MembershipKind kind, const MembershipView& view, std::uint64_t draw) {
   Draw dice(draw);
-  if (!view.leader) return {.nodes = {}, .why_none = "nobody was known to lead"};
+  if (!view.leader) return {.why_none = "nobody was known to lead"};
   switch (kind) {
     case MembershipKind::add:
       return first_of(shuffled(view.spares, dice), "every node is a member");
@@ -87,7 +79,7 @@ Struck choose(MembershipKind kind, const MembershipView& view, std::uint64_t dra
     case MembershipKind::replace:
       return first_of(removable_followers(view, dice), too_few);
     case MembershipKind::remove_leader:
-      if (!is_voter(*view.leader, view.members)) return {.nodes = {}, .why_none = "the leader is no voter"};
+      if (!is_voter(*view.leader, view.members)) return {.why_none = "the leader is no voter"};
       return first_of(may_remove(*view.leader, view) ? std::vector{*view.leader} : std::vector<Node>(), too_few);
     case MembershipKind::remove_two:
       return choose_two(removable_followers(view, dice), view);

@@ -46,8 +46,8 @@ bool may_promote(const Node& node, const MembershipView& view);
 
 // Chooses whom `kind` strikes now: one node, or two for remove_two. Empty, with the reason, if it must not be done now.
 struct Struck {
-  std::vector<Node> nodes;
-  std::string why_none;
+  std::vector<Node> nodes{};
+  std::string why_none{};
 };
 Struck choose(MembershipKind kind, const MembershipView& view, std::uint64_t draw);
 

@@ -83,7 +83,7 @@ TEST(GrudgeOf, SplitsIntoTheSidesOfItsName) {
         // No link is cut within a side: nodes that can reach each other at all have a direct link.
         std::size_t within = 0;
         for (const std::size_t side : sides) within += side * (side - 1);
-        EXPECT_EQ(count(grudge) + within, static_cast<std::size_t>(nodes * (nodes - 1)));
+        EXPECT_EQ(count_links(grudge) + within, static_cast<std::size_t>(nodes * (nodes - 1)));
       }
     }
   }
@@ -146,7 +146,7 @@ TEST(GrudgeOf, OneWayCutsAllLinksOfOneNodeInOneDirectionAndDrawsBothDirections) 
     for (std::uint64_t draw = 0; draw < draws; ++draw) {
       const Grudge grudge = grudge_of(PartitionKind::one_way, cluster(nodes), draw);
       const auto others = static_cast<std::size_t>(nodes - 1);
-      EXPECT_EQ(count(grudge), others);
+      EXPECT_EQ(count_links(grudge), others);
       Nodes senders;
       for (const auto& [to, dropped] : grudge) senders.insert(dropped.begin(), dropped.end());
       EXPECT_EQ(std::min(grudge.size(), senders.size()), 1U);
@@ -166,9 +166,9 @@ TEST(GrudgeOf, ARandomGraphCutsAboutHalfOfTheLinksAndAtLeastOne) {
     std::set<Grudge> graphs;
     for (std::uint64_t draw = 0; draw < draws; ++draw) {
       const Grudge grudge = grudge_of(PartitionKind::random_graph, cluster(nodes), draw);
-      EXPECT_GE(count(grudge), 1U);
+      EXPECT_GE(count_links(grudge), 1U);
       for (const auto& [to, dropped] : grudge) EXPECT_FALSE(dropped.contains(to)) << "a node drops its own packets";
-      cut += count(grudge);
+      cut += count_links(grudge);
       graphs.insert(grudge);
     }
     const double share = static_cast<double>(cut) / static_cast<double>(draws) / (nodes * (nodes - 1));
@@ -186,7 +186,7 @@ TEST(GrudgeOf, InAPartialGraphAllReachEachOtherButNotAllDirectly) {
     for (std::uint64_t draw = 0; draw < draws; ++draw) {
       SCOPED_TRACE(fmt::format("{} nodes, draw {}", nodes, draw));
       const Grudge grudge = grudge_of(PartitionKind::partial, view, draw);
-      EXPECT_GE(count(grudge), 1U);
+      EXPECT_GE(count_links(grudge), 1U);
       EXPECT_THAT(component_sizes(grudge, view), SizeIs(1));
       directed += symmetric(grudge) ? 0 : 1;
       std::size_t most_seen = 0, least_seen = view.nodes.size();
@@ -274,7 +274,7 @@ TEST(GrudgeOf, TheBitsOfAGraphsNumberAreItsLinks) {
     EXPECT_EQ(different.size(), all);
     EXPECT_FALSE(different.contains({}));
   }
-  EXPECT_EQ(count(graph(graphs_of(most_nodes_of_graphs), most_nodes_of_graphs)), 42U);
+  EXPECT_EQ(count_links(graph(graphs_of(most_nodes_of_graphs), most_nodes_of_graphs)), 42U);
 }
 
 TEST(GrudgeOf, IsEmptyWhereAKindMeansNothingForSoFewNodes) {

@@ -38,12 +38,13 @@ using std::chrono::nanoseconds;
 // When the active faults will heal.
 class Active {
  public:
-  // The earliest time, not before `at`, at which fewer than `at_once` faults are active.
-  nanoseconds free_at(nanoseconds at, int at_once, nanoseconds breath) {
-    std::erase_if(heals_, [&](nanoseconds heal) { return heal + breath <= at; });
+  // The earliest time, not before `at`, at which fewer than `at_once` faults are active. A fault counts as active
+  // until `rest` after it has healed.
+  nanoseconds free_at(nanoseconds at, int at_once, nanoseconds rest) {
+    std::erase_if(heals_, [&](nanoseconds heal) { return heal + rest <= at; });
     if (heals_.size() < static_cast<std::size_t>(at_once)) return at;
     const auto earliest = std::min_element(heals_.begin(), heals_.end());
-    const nanoseconds free = *earliest + breath;
+    const nanoseconds free = *earliest + rest;
     heals_.erase(earliest);
     return free;
   }
@@ -60,21 +61,13 @@ Schedule draw_one_by_one(const NemesisSpec& spec, nanoseconds duration, Draw& dr
   const nanoseconds around = std::min(spec.interval, duration / 10);
   nanoseconds at = draw.between(around / 2, around + around / 2);
   while (at < duration) {
-    const auto [entry, fault] = faults.next(draw);
-    const DurationRange range = entry->lasting.value_or(spec.lasting);
-    const nanoseconds least = std::min(range.least, duration);
-    nanoseconds lasting = draw.between(least, std::max(least, range.most));
-    const nanoseconds waiting = entry->when ? std::min(entry->when->within, duration - least) : nanoseconds(0);
+    const FaultBags::Drawn drawn = faults.next(draw);
     at = active.free_at(at, spec.at_once, spec.interval / 10);
-    if (schedule.empty()) at = std::min(at, duration - least - waiting);
-    if (at + waiting + least > duration) break;
-    lasting = std::min(lasting, duration - at - waiting);
-    active.add(at + waiting + lasting);
-    // Only 53 bits, since some readers of JSON lose the others.
-    ScheduledFault one{0, at, lasting, fault, draw.below(std::uint64_t{1} << 53), entry->when};
-    if (one.when) one.when->within = waiting;
-    add_fault(one, *entry, draw, schedule);
-    at += draw.between(spec.interval / 2, spec.interval + spec.interval / 2);
+    const std::optional<ScheduledFault> one = place(drawn, spec.lasting, at, schedule.empty(), duration, draw);
+    if (!one) break;
+    active.add(latest_end(*one));
+    add_fault(*one, *drawn.entry, draw, schedule);
+    at = one->at + draw.between(spec.interval / 2, spec.interval + spec.interval / 2);
   }
   return schedule;
 }
@@ -86,11 +79,11 @@ Schedule faults_with_times(const NemesisSpec& spec, nanoseconds duration, std::u
   for (const FaultSpec& entry : spec.faults) {
     if (!entry.at || *entry.at >= duration) continue;
     const std::vector<Fault> choices = choices_of(entry);
-    Fault fault = choices[draw.below(choices.size())];
+    Fault fault = draw.one_of(choices);
     draw_amounts(entry, fault, draw);
     const DurationRange range = entry.lasting.value_or(spec.lasting);
     const nanoseconds lasting = std::min(draw.between(range.least, range.most), duration - *entry.at);
-    const ScheduledFault one{0, *entry.at, lasting, fault, draw.below(std::uint64_t{1} << 53), entry.when};
+    const ScheduledFault one{0, *entry.at, lasting, fault, draw.next_seed(), entry.when};
     add_fault(one, entry, draw, schedule);
   }
   return schedule;
@@ -99,8 +92,7 @@ Schedule faults_with_times(const NemesisSpec& spec, nanoseconds duration, std::u
 }  // namespace
 
 Schedule in_order(Schedule schedule) {
-  std::stable_sort(schedule.begin(), schedule.end(),
-                   [](const ScheduledFault& a, const ScheduledFault& b) { return a.at < b.at; });
+  std::ranges::stable_sort(schedule, {}, &ScheduledFault::at);
   std::uint64_t id = 0;
   for (ScheduledFault& fault : schedule) fault.id = ++id;
   return schedule;
@@ -118,10 +110,8 @@ bool needs(const NemesisSpec& spec, Mechanism mechanism) {
 }
 
 bool waits_for(const NemesisSpec& spec, EventKind kind) {
-  return std::any_of(spec.faults.begin(), spec.faults.end(), [&](const FaultSpec& fault) {
-    if (!fault.when) return false;
-    const std::vector<Event>& events = fault.when->events;
-    return std::any_of(events.begin(), events.end(), [&](const Event& event) { return event.kind == kind; });
+  return std::ranges::any_of(spec.faults, [&](const FaultSpec& fault) {
+    return fault.when && std::ranges::count(fault.when->events, kind, &Event::kind) > 0;
   });
 }
 

@@ -18,11 +18,13 @@ std::string in_quotes(std::string_view text) {
   return result + '"';
 }
 
-std::string json_of(const Selector& selector) {
-  if (selector.target != NodeChoice::named) return in_quotes(name_of(selector.target));
+std::string json_of(const Nodes& nodes) {
   std::string list;
-  for (const Node& node : selector.named) list += (list.empty() ? "" : ",") + in_quotes(node);
+  for (const Node& node : nodes) list += (list.empty() ? "" : ",") + in_quotes(node);
   return "[" + list + "]";
+}
+std::string json_of(const Selector& selector) {
+  return selector.target == NodeChoice::named ? json_of(selector.named) : in_quotes(name_of(selector.target));
 }
 std::string json_of(HasWords auto value) {
   return in_quotes(name_of(value));
@@ -42,7 +44,7 @@ std::string json_of(const DurationRange& range) {
 
 // Writes the fields of a fault, each preceded by a comma.
 template <typename One>
-struct FieldsText {
+struct FieldsText : PassOver {
   const One& fault;
   std::string text{};
 
@@ -53,7 +55,6 @@ struct FieldsText {
     const auto& value = std::invoke(copy, fault);
     if (!about.often_unsaid || value != std::invoke(copy, usual)) add(about, value);
   }
-  void plan_only(const About&, auto) {}
 
  private:
   template <typename T>
@@ -78,10 +79,6 @@ std::string when_of(const ScheduledFault& fault) {
                      fault.when->within.count());
 }
 
-std::string json_of(const Nodes& nodes) {
-  return json_of(Selector{.target = NodeChoice::named, .named = nodes});
-}
-
 std::string json_of(const Grudge& rows) {
   std::string text;
   for (const auto& [to, from] : rows) {
@@ -104,7 +101,7 @@ std::string strikes_of(const ScheduledFault& fault) {
 std::string to_json_line(const ScheduledFault& fault) {
   const std::string aim = std::visit(
       []<typename One>(const One& one) {
-        FieldsText<One> fields{one};
+        FieldsText<One> fields{{}, one};
         One::Spec::describe(fields);
         return fields.text;
       },

@@ -37,16 +37,11 @@ constexpr std::array<DurationRange, 3> calms{
     {{milliseconds(50), milliseconds(250)}, {milliseconds(100), milliseconds(600)}, {milliseconds(400), seconds(2)}}};
 constexpr std::array<Range<int>, 3> sizes{{{1, 2}, {2, 3}, {2, 5}}};
 
-template <typename T, std::size_t size>
-const T& one_of(const std::array<T, size>& items, Draw& draw) {
-  return items[draw.below(size)];
-}
-
 // Keeps two of three elements, and always at least one.
 template <typename T>
 void thin_out(std::vector<T>& items, Draw& draw) {
   if (items.empty()) return;
-  const T spared = items[draw.below(items.size())];
+  const T spared = draw.one_of(items);
   std::vector<T> kept;
   for (const T& item : items) {
     if (item == spared || draw.below(3) != 0) kept.push_back(item);
@@ -81,15 +76,15 @@ DurationRange within(DurationRange range, nanoseconds duration) {
 }
 
 Episodes draw_episodes_of_swarm(nanoseconds duration, Draw& draw) {
-  return {.faults = one_of(sizes, draw),
-          .apart = within(one_of(aparts, draw), duration),
-          .calm = within(one_of(calms, draw), duration)};
+  return {.faults = draw.one_of(sizes),
+          .apart = within(draw.one_of(aparts), duration),
+          .calm = within(draw.one_of(calms), duration)};
 }
 
 // One of four faults waits for a stage, and may then strike the node that has reached it.
 void draw_stage(const std::vector<Trigger>& stages, FaultSpec& fault, Draw& draw) {
   if (stages.empty() || draw.below(4) != 0) return;
-  fault.when = stages[draw.below(stages.size())];
+  fault.when = draw.one_of(stages);
   if (draw.heads()) fault.when->hold = draw.between(nanoseconds(0), milliseconds(100));
   std::visit(
       [](auto& what) {
@@ -165,11 +160,11 @@ NemesisSpec draw_swarm(const SwarmChoices& possible, nanoseconds duration, int n
   NemesisSpec spec;
   if (draw.below(8) != 0) {
     spec.episodes = draw_episodes_of_swarm(duration, draw);
-    spec.lasting = within(one_of(lastings_in_episodes, draw), duration);
+    spec.lasting = within(draw.one_of(lastings_in_episodes), duration);
   } else {
-    spec.interval = std::min<nanoseconds>(one_of(intervals, draw), std::max(duration / 4, nanoseconds(1)));
-    spec.lasting = within(one_of(lastings, draw), duration);
-    spec.at_once = 1 + static_cast<int>(draw.below(static_cast<std::uint64_t>(std::min(most_at_once, nodes))));
+    spec.interval = std::min<nanoseconds>(draw.one_of(intervals), std::max(duration / 4, nanoseconds(1)));
+    spec.lasting = within(draw.one_of(lastings), duration);
+    spec.at_once = draw.between(1, std::min(most_at_once, nodes));
   }
   const std::vector<FaultSpec>& faults = possible.faults;
   const std::size_t spared = faults.empty() ? 0 : draw.below(faults.size());

@@ -5,6 +5,7 @@
 #include "nemesis/plan/targets.h"
 
 #include <algorithm>
+#include <bit>
 #include <cassert>
 
 #include "nemesis/plan/draw.h"
@@ -30,7 +31,7 @@ Nodes first(const std::vector<Node>& nodes, std::size_t count) {
 }
 
 bool knows(const ClusterView& view, const Node& node) {
-  return std::find(view.nodes.begin(), view.nodes.end(), node) != view.nodes.end();
+  return std::ranges::find(view.nodes, node) != view.nodes.end();
 }
 
 std::optional<Node> known_leader(const ClusterView& view) {
@@ -190,20 +191,16 @@ std::uint64_t graphs_of(std::size_t nodes) {
 std::optional<std::uint64_t> number_of(const Grudge& grudge, const std::vector<Node>& nodes) {
   if (grudge.empty() || nodes.size() > most_nodes_of_graphs) return std::nullopt;
   std::uint64_t number = 0, bit = 1;
-  std::size_t found = 0, links = 0;
-  for (const auto& [to, senders] : grudge) links += senders.size();
   for (const Node& from : nodes) {
     for (const Node& to : nodes) {
       if (from == to) continue;
       const auto row = grudge.find(to);
-      if (row != grudge.end() && row->second.contains(from)) {
-        number |= bit;
-        ++found;
-      }
+      if (row != grudge.end() && row->second.contains(from)) number |= bit;
       bit <<= 1;
     }
   }
-  return found == links ? std::optional(number) : std::nullopt;
+  const bool all_numbered = static_cast<std::size_t>(std::popcount(number)) == count_links(grudge);
+  return all_numbered ? std::optional(number) : std::nullopt;
 }
 
 Aim aim_of(const Fault& fault, const ClusterView& view, std::uint64_t draw) {
@@ -356,7 +353,7 @@ Grudge links_of(const Packets& packets, const ClusterView& view, std::uint64_t d
       if (from != to && (of_clients || among_nodes)) all.emplace_back(from, to);
     }
   }
-  if (packets.links == LinkChoice::one_link && !all.empty()) all = {all[dice.below(all.size())]};
+  if (packets.links == LinkChoice::one_link && !all.empty()) all = {dice.one_of(all)};
   const std::optional<Node> leader = known_leader(view);
   const Node one = packets.links == LinkChoice::one_node ? (order.empty() ? "" : order.front()) : leader.value_or("");
   Grudge links;

@@ -97,7 +97,7 @@ TEST(LinksOf, StrikesTheDirectedLinksThatItsNameSays) {
     SCOPED_TRACE(fmt::format("{} {}", name_of(c.choice), name_of(c.scope)));
     for (std::uint64_t draw = 0; draw < draws; ++draw) {
       const Grudge links = links_of({PacketKind::loss, c.choice, c.scope, {}}, cluster(5, "n3"), draw);
-      ASSERT_EQ(count(links), c.links);
+      ASSERT_EQ(count_links(links), c.links);
       for (const auto& [to, senders] : links) {
         ASSERT_FALSE(senders.contains(to));
         const bool of_clients = to == clients || senders.contains(clients);
@@ -121,11 +121,11 @@ TEST(LinksOf, DrawsOtherLinksEachTimeAndNeverNone) {
 TEST(LinksOf, StrikesNothingWithoutALeaderOrALink) {
   EXPECT_THAT(links_of({PacketKind::loss, LinkChoice::leader, Scope::all, {}}, cluster(3, std::nullopt), 1), IsEmpty());
   EXPECT_THAT(links_of({PacketKind::loss, LinkChoice::all, Scope::nodes, {}}, cluster(1), 1), IsEmpty());
-  EXPECT_EQ(count(links_of({PacketKind::loss, LinkChoice::all, Scope::all, {}}, cluster(1), 1)), 2U);
+  EXPECT_EQ(count_links(links_of({PacketKind::loss, LinkChoice::all, Scope::all, {}}, cluster(1), 1)), 2U);
 }
 
 TEST(LinksOf, NeverBreaksThePayloadOfClientsWhoHaveNoChecksumOfTheirOwn) {
-  EXPECT_EQ(count(links_of({PacketKind::corrupt_payload, LinkChoice::all, Scope::all, {}}, cluster(3), 1)), 6U);
+  EXPECT_EQ(count_links(links_of({PacketKind::corrupt_payload, LinkChoice::all, Scope::all, {}}, cluster(3), 1)), 6U);
   EXPECT_THAT(links_of({PacketKind::corrupt_payload, LinkChoice::all, Scope::clients, {}}, cluster(3), 1), IsEmpty());
 }
 

@@ -49,7 +49,7 @@ std::string amount_of(const ClockChange& change) {
 }
 
 std::optional<Mistake> ClockChange::mistake() const {
-  if (clock != AffectedClock::wall && (kind == ClockKind::strobe || by.count() < 0)) {
+  if (strikes_monotonic() && (kind == ClockKind::strobe || by.count() < 0)) {
     return Mistake{.setting = "clock",
                    .what = "never goes back; strobe only the wall clock, and let the others only jump forward"};
   }

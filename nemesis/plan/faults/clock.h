@@ -37,6 +37,8 @@ struct ClockChange {
   std::chrono::nanoseconds period{0};  // for a strobe
   bool operator==(const ClockChange&) const = default;
 
+  bool strikes_wall() const { return clock != AffectedClock::monotonic; }
+  bool strikes_monotonic() const { return clock != AffectedClock::wall; }
   std::string text() const;
   std::optional<Mistake> mistake() const;
 };

@@ -67,14 +67,9 @@ std::optional<DurationRange> PacketsSpec::vary(Draw& draw) {
   settings.delay = draw.spread(milliseconds(5), milliseconds(1000));
   settings.jitter = settings.delay / 4;
   settings.period = draw.spread(milliseconds(50), milliseconds(1000));
-  settings.percent = 5 + static_cast<int>(draw.below(60));
+  settings.percent = draw.between(5, 64);
   if (draw.heads()) scope = Scope::nodes;
   return std::nullopt;
-}
-
-std::vector<Demand> PacketsSpec::demands() const {
-  if (scope != Scope::peers) return {};
-  return {{Ability::peer_port, "scope: peers"}};
 }
 
 }  // namespace ordeal::nemesis

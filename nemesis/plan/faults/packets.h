@@ -108,7 +108,7 @@ struct PacketsSpec {  // every kind is equally likely with every choice of links
   }
   std::vector<Packets> choices() const;
   bool fit(const ClusterView& view);
-  std::vector<Demand> demands() const;
+  std::vector<Demand> demands() const { return demands_of(scope); }
   static PacketsSpec widest(const RunSize&) { return {.links = values_of<LinkChoice>()}; }
   std::optional<DurationRange> vary(Draw& draw);
 };

@@ -95,12 +95,7 @@ std::optional<Mistake> PartitionSpec::mistake(const RunSize& size) const {
   return std::nullopt;
 }
 
-std::vector<Demand> PartitionSpec::demands() const {
-  if (scope != Scope::peers) return {};
-  return {{Ability::peer_port, "scope: peers"}};
-}
-
-// All numbered graphs together are as likely as all other kinds together. `random-graph` and `partial` draw some, too.
+// Without the numbered graphs, each of which would be a choice of its own. `random-graph` and `partial` draw some.
 PartitionSpec PartitionSpec::widest(const RunSize&) {
   PartitionSpec spec{.kinds = values_of<PartitionKind>()};
   std::erase(spec.kinds, PartitionKind::graph);

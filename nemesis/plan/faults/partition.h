@@ -69,7 +69,7 @@ struct PartitionSpec {
   std::vector<Partition> choices() const;
   bool fit(const ClusterView& view);
   std::optional<Mistake> mistake(const RunSize& size) const;
-  std::vector<Demand> demands() const;
+  std::vector<Demand> demands() const { return demands_of(scope); }
   static PartitionSpec widest(const RunSize&);
 };
 

@@ -45,7 +45,7 @@ struct PauseSpec {
         {{milliseconds(10), milliseconds(250)}, {milliseconds(400), milliseconds(3000)}}};
     repeat.vary(draw);
     if (!draw.heads()) return std::nullopt;
-    return sides[draw.below(sides.size())];
+    return draw.one_of(sides);
   }
 };
 

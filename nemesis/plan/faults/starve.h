@@ -47,7 +47,7 @@ struct StarveSpec {
   static StarveSpec widest(const RunSize&) { return {.targets = every_selector()}; }
   std::optional<DurationRange> vary(Draw& draw) {
     constexpr std::array<int, 4> shares{2, 5, 20, 50};
-    share_percent = shares[draw.below(shares.size())];
+    share_percent = draw.one_of(shares);
     return std::nullopt;
   }
 };

@@ -46,8 +46,7 @@ struct Repeat {
 
   // How a swarm varies it.
   void vary(Draw& draw) {
-    constexpr int most = 12;
-    if (draw.below(4) == 0) times = 2 + static_cast<int>(draw.below(most - 1));
+    if (draw.below(4) == 0) times = draw.between(2, 12);
   }
 };
 inline constexpr About repeated{.name = "repeat", .most = 1000};

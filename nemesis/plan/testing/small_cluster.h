@@ -1,15 +1,13 @@
-// Clusters of a few nodes, and how to count what strikes them. Only tests include this.
+// Clusters of a few nodes. Only tests include this.
 
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "nemesis/plan/cluster_view.h"
-#include "nemesis/plan/links.h"
 
 namespace ordeal::nemesis {
 
@@ -20,12 +18,6 @@ inline ClusterView cluster(int nodes, std::optional<Node> leader = "n1") {
   ClusterView view{{}, std::move(leader)};
   for (int i = 1; i <= nodes; ++i) view.nodes.push_back("n" + std::to_string(i));
   return view;
-}
-
-inline std::size_t count(const Grudge& links) {
-  std::size_t sum = 0;
-  for (const auto& [to, from] : links) sum += from.size();
-  return sum;
 }
 
 }  // namespace ordeal::nemesis
