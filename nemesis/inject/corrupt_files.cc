@@ -12,6 +12,7 @@
 #include <stdexcept>
 
 #include "nemesis/inject/cluster.h"
+#include "nemesis/inject/descriptor.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::nemesis {
@@ -24,28 +25,20 @@ namespace fs = std::filesystem;
                                        what, path.native(), std::strerror(errno)));
 }
 
-class Opened {
- public:
-  Opened(const fs::path& path, int flags) : number_(open(path.c_str(), flags | O_CLOEXEC)) {
-    if (number_ < 0) fail("open", path);
-  }
-  ~Opened() { close(number_); }
-  Opened(const Opened&) = delete;
-  Opened& operator=(const Opened&) = delete;
-  int number() const { return number_; }
-
- private:
-  int number_;
-};
+Descriptor opened(const fs::path& path, int flags) {
+  Descriptor file(open(path.c_str(), flags | O_CLOEXEC));
+  if (file.get() < 0) fail("open", path);
+  return file;
+}
 
 // The length of the file without the zeros at its end.
 std::uint64_t length_of_content(const fs::path& path) {
-  const Opened file(path, O_RDONLY);
+  const Descriptor file = opened(path, O_RDONLY);
   std::array<char, 65536> piece;
   std::uint64_t end = fs::file_size(path);
   while (end > 0) {
     const std::uint64_t begin = end - std::min<std::uint64_t>(end, piece.size());
-    const ssize_t got = pread(file.number(), piece.data(), end - begin, static_cast<off_t>(begin));
+    const ssize_t got = pread(file.get(), piece.data(), end - begin, static_cast<off_t>(begin));
     if (got < 0) fail("read", path);
     for (auto at = static_cast<std::uint64_t>(got); at > 0; --at)
       if (piece[at - 1] != 0) return begin + at;
@@ -68,7 +61,7 @@ std::vector<Candidate> candidates(const fs::path& folder, const std::vector<Corr
     const fs::path name = entry.path().lexically_relative(folder);
     for (const CorruptibleFiles& one : files) {
       if (fnmatch(one.pattern.c_str(), name.c_str(), FNM_PATHNAME) != 0) continue;
-      if (std::find(one.kinds.begin(), one.kinds.end(), kind) == one.kinds.end()) continue;
+      if (std::ranges::find(one.kinds, kind) == one.kinds.end()) continue;
       const std::uint64_t content = length_of_content(entry.path());
       if (content > one.spared_at_end) found.push_back({name, content - one.spared_at_end});
       break;
@@ -79,11 +72,11 @@ std::vector<Candidate> candidates(const fs::path& folder, const std::vector<Corr
 }
 
 void flip_bit(const fs::path& path, std::uint64_t offset, int bit) {
-  const Opened file(path, O_RDWR);
+  const Descriptor file = opened(path, O_RDWR);
   char byte = 0;
-  if (pread(file.number(), &byte, 1, static_cast<off_t>(offset)) != 1) fail("read", path);
+  if (pread(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) fail("read", path);
   byte = static_cast<char>(byte ^ (1 << bit));
-  if (pwrite(file.number(), &byte, 1, static_cast<off_t>(offset)) != 1) fail("write", path);
+  if (pwrite(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) fail("write", path);
 }
 
 }  // namespace

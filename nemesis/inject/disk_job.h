@@ -2,40 +2,20 @@
 
 #pragma once
 
-#include <unistd.h>
-
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <utility>
 #include <vector>
 
+#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/undo_log.h"
 
 namespace ordeal::nemesis {
 
-class Descriptor {
- public:
-  explicit Descriptor(int number = -1) : number_(number) {}
-  Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
-  Descriptor& operator=(Descriptor&& other) noexcept {
-    std::swap(number_, other.number_);
-    return *this;
-  }
-  ~Descriptor() {
-    if (number_ >= 0) close(number_);
-  }
-  int get() const { return number_; }
-  int release() { return std::exchange(number_, -1); }
-
- private:
-  int number_;
-};
-
 // The file descriptors for one life of the node. They stay open while threads still work for that life.
 struct NodeLife {
   Descriptor socket;    // receives the listener
-  Descriptor stop;      // an eventfd that tells the receiver to end
+  Wakeup stop;          // tells the receiver to end
   Descriptor listener;  // set by the receiver before it hands out any work
   bool cut = false;     // the power was cut; guarded by the mutex of NodeDisk::State
 };

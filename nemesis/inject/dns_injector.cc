@@ -1,5 +1,5 @@
-// Makes names fail: rewrites a node's /etc/hosts, which is a separate file for each node, and restores it when the
-// node's last fault heals. If faults on a node overlap, the latest counts.
+// Makes lookups of names fail: rewrites a node's /etc/hosts, which is a separate file for each node, and restores it
+// when the node's last fault heals. If faults on a node overlap, the latest counts.
 //
 // A program looks up a name only when it connects, and existing connections remain. So the evidence is how often the
 // file was opened meanwhile: a node that never opened it was not affected.
@@ -23,6 +23,7 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/findings.h"
 #include "nemesis/inject/injectors.h"
 
@@ -34,20 +35,15 @@ class Openings {
  public:
   explicit Openings(const std::filesystem::path& file) : queue_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
     // The kernel merges equal events that follow each other. Watching the closings as well separates them.
-    if (::inotify_add_watch(queue_, file.c_str(), IN_OPEN | IN_CLOSE) >= 0) return;
-    const int error = errno;
-    ::close(queue_);
+    if (::inotify_add_watch(queue_.get(), file.c_str(), IN_OPEN | IN_CLOSE) >= 0) return;
     throw std::runtime_error(fmt::format("{}: cannot be watched: {}; allow more: sysctl fs.inotify.max_user_instances",
-                                         file.native(), std::strerror(error)));
+                                         file.native(), std::strerror(errno)));
   }
-  ~Openings() { ::close(queue_); }
-  Openings(const Openings&) = delete;
-  Openings& operator=(const Openings&) = delete;
 
   std::int64_t since_last_asked() {
     std::int64_t count = 0;
     std::array<inotify_event, 64> events{};  // events of a file carry no name
-    for (ssize_t size = 0; (size = ::read(queue_, events.data(), sizeof events)) > 0;) {
+    for (ssize_t size = 0; (size = ::read(queue_.get(), events.data(), sizeof events)) > 0;) {
       for (std::size_t i = 0; i < static_cast<std::size_t>(size) / sizeof(inotify_event); ++i) {
         if ((events[i].mask & IN_OPEN) != 0) ++count;
       }
@@ -56,14 +52,12 @@ class Openings {
   }
 
  private:
-  int queue_;
+  Descriptor queue_;
 };
 
 bool enter(pid_t process, const char* name, int kind) {
-  const int space = ::open(fmt::format("/proc/{}/ns/{}", process, name).c_str(), O_RDONLY | O_CLOEXEC);
-  const bool entered = space >= 0 && ::setns(space, kind) == 0;
-  if (space >= 0) ::close(space);
-  return entered;
+  const Descriptor space(::open(fmt::format("/proc/{}/ns/{}", process, name).c_str(), O_RDONLY | O_CLOEXEC));
+  return space.get() >= 0 && ::setns(space.get(), kind) == 0;
 }
 
 // The address that a program in the namespaces of `process` finds for a name, or "no address"; nullopt: it has ended.

@@ -7,15 +7,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+#include <sstream>
 #include <stdexcept>
-#include <string_view>
 
+#include "nemesis/inject/descriptor.h"
+#include "nemesis/inject/file_bytes.h"
 #include "nemesis/inject/namespace_visit.h"
 
 namespace ordeal::nemesis {
@@ -26,23 +26,14 @@ class MemoryFile {
  public:
   explicit MemoryFile(const std::string& content = "") : file_(memfd_create("ordeal-iptables", MFD_CLOEXEC)) {
     const auto size = static_cast<ssize_t>(content.size());
-    if (file_ < 0 || pwrite(file_, content.data(), content.size(), 0) != size)
+    if (descriptor() < 0 || pwrite(descriptor(), content.data(), content.size(), 0) != size)
       throw std::runtime_error(fmt::format("iptables: cannot make a file in memory: {}", std::strerror(errno)));
   }
-  ~MemoryFile() { close(file_); }
-  MemoryFile(const MemoryFile&) = delete;
-  MemoryFile& operator=(const MemoryFile&) = delete;
-  int descriptor() const { return file_; }
-  std::string content() const {
-    std::string text;
-    std::array<char, 4096> part;
-    for (ssize_t n = 0; (n = pread(file_, part.data(), part.size(), static_cast<off_t>(text.size()))) > 0;)
-      text.append(part.data(), static_cast<std::size_t>(n));
-    return text;
-  }
+  int descriptor() const { return file_.get(); }
+  std::string content() const { return read_bytes(descriptor(), 0, size_of_descriptor(descriptor())); }
 
  private:
-  int file_;
+  Descriptor file_;
 };
 
 // A child starts in the network namespace of the thread that spawns it. So the thread enters the node's namespace just
@@ -100,13 +91,10 @@ class Command {
 // Searches PATH, and also the folders where Debian keeps administrators' programs, which an ordinary user's PATH lacks.
 std::optional<std::string> find_program(const std::string& name) {
   const char* path = std::getenv("PATH");
-  std::string_view folders = path == nullptr ? "" : path;
-  const std::string all = fmt::format("{}:/usr/local/sbin:/usr/sbin:/sbin", folders);
-  for (std::size_t at = 0; at < all.size();) {
-    const std::size_t end = std::min(all.find(':', at), all.size());
-    const std::string program = all.substr(at, end - at) + "/" + name;
+  std::istringstream folders(fmt::format("{}:/usr/local/sbin:/usr/sbin:/sbin", path == nullptr ? "" : path));
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    const std::string program = folder + "/" + name;
     if (program.front() == '/' && access(program.c_str(), X_OK) == 0) return program;
-    at = end + 1;
   }
   return std::nullopt;
 }

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sched.h>
-#include <unistd.h>
 
 #include <cassert>
 #include <cerrno>
@@ -14,16 +13,13 @@ namespace ordeal::nemesis {
 
 NamespaceVisit::NamespaceVisit(int network_namespace, const std::string& node)
     : home_(open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)) {
-  if (home_ >= 0 && setns(network_namespace, CLONE_NEWNET) == 0) return;
-  const int error = errno;
-  if (home_ >= 0) close(home_);
-  throw std::runtime_error(fmt::format("cannot enter the network namespace of {}: {}", node, std::strerror(error)));
+  if (home_.get() >= 0 && setns(network_namespace, CLONE_NEWNET) == 0) return;
+  throw std::runtime_error(fmt::format("cannot enter the network namespace of {}: {}", node, std::strerror(errno)));
 }
 
 NamespaceVisit::~NamespaceVisit() {
-  const int returned = setns(home_, CLONE_NEWNET);
+  const int returned = setns(home_.get(), CLONE_NEWNET);
   assert(returned == 0);  // in the wrong namespace, everything that follows would be wrong
-  close(home_);
 }
 
 }  // namespace ordeal::nemesis

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "nemesis/inject/descriptor.h"
+
 namespace ordeal::nemesis {
 
 class NamespaceVisit {
@@ -16,7 +18,7 @@ class NamespaceVisit {
   NamespaceVisit& operator=(const NamespaceVisit&) = delete;
 
  private:
-  int home_;
+  Descriptor home_;
 };
 
 }  // namespace ordeal::nemesis

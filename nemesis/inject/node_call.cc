@@ -23,8 +23,6 @@
 namespace ordeal::nemesis {
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr std::uint64_t most_submissions = 65536;  // more than any queue has
 
 struct FileState {

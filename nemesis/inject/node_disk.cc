@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -42,7 +41,6 @@ int NodeDisk::begin_life() {
     throw std::runtime_error(fmt::format("cannot watch a node's disk: {}; raise ulimit -n", std::strerror(errno)));
   auto life = std::make_shared<NodeLife>();
   life->socket = Descriptor(ends[0]);
-  life->stop = Descriptor(eventfd(0, EFD_CLOEXEC));
   {
     const std::lock_guard lock(state_->mutex);
     state_->life = life;
@@ -59,14 +57,13 @@ void NodeDisk::State::end_life() {
   }();
   if (!old) return;
   wake.notify_all();
-  const std::uint64_t one = 1;
-  [[maybe_unused]] const ssize_t written = write(old->stop.get(), &one, sizeof one);
+  old->stop.notify();
   receiver.join();
 }
 
 void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of) {
   std::array<pollfd, 2> polled{pollfd{.fd = of->socket.get(), .events = POLLIN, .revents = 0},
-                               pollfd{.fd = of->stop.get(), .events = POLLIN, .revents = 0}};
+                               pollfd{.fd = of->stop.descriptor(), .events = POLLIN, .revents = 0}};
   while (poll(polled.data(), polled.size(), -1) < 0 && errno == EINTR) {
   }
   if (polled[1].revents != 0) return;
@@ -92,7 +89,6 @@ void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of) {
 
 void NodeDisk::State::handle(const std::shared_ptr<NodeLife>& of, const seccomp_notif& call) {
   std::unique_lock lock(mutex);
-  ++calls;
   CallOutcome outcome;
   try {
     outcome = decide(static_cast<pid_t>(call.pid), call.data);
@@ -122,7 +118,7 @@ void NodeDisk::State::answer(const NodeLife& of, std::uint64_t id, int error, bo
 }
 
 void NodeDisk::State::note_trouble(const std::string& what) {
-  if (std::find(troubles.begin(), troubles.end(), what) == troubles.end()) troubles.push_back(what);
+  if (std::ranges::find(troubles, what) == troubles.end()) troubles.push_back(what);
 }
 
 // --- faults
@@ -175,11 +171,8 @@ void NodeDisk::begin(std::uint64_t id, const DiskFault& fault) {
 
 std::int64_t NodeDisk::end(std::uint64_t id) {
   const std::lock_guard lock(state_->mutex);
-  const auto found = state_->faults.find(id);
-  if (found == state_->faults.end()) return 0;
-  const std::int64_t struck = found->second.struck;
-  state_->faults.erase(found);
-  return struck;
+  const auto ended = state_->faults.extract(id);
+  return ended.empty() ? 0 : ended.mapped().struck;
 }
 
 std::int64_t NodeDisk::struck(std::uint64_t id) const {
@@ -210,11 +203,6 @@ void NodeDisk::damage() {
 bool NodeDisk::damaged() const {
   const std::lock_guard lock(state_->mutex);
   return state_->damaged;
-}
-
-std::uint64_t NodeDisk::calls() const {
-  const std::lock_guard lock(state_->mutex);
-  return state_->calls;
 }
 
 std::string NodeDisk::trouble() const {

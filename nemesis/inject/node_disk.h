@@ -84,7 +84,6 @@ class NodeDisk {
   void damage();
   bool damaged() const;
 
-  std::uint64_t calls() const;  // how many were received so far
   std::string trouble() const;  // why something could not be watched; empty: everything was
 
  private:

@@ -72,7 +72,6 @@ struct NodeDisk::State {
     bool seen = false, let_go = false;
   };
   std::map<std::uint64_t, Watched> watches;
-  std::uint64_t calls = 0;
   std::vector<std::string> troubles;
   bool blind = false;  // files were changed without the log, so nothing can be undone
   bool damaged = false;

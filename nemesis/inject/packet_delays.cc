@@ -1,11 +1,8 @@
 #include "nemesis/inject/packet_delays.h"
 
 #include <poll.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cassert>
 #include <chrono>
 #include <ctime>
 #include <mutex>
@@ -13,6 +10,7 @@
 #include <thread>
 #include <vector>
 
+#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/ipv4_packet.h"
 #include "nemesis/inject/packet_queue.h"
 #include "nemesis/inject/queue_rules.h"
@@ -67,21 +65,14 @@ struct Later {
 }  // namespace
 
 struct PacketDelays::State {
-  mutable std::mutex mutex;  // guards everything except the thread and the event
+  mutable std::mutex mutex;  // guards everything except the thread and `wake`
   std::map<Node, std::unique_ptr<Receiver>> receivers;
   std::priority_queue<Held, std::vector<Held>, Later> held;
   std::uint64_t came = 0;
   std::mt19937_64 random{golden};
   bool stopping = false;
-  int wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+  Wakeup wake;
   std::thread thread;
-
-  ~State() { close(wake); }
-
-  void notify() const {
-    const std::uint64_t one = 1;
-    [[maybe_unused]] const ssize_t written = write(wake, &one, sizeof one);
-  }
 
   // Combines what all faults on the link do to the packet.
   Held judge(Receiver& receiver, std::uint32_t number, PacketQueue::Packet packet) {
@@ -155,9 +146,9 @@ struct PacketDelays::State {
     }
   }
 
-  // Waits until packets arrive, until one must be released, or until notify().
+  // Waits until packets arrive, until one must be released, or until it is woken.
   void await() {
-    std::vector<pollfd> polled{{.fd = wake, .events = POLLIN, .revents = 0}};
+    std::vector<pollfd> polled{{.fd = wake.descriptor(), .events = POLLIN, .revents = 0}};
     timespec timeout{.tv_sec = 3600, .tv_nsec = 0};
     {
       const std::lock_guard lock(mutex);
@@ -170,8 +161,7 @@ struct PacketDelays::State {
       }
     }
     ppoll(polled.data(), polled.size(), &timeout, nullptr);
-    std::uint64_t notified = 0;
-    [[maybe_unused]] const ssize_t length = read(wake, &notified, sizeof notified);
+    wake.clear();
   }
 
   void run() {
@@ -198,7 +188,7 @@ PacketDelays::~PacketDelays() {
       const std::lock_guard lock(state_->mutex);
       state_->stopping = true;
     }
-    state_->notify();
+    state_->wake.notify();
     state_->thread.join();
   }
 }
@@ -210,7 +200,7 @@ void PacketDelays::listen(const Node& node, int network_namespace) {
     state_->receivers.emplace(node, std::make_unique<Receiver>(node, network_namespace));
   }
   if (!state_->thread.joinable()) state_->thread = std::thread([state = state_.get()] { state->run(); });
-  state_->notify();
+  state_->wake.notify();
 }
 
 void PacketDelays::strike(std::uint64_t fault, const StruckLink& link, const Packets& how) {

@@ -7,7 +7,6 @@
 #include <linux/netfilter/nfnetlink_queue.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <array>
 #include <cerrno>
@@ -38,30 +37,18 @@ constexpr std::size_t request_bytes = 4096;
 }  // namespace
 
 PacketQueue::PacketQueue(int network_namespace, const std::string& node, std::uint16_t queue)
-    : node_(node), queue_(queue), buffer_(message_bytes) {
+    : node_(node), queue_(queue), socket_(nullptr, mnl_socket_close), buffer_(message_bytes) {
   const NamespaceVisit visit(network_namespace, node);
-  socket_ = mnl_socket_open2(NETLINK_NETFILTER, SOCK_CLOEXEC);
+  socket_.reset(mnl_socket_open2(NETLINK_NETFILTER, SOCK_CLOEXEC));
   if (socket_ == nullptr) refuse(node, "open a socket of netfilter", errno);
-  raw_ = socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW);
-  const int error = errno;
-  try {
-    if (raw_ < 0) refuse(node, "open a raw socket", error);
-    if (mnl_socket_bind(socket_, 0, MNL_SOCKET_AUTOPID) < 0) refuse(node, "bind a socket of netfilter", errno);
-    configure();
-  } catch (...) {
-    if (raw_ >= 0) close(raw_);
-    mnl_socket_close(socket_);
-    throw;
-  }
-}
-
-PacketQueue::~PacketQueue() {
-  close(raw_);
-  mnl_socket_close(socket_);
+  raw_ = Descriptor(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW));
+  if (raw_.get() < 0) refuse(node, "open a raw socket", errno);
+  if (mnl_socket_bind(socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0) refuse(node, "bind a socket of netfilter", errno);
+  configure();
 }
 
 int PacketQueue::descriptor() const {
-  return mnl_socket_get_fd(socket_);
+  return mnl_socket_get_fd(socket_.get());
 }
 
 void PacketQueue::configure() {
@@ -70,7 +57,7 @@ void PacketQueue::configure() {
     setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &receive_bytes, sizeof receive_bytes);
   }
   const int yes = 1;
-  mnl_socket_setsockopt(socket_, NETLINK_NO_ENOBUFS, const_cast<int*>(&yes), sizeof yes);
+  mnl_socket_setsockopt(socket_.get(), NETLINK_NO_ENOBUFS, const_cast<int*>(&yes), sizeof yes);
   std::vector<char> message(request_bytes);
   nlmsghdr* header = nfq_nlmsg_put(message.data(), NFQNL_MSG_CONFIG, queue_);
   nfq_nlmsg_cfg_put_cmd(header, AF_INET, NFQNL_CFG_CMD_BIND);
@@ -87,11 +74,11 @@ void PacketQueue::configure() {
 void PacketQueue::ask(std::vector<char>& message, const char* what) {
   auto* header = reinterpret_cast<nlmsghdr*>(message.data());
   header->nlmsg_flags |= NLM_F_ACK;
-  if (mnl_socket_sendto(socket_, header, header->nlmsg_len) < 0) refuse(node_, what, errno);
-  const ssize_t length = mnl_socket_recvfrom(socket_, buffer_.data(), buffer_.size());
+  if (mnl_socket_sendto(socket_.get(), header, header->nlmsg_len) < 0) refuse(node_, what, errno);
+  const ssize_t length = mnl_socket_recvfrom(socket_.get(), buffer_.data(), buffer_.size());
   if (length < 0) refuse(node_, what, errno);
-  const int answer =
-      mnl_cb_run(buffer_.data(), static_cast<std::size_t>(length), 0, mnl_socket_get_portid(socket_), nullptr, nullptr);
+  const int answer = mnl_cb_run(buffer_.data(), static_cast<std::size_t>(length), 0,
+                                mnl_socket_get_portid(socket_.get()), nullptr, nullptr);
   if (answer < 0) refuse(node_, what, errno);
 }
 
@@ -132,7 +119,7 @@ void PacketQueue::send_verdict(std::uint32_t number, int verdict, Packet changed
   if (!changed.empty()) {
     nfq_nlmsg_verdict_put_pkt(header, changed.data(), static_cast<std::uint32_t>(changed.size()));
   }
-  mnl_socket_sendto(socket_, header, header->nlmsg_len);
+  mnl_socket_sendto(socket_.get(), header, header->nlmsg_len);
 }
 
 // A packet to this node itself passes the loopback device, where no rule queues it again. The kernel writes the
@@ -142,7 +129,7 @@ bool PacketQueue::send(Packet packet) {
   to.sin_family = AF_INET;
   std::memcpy(&to.sin_addr, packet.data() + 16, sizeof to.sin_addr);
   const ssize_t sent =
-      sendto(raw_, packet.data(), packet.size(), MSG_DONTWAIT, reinterpret_cast<const sockaddr*>(&to), sizeof to);
+      sendto(raw_.get(), packet.data(), packet.size(), MSG_DONTWAIT, reinterpret_cast<const sockaddr*>(&to), sizeof to);
   return sent == static_cast<ssize_t>(packet.size());
 }
 

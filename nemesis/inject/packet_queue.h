@@ -8,11 +8,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
 
 struct mnl_socket;
+
+#include "nemesis/inject/descriptor.h"
 
 namespace ordeal::nemesis {
 
@@ -22,9 +25,6 @@ class PacketQueue {
 
   // Throws std::runtime_error, naming the node and the cure, if the kernel does not support such queues.
   PacketQueue(int network_namespace, const std::string& node, std::uint16_t queue);
-  ~PacketQueue();
-  PacketQueue(const PacketQueue&) = delete;
-  PacketQueue& operator=(const PacketQueue&) = delete;
 
   int descriptor() const;  // becomes readable when packets wait
 
@@ -42,8 +42,8 @@ class PacketQueue {
 
   std::string node_;
   std::uint16_t queue_;
-  mnl_socket* socket_ = nullptr;
-  int raw_ = -1;  // a raw socket for send()
+  std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
+  Descriptor raw_;  // a raw socket for send()
   std::vector<char> buffer_;
 };
 

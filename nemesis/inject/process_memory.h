@@ -8,23 +8,21 @@
 #include <cstdint>
 #include <span>
 
+#include "nemesis/inject/descriptor.h"
+
 namespace ordeal::nemesis {
 
 class ProcessMemory {
  public:
   // If the process has ended, all reads and writes fail. Throws std::runtime_error if the machine refuses access.
   explicit ProcessMemory(pid_t process);
-  ~ProcessMemory();
-  ProcessMemory(const ProcessMemory&) = delete;
-  ProcessMemory& operator=(const ProcessMemory&) = delete;
 
   // Transfers all of it, or returns false: it is not mapped, or the process has ended.
   bool read(std::uint64_t address, std::span<std::byte> into) const;
   bool write(std::uint64_t address, std::span<const std::byte> bytes) const;
 
  private:
-  pid_t process_;
-  int file_;
+  Descriptor file_;
 };
 
 }  // namespace ordeal::nemesis

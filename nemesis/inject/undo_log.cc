@@ -52,25 +52,21 @@ UndoLog::~UndoLog() {
 void UndoLog::track(const Inode& inode, int descriptor) {
   assert(!tracks(inode));
   make_room();
-  files_[inode] = {.descriptor = descriptor, .moved = next_};  // it may have been written before it was tracked
+  files_[inode] = {.descriptor = Descriptor(descriptor),
+                   .moved = next_};  // it may have been written before it was tracked
 }
 
 // Of a fully synced file only the descriptor is kept, so that can be closed.
 void UndoLog::make_room() {
   const auto is_idle = [](const auto& entry) {
     const File& file = entry.second;
-    return file.writes.empty() && (file.grows_to == 0 || size_of_descriptor(file.descriptor) >= file.grows_to);
+    return file.writes.empty() && (file.grows_to == 0 || size_of_descriptor(file.descriptor.get()) >= file.grows_to);
   };
-  if (std::count_if(files_.begin(), files_.end(), is_idle) < most_idle_files) return;
-  std::erase_if(files_, [&](const auto& entry) {
-    if (!is_idle(entry)) return false;
-    close(entry.second.descriptor);
-    return true;
-  });
+  if (std::ranges::count_if(files_, is_idle) >= most_idle_files) std::erase_if(files_, is_idle);
 }
 
 int UndoLog::descriptor(const Inode& inode) const {
-  return files_.at(inode).descriptor;
+  return files_.at(inode).descriptor.get();
 }
 
 std::uint64_t UndoLog::size_of(const Inode& inode) const {
@@ -78,14 +74,14 @@ std::uint64_t UndoLog::size_of(const Inode& inode) const {
 }
 
 void UndoLog::add(File& file, std::uint64_t offset, std::uint64_t length, bool punches) {
-  const std::uint64_t size = size_of_descriptor(file.descriptor);
+  const std::uint64_t size = size_of_descriptor(file.descriptor.get());
   const std::uint64_t end = offset + length;
   // While a durable write makes the file longer, nobody knows which of the two comes first, so both count as durable.
   if (size >= file.grows_to) file.grows_to = 0;
   if (file.grows_to > 0 && end > size) return;
   UnsyncedWrites::Write write{
       .reported = next_++, .offset = offset, .length = length, .size = size, .punches = punches, .time = Clock::now()};
-  if (offset < size) write.bytes = read_bytes(file.descriptor, offset, std::min(size, end) - offset);
+  if (offset < size) write.bytes = read_bytes(file.descriptor.get(), offset, std::min(size, end) - offset);
   file.writes.add(std::move(write));
   const UnsyncedWrites::Ranges::interval_type range(offset, end);
   if (punches) file.in_place -= range;
@@ -102,15 +98,9 @@ void UndoLog::before_zeros(const Inode& inode, std::uint64_t offset, std::uint64
 
 void UndoLog::before_resize(const Inode& inode, std::uint64_t from) {
   File& file = files_.at(inode);
-  const std::uint64_t size = size_of_descriptor(file.descriptor);
-  UnsyncedWrites::Write write{.reported = next_++,
-                              .offset = from,
-                              .length = 0,
-                              .size = size,
-                              .bytes = {},
-                              .resizes = true,
-                              .time = Clock::now()};
-  if (from < size) write.bytes = read_bytes(file.descriptor, from, size - from);
+  const std::uint64_t size = size_of_descriptor(file.descriptor.get());
+  UnsyncedWrites::Write write{.reported = next_++, .offset = from, .size = size, .resizes = true, .time = Clock::now()};
+  if (from < size) write.bytes = read_bytes(file.descriptor.get(), from, size - from);
   file.writes.add(std::move(write));
   file.in_place -= UnsyncedWrites::Ranges::interval_type(from, no_end);
   file.moved = next_;
@@ -121,7 +111,7 @@ void UndoLog::before_durable_write(const Inode& inode, std::uint64_t offset, std
   if (length == 0) return;
   File& file = files_.at(inode);
   const std::uint64_t end = offset + length;
-  const bool lengthens = end > size_of_descriptor(file.descriptor);
+  const bool lengthens = end > size_of_descriptor(file.descriptor.get());
   file.writes.add_durable(next_++, offset, length, lengthens);
   if (lengthens) file.grows_to = end;
   const UnsyncedWrites::Ranges::interval_type range(offset, end);
@@ -145,12 +135,8 @@ void UndoLog::release(const Name& name) {
 }
 
 void UndoLog::before_create(const fs::path& path) {
-  names_.push_back({.reported = next_++,
-                    .change = Change::create,
-                    .path = path,
-                    .from = {},
-                    .kept = {},
-                    .folder = inode_of(path.parent_path())});
+  names_.push_back(
+      {.reported = next_++, .change = Change::create, .path = path, .folder = inode_of(path.parent_path())});
 }
 
 void UndoLog::before_remove(const fs::path& path) {
@@ -160,7 +146,6 @@ void UndoLog::before_remove(const fs::path& path) {
   names_.push_back({.reported = next_++,
                     .change = folder ? Change::remove_folder : Change::remove,
                     .path = path,
-                    .from = {},
                     .kept = folder ? fs::path() : keep(path),
                     .folder = inode_of(path.parent_path())});
 }
@@ -190,7 +175,7 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   File& file = found->second;
   journal_synced(file, mark, sync);
   file.writes.synced(mark, file.in_place);
-  if (size_of_descriptor(file.descriptor) >= file.grows_to) file.grows_to = 0;
+  if (size_of_descriptor(file.descriptor.get()) >= file.grows_to) file.grows_to = 0;
 }
 
 void UndoLog::names_synced(const Inode& folder, Mark mark) {
@@ -219,7 +204,6 @@ void UndoLog::all_names_synced(Mark mark) {
 }
 
 void UndoLog::forget() {
-  for (const auto& [inode, file] : files_) close(file.descriptor);
   files_.clear();
   for (const Name& name : names_) release(name);
   names_.clear();
@@ -250,23 +234,23 @@ UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point f
 
 void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_at, Clock::time_point failed,
                         Losses& losses) {
-  const UnsyncedWrites::Undone undone = file.writes.undo(size_of_descriptor(file.descriptor), kept, torn_at);
+  const UnsyncedWrites::Undone undone = file.writes.undo(size_of_descriptor(file.descriptor.get()), kept, torn_at);
   for (const UnsyncedWrites::Piece& piece : undone.pieces) {
     const std::uint64_t end = std::min(piece.offset + piece.length, undone.size);
     if (piece.offset >= end) continue;
     const std::string_view bytes = piece.bytes.substr(0, end - piece.offset);
-    if (!write_bytes(file.descriptor, bytes, piece.offset) ||
-        !write_zeros(file.descriptor, piece.offset + bytes.size(), end))
+    if (!write_bytes(file.descriptor.get(), bytes, piece.offset) ||
+        !write_zeros(file.descriptor.get(), piece.offset + bytes.size(), end))
       fail("write back a file of", folder_);
   }
-  if (ftruncate(file.descriptor, static_cast<off_t>(undone.size)) != 0) fail("cut back a file of", folder_);
-  losses.files += undone.writes + undone.torn > 0 ? 1 : 0;
+  if (ftruncate(file.descriptor.get(), static_cast<off_t>(undone.size)) != 0) fail("cut back a file of", folder_);
   losses.writes += undone.writes;
   losses.torn += undone.torn;
   losses.bytes += undone.bytes;
   if (undone.writes + undone.torn == 0) return;
+  ++losses.files;
   std::error_code error;
-  const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", file.descriptor), error);
+  const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", file.descriptor.get()), error);
   const fs::path folder = error ? folder_ : fs::canonical(folder_, error);  // as the kernel spells it
   losses.what.push_back({.file = error ? "a file" : name_below(folder.native(), path.native()),
                          .bytes = undone.bytes,

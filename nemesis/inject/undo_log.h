@@ -27,6 +27,7 @@
 #include <utility>
 #include <vector>
 
+#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/unsynced_writes.h"
 #include "nemesis/plan/loss.h"
 
@@ -91,7 +92,7 @@ class UndoLog {
 
  private:
   struct File {
-    int descriptor = -1;
+    Descriptor descriptor{};
     UnsyncedWrites writes{};
     std::uint64_t grows_to = 0;  // the length that a durable write under way will cause; 0: there is none
     // The ranges whose bytes were written and synced before, so that overwriting them changes nothing else.
@@ -102,9 +103,9 @@ class UndoLog {
   struct Name {
     Mark reported = 0;
     Change change = Change::create;
-    std::filesystem::path path, from;  // `from` is used only for a rename
-    std::filesystem::path kept;        // what was removed or replaced, in the stash; empty: nothing
-    Inode folder{};                    // of `path`, even if the folder was renamed since
+    std::filesystem::path path{}, from{};  // `from` is used only for a rename
+    std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
+    Inode folder{};                        // of `path`, even if the folder was renamed since
     Clock::time_point time = Clock::now();
   };
 
