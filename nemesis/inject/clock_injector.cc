@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
-#include <cmath>
 #include <cstdlib>
 #include <map>
 #include <stdexcept>
@@ -15,6 +14,7 @@
 #include <utility>
 
 #include "nemesis/inject/clock_control.h"
+#include "nemesis/inject/findings.h"
 #include "nemesis/inject/injectors.h"
 
 namespace ordeal::nemesis {
@@ -45,7 +45,7 @@ class ClockInjector final : public Injector {
   void set(const Node& node, const ClockChange* begun, RealTime now);
   void credit(const Node& node);
   void await_reads(const Nodes& nodes, const ClockChange& change) const;
-  void verify(const Node& node, std::string& notes) const;
+  void verify(const Node& node, Findings& findings) const;
 
   Cluster& cluster_;
   std::map<Node, Faults> faults_;
@@ -54,24 +54,22 @@ class ClockInjector final : public Injector {
 };
 
 std::uint64_t reads_of(const ClockReport& report, const ClockChange& change) {
-  return (change.clock == AffectedClock::monotonic ? 0 : report.wall.reads) +
-         (change.clock == AffectedClock::wall ? 0 : report.monotonic.reads);
-}
-
-void join(std::string& notes, const std::string& note) {
-  notes += (notes.empty() ? "" : "; ") + note;
+  return (change.strikes_wall() ? report.wall.reads : 0) + (change.strikes_monotonic() ? report.monotonic.reads : 0);
 }
 
 std::string seconds(std::int64_t nanoseconds) {
   return fmt::format("{:+.6f} s", static_cast<double>(nanoseconds) / 1e9);
 }
 
-// Collects what the programs of several nodes read.
-class Findings {
+// Collects what the programs of several nodes read under one fault.
+class Readings {
  public:
+  explicit Readings(const ClockChange& change) {
+    if (const std::string amount = amount_of(change); !amount.empty()) findings.note(amount);
+  }
   void add(const Node& node, const char* clock, const ClockSeen& seen, std::int64_t before) {
     if (seen.reads == 0) {
-      join(evidence_.note, fmt::format("{} has not read its {} clock", node, clock));
+      findings.note(fmt::format("{} has not read its {} clock", node, clock));
       return;
     }
     reads_ += static_cast<std::int64_t>(seen.reads);
@@ -79,18 +77,18 @@ class Findings {
     if (changed) ++nodes_;
     for (const std::int64_t offset : {seen.least, seen.most})
       if (std::abs(offset - before) > std::abs(furthest_)) furthest_ = offset - before;
-    join(evidence_.note, fmt::format("{} read its {} clock {} times, off by {} to {}", node, clock, seen.reads,
-                                     seconds(seen.least), seconds(seen.most)));
+    findings.note(fmt::format("{} read its {} clock {} times, off by {} to {}", node, clock, seen.reads,
+                              seconds(seen.least), seconds(seen.most)));
   }
-  void note(const std::string& text) { join(evidence_.note, text); }
-  Evidence evidence() {
-    evidence_.effect = nodes_ > 0;
-    evidence_.counts = {{"clocks_off", nodes_}, {"clock_reads", reads_}, {"furthest_us", furthest_ / 1000}};
-    return evidence_;
+  Evidence evidence() const {
+    return {.effect = nodes_ > 0,
+            .counts = {{"clocks_off", nodes_}, {"clock_reads", reads_}, {"furthest_us", furthest_ / 1000}},
+            .note = findings.evidence().note};
   }
 
+  Findings findings;  // only for notes
+
  private:
-  Evidence evidence_;
   std::int64_t nodes_ = 0, reads_ = 0, furthest_ = 0;
 };
 
@@ -108,42 +106,35 @@ Evidence ClockInjector::inject(std::uint64_t id, const Fault& fault, const Aim& 
     set(node, &change, now);
   }
   await_reads(aim.nodes, change);
-  Findings findings;
-  if (const std::string amount = amount_of(change); !amount.empty()) findings.note(amount);
+  Readings readings(change);
   for (const Node& node : aim.nodes) {
     const ClockReport report = cluster_.read_clocks(node);
     const Struck& struck = faults_[node][id];
-    if (change.clock != AffectedClock::monotonic) findings.add(node, "wall", report.wall, struck.wall_before);
-    if (change.clock != AffectedClock::wall) findings.add(node, "monotonic", report.monotonic, struck.monotonic_before);
+    if (change.strikes_wall()) readings.add(node, "wall", report.wall, struck.wall_before);
+    if (change.strikes_monotonic()) readings.add(node, "monotonic", report.monotonic, struck.monotonic_before);
     if (report.beyond > 0)
-      findings.note(
+      readings.findings.note(
           fmt::format("{} processes of {} execute another program than the one that was started and are told "
                       "the right time",
                       report.beyond, node));
   }
-  return findings.evidence();
+  return readings.evidence();
 }
 
 Evidence ClockInjector::heal(std::uint64_t id) {
-  const auto active = active_.find(id);
-  assert(active != active_.end());
-  const auto [change, nodes] = active->second;
-  active_.erase(active);
-  Findings findings;
-  if (const std::string amount = amount_of(change); !amount.empty()) findings.note(amount);
+  const auto [change, nodes] = take_out(active_, id);
+  Readings readings(change);
   const RealTime now = real_time();
   for (const Node& node : nodes) {
     credit(node);
     const auto struck = faults_[node].extract(id).mapped();
-    if (change.clock != AffectedClock::monotonic) findings.add(node, "wall", struck.wall, struck.wall_before);
-    if (change.clock != AffectedClock::wall) findings.add(node, "monotonic", struck.monotonic, struck.monotonic_before);
+    if (change.strikes_wall()) readings.add(node, "wall", struck.wall, struck.wall_before);
+    if (change.strikes_monotonic()) readings.add(node, "monotonic", struck.monotonic, struck.monotonic_before);
     set(node, nullptr, now);
   }
   await_reads(nodes, change);
-  std::string notes;
-  for (const Node& node : nodes) verify(node, notes);
-  if (!notes.empty()) findings.note(notes);
-  return findings.evidence();
+  for (const Node& node : nodes) verify(node, readings.findings);
+  return readings.evidence();
 }
 
 void ClockInjector::set(const Node& node, const ClockChange* begun, RealTime now) {
@@ -153,6 +144,7 @@ void ClockInjector::set(const Node& node, const ClockChange* begun, RealTime now
   cluster_.set_clocks(node, settings_[node]);
 }
 
+// Adds what the node has read under its present setting to each of its active faults.
 void ClockInjector::credit(const Node& node) {
   const ClockReport report = cluster_.read_clocks(node);
   for (auto& [id, struck] : faults_[node]) {
@@ -173,9 +165,9 @@ void ClockInjector::await_reads(const Nodes& nodes, const ClockChange& change) c
 }
 
 // Checks that what was read since the fault healed agrees with the faults that are still active, if any.
-void ClockInjector::verify(const Node& node, std::string& notes) const {
+void ClockInjector::verify(const Node& node, Findings& findings) const {
   if (!faults_.at(node).empty()) {
-    join(notes, fmt::format("the clocks of {} are still changed by {}", node, faults_.at(node).begin()->first));
+    findings.note(fmt::format("the clocks of {} are still changed by {}", node, faults_.at(node).begin()->first));
     return;
   }
   const ClockReport report = cluster_.read_clocks(node);
@@ -187,7 +179,7 @@ void ClockInjector::verify(const Node& node, std::string& notes) const {
     throw std::runtime_error(
         fmt::format("{}: its monotonic clock went back by {} when it healed; this is a bug of ordeal", node,
                     seconds(kept - report.monotonic.least)));
-  if (kept != 0) join(notes, fmt::format("the monotonic clock of {} stays off by {}", node, seconds(kept)));
+  if (kept != 0) findings.note(fmt::format("the monotonic clock of {} stays off by {}", node, seconds(kept)));
 }
 
 }  // namespace

@@ -14,7 +14,6 @@
 #include <cstddef>
 #include <cstring>
 #include <fstream>
-#include <optional>
 #include <stdexcept>
 #include <vector>
 
@@ -39,10 +38,7 @@ constexpr const char* tracing_cure = "allow tracing of children: sudo sysctl -w 
 // A child that is stopped under ptrace: its registers, its memory, and system calls that are made in its name.
 class Tracee {
  public:
-  explicit Tracee(pid_t pid) : pid_(pid) {
-    const user_regs_struct now = registers();
-    at_start_ = now;
-  }
+  explicit Tracee(pid_t pid) : pid_(pid), at_start_(registers()) {}
 
   // Also works where the program itself may not write; the page is copied for it then.
   void write_word(std::uint64_t at, std::uint64_t word) {
@@ -99,7 +95,7 @@ class Tracee {
   }
 
   pid_t pid_;
-  user_regs_struct at_start_{};
+  user_regs_struct at_start_;
 };
 
 std::uint64_t vdso_address(pid_t pid) {

@@ -40,7 +40,7 @@ class Cluster {
   virtual void observe_leader_closely(bool /*closely*/) {}
   // The files that contain the node's output, over all its lives.
   virtual std::vector<std::filesystem::path> outputs(const Node& /*node*/) const { return {}; }
-  // For address() and network_namespace(), the clients (packets.h) count as a node, too.
+  // For address() and network_namespace(), the clients (plan/links.h) count as a node, too.
   virtual std::string address(const Node& node) const = 0;  // IPv4, "10.77.0.1"
   // A file descriptor for setns(); still owned by the cluster.
   virtual int network_namespace(const Node& node) const = 0;

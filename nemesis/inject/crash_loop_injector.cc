@@ -79,9 +79,10 @@ Evidence CrashLoopInjector::inject(std::uint64_t id, const Fault& fault, const A
   Active& active = found->second;
   Draw draw(aim.draw);
   for (const Node& node : aim.nodes) {
-    Loop loop{.node = node, .id = part_of(id, active.loops.size()), .left = active.fault.times};
-    loop.draw = Draw(draw.below(std::uint64_t{1} << 53));
-    active.loops.push_back(std::move(loop));
+    active.loops.push_back({.node = node,
+                            .id = part_of(id, active.loops.size()),
+                            .draw = Draw(draw.next_seed()),
+                            .left = active.fault.times});
   }
   if (aim.nodes.empty()) active.findings.note("no node was to be struck");
   for (Loop& loop : active.loops) take_down(active, loop);
@@ -97,9 +98,7 @@ void CrashLoopInjector::take_down(Active& active, Loop& loop) {
 
 void CrashLoopInjector::bring_up(Active& active, Loop& loop) {
   loop.down = false;  // set first, since a kill must be healed only once, whatever happens
-  const Evidence started = processes_.heal(loop.id);
-  for (const auto& [name, value] : started.counts)
-    if (name == "nodes_started") active.findings.count(name, value);
+  active.findings.count_starts(processes_.heal(loop.id));
   loop.started = steady_clock::now();
   cluster_.watch_readiness(loop.node);
 }
@@ -140,10 +139,7 @@ void CrashLoopInjector::leave_running(Active& active, Loop& loop) {
 }
 
 Evidence CrashLoopInjector::heal(std::uint64_t id) {
-  const auto found = active_.find(id);
-  assert(found != active_.end());
-  Active active = std::move(found->second);
-  active_.erase(found);
+  Active active = take_out(active_, id);
   std::string failures;  // collected, so that one node that cannot be started does not keep the others down
   for (Loop& loop : active.loops) {
     try {

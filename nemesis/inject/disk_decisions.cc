@@ -31,6 +31,14 @@ bool is_within(const fs::path& path, const fs::path& folder) {
          (text.size() == folder.native().size() || text[folder.native().size()] == '/');
 }
 
+// The file that `path` means, which may be a link in /proc/.../fd; nullopt: it does not lie within `folder`.
+std::optional<fs::path> real_path_within(const fs::path& path, const fs::path& folder) {
+  std::error_code error;
+  const fs::path real = fs::is_symlink(path, error) ? fs::read_symlink(path, error) : path;
+  if (error || !is_within(real, folder)) return std::nullopt;
+  return real;
+}
+
 DiskStep durable_write(const UndoLog::Inode& inode, const Extent& extent) {
   return {.kind = DiskStep::Kind::write,
           .inode = inode,
@@ -90,13 +98,12 @@ std::optional<UndoLog::Inode> NodeDisk::State::track(const fs::path& path) {
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (log.tracks(inode)) return inode;
-  std::error_code error;
-  const fs::path real = fs::is_symlink(path, error) ? fs::read_symlink(path, error) : path;
-  if (error || !is_within(real, log.folder())) return std::nullopt;
+  const std::optional<fs::path> real = real_path_within(path, log.folder());
+  if (!real) return std::nullopt;
   const int descriptor = open_for_undo(path);
   if (descriptor < 0) {
     note_trouble(fmt::format("{} keeps all that is written to it: it cannot be opened: {}",
-                             real.lexically_relative(log.folder()).native(), std::strerror(errno)));
+                             real->lexically_relative(log.folder()).native(), std::strerror(errno)));
     return std::nullopt;
   }
   log.track(inode, descriptor);
@@ -183,11 +190,7 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const fs::path& path, UndoLog::
   struct stat status {};
   if (stat(path.c_str(), &status) != 0) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
-  if (!log.tracks(inode)) {
-    std::error_code error;
-    const fs::path real = fs::is_symlink(path, error) ? fs::read_symlink(path, error) : path;
-    if (error || !is_within(real, log.folder())) return std::nullopt;
-  }
+  if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
   Descriptor file(log.tracks(inode) ? fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0) : open_for_undo(path));
   // Read access is enough for a sync.
   if (file.get() < 0) file = Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
@@ -208,22 +211,22 @@ CallOutcome NodeDisk::State::decide_sync(pid_t thread, const seccomp_data& call)
   if (const int error = error_for(DiskCall::fsync)) return {.error = error};
   DiskJob job;
   job.steps.push_back(std::move(*step));
-  return {.error = 0, .job = std::move(job)};
+  return {.job = std::move(job)};
 }
 
 CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& call) {
   DiskStep step{.kind = DiskStep::Kind::everything};
   step.file = Descriptor(open(log.folder().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (call.nr == __NR_syncfs) {
-    struct stat asked {
-    }, ours{};
+    struct stat asked {};
+    struct stat ours {};
     if (stat(proc_descriptor(thread, descriptor_of(call)).c_str(), &asked) != 0) return {};
     if (fstat(step.file.get(), &ours) == 0 && asked.st_dev != ours.st_dev) return {};  // another file system
   }
   if (const int error = error_for(DiskCall::fsync)) return {.error = error};
   DiskJob job;
   job.steps.push_back(std::move(step));
-  return {.error = 0, .job = std::move(job)};
+  return {.job = std::move(job)};
 }
 
 // If it is unknown to which file a mapping belongs, everything counts as synced. Then a power failure loses too little,
@@ -280,10 +283,10 @@ CallOutcome NodeDisk::State::decide_submit(pid_t thread, const seccomp_data& cal
 
 // Durable writes are passed to another thread only if they must wait.
 CallOutcome NodeDisk::State::let_through_after(std::vector<DiskStep> steps) {
-  const bool slow = std::any_of(faults.begin(), faults.end(),
-                                [](const auto& entry) { return entry.second.fault.kind == DiskFault::Kind::slow; });
+  const bool slow =
+      std::ranges::any_of(faults, [](const auto& entry) { return entry.second.fault.kind == DiskFault::Kind::slow; });
   const bool all_write =
-      std::all_of(steps.begin(), steps.end(), [](const DiskStep& step) { return step.kind == DiskStep::Kind::write; });
+      std::ranges::all_of(steps, [](const DiskStep& step) { return step.kind == DiskStep::Kind::write; });
   if (all_write && !slow && watches.empty()) {
     for (DiskStep& step : steps) tell_durable(step);
     return {};
@@ -291,10 +294,7 @@ CallOutcome NodeDisk::State::let_through_after(std::vector<DiskStep> steps) {
   for (DiskStep& step : steps)  // since the log may drop the file meanwhile
     if (step.kind == DiskStep::Kind::write)
       step.file = Descriptor(fcntl(log.descriptor(step.inode), F_DUPFD_CLOEXEC, 0));
-  DiskJob job;
-  job.steps = std::move(steps);
-  job.let_through = true;
-  return {.error = 0, .job = std::move(job)};
+  return {.job = DiskJob{.steps = std::move(steps), .let_through = true}};
 }
 
 }  // namespace ordeal::nemesis

@@ -24,7 +24,6 @@
 #include <chrono>
 #include <functional>
 #include <map>
-#include <stdexcept>
 #include <utility>
 #include <vector>
 
@@ -34,14 +33,13 @@
 #include "nemesis/inject/injectors.h"
 #include "nemesis/inject/node_disk.h"
 #include "nemesis/plan/draw.h"
-#include "nemesis/plan/members.h"
 
 namespace ordeal::nemesis {
 namespace {
 
 // After the fault, how long a node that got an error has for ending.
 constexpr std::chrono::milliseconds end_bound{100};
-constexpr std::size_t most_losses = 10;  // of a node that are recorded
+constexpr std::size_t most_losses = 10;  // how many losses of a node are recorded
 
 class DiskInjector final : public Injector {
  public:
@@ -60,6 +58,7 @@ class DiskInjector final : public Injector {
   };
 
   NodeDisk& disk(const Node& node) const;
+  std::size_t damaged_nodes() const;
   void fail_power(std::uint64_t id, const PowerFailure& fault, const Aim& aim, Findings& findings);
   void lose(const Node& node, bool torn, std::uint64_t draw, Findings& findings);
   Nodes corrupt_files(std::uint64_t id, const CorruptFile& fault, const Aim& aim, Findings& findings);
@@ -80,6 +79,11 @@ NodeDisk& DiskInjector::disk(const Node& node) const {
   NodeDisk* found = cluster_.disk(node);
   assert(found != nullptr && "a plan with faults of disks starts nodes that are watched");
   return *found;
+}
+
+std::size_t DiskInjector::damaged_nodes() const {
+  const auto is_damaged = [this](const Node& node) { return disk(node).damaged(); };
+  return static_cast<std::size_t>(std::ranges::count_if(cluster_.nodes(), is_damaged));
 }
 
 std::string text_of(std::chrono::nanoseconds delay) {
@@ -121,7 +125,7 @@ void DiskInjector::fail_power(std::uint64_t id, const PowerFailure& fault, const
   findings.add(processes_.inject(id, Kill{fault.selector}, aim));
   Findings losses;
   for (const Node& node : aim.nodes) {
-    const std::uint64_t of_node = draw.below(std::uint64_t{1} << 53);
+    const std::uint64_t of_node = draw.next_seed();
     if (cluster_.processes(node).empty()) lose(node, torn, of_node, losses);
   }
   active_.at(id).lost = losses.evidence().note;
@@ -130,8 +134,7 @@ void DiskInjector::fail_power(std::uint64_t id, const PowerFailure& fault, const
 
 Nodes DiskInjector::may_be_damaged(const CorruptFile& fault, const Nodes& aimed, Findings& findings) const {
   std::size_t room = most_damaged(cluster_, control_);
-  for (const Node& node : cluster_.nodes())
-    if (disk(node).damaged() && room > 0) --room;
+  room -= std::min(room, damaged_nodes());
   Nodes chosen;
   for (const Node& node : aimed) {
     if (disk(node).damaged()) {
@@ -159,14 +162,12 @@ Nodes DiskInjector::corrupt_files(std::uint64_t id, const CorruptFile& fault, co
   if (!killed.note.empty()) findings.note(killed.note);
   Draw draw(aim.draw);
   for (const Node& node : nodes) {
-    const std::uint64_t of_node = draw.below(std::uint64_t{1} << 53);
+    const std::uint64_t of_node = draw.next_seed();
     if (cluster_.processes(node).empty()) damage(node, fault.kind, of_node, findings);
   }
-  std::int64_t damaged = 0;
-  const std::vector<Node> all = cluster_.nodes();
-  for (const Node& node : all) damaged += disk(node).damaged() ? 1 : 0;
-  findings.count("damaged_nodes", damaged);
-  if (damaged > static_cast<std::int64_t>(all.size() - 1) / 2) findings.count("majority_damaged", 1);
+  const std::size_t damaged = damaged_nodes();
+  findings.count("damaged_nodes", static_cast<std::int64_t>(damaged));
+  if (damaged > (cluster_.nodes().size() - 1) / 2) findings.count("majority_damaged", 1);
   return nodes;
 }
 
@@ -217,16 +218,10 @@ void DiskInjector::lose(const Node& node, bool torn, std::uint64_t draw, Finding
 }
 
 Evidence DiskInjector::heal(std::uint64_t id) {
-  const auto found = active_.find(id);
-  assert(found != active_.end());
-  const Active active = std::move(found->second);
-  active_.erase(found);
+  const Active active = take_out(active_, id);
   if (std::holds_alternative<CorruptFile>(active.fault)) {
     Findings findings(active.evidence);
-    if (active.nodes.empty()) return findings.evidence();
-    const Evidence started = processes_.heal(id);
-    for (const auto& [name, value] : started.counts)
-      if (name == "nodes_started") findings.count(name, value);
+    if (!active.nodes.empty()) findings.count_starts(processes_.heal(id));
     return findings.evidence();
   }
   if (!std::holds_alternative<PowerFailure>(active.fault)) {
@@ -262,9 +257,7 @@ void DiskInjector::start_if_it_ended(std::uint64_t id, const Node& node, Finding
   if (!end) return findings.note(node + " goes on after the error");
   findings.note(fmt::format("{} ended after the error: {}", node, *end));
   processes_.inject(part_of(id, 0), Kill{}, Aim{.nodes = {node}});
-  const Evidence started = processes_.heal(part_of(id, 0));
-  for (const auto& [name, value] : started.counts)
-    if (name == "nodes_started") findings.count(name, value);
+  findings.count_starts(processes_.heal(part_of(id, 0)));
 }
 
 }  // namespace

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <cassert>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
@@ -170,10 +169,8 @@ Evidence DnsInjector::inject(std::uint64_t id, const Fault& fault, const Aim& ai
 }
 
 Evidence DnsInjector::heal(std::uint64_t id) {
-  const auto active = active_.extract(id);
-  assert(!active.empty());
   Findings findings;
-  for (const Node& node : active.mapped()) {
+  for (const Node& node : take_out(active_, id)) {
     Names& names = names_.at(node);
     credit(names);
     const Struck struck = names.faults.extract(id).mapped();

@@ -21,6 +21,11 @@ class Findings {
       }
     evidence_.counts.emplace_back(what, more);
   }
+  // Counts the nodes that were started when a kill or stop healed.
+  void count_starts(const Evidence& healed, const std::string& as = "nodes_started") {
+    for (const auto& [name, value] : healed.counts)
+      if (name == "nodes_started") count(as, value);
+  }
   void note(const std::string& text) { evidence_.note += (evidence_.note.empty() ? "" : "; ") + text; }
   void saw_effect() { evidence_.effect = true; }
   void add(const Evidence& more) {

@@ -10,10 +10,6 @@ using std::chrono::nanoseconds;
 
 constexpr std::int64_t queue_packets = 1000, packet_bytes = 1500;  // the queue in front of a narrow link
 
-double standard_normal(std::mt19937_64& random) {
-  return std::normal_distribution<double>()(random);
-}
-
 // Turns a standard normal value into one of the distribution, with mean 0, in units of the jitter.
 double shaped(double normal, Distribution distribution) {
   if (distribution == Distribution::normal) return normal;
@@ -34,7 +30,7 @@ bool Impairment::chosen() {
 nanoseconds Impairment::delay() {
   const PacketSettings& settings = fault_.settings;
   const double share = settings.delay_correlation / 100.0;
-  const double fresh = standard_normal(random_);
+  const double fresh = std::normal_distribution<double>()(random_);
   wave_ = drawn_ ? share * wave_ + std::sqrt(1 - share * share) * fresh : fresh;
   drawn_ = true;
   const double jitter = static_cast<double>(settings.jitter.count()) * shaped(wave_, settings.distribution);
@@ -79,7 +75,6 @@ PacketFate Impairment::come_late(nanoseconds now, const PacketTraits& packet) {
 }
 
 PacketFate Impairment::next(nanoseconds now, const PacketTraits& packet) {
-  const bool has_payload = packet.has_payload;
   switch (fault_.kind) {
     case PacketKind::delay:
       return {.hold = delay()};
@@ -90,9 +85,9 @@ PacketFate Impairment::next(nanoseconds now, const PacketTraits& packet) {
     case PacketKind::reorder:
       return {.hold = chosen() ? nanoseconds(0) : fault_.settings.delay};
     case PacketKind::corrupt:
-      return {.broken = has_payload && chosen()};
+      return {.broken = packet.has_payload && chosen()};
     case PacketKind::corrupt_payload: {
-      const bool broken = has_payload && chosen();
+      const bool broken = packet.has_payload && chosen();
       return {.broken = broken, .mended = broken};
     }
     case PacketKind::rate:

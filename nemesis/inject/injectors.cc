@@ -31,9 +31,7 @@ Evidence Injectors::inject(std::uint64_t id, const Fault& fault, const Aim& aim)
 }
 
 Evidence Injectors::heal(std::uint64_t id) {
-  const auto found = active_.extract(id);
-  assert(!found.empty());
-  return found.mapped()->heal(id);
+  return take_out(active_, id)->heal(id);
 }
 
 std::chrono::steady_clock::time_point Injectors::act() {

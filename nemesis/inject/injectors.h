@@ -7,6 +7,7 @@
 
 #pragma once
 
+#include <cassert>
 #include <map>
 #include <memory>
 #include <utility>
@@ -48,6 +49,14 @@ class Injectors final : public Injector {
   std::vector<std::unique_ptr<Injector>> made_;
   std::map<std::uint64_t, Injector*> active_;  // the injector that must heal each active fault
 };
+
+// Removes what an injector has noted of the fault `id`, which must be active, and returns it.
+template <typename Active>
+Active take_out(std::map<std::uint64_t, Active>& active, std::uint64_t id) {
+  auto found = active.extract(id);
+  assert(!found.empty());
+  return std::move(found.mapped());
+}
 
 // Declares one injector_of for each kind. Specializations of a template would not do, since each of them must be
 // declared before its first use, which takes a list. GCC's warning is for those who meant a template.

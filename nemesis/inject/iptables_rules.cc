@@ -47,15 +47,18 @@ Hook hook_on_host(const std::string& client_address) {
   return {.chain = "ordeal-out", .first = 2, .receiver = client_address};
 }
 
+std::vector<std::string> port_conditions(std::optional<std::uint16_t> port) {
+  if (!port) return {""};
+  return {fmt::format(" -p tcp --sport {}", *port), fmt::format(" -p tcp --dport {}", *port)};
+}
+
 std::string rules_to_cut(std::uint64_t fault, const std::vector<std::string>& sources,
                          std::optional<std::uint16_t> port, const Hook& hook) {
-  std::vector<std::string> ports{""};
-  if (port) ports = {fmt::format(" -p tcp --sport {}", *port), fmt::format(" -p tcp --dport {}", *port)};
   const std::string count = counting_chain(fault, hook), drop = dropping_chain(fault, hook);
   const std::string to = hook.receiver.empty() ? "" : fmt::format(" -d {}/32", hook.receiver);
   std::string text = fmt::format("*filter\n:{} - [0:0]\n:{} - [0:0]\n", count, drop);
   for (const std::string& source : sources)
-    for (const std::string& one : ports)
+    for (const std::string& one : port_conditions(port))
       text += fmt::format("-A {0} -s {1}/32{3}{4}\n-A {2} -s {1}/32{3}{4} -j DROP\n", count, source, drop, to, one);
   return text + fmt::format("-I {0} {1} -j {2}\n-A {0} -j {3}\nCOMMIT\n", hook.chain, hook.first, count, drop);
 }

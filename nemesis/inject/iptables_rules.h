@@ -35,6 +35,9 @@ struct Hook {
 Hook hook_on_host();                                   // for what the host's node receives
 Hook hook_on_host(const std::string& client_address);  // for what the clients receive from it
 
+// Conditions for one rule each: from and to that TCP port. Without a port, one that is empty.
+std::vector<std::string> port_conditions(std::optional<std::uint16_t> port);
+
 // Input for `iptables-restore --noflush`: drops whatever the addresses (IPv4) send; with `port`, only what comes from
 // or goes to that TCP port.
 std::string rules_to_cut(std::uint64_t fault, const std::vector<std::string>& sources,

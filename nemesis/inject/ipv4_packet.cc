@@ -29,6 +29,12 @@ void set_number(Bytes bytes, std::size_t at, std::uint32_t value) {
   set_word(bytes, at + 2, static_cast<std::uint16_t>(value));
 }
 
+// The Internet checksum (RFC 1071), from the sum of all words.
+std::uint16_t checksum_of(std::uint32_t sum) {
+  while (sum > 0xFFFF) sum = (sum & 0xFFFF) + (sum >> 16);
+  return static_cast<std::uint16_t>(~sum);
+}
+
 struct Reset {
   std::uint32_t from, to;
   std::uint16_t from_port, to_port;
@@ -49,8 +55,7 @@ std::vector<std::uint8_t> reset_packet(const Reset& reset) {
   set_number(packet, 16, reset.to);
   std::uint32_t sum = 0;
   for (std::size_t at = 0; at < least_ip_header; at += 2) sum += word(packet, at);
-  while (sum > 0xFFFF) sum = (sum & 0xFFFF) + (sum >> 16);
-  set_word(packet, 10, static_cast<std::uint16_t>(~sum));
+  set_word(packet, 10, checksum_of(sum));
   set_word(packet, 20, reset.from_port);
   set_word(packet, 22, reset.to_port);
   set_number(packet, 24, reset.sequence);
@@ -68,8 +73,8 @@ std::optional<PacketView> view_of(std::span<const std::uint8_t> packet) {
   const std::size_t header = static_cast<std::size_t>(packet[0] & 0xF) * 4, total = word(packet, 2);
   if (header < least_ip_header || total < header || packet.size() < total) return std::nullopt;
   PacketView view;
-  view.source = (std::uint32_t{word(packet, 12)} << 16) | word(packet, 14);
-  view.destination = (std::uint32_t{word(packet, 16)} << 16) | word(packet, 18);
+  view.source = number(packet, 12);
+  view.destination = number(packet, 16);
   view.service = packet[1];
   view.protocol = packet[9];
   view.transport = header;
@@ -99,8 +104,7 @@ std::uint16_t transport_checksum(std::span<const std::uint8_t> packet, const Pac
   for (std::size_t at = view.transport; at < view.end; at += 2) {
     sum += at + 1 < view.end ? word(packet, at) : static_cast<std::uint32_t>(packet[at] << 8);
   }
-  while (sum > 0xFFFF) sum = (sum & 0xFFFF) + (sum >> 16);
-  return static_cast<std::uint16_t>(~sum);
+  return checksum_of(sum);
 }
 
 void flip_payload_bit(Bytes packet, const PacketView& view, std::uint64_t bit, bool mend) {

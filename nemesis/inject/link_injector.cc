@@ -39,12 +39,6 @@ Grudge without_empty(Grudge grudge) {
   return grudge;
 }
 
-std::int64_t links_of(const Grudge& grudge) {
-  std::size_t links = 0;
-  for (const auto& [receiver, senders] : grudge) links += senders.size();
-  return static_cast<std::int64_t>(links);
-}
-
 Evidence LinkInjector::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
   assert(std::holds_alternative<Partition>(fault));
   const Grudge grudge = without_empty(aim.grudge);
@@ -61,7 +55,7 @@ Evidence LinkInjector::inject(std::uint64_t id, const Fault& fault, const Aim& a
     active_.erase(id);
     throw std::runtime_error(fmt::format("partition {}: {}", id, error.what()));
   }
-  return {.counts = {{"links_cut", links_of(grudge)}, {"dropped_packets", 0}},
+  return {.counts = {{"links_cut", static_cast<std::int64_t>(count_links(grudge))}, {"dropped_packets", 0}},
           .note = "packets are counted until it heals"};
 }
 
@@ -81,7 +75,7 @@ Evidence LinkInjector::count(std::uint64_t id, const Grudge& grudge, const std::
     }
   }
   Evidence evidence{.effect = dropped > 0};
-  const std::int64_t links = links_of(grudge);
+  const auto links = static_cast<std::int64_t>(count_links(grudge));
   evidence.counts = {{"links_cut", links}, {"links_that_dropped", links - silent_links}, {"dropped_packets", dropped}};
   if (dropped == 0)
     evidence.note = "no packet met the partition";

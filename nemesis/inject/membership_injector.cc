@@ -44,7 +44,7 @@ std::string described(const Members& members) {
   return "voters " + voting + (learning.empty() ? "" : "; learners " + learning);
 }
 
-// A change that is not done may still be made, or be undone by the target.
+// Empty unless the change is done, since until then it may still be made, or be undone by the target.
 Nodes voters_in(const Members& members, bool done) {
   Nodes voting;
   for (const Member& member : members) {
@@ -78,11 +78,13 @@ class MembershipInjector final : public Injector {
     int added = 0, promoted = 0, removed = 0;
     std::string said{};  // the target's last answer, or the last obstacle
     Members members{};   // as they were last read
+    bool changed() const { return added + promoted + removed > 0; }
   };
 
   Wanted wanted() const;
   MembershipView view_of(const Members& members, const std::optional<Node>& leader) const;
-  Reply noted(Reply reply);  // notes until when a change is in doubt
+  // Whether the target has accepted a change. Notes what it said, and until when the change is in doubt.
+  bool accepted(const Reply& reply, Progress& progress);
   // Asks the leader for the members; nullopt: no leader is known, or it does not answer.
   std::optional<Members> read(const std::optional<Node>& leader, std::string& why_not);
   void change_until(Deadline deadline, Progress& progress);
@@ -148,8 +150,7 @@ Aim MembershipInjector::aim(const ScheduledFault& fault, const ClusterView& /*vi
   if (next_change(wanted(), servers_, *members)) {
     Progress progress;
     change_until(steady_clock::now() + leftover_bound, progress);
-    if (!progress.done) aim.why_none = "an earlier change is not done yet: " + progress.said;
-    if (!progress.done) return aim;
+    if (!progress.done) return {.why_none = "an earlier change is not done yet: " + progress.said};
     members = progress.members;
   }
   const Struck struck = choose(membership.kind, view_of(*members, leader), fault.draw);
@@ -171,8 +172,7 @@ Evidence MembershipInjector::inject(std::uint64_t id, const Fault& fault, const 
   if (membership.kind == MembershipKind::remove_two && leader) remove_at_once(nodes, *leader, progress);
   change_until(steady_clock::now() + step_bound, progress);
   Evidence& evidence = active->second.evidence;
-  const int changes = progress.added + progress.promoted + progress.removed;
-  evidence.effect = changes > 0;
+  evidence.effect = progress.changed();
   evidence.counts = {{"servers_added", progress.added},
                      {"servers_promoted", progress.promoted},
                      {"servers_removed", progress.removed}};
@@ -183,16 +183,14 @@ Evidence MembershipInjector::inject(std::uint64_t id, const Fault& fault, const 
 }
 
 Evidence MembershipInjector::heal(std::uint64_t id) {
-  const auto found = active_.find(id);
-  assert(found != active_.end());
-  Evidence evidence = std::move(found->second.evidence);
+  Active active = take_out(active_, id);
+  Evidence evidence = std::move(active.evidence);
   // If a replacement could not even begin, it is given up, and the old servers may stay.
-  servers_.merge(found->second.replaced);
-  active_.erase(found);
+  servers_.merge(active.replaced);
   Progress progress;
   change_until(steady_clock::now() + step_bound, progress);
   // What was not done in time but has been done since counts as an effect as well.
-  evidence.effect = evidence.effect || progress.added + progress.promoted + progress.removed > 0;
+  evidence.effect = evidence.effect || progress.changed();
   evidence.note += "; then " + described(progress.members);
   if (!progress.done) evidence.note += "; not back yet: " + progress.said;
   evidence.voters = voters_in(progress.members, progress.done);
@@ -239,31 +237,26 @@ void MembershipInjector::make_change(const MemberChange& step, const Node& leade
       progress.said = step.member.node + " does not run, and cannot vote";
       return;
     }
-    const Reply reply = noted(control_.promote(leader, step.member, answer_within));
-    progress.promoted += reply.accepted ? 1 : 0;
-    progress.said = reply.said;
+    if (accepted(control_.promote(leader, step.member, answer_within), progress)) ++progress.promoted;
     return;
   }
   if (step.member.voter && !may_remove(step.member.node, view)) {
     progress.said = fmt::format("{} must stay: too few voters, or too few that run, would be left", step.member.node);
     return;
   }
-  const Reply reply = noted(control_.remove(leader, step.member, answer_within));
-  progress.removed += reply.accepted ? 1 : 0;
-  progress.said = reply.said;
+  if (accepted(control_.remove(leader, step.member, answer_within), progress)) ++progress.removed;
 }
 
-Reply MembershipInjector::noted(Reply reply) {
+bool MembershipInjector::accepted(const Reply& reply, Progress& progress) {
   if (reply.in_doubt) in_doubt_until_ = steady_clock::now() + late_within;
-  return reply;
+  progress.said = reply.said;
+  return reply.accepted;
 }
 
 // Reads back the number that the target gave to the server, for targets that choose the numbers themselves. If the
 // answer was lost, the half-added server will be removed again as an unknown one.
 void MembershipInjector::add(const Node& leader, const Node& node, const Members& members, Progress& progress) {
-  const Reply reply = noted(control_.add(leader, node, answer_within));
-  progress.said = reply.said;
-  if (!reply.accepted) return;
+  if (!accepted(control_.add(leader, node, answer_within), progress)) return;
   const std::optional<Members> now = read(leader, progress.said);
   if (!now) return;
   for (const Member& member : *now) {
@@ -292,9 +285,7 @@ void MembershipInjector::remove_at_once(const std::vector<Node>& nodes, const No
   }
   for (std::thread& thread : threads) thread.join();
   for (const Reply& reply : replies) {
-    noted(reply);
-    progress.removed += reply.accepted ? 1 : 0;
-    progress.said = reply.said;
+    if (accepted(reply, progress)) ++progress.removed;
   }
 }
 

@@ -115,8 +115,7 @@ Evidence PacketInjector::inject(std::uint64_t id, const Fault& fault, const Aim&
     active_.erase(id);
     throw std::runtime_error(fmt::format("packets {}: {}", id, error.what()));
   }
-  std::int64_t links = 0;
-  for (const auto& [receiver, senders] : aim.links) links += static_cast<std::int64_t>(senders.size());
+  const auto links = static_cast<std::int64_t>(count_links(aim.links));
   return {.counts = {{"links", links}}, .note = "packets are counted until it heals"};
 }
 

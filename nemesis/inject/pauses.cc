@@ -50,9 +50,7 @@ void Pauses::end(std::uint64_t id, const Node& node, Findings& findings) {
     findings.note(fmt::format("{} is still paused by {}", named(node, program), whole_of(*other)));
     return;
   }
-  std::int64_t resumed = 0;
-  for (const pid_t process : free_processes_of(node, program))
-    resumed += state_of(process) == ProcessState::stopped ? 1 : 0;
+  const std::int64_t resumed = std::ranges::count(free_processes_of(node, program), ProcessState::stopped, state_of);
   resume(node, program);
   if (!any(node)) starver_.release(node);
   findings.count("processes_resumed", resumed);
@@ -69,11 +67,7 @@ void Pauses::forget(const Node& node) {
   held_by_.erase(node);
 }
 
-void Pauses::resume(const Node& node) {
-  resume(node, std::nullopt);
-}
-
-// A pause that keeps all of it from running.
+// A pause that holds the whole node, or exactly that program.
 std::optional<std::uint64_t> Pauses::holder_of(const Node& node, const Program& program) const {
   const auto held = held_by_.find(node);
   if (held == held_by_.end()) return std::nullopt;

@@ -31,7 +31,7 @@ class Pauses {
   void end(std::uint64_t id, const Node& node, Findings& findings);
   bool any(const Node& node) const;
   void forget(const Node& node);  // its processes were killed or told to end
-  void resume(const Node& node);  // lets everything run that no pause holds
+  void resume(const Node& node, const Program& program = std::nullopt) const;  // lets all of it run that no pause holds
 
  private:
   struct Stopped {
@@ -42,7 +42,6 @@ class Pauses {
   std::vector<pid_t> processes_of(const Node& node, const Program& program) const;
   std::vector<pid_t> free_processes_of(const Node& node, const Program& program) const;
   Stopped stop(const Node& node, const Program& program) const;
-  void resume(const Node& node, const Program& program) const;
 
   Cluster& cluster_;
   Starver& starver_;

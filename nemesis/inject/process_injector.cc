@@ -54,15 +54,9 @@ constexpr milliseconds exit_bound{5000};   // from the signal to the end of the 
 constexpr milliseconds look_interval{50};  // for a program that is kept down
 
 std::optional<std::string> program_in(const Fault& fault) {
-  return std::visit(
-      [](const auto& one) -> std::optional<std::string> {
-        if constexpr (requires { one.program; }) {
-          return one.program;
-        } else {
-          return std::nullopt;
-        }
-      },
-      fault);
+  if (const auto* killing = std::get_if<Kill>(&fault)) return killing->program;
+  if (const auto* pausing = std::get_if<Pause>(&fault)) return pausing->program;
+  return std::nullopt;
 }
 
 class ProcessInjector final : public Injector {
@@ -104,7 +98,6 @@ class ProcessInjector final : public Injector {
 };
 
 Evidence ProcessInjector::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
-  assert(!std::holds_alternative<Partition>(fault));
   const Kind kind = std::holds_alternative<Kill>(fault)     ? Kind::kill
                     : std::holds_alternative<Stop>(fault)   ? Kind::stop
                     : std::holds_alternative<Starve>(fault) ? Kind::starve
@@ -191,10 +184,7 @@ std::optional<std::string> ProcessInjector::end_by_force(const Node& node) {
 }
 
 Evidence ProcessInjector::heal(std::uint64_t id) {
-  const auto active = active_.find(id);
-  assert(active != active_.end());
-  const Active fault = active->second;
-  active_.erase(active);
+  const Active fault = take_out(active_, id);
   Findings findings(fault.evidence);
   std::string failures;  // collected, so that one node that cannot be healed does not keep the others from it
   for (const Node& node : fault.nodes) {

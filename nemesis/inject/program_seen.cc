@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <fstream>
 
@@ -15,18 +14,9 @@ namespace {
 std::optional<std::vector<std::string>> texts_of(const std::filesystem::path& file) {
   std::ifstream in(file);
   if (!in) return std::nullopt;
-  std::string all;
-  std::array<char, 4096> block;
-  do {  // read() does not throw if the process ends meanwhile
-    in.read(block.data(), block.size());
-    all.append(block.data(), static_cast<std::size_t>(in.gcount()));
-  } while (in);
   std::vector<std::string> texts;
-  for (std::size_t from = 0; from < all.size();) {
-    const std::size_t end = std::min(all.find('\0', from), all.size());
-    texts.push_back(all.substr(from, end - from));
-    from = end + 1;
-  }
+  // getline() does not throw if the process ends meanwhile.
+  for (std::string text; std::getline(in, text, '\0');) texts.push_back(text);
   return texts;
 }
 

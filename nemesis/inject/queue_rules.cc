@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "nemesis/inject/iptables_rules.h"
+
 namespace ordeal::nemesis {
 namespace {
 
@@ -13,11 +15,9 @@ std::string chain(std::uint64_t fault) {
 
 std::string rules_to_queue(std::uint64_t fault, const std::vector<std::string>& sources,
                            std::optional<std::uint16_t> port, const std::string& hook) {
-  std::vector<std::string> ports{""};
-  if (port) ports = {fmt::format(" -p tcp --sport {}", *port), fmt::format(" -p tcp --dport {}", *port)};
   std::string text = fmt::format("*mangle\n:{} - [0:0]\n", chain(fault));
   for (const std::string& source : sources) {
-    for (const std::string& one : ports) {
+    for (const std::string& one : port_conditions(port)) {
       text += fmt::format("-A {} -s {}/32{} -j NFQUEUE --queue-num {} --queue-bypass\n", chain(fault), source, one,
                           queue_number);
     }

@@ -22,9 +22,7 @@ double per(nanoseconds used, nanoseconds passed) {
 }
 
 const CpuLimit& strictest(const std::map<std::uint64_t, CpuLimit>& limits) {
-  return std::min_element(limits.begin(), limits.end(),
-                          [](const auto& a, const auto& b) { return a.second.share_percent < b.second.share_percent; })
-      ->second;
+  return std::ranges::min_element(limits, {}, [](const auto& entry) { return entry.second.share_percent; })->second;
 }
 
 }  // namespace
@@ -105,7 +103,7 @@ void Starver::let_run(const Node& node, Starved& starved) {
 // Called at the end of a stop: had it stopped all processes? SIGSTOP may take a while for a thread in a system call.
 void Starver::end_stop(const std::vector<pid_t>& processes, Starved& starved) const {
   const auto stands = [](pid_t process) { return state_of(process) == ProcessState::stopped; };
-  if (!processes.empty() && std::all_of(processes.begin(), processes.end(), stands)) ++starved.use.stops;
+  if (!processes.empty() && std::ranges::all_of(processes, stands)) ++starved.use.stops;
   signal_each(processes, SIGCONT);
   starved.stopped = false;
 }

@@ -41,10 +41,7 @@ class TransferInjector final : public Injector {
   }
 
   Evidence heal(std::uint64_t id) override {
-    const auto found = asked_.find(id);
-    assert(found != asked_.end());
-    Asked asked = std::move(found->second);
-    asked_.erase(found);
+    Asked asked = take_out(asked_, id);
     if (!asked.evidence.effect && !asked.from.empty() && asked.from != asked.to) look(asked);
     return asked.evidence;
   }

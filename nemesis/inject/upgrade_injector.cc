@@ -59,7 +59,7 @@ class UpgradeInjector final : public Injector {
   };
 
   void turn(std::uint64_t id, const Node& node, bool keep);
-  Rolled roll(std::uint64_t id, const Node& node, Findings& findings);
+  Rolled roll(std::uint64_t id, const Node& node, Findings& findings);  // restarts it as the version that it is to have
   bool is_other(const Node& node) const;
   std::optional<ProgramSeen> program(const Node& node) const;
 
@@ -110,8 +110,7 @@ UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node
   }
   const Evidence stopped = processes_.inject(id | roll_bit, Stop{}, Aim{.nodes = {node}});
   if (!stopped.effect) findings.note(stopped.note);
-  for (const auto& [name, count] : processes_.heal(id | roll_bit).counts)
-    if (name == "nodes_started") findings.count("nodes_restarted", count);
+  findings.count_starts(processes_.heal(id | roll_bit), "nodes_restarted");
   Rolled rolled;
   if (const auto why = cluster_.why_not_ready(node, ready_bound)) {
     findings.note(fmt::format("{} was not ready within {} s: {}", node, ready_bound.count() / 1000, *why));
@@ -146,8 +145,8 @@ Evidence UpgradeInjector::inject(std::uint64_t id, const Fault& fault, const Aim
       active.changed.insert(node);
     }
     if (rolled.ready) continue;
-    if (active.nodes.size() == order.size()) break;
-    findings.note(fmt::format("the roll ended there, at {} of {} nodes", active.nodes.size(), order.size()));
+    if (active.nodes.size() < order.size())
+      findings.note(fmt::format("the roll ended there, at {} of {} nodes", active.nodes.size(), order.size()));
     break;
   }
   active.evidence = findings.evidence();
@@ -156,10 +155,7 @@ Evidence UpgradeInjector::inject(std::uint64_t id, const Fault& fault, const Aim
 
 // Restarts all nodes, even if one is not ready in time.
 Evidence UpgradeInjector::heal(std::uint64_t id) {
-  const auto found = active_.find(id);
-  assert(found != active_.end());
-  const Active active = std::move(found->second);
-  active_.erase(found);
+  const Active active = take_out(active_, id);
   Findings findings(active.evidence);
   if (active.keep) {
     findings.note("kept");

@@ -14,7 +14,6 @@ struct VdsoSymbol {
   std::string name;          // "__vdso_clock_gettime"
   std::size_t value_at = 0;  // offset of the symbol's value (8 bytes) in the image
   std::uint64_t value = 0;   // an address, relative to the start of the image
-  bool operator==(const VdsoSymbol&) const = default;
 };
 
 // All functions that `image` exports, a vDSO as it lies in memory. Throws std::runtime_error if it is not a 64-bit one,
