@@ -50,17 +50,12 @@ class HeldSyncs : public WatchedNodeTest {
     WatchedNodeTest::SetUp();
     if (IsSkipped()) return;
     disk_->watch_syncs(1, {.count = 1, .longest = std::chrono::hours(1)}, [this] { seen_ = true; });
-    const int socket = disk_->begin_life();
-    child_ = fork();
-    if (child_ == 0) {
+    spawn([] {
       sysv_signal(SIGTERM, [](int) { _exit(0); });  // ThreadSanitizer would put off a handler of signal()
-      if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
       const int file = make("a");
       fsync(file);
       put(file, "it went on");
-      for (;;) pause();
-    }
-    close(socket);
+    });
     while (!seen_) std::this_thread::yield();
     cluster_ = std::make_unique<OneNode>(child_, *disk_);
     injector_ = make_injector(*cluster_);

@@ -14,7 +14,23 @@
 namespace ordeal::nemesis {
 namespace {
 
-using NodeDiskTest = WatchedNodeTest;
+class NodeDiskTest : public WatchedNodeTest {
+ protected:
+  // `body` writes one byte to `told` before the call that is held up, and another after it. The power fails as soon as
+  // `held` is true, so the second byte must never come.
+  void fail_power_in_a_call(const std::function<void(int told)>& body, const std::function<bool()>& held) {
+    int ends[2];
+    ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
+    spawn([&] { body(ends[1]); });
+    close(ends[1]);
+    char byte = 0;
+    ASSERT_EQ(read(ends[0], &byte, 1), 1);
+    while (!held()) std::this_thread::yield();
+    power_failure();
+    EXPECT_EQ(read(ends[0], &byte, 1), 0) << "it was answered";
+    close(ends[0]);
+  }
+};
 
 void write_all(int file, const char* bytes, int offset) {
   if (pwrite(file, bytes, strlen(bytes), offset) != static_cast<ssize_t>(strlen(bytes))) _exit(91);
@@ -104,28 +120,15 @@ TEST_F(NodeDiskTest, AFileThatWasEmptiedAndWrittenThroughOSyncHoldsTheNewBytesAl
 TEST_F(NodeDiskTest, AWriteThroughODsyncIsSlowedWatchedAndCutOffAsASyncIs) {
   std::atomic<bool> seen = false;
   disk_->watch_syncs(3, {.count = 2, .file = "vote"}, [&seen] { seen = true; });
-  const int socket = disk_->begin_life();
-  int ends[2];
-  ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
-  child_ = fork();
-  if (child_ == 0) {
-    if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
+  const auto node = [](int told) {
     const int vote = make("vote", O_DSYNC);
     sync_folder();
     put(vote, "first");
-    put(ends[1], "1");
+    put(told, "1");
     put(vote, ", second");
-    put(ends[1], "2");
-    for (;;) pause();
-  }
-  close(socket);
-  close(ends[1]);
-  char byte = 0;
-  ASSERT_EQ(read(ends[0], &byte, 1), 1);
-  while (!seen) std::this_thread::yield();
-  power_failure();
-  EXPECT_EQ(read(ends[0], &byte, 1), 0) << "it was answered";
-  close(ends[0]);
+    put(told, "2");
+  };
+  fail_power_in_a_call(node, [&] { return seen.load(); });
   EXPECT_EQ(text("vote"), "first");
 }
 
@@ -156,27 +159,14 @@ TEST_F(NodeDiskTest, BytesThatAKilledProcessLeftUnsyncedAreLostInTheNextLife) {
 
 TEST_F(NodeDiskTest, AfterThePowerIsCutNoSyncIsAnsweredAndNoneCounts) {
   disk_->begin(1, {.kind = DiskFault::Kind::slow, .delay = std::chrono::hours(1)});
-  int ends[2];
-  ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
-  const int socket = disk_->begin_life();
-  child_ = fork();
-  if (child_ == 0) {
-    if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
+  const auto node = [](int told) {
     const int a = make("a");
     put(a, "about to be synced");
-    put(ends[1], "s");
+    put(told, "s");
     fsync(a);
-    put(ends[1], "!");  // the node makes a promise
-    for (;;) pause();
-  }
-  close(socket);
-  close(ends[1]);
-  char byte = 0;
-  ASSERT_EQ(read(ends[0], &byte, 1), 1);
-  while (disk_->struck(1) == 0) std::this_thread::yield();
-  power_failure();
-  EXPECT_EQ(read(ends[0], &byte, 1), 0);
-  close(ends[0]);
+    put(told, "!");  // the node makes a promise
+  };
+  fail_power_in_a_call(node, [&] { return disk_->struck(1) > 0; });
   EXPECT_EQ(text("a"), "(none)");
 }
 
@@ -186,29 +176,16 @@ TEST_F(NodeDiskTest, ASyncThatIsWatchedForStandsStillBeforeItIsDoneOrBeforeItIsA
     begin_anew();
     std::atomic<bool> seen = false;
     disk_->watch_syncs(3, {.count = 2, .file = "wal", .done = done}, [&seen] { seen = true; });
-    const int socket = disk_->begin_life();
-    int ends[2];
-    ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
-    child_ = fork();
-    if (child_ == 0) {
-      if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
+    const auto node = [](int told) {
       const int wal = make("wal"), other = make("other");
       sync_folder();
       put(wal, "first"), fsync(wal);
       put(other, "other"), fsync(other);
-      put(ends[1], "1");
+      put(told, "1");
       put(wal, ", second"), fsync(wal);
-      put(ends[1], "2");
-      for (;;) pause();
-    }
-    close(socket);
-    close(ends[1]);
-    char byte = 0;
-    ASSERT_EQ(read(ends[0], &byte, 1), 1);
-    while (!seen) std::this_thread::yield();
-    power_failure();  // while the sync is held up
-    EXPECT_EQ(read(ends[0], &byte, 1), 0) << "it was answered";
-    close(ends[0]);
+      put(told, "2");
+    };
+    fail_power_in_a_call(node, [&] { return seen.load(); });
     EXPECT_EQ(text("wal"), done ? "first, second" : "first");
     EXPECT_EQ(text("other"), "other");
     disk_->unwatch(3);

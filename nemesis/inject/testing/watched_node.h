@@ -47,19 +47,25 @@ class WatchedNodeTest : public ::testing::Test {
     if (const std::string why = why_no_disk_filter(); !why.empty()) GTEST_SKIP() << why;
   }
 
-  // Starts a node that runs `body` in its data folder, and returns when that is done. The node then waits to be killed.
-  void start(const std::function<void()>& body) {
+  // Starts a node that runs `body` in its data folder, and then waits to be killed.
+  void spawn(const std::function<void()>& body) {
     const int socket = disk_->begin_life();
-    std::array<int, 2> done{};
-    ASSERT_EQ(pipe2(done.data(), O_CLOEXEC), 0);
     child_ = fork();
     if (child_ == 0) {
       if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
       body();
-      close(done[1]);
       for (;;) pause();
     }
     close(socket);
+  }
+  // The same, but returns only when `body` is done.
+  void start(const std::function<void()>& body) {
+    std::array<int, 2> done{};
+    ASSERT_EQ(pipe2(done.data(), O_CLOEXEC), 0);
+    spawn([&] {
+      body();
+      close(done[1]);
+    });
     close(done[1]);
     char byte = 0;
     EXPECT_EQ(read(done[0], &byte, 1), 0);  // the child has closed its end, or died
