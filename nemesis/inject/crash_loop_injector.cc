@@ -15,7 +15,6 @@
 #include <chrono>
 #include <map>
 #include <stdexcept>
-#include <utility>
 #include <vector>
 
 #include "nemesis/inject/findings.h"

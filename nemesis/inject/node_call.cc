@@ -14,7 +14,6 @@
 #include <array>
 #include <charconv>
 #include <climits>
-#include <fstream>
 #include <string>
 #include <vector>
 

@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-struct mnl_socket;
-
 #include "nemesis/inject/descriptor.h"
+
+struct mnl_socket;
 
 namespace ordeal::nemesis {
 

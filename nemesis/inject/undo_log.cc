@@ -52,8 +52,8 @@ UndoLog::~UndoLog() {
 void UndoLog::track(const Inode& inode, int descriptor) {
   assert(!tracks(inode));
   make_room();
-  files_[inode] = {.descriptor = Descriptor(descriptor),
-                   .moved = next_};  // it may have been written before it was tracked
+  // It may have been written before it was tracked, so it counts as moved.
+  files_[inode] = {.descriptor = Descriptor(descriptor), .moved = next_};
 }
 
 // Of a fully synced file only the descriptor is kept, so that can be closed.

@@ -21,7 +21,6 @@
 #include <stdexcept>
 #include <string>
 #include <thread>
-#include <utility>
 
 #include "nemesis/inject/findings.h"
 #include "nemesis/inject/injectors.h"
