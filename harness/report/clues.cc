@@ -5,6 +5,7 @@
 
 #include "checker/status/leader_claim.h"
 #include "harness/report/operations.h"
+#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -14,13 +15,13 @@ using checker::EventType;
 using checker::Value;
 using std::chrono::nanoseconds;
 
-// What an operation that returned ok left in its register: 7 of a read of 7, a write of 7 or a cas to 7.
+// What an operation that returned ok left in its register: a read of 7, a write of 7 and a cas to 7 all leave 7.
 const Value& left_by(const Event& completion) {
   const auto* change = completion.f == "cas" ? completion.value.get_if<checker::List>() : nullptr;
   return change != nullptr && change->size() == 2 ? change->back() : completion.value;
 }
 
-// Whether a read of this shows the value: as what a register holds, or among the elements of a list or a set.
+// Whether the answer of a read shows the value: as what a register holds, or among the elements of a list or a set.
 bool holds(const Value& read, const Value& value) {
   const auto* elements = read.get_if<checker::List>();
   return read == value || (elements != nullptr && std::ranges::find(*elements, value) != elements->end());
@@ -67,13 +68,6 @@ bool cuts_off(const Value& grudge, const std::string& node) {
   return 2 * (all.size() - unheard.size()) < all.size();
 }
 
-template <typename T>
-T field_of(const Value& map, const char* name) {
-  const Value* value = map.find(name);
-  const T* found = value == nullptr ? nullptr : value->get_if<T>();
-  return found == nullptr ? T() : *found;
-}
-
 }  // namespace
 
 const Event* newest_change(const checker::Witness& witness) {
@@ -106,7 +100,7 @@ void ClueFinder::observe(const Event& event) {
   }
 }
 
-// An old answer tells of a loss only if it comes from a node that is known to have caught up, or tells nothing of that.
+// An old answer proves a loss only if its node has caught up, or does not report how much it has applied.
 void ClueFinder::weigh_old_answer() {
   if (!answered_old_ || clues_.shows_later) return;
   const auto applied = applied_.find(*answered_old_);
@@ -114,13 +108,13 @@ void ClueFinder::weigh_old_answer() {
 }
 
 void ClueFinder::observe_progress(const Event& event) {
-  const auto node = field_of<std::string>(event.value, "node");
+  const auto node = field_or<std::string>(event.value, "node");
   if (event.f == "exit") {
     const bool is_between = event.index > newest_->index && event.index < witness_.call.index;
     clues_.restarted = clues_.restarted || (is_between && node == witness_.completion.node);
     if (applied_.contains(node)) applied_[node] = 0;
   } else if (event.value.find("applied") != nullptr) {
-    applied_[node] = field_of<std::int64_t>(event.value, "applied");
+    applied_[node] = field_or<std::int64_t>(event.value, "applied");
     if (event.index < newest_->index) committed_ = std::max(committed_, applied_[node]);
     if (node != answered_old_) return;
     weigh_old_answer();
@@ -140,13 +134,13 @@ void ClueFinder::observe_nemesis(const Event& event) {
 }
 
 void ClueFinder::observe_partition(const Event& event) {
-  const auto id = field_of<std::int64_t>(event.value, "id");
-  const auto phase = field_of<std::string>(event.value, "phase");
+  const auto id = field_or<std::int64_t>(event.value, "id");
+  const auto phase = field_or<std::string>(event.value, "phase");
   const Value* grudge = event.value.find("grudge");
   if (phase == "injected" && grudge != nullptr && event.time <= called_ && cuts_off(*grudge, newest_->node)) {
-    cut_off_.emplace(id, event.time);
+    cut_off_.insert(id);
   } else if (phase == "healed" && cut_off_.erase(id) > 0 && event.time >= newest_->time) {
-    clues_.acknowledged_alone = clues_.acknowledged_alone || field_of<bool>(event.value, "effect");
+    clues_.acknowledged_alone = clues_.acknowledged_alone || field_or<bool>(event.value, "effect");
   }
 }
 

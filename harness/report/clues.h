@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "checker/verdict.h"
@@ -62,13 +63,13 @@ class ClueFinder {
 
   const checker::Witness& witness_;
   const checker::Event* newest_;
-  std::chrono::nanoseconds called_{0};  // the newest change
+  std::chrono::nanoseconds called_{0};  // when the newest change was called
   Clues clues_;
   bool recovered_ = false;
   std::int64_t committed_ = 0;                   // as far as nodes had said when the newest change returned
   std::map<std::string, std::int64_t> applied_;  // what each node said last; 0 after its end
   std::optional<std::string> answered_old_;      // the node that still showed the old value after healing
-  std::map<std::int64_t, std::chrono::nanoseconds> cut_off_;  // since when, by the id of the partition
+  std::set<std::int64_t> cut_off_;               // ids of the partitions that isolate the node of the newest change
 };
 
 }  // namespace ordeal::harness

@@ -1,4 +1,4 @@
-// How thorough a run was, in words and as a table. Pure; any thread.
+// How thorough a run was, in words. Pure; any thread.
 
 #pragma once
 
@@ -10,8 +10,5 @@ namespace ordeal::harness {
 
 // "10 of 13 situations came up, 34 a minute"; empty: the results contain no coverage.
 std::string coverage_words(const Results& results);
-
-// A row for each situation, as HTML; those that never came up last.
-std::string coverage_table(const RunCoverage& coverage);
 
 }  // namespace ordeal::harness

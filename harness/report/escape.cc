@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <cstddef>
-#include <cstdint>
+#include <functional>
 
 #include "checker/formats/utf8.h"
 
@@ -39,28 +39,26 @@ std::string_view escaped(std::string_view character) {
   }
 }
 
+// Each character as `rewrite` returns it, and U+FFFD for each byte that is no part of one.
+std::string rewritten(std::string_view text, auto rewrite) {
+  std::string result;
+  result.reserve(text.size());
+  while (!text.empty()) {
+    const std::size_t length = checker::utf8_length(text);
+    result += length == 0 ? replacement : rewrite(text.substr(0, length));
+    text.remove_prefix(length == 0 ? 1 : length);
+  }
+  return result;
+}
+
 }  // namespace
 
 std::string valid_utf8(std::string_view text) {
-  std::string valid;
-  valid.reserve(text.size());
-  while (!text.empty()) {
-    const std::size_t length = checker::utf8_length(text);
-    valid += length == 0 ? replacement : text.substr(0, length);
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
-  return valid;
+  return rewritten(text, std::identity());
 }
 
 std::string escape_markup(std::string_view text) {
-  std::string markup;
-  markup.reserve(text.size());
-  while (!text.empty()) {
-    const std::size_t length = checker::utf8_length(text);
-    markup += length == 0 ? replacement : escaped(text.substr(0, length));
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
-  return markup;
+  return rewritten(text, escaped);
 }
 
 std::string escape_path_segment(std::string_view segment) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
-#include <string_view>
 #include <utility>
 
 #include "harness/report/quantities.h"
@@ -43,8 +42,8 @@ std::string tooltip_of(const FaultSpan& span, std::chrono::nanoseconds end) {
 
 }  // namespace
 
-FaultLanes::FaultLanes(const std::vector<FaultSpan>& spans, const std::vector<NodeExit>& exits, const ChartFrame& frame)
-    : exits_(exits), frame_(frame), grouped_(spans.size() > most_single_faults) {
+FaultLanes::FaultLanes(const std::vector<FaultSpan>& spans, const Results& results, const ChartFrame& frame)
+    : exits_(unexpected_exits(results)), frame_(frame), grouped_(spans.size() > most_single_faults) {
   std::vector<double> lane_ends;
   if (grouped_) {
     group(spans);
@@ -52,14 +51,12 @@ FaultLanes::FaultLanes(const std::vector<FaultSpan>& spans, const std::vector<No
     for (const FaultSpan& span : spans) pack(span, lane_ends);
   }
   lanes_ = std::max(grouped_ ? lane_names_.size() : lane_ends.size(), std::size_t{1});
-  unexpected_exits_ = std::any_of(exits.begin(), exits.end(), [](const NodeExit& exit) { return !exit.expected; });
 }
 
 FaultLanes::Bar FaultLanes::bar_of(const FaultSpan& span) const {
-  const double begin = frame_.x(span.injected);
   Bar bar;
-  bar.begin = begin;
-  bar.end = std::max(begin + 2, frame_.x(span.healed.value_or(frame_.end)));
+  bar.begin = frame_.x(span.injected);
+  bar.end = std::max(bar.begin + 2, frame_.x(span.healed.value_or(frame_.end)));
   bar.height = bar_height;
   bar.effect = span.effect;
   bar.style = style_of(span.kind) + (span.effect ? "" : " without-effect");
@@ -100,14 +97,13 @@ void FaultLanes::group(const std::vector<FaultSpan>& spans) {
   std::uint64_t most = 1;
   for (const FaultSpan& span : spans) {
     const std::string kind = elided(span.kind, 14);
-    const bool known = std::find(lane_names_.begin(), lane_names_.end(), kind) != lane_names_.end();
+    const bool known = std::ranges::find(lane_names_, kind) != lane_names_.end();
     const std::string name = known || lane_names_.size() < most_kinds ? kind : "others";
-    const auto lane = std::find(lane_names_.begin(), lane_names_.end(), name);
+    const auto lane = std::ranges::find(lane_names_, name);
     const auto number = static_cast<std::size_t>(lane - lane_names_.begin());
     if (lane == lane_names_.end()) lane_names_.push_back(name);
     FaultCounts& slice = counts[{number, span.injected / width}];
-    ++slice.injected;
-    slice.with_effect += span.effect ? 1 : 0;
+    slice.count(span.effect);
     most = std::max(most, slice.injected);
   }
   for (const auto& [place, count] : counts) {
@@ -126,7 +122,7 @@ void FaultLanes::group(const std::vector<FaultSpan>& spans) {
 }
 
 double FaultLanes::height() const {
-  return lane_height * static_cast<double>(lanes_ + (unexpected_exits_ ? 1 : 0));
+  return lane_height * static_cast<double>(lanes_ + (exits_.empty() ? 0 : 1));
 }
 
 void FaultLanes::draw(Svg& svg, double y) const {
@@ -144,16 +140,14 @@ void FaultLanes::draw(Svg& svg, double y) const {
     svg.text(before ? bar.begin - 5 : bar.label_x, top + 12.5, bar.effect ? "fault-name" : "fault-name muted",
              bar.label, before ? Svg::Anchor::end : Svg::Anchor::start);
   }
-  if (unexpected_exits_) draw_exits(svg, y + lane_height * static_cast<double>(lanes_));
+  if (!exits_.empty()) draw_exits(svg, y + lane_height * static_cast<double>(lanes_));
 }
 
 void FaultLanes::draw_exits(Svg& svg, double y) const {
   svg.text(frame_.left - 8, y + 13, "axis culprit-text", "node exits", Svg::Anchor::end);
-  std::size_t marks = 0;
   double free_from = 0;
-  for (const NodeExit& exit : exits_) {
-    if (exit.expected || marks == most_exit_marks) continue;
-    ++marks;
+  for (std::size_t at = 0; at < std::min(exits_.size(), most_exit_marks); ++at) {
+    const NodeExit& exit = exits_[at];
     const double x = frame_.x(exit.time);
     const std::string words = elided(printable(exit.node + ": " + exit.status), 80);
     const std::string triangle = fmt::format("M{} {}h10l-5 9z", coordinate(x - 5), coordinate(y + 4));

@@ -18,8 +18,8 @@ namespace ordeal::harness {
 
 class FaultLanes {
  public:
-  // All three arguments must outlive this object.
-  FaultLanes(const std::vector<FaultSpan>& spans, const std::vector<NodeExit>& exits, const ChartFrame& frame);
+  // `frame` must outlive this object.
+  FaultLanes(const std::vector<FaultSpan>& spans, const Results& results, const ChartFrame& frame);
 
   double height() const;
   void draw(Svg& svg, double y) const;
@@ -41,13 +41,12 @@ class FaultLanes {
   Bar bar_of(const FaultSpan& span) const;
   void draw_exits(Svg& svg, double y) const;
 
-  const std::vector<NodeExit>& exits_;
+  std::vector<NodeExit> exits_;  // the unexpected ones
   const ChartFrame& frame_;
   bool grouped_;
   std::vector<Bar> bars_;
   std::vector<std::string> lane_names_;  // when grouped: the kinds
   std::size_t lanes_ = 0;
-  bool unexpected_exits_ = false;
 };
 
 }  // namespace ordeal::harness

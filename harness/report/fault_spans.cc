@@ -1,22 +1,19 @@
 #include "harness/report/fault_spans.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <set>
-#include <string_view>
 #include <utility>
 
 #include "harness/report/operations.h"
 #include "harness/report/recorded_losses.h"
 #include "harness/report/terminal_text.h"
+#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
 namespace {
 
 using checker::Event;
 using checker::Value;
-
-constexpr std::string_view power_failure = "power-failure";
 
 std::string text_of(const Value& value) {
   const auto* text = value.get_if<std::string>();
@@ -76,8 +73,7 @@ std::set<std::string> struck_nodes(const Value& value) {
   std::set<std::string> names;
   if (const Value* nodes = value.find("nodes")) add_names(*nodes, names);
   for (const char* field : {"grudge", "links"}) {
-    const Value* links = value.find(field);
-    const auto* rows = links == nullptr ? nullptr : links->get_if<checker::Map>();
+    const auto* rows = field_if<checker::Map>(value, field);
     if (rows == nullptr) continue;
     for (const auto& [receiver, senders] : *rows) {
       const auto* list = senders.get_if<checker::List>();
@@ -91,16 +87,13 @@ std::set<std::string> struck_nodes(const Value& value) {
 
 std::string struck_text(const Value& value) {
   if (const Value* nodes = value.find("nodes"); nodes != nullptr && !nodes->is_nil()) return joined(*nodes, ", ");
-  const Value* links = value.find("links");
-  if (const auto* rows = links == nullptr ? nullptr : links->get_if<checker::Map>()) return links_text(*rows);
-  const Value* grudge = value.find("grudge");
-  const auto* rows = grudge == nullptr ? nullptr : grudge->get_if<checker::Map>();
+  if (const auto* rows = field_if<checker::Map>(value, "links")) return links_text(*rows);
+  const auto* rows = field_if<checker::Map>(value, "grudge");
   return rows == nullptr ? "" : grudge_text(*rows);
 }
 
 std::string evidence_text(const Value& value) {
-  const Value* evidence = value.find("evidence");
-  const auto* counts = evidence == nullptr ? nullptr : evidence->get_if<checker::Map>();
+  const auto* counts = field_if<checker::Map>(value, "evidence");
   if (counts == nullptr) return "";
   std::string text;
   for (const checker::Field& count : *counts) {
@@ -120,20 +113,17 @@ void learn(FaultSpan& span, const Value& value) {
   if (!note.empty() || value.find("effect") != nullptr) span.note = note;
   if (const Value* lost = value.find("lost")) {
     span.losses = losses_of(*lost);
-  } else if (span.kind == power_failure) {
+  } else if (span.kind == "power-failure") {
     span.losses = losses_in_note(span.note);
   }
-  const Value* effect = value.find("effect");
-  const bool* seen = effect == nullptr ? nullptr : effect->get_if<bool>();
-  if (seen != nullptr) span.effect = *seen;
+  span.effect = field_or(value, "effect", span.effect);
 }
 
 }  // namespace
 
 void FaultSpans::observe(const Event& event) {
   if (event.process != checker::nemesis_process) return;
-  const Value* id_field = event.value.find("id");
-  const auto* id = id_field == nullptr ? nullptr : id_field->get_if<std::int64_t>();
+  const auto* id = field_if<std::int64_t>(event.value, "id");
   if (id == nullptr) return;
   const std::string phase = field_text(event.value, "phase");
   if (phase == "injected") {
@@ -141,23 +131,14 @@ void FaultSpans::observe(const Event& event) {
     FaultSpan& span = spans_.emplace_back();
     span.id = *id;
     span.kind = span.fault = printable(event.f);
-    span.injected = span.began = event.time;
-    const Value* began = event.value.find("began_ns");
-    if (const auto* ns = began == nullptr ? nullptr : began->get_if<std::int64_t>()) {
-      span.began = std::chrono::nanoseconds(*ns);
-    }
+    span.injected = event.time;
+    span.began = std::chrono::nanoseconds(field_or(event.value, "began_ns", event.time.count()));
     learn(span, event.value);
   } else if (const auto span = active_.find(*id); phase == "healed" && span != active_.end()) {
     learn(spans_[span->second], event.value);
     spans_[span->second].healed = event.time;
     active_.erase(span);
   }
-}
-
-std::vector<FaultSpan> fault_spans(const checker::History& history) {
-  FaultSpans spans;
-  for (const Event& event : history) spans.observe(event);
-  return spans.spans();
 }
 
 }  // namespace ordeal::harness

@@ -31,7 +31,8 @@ struct FaultSpan {
   std::vector<nemesis::Loss> losses{};  // what a power failure took
 };
 
-// Reads the spans event by event. One thread.
+// Reads the spans event by event. What the `healed` event says replaces what the `injected` one said. Nemesis events of
+// another form, such as Jepsen's own, are left out. One thread.
 class FaultSpans {
  public:
   void observe(const checker::Event& event);
@@ -41,9 +42,5 @@ class FaultSpans {
   std::vector<FaultSpan> spans_;
   std::map<std::int64_t, std::size_t> active_;  // by id
 };
-
-// In the order of injection. What the `healed` event says replaces what the `injected` one said. Nemesis events of
-// another form, such as Jepsen's own, are left out.
-std::vector<FaultSpan> fault_spans(const checker::History& history);
 
 }  // namespace ordeal::harness

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "harness/report/results_json.h"
+#include "harness/report/testing/sample_runs.h"
 
 namespace ordeal::harness {
 namespace {
@@ -20,13 +21,7 @@ using checker::Value;
 using checker::Verdict;
 
 Event event(checker::Process process, EventType type, const char* f, Value value, std::chrono::nanoseconds time) {
-  Event event;
-  event.process = process;
-  event.type = type;
-  event.f = f;
-  event.value = std::move(value);
-  event.time = time;
-  return event;
+  return {.time = time, .process = process, .type = type, .f = f, .value = std::move(value)};
 }
 
 // Process 3 read `seen` at that time, after process 1 had written `old` and process 2 `old` + 1.
@@ -38,16 +33,13 @@ Results stale_read(std::int64_t old, Value seen, std::chrono::nanoseconds time) 
                         event(2, EventType::invoke, "write", old + 1, time - 2s), witness.call, witness.completion};
   Results results;
   results.verdict = Verdict::invalid;
-  results.findings = {
-      {.check = "linearizable", .verdict = Verdict::invalid, .summary = "s", .details = {}, .witness = witness}};
+  results.findings = {sample_finding("linearizable", Verdict::invalid, "s", {}, witness)};
   return results;
 }
 
 TEST(Fingerprint, IsOfTheHistoryWhereAStepFailedToo) {
   Results results = stale_read(4, 4, 10s);
-  results.findings.insert(
-      results.findings.begin(),
-      {.check = "steps", .verdict = Verdict::invalid, .summary = "s", .details = {}, .witness = {}});
+  results.findings.insert(results.findings.begin(), sample_finding("steps", Verdict::invalid, "s"));
   EXPECT_EQ(fingerprint_of(results, {}, {}), "linearizable/stale/no-fault");
 }
 
@@ -55,8 +47,7 @@ TEST(Fingerprint, LeavesOutAddressesAndHashes) {
   const auto alarm = [](const std::string& line) {
     Results results;
     results.verdict = Verdict::invalid;
-    results.findings = {
-        {.check = "log-alarms", .verdict = Verdict::invalid, .summary = "s", .details = {}, .witness = {}}};
+    results.findings = {sample_finding("log-alarms", Verdict::invalid, "s")};
     return fingerprint_of(results, {}, {{"log-alarms", line}});
   };
   EXPECT_EQ(alarm("ckvd(+0x4ccf) [0x55d2cf01a2b0] bad face"), "log-alarms/ckvd-bad-face/no-fault");
@@ -87,15 +78,10 @@ TEST(Fingerprint, TellsAValueThatNobodyWroteFromAStaleOne) {
 TEST(Fingerprint, HasWhatACheckSaysAndTheLastWordsOfANodeWithoutNumbers) {
   Results results;
   results.verdict = Verdict::invalid;
-  results.findings = {{.check = "status",
-                       .verdict = Verdict::invalid,
-                       .summary = "n1 and n2 both lead in term 7",
-                       .details = {},
-                       .witness = {}}};
+  results.findings = {sample_finding("status", Verdict::invalid, "n1 and n2 both lead in term 7")};
   EXPECT_EQ(fingerprint_of(results, {}, {{"status", "two leaders"}}), "status/two-leaders/no-fault");
   results.verdict = Verdict::unavailable;
-  results.findings = {
-      {.check = "exits", .verdict = Verdict::unavailable, .summary = "n1 ended", .details = {}, .witness = {}}};
+  results.findings = {sample_finding("exits", Verdict::unavailable, "n1 ended")};
   results.exits = {
       {.node = "n2", .expected = true, .status = "signal 9", .last_lines = {}},
       {.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"raft.cc:41: index <= 7 failed"}}};

@@ -97,9 +97,7 @@ bool HistoryDigest::is_under_load(nanoseconds time) const {
 UnderLoad HistoryDigest::under_load() const {
   UnderLoad done{.ok = ok_under_load_, .faults = {}};
   for (const FaultSpan& span : faults()) {
-    if (!is_under_load(span.injected)) continue;
-    ++done.faults.injected;
-    done.faults.with_effect += span.effect ? 1 : 0;
+    if (is_under_load(span.injected)) done.faults.count(span.effect);
   }
   return done;
 }
@@ -117,11 +115,7 @@ void HistoryDigest::count_into(Results& results) const {
   results.errors = errors_;
   results.latencies = {.p50 = latencies_.quantile(0.50), .p99 = latencies_.quantile(0.99), .max = latencies_.max()};
   results.faults.clear();
-  for (const FaultSpan& span : faults()) {
-    FaultCounts& counts = results.faults[span.fault];
-    ++counts.injected;
-    counts.with_effect += span.effect ? 1 : 0;
-  }
+  for (const FaultSpan& span : faults()) results.faults[span.fault].count(span.effect);
   const nanoseconds ended = ended_.value_or(end_);
   const bool reported = began_ && ended > *began_;
   const Stall& stall = reported ? under_load_ : all_;
@@ -132,12 +126,6 @@ TimeSlices HistoryDigest::slices(nanoseconds end, std::size_t most) const {
   TimeSlicer slicer = slicer_;
   for (const auto& [process, call] : open_) slicer.add(call.time, EventType::info, std::nullopt);
   return slicer.slices(end, most);
-}
-
-HistoryDigest digest_of(const checker::History& history) {
-  HistoryDigest digest;
-  for (const Event& event : history) digest.observe(event);
-  return digest;
 }
 
 }  // namespace ordeal::harness

@@ -87,6 +87,4 @@ class HistoryDigest {
   std::uint64_t ok_under_load_ = 0;
 };
 
-HistoryDigest digest_of(const checker::History& history);
-
 }  // namespace ordeal::harness

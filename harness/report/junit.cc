@@ -7,6 +7,7 @@
 #include <cstddef>
 
 #include "harness/report/escape.h"
+#include "harness/report/exit_code.h"
 #include "harness/report/verdict_words.h"
 #include "harness/report/witness_text.h"
 
@@ -18,19 +19,10 @@ using checker::Verdict;
 
 constexpr std::size_t most_in_a_case = 40;  // operations of a witness
 
-bool is_failure(Verdict verdict) {
-  return verdict == Verdict::invalid || verdict == Verdict::unavailable;
-}
-bool is_error(Verdict verdict) {
-  return verdict == Verdict::unknown || verdict == Verdict::not_exercised;
-}
-
 // The findings, and an additional one if none of them has the verdict of the run.
 std::vector<Finding> test_cases(const Results& results) {
   std::vector<Finding> cases = results.findings;
-  const bool carried = std::any_of(cases.begin(), cases.end(),
-                                   [&](const Finding& finding) { return finding.verdict == results.verdict; });
-  if (!carried) {
+  if (std::ranges::find(cases, results.verdict, &Finding::verdict) == cases.end()) {
     cases.push_back({.check = "verdict",
                      .verdict = results.verdict,
                      .summary = verdict_meaning(results.verdict),
@@ -62,7 +54,7 @@ std::string test_case(const Finding& finding, const Results& results, const std:
   if (finding.verdict == Verdict::valid) {
     body = fmt::format("    <system-out>{}</system-out>\n", escape_markup(finding.summary));
   } else {
-    const char* element = is_failure(finding.verdict) ? "failure" : "error";
+    const char* element = exit_code_of(finding.verdict) == ExitCode::violated ? "failure" : "error";
     body =
         fmt::format("    <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n", element, checker::to_string(finding.verdict),
                     escape_markup(finding.summary), escape_markup(explanation(finding, results)));
@@ -75,8 +67,8 @@ std::string test_case(const Finding& finding, const Results& results, const std:
 
 std::string to_junit(const Results& results) {
   const std::vector<Finding> cases = test_cases(results);
-  const auto number_of = [&](bool (*wanted)(Verdict)) {
-    return std::count_if(cases.begin(), cases.end(), [&](const Finding& finding) { return wanted(finding.verdict); });
+  const auto number_of = [&](ExitCode code) {
+    return std::ranges::count_if(cases, [&](const Finding& finding) { return exit_code_of(finding.verdict) == code; });
   };
   const std::string suite = "ordeal." + results.plan;
   const double took = std::chrono::duration<double>(results.ended).count();
@@ -95,8 +87,8 @@ std::string to_junit(const Results& results) {
       "    <property name=\"verdict\" value=\"{}\"/>\n"
       "    <property name=\"repeat\" value=\"{}\"/>\n"
       "  </properties>\n{}</testsuite>\n",
-      escape_markup(suite), cases.size(), number_of(is_failure), number_of(is_error), took, escape_markup(timestamp),
-      escape_markup(results.target), results.seed, checker::to_string(results.verdict),
+      escape_markup(suite), cases.size(), number_of(ExitCode::violated), number_of(ExitCode::inconclusive), took,
+      escape_markup(timestamp), escape_markup(results.target), results.seed, checker::to_string(results.verdict),
       escape_markup(results.repeat_command), body);
 }
 

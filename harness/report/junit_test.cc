@@ -43,18 +43,16 @@ TEST(Junit, AVerdictThatNoFindingCarriesIsATestCaseOfItsOwn) {
   results.verdict = Verdict::not_exercised;
   const std::string xml = to_junit(results);
   EXPECT_EQ(why_not_well_formed(xml), "");
-  EXPECT_TRUE(contains(xml, "tests=\"1\" failures=\"0\" errors=\"1\"")) << "tests=\"1\" failures=\"0\" errors=\"1\"";
-  EXPECT_TRUE(contains(xml, "name=\"verdict\"")) << "name=\"verdict\"";
+  EXPECT_TRUE(contains(xml, "tests=\"1\" failures=\"0\" errors=\"1\""));
+  EXPECT_TRUE(contains(xml, "name=\"verdict\""));
 }
 
 TEST(Junit, AFailureHoldsTheEvidenceAndTheCommandThatRepeatsIt) {
   const std::string xml = to_junit(sample_run({.verdict = Verdict::invalid, .operations = 100}).results);
   EXPECT_TRUE(contains(xml, "message=\"Key 7: process 3 read 38, which had been overwritten before the read began.\""));
-  EXPECT_TRUE(contains(xml, "✗   12.049000 s  process 3 at n4   read → 38\n"))
-      << "✗   12.049000 s  process 3 at n4   read → 38\n";
-  EXPECT_TRUE(contains(xml, "it is a stale read.")) << "it is a stale read.";
-  EXPECT_TRUE(contains(xml, "repeat: ordeal run configs/quickstart.yaml --seed 7"))
-      << "repeat: ordeal run configs/quickstart.yaml --seed 7";
+  EXPECT_TRUE(contains(xml, "✗   12.049000 s  process 3 at n4   read → 38\n"));
+  EXPECT_TRUE(contains(xml, "it is a stale read."));
+  EXPECT_TRUE(contains(xml, "repeat: ordeal run configs/quickstart.yaml --seed 7"));
 }
 
 TEST(Junit, HostileTextStaysText) {
@@ -62,18 +60,14 @@ TEST(Junit, HostileTextStaysText) {
   const std::string hostile = "]]></failure><script>&\"'\x01\xff\x1b[31m";
   results.plan = results.target = results.started = results.repeat_command = hostile;
   results.verdict = Verdict::invalid;
-  results.findings.push_back({.check = hostile,
-                              .verdict = Verdict::invalid,
-                              .summary = hostile,
-                              .details = {hostile},
-                              .witness = sample_witness()});
+  results.findings.push_back(sample_finding(hostile, Verdict::invalid, hostile, {hostile}, sample_witness()));
   results.findings[0].witness->operations[0].value = hostile;
   results.findings[0].witness->operations[0].node = hostile;
   results.findings[0].witness->explanation = hostile;
   const std::string xml = to_junit(results);
   EXPECT_EQ(why_not_well_formed(xml), "");
-  EXPECT_FALSE(contains(xml, "<script>")) << "<script>";
-  EXPECT_FALSE(contains(xml, "]]>")) << "]]>";
+  EXPECT_FALSE(contains(xml, "<script>"));
+  EXPECT_FALSE(contains(xml, "]]>"));
 }
 
 }  // namespace

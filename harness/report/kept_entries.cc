@@ -4,33 +4,26 @@
 
 #include "checker/status/status_check.h"
 #include "harness/report/quantities.h"
+#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
-namespace {
-
-template <typename T>
-std::optional<T> told(const checker::Value& map, const char* name) {
-  const checker::Value* value = map.find(name);
-  const T* found = value == nullptr ? nullptr : value->get_if<T>();
-  return found == nullptr ? std::nullopt : std::optional(*found);
-}
-
-}  // namespace
 
 void KeptEntriesFinder::observe(const checker::Event& event) {
   if (event.process != checker::nemesis_process || event.f != checker::status_observation || first_) return;
-  const auto node = told<std::string>(event.value, "node"), role = told<std::string>(event.value, "role");
-  const auto term = told<std::int64_t>(event.value, "term"), commit = told<std::int64_t>(event.value, "commit"),
-             end = told<std::int64_t>(event.value, "log_end");
+  const auto* node = field_if<std::string>(event.value, "node");
+  const auto* role = field_if<std::string>(event.value, "role");
+  const auto* term = field_if<std::int64_t>(event.value, "term");
+  const auto* commit = field_if<std::int64_t>(event.value, "commit");
+  const auto* end = field_if<std::int64_t>(event.value, "log_end");
   if (!node || !role || !term || !commit || !end) return;
-  if (role != "leader") {
+  if (*role != "leader") {
     followers_[*node] = {.term = *term, .commit = *commit, .end = *end};
     return;
   }
   const auto before = followers_.find(*node);
   if (*commit != *end || before == followers_.end() || before->second.end >= *end) return;
   for (const auto& [name, log] : followers_) {
-    // It told so before the leader did, whose log never becomes shorter.
+    // The follower reported this before the leader did, and a leader's log never becomes shorter.
     if (name == *node || log.term != *term || log.commit != *end || log.end <= *end) continue;
     first_ = {.time = event.time, .node = name, .leader = *node, .end = log.end, .leader_end = *end};
     return;

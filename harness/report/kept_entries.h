@@ -1,8 +1,7 @@
 // A follower whose log goes on behind the end of its leader's. Pure; one thread.
 //
 //   leader     1 1 3          in term 3, all committed
-//   follower   1 1 3 2 2      has committed as much: so it took the leader's last entry, but kept what conflicts with
-//   it
+//   follower   1 1 3 2 2      has committed as much: it took the leader's last entry, but kept conflicting ones
 //
 // A leader that has appended nothing in its term yet proves nothing: what follows its log may still be right.
 

@@ -207,8 +207,8 @@ std::string known_bug(const checker::Witness& witness, const TimeInQuestion& tim
   if (!by_roles.empty() || !clues.restarted) return by_roles;
   return fmt::format(
       "{} had started again since the newer value was acknowledged. It looks as if it answered from what it had "
-      "applied "
-      "by then, as a follower or as soon as it was elected. To confirm it, let every read wait for an entry of the "
+      "applied by then, as a follower or as soon as it was elected. To confirm it, let every read wait for an entry of "
+      "the "
       "leader's own term.",
       read.asked);
 }

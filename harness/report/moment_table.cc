@@ -4,12 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
-#include <utility>
 
 #include "harness/report/escape.h"
 #include "harness/report/operations.h"
-#include "harness/report/quantities.h"
 #include "harness/report/report_tables.h"
 #include "harness/report/witness_text.h"
 

@@ -51,10 +51,7 @@ TEST(MomentTable, SaysWhatHadStruckAndWhoLed) {
                                              .process = checker::nemesis_process,
                                              .type = checker::EventType::info,
                                              .f = f,
-                                             .key = {},
-                                             .value = std::move(value),
-                                             .node = "",
-                                             .error = ""});
+                                             .value = std::move(value)});
   };
   // The later an event is observed, the earlier is its time.
   observed(seconds(9), "leader", {{"node", "n1"}, {"leads", true}, {"term", 3}});

@@ -9,7 +9,6 @@
 #include <iterator>
 #include <set>
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "harness/report/escape.h"
@@ -157,8 +156,7 @@ std::string operation_explorer(const Results& results, const checker::History& e
   data["kinds"] = writer.kinds.array();
   data["operations"] = std::move(rows);
 
-  const OutcomeCounts all = all_operations(results);
-  const std::uint64_t in_all = all.ok + all.fail + all.info;
+  const std::uint64_t in_all = all_operations(results).total();
   const std::string which =
       operations.size() >= in_all
           ? "All operations of the run"

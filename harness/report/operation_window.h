@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <deque>
 #include <map>
-#include <optional>
+#include <utility>
 
 #include "checker/event.h"
 
@@ -22,15 +22,10 @@ class OperationWindow {
   checker::History events() const;  // their calls and returns, in the order of the history
 
  private:
-  struct Operation {
-    checker::Event call;
-    std::optional<checker::Event> completion = {};
-  };
-
   std::chrono::nanoseconds moment_;
   std::size_t most_, later_ = 0;
-  std::map<checker::Process, Operation> open_;
-  std::deque<Operation> returned_;
+  std::map<checker::Process, checker::Event> open_;                 // calls
+  std::deque<std::pair<checker::Event, checker::Event>> returned_;  // calls with their returns
 };
 
 }  // namespace ordeal::harness

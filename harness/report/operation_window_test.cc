@@ -17,13 +17,7 @@ using ::testing::ElementsAre;
 checker::History a_hundred_operations() {
   checker::History history;
   const auto add = [&](int time, checker::Process process, EventType type) {
-    Event event;
-    event.index = history.size();
-    event.time = seconds(time);
-    event.process = process;
-    event.type = type;
-    event.f = "read";
-    history.push_back(event);
+    history.push_back({.index = history.size(), .time = seconds(time), .process = process, .type = type, .f = "read"});
   };
   add(0, 9, EventType::invoke);
   for (int time = 0; time < 100; ++time) {

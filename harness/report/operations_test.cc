@@ -15,13 +15,7 @@ using checker::Nil;
 using checker::Value;
 
 Event event(checker::Process process, EventType type, const char* f, Value value, const char* error = "") {
-  Event event;
-  event.process = process;
-  event.type = type;
-  event.f = f;
-  event.value = std::move(value);
-  event.error = error;
-  return event;
+  return {.process = process, .type = type, .f = f, .value = std::move(value), .error = error};
 }
 
 TEST(Operations, PairsEachCallWithTheReturnOfItsProcess) {

@@ -8,8 +8,8 @@
 
 namespace ordeal::harness {
 
-// About three significant digits and a unit that fits: "812 ns", "84.1 µs", "1.21 ms", "3.4 s", "2 min 5 s", "3 h 12
-// min".
+// About three significant digits and a unit that fits: "812 ns", "84.1 µs", "1.21 ms", "3.4 s", "2 min 5 s",
+// "3 h 12 min".
 std::string duration_text(std::chrono::nanoseconds duration);
 
 // A moment of a run, comparable with its neighbours down to the microsecond: "12.041060 s".

@@ -7,6 +7,8 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/report/typed_field.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -15,13 +17,6 @@ using nemesis::Loss;
 
 constexpr std::pair<Loss::What, std::string_view> changes[] = {
     {Loss::What::created, "created"}, {Loss::What::removed, "removed"}, {Loss::What::renamed, "renamed"}};
-
-template <typename T>
-T field_of(const Value& map, const std::string& name) {
-  const Value* value = map.find(name);
-  const T* found = value == nullptr ? nullptr : value->get_if<T>();
-  return found == nullptr ? T() : *found;
-}
 
 // Cuts the text at the first of these marks. Returns what stood before it; nullopt: there is none.
 std::optional<std::string_view> cut(std::string_view& text, std::string_view mark) {
@@ -79,12 +74,12 @@ std::vector<Loss> losses_of(const Value& lost) {
   const auto* list = lost.get_if<checker::List>();
   if (list == nullptr) return losses;
   for (const Value& one : *list) {
-    Loss loss{.node = field_of<std::string>(one, "node"),
-              .file = field_of<std::string>(one, "file"),
-              .former = field_of<std::string>(one, "former"),
-              .bytes = field_of<std::int64_t>(one, "bytes"),
-              .age = std::chrono::nanoseconds(field_of<std::int64_t>(one, "age_ns"))};
-    const auto change = field_of<std::string>(one, "change");
+    Loss loss{.node = field_or<std::string>(one, "node"),
+              .file = field_or<std::string>(one, "file"),
+              .former = field_or<std::string>(one, "former"),
+              .bytes = field_or<std::int64_t>(one, "bytes"),
+              .age = std::chrono::nanoseconds(field_or<std::int64_t>(one, "age_ns"))};
+    const auto change = field_or<std::string>(one, "change");
     for (const auto& [what, word] : changes) {
       if (change == word) loss.what = what;
     }

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/report/fault_spans.h"
+#include "harness/report/testing/sample_runs.h"
 
 namespace ordeal::harness {
 namespace {
@@ -44,12 +44,15 @@ checker::Event power_failure(const char* phase, checker::Map fields) {
 
 TEST(FaultSpans, TellWhatAPowerFailureTookInHistoriesOfAnyAge) {
   const std::vector<Loss> lost{{.node = "n1", .file = "raft.db", .bytes = 12, .age = milliseconds(800)}};
-  const std::vector<FaultSpan> now = fault_spans(
-      {power_failure("injected", {{"began_ns", 60'000'000}, {"lost", value_of(lost)}, {"note", "n1 lost 12 bytes"}})});
+  const std::vector<FaultSpan> now =
+      digest_of({power_failure("injected",
+                               {{"began_ns", 60'000'000}, {"lost", value_of(lost)}, {"note", "n1 lost 12 bytes"}})})
+          .faults();
   EXPECT_EQ(now.at(0).losses, lost);
   EXPECT_EQ(now.at(0).began, milliseconds(60));
   const std::vector<FaultSpan> before =
-      fault_spans({power_failure("injected", {}), power_failure("healed", {{"note", "n1 lost 12 bytes of raft.db"}})});
+      digest_of({power_failure("injected", {}), power_failure("healed", {{"note", "n1 lost 12 bytes of raft.db"}})})
+          .faults();
   EXPECT_EQ(before.at(0).losses, (std::vector<Loss>{{.node = "n1", .file = "raft.db", .bytes = 12}}));
   EXPECT_EQ(before.at(0).began, milliseconds(70));
 }

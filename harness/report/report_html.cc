@@ -9,6 +9,7 @@
 
 #include "harness/report/coverage_words.h"
 #include "harness/report/escape.h"
+#include "harness/report/exit_code.h"
 #include "harness/report/fault_spans.h"
 #include "harness/report/moment_table.h"
 #include "harness/report/operation_explorer.h"
@@ -33,6 +34,13 @@ std::string section(const std::string& title, const std::string& body) {
   return body.empty() ? "" : fmt::format("<section>\n<h2>{}</h2>\n{}</section>\n", title, body);
 }
 
+// Empty if there are no texts.
+std::string bullet_list(const std::vector<std::string>& texts) {
+  std::string items;
+  for (const std::string& text : texts) items += "<li>" + shown(text, longest_text) + "</li>\n";
+  return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
+}
+
 // What was promised, and what was seen instead.
 std::string broken_promise(const Results& results) {
   const auto worst = std::ranges::max_element(results.findings, {}, &Finding::verdict);
@@ -52,9 +60,9 @@ std::string banner(const Results& results) {
                       duration_text(results.load_ended - results.load_began));
     if (!results.build.sha256.empty()) run += "<p class=\"run\">" + shown(build_text(results.build)) + "</p>\n";
   }
-  return fmt::format("<header class=\"{}\">\n<h1>{}</h1>\n<p>{} {}.</p>\n{}{}</header>\n",
+  return fmt::format("<header class=\"{}\">\n<h1>{}</h1>\n<p>{} This is exit code {}.</p>\n{}{}</header>\n",
                      checker::to_string(results.verdict), verdict_word(results.verdict),
-                     verdict_meaning(results.verdict), "This is " + exit_words(results.verdict),
+                     verdict_meaning(results.verdict), static_cast<int>(exit_code_of(results.verdict)),
                      broken_promise(results), run);
 }
 
@@ -69,10 +77,8 @@ std::string figures(const Results& results) {
     faults.injected += counts.injected;
     faults.with_effect += counts.with_effect;
   }
-  const auto unexpected = static_cast<std::uint64_t>(
-      std::count_if(results.exits.begin(), results.exits.end(), [](const NodeExit& exit) { return !exit.expected; }));
   return "<dl class=\"figures\">\n" +
-         figure("operations", grouped(all.ok + all.fail + all.info),
+         figure("operations", grouped(all.total()),
                 fmt::format("ok {}, fail {}, info {}", grouped(all.ok), grouped(all.fail), grouped(all.info))) +
          (results.latencies.max.count() == 0
               ? figure("latency", "–", all.ok == 0 ? "no operation returned ok" : "the history has no times")
@@ -82,18 +88,15 @@ std::string figures(const Results& results) {
          figure("longest without progress",
                 results.longest_stall.count() == 0 ? "–" : duration_text(results.longest_stall), "while load was on") +
          figure("faults with effect", grouped(faults.with_effect), "of " + grouped(faults.injected) + " injected") +
-         figure("unexpected node exits", grouped(unexpected),
+         figure("unexpected node exits", grouped(unexpected_exits(results).size()),
                 "of " + counted(results.exits.size(), "exit") + " in all") +
          "</dl>\n";
 }
 
 std::string witness_part(const checker::Witness& witness, const std::string& id) {
   const std::string key = witness.key.has_value() ? ", key <code>" + shown(*witness.key, 100) + "</code>" : "";
-  std::string states;
-  for (const std::string& state : witness.last_states) states += "<li>" + shown(state, longest_text) + "</li>\n";
-  if (!states.empty()) {
-    states = "<h3>What was still possible just before, and why it does not help</h3>\n<ul>\n" + states + "</ul>\n";
-  }
+  std::string states = bullet_list(witness.last_states);
+  if (!states.empty()) states = "<h3>What was still possible just before, and why it does not help</h3>\n" + states;
   return fmt::format(
       "<div class=\"witness\">\n<p class=\"explanation\">{}</p>\n{}<h3>The operations that matter{}</h3>\n{}{}</div>\n",
       shown(witness.explanation, longest_text), witness_cycle(witness, id + "-cycle"), key,
@@ -101,14 +104,12 @@ std::string witness_part(const checker::Witness& witness, const std::string& id)
 }
 
 std::string finding_part(const Finding& finding, std::size_t number) {
-  std::string details;
-  for (std::size_t at = 0; at < std::min(finding.details.size(), most_details); ++at) {
-    details += "<li>" + shown(finding.details[at], longest_text) + "</li>\n";
+  std::vector<std::string> sentences = finding.details;
+  if (sentences.size() > most_details) {
+    sentences.resize(most_details);
+    sentences.push_back(fmt::format("and {} more, in results.json", finding.details.size() - most_details));
   }
-  if (finding.details.size() > most_details) {
-    details += fmt::format("<li>and {} more, in results.json</li>\n", finding.details.size() - most_details);
-  }
-  if (!details.empty()) details = "<ul>\n" + details + "</ul>\n";
+  std::string details = bullet_list(sentences);
   std::string witness;
   if (finding.witness) witness = witness_part(*finding.witness, fmt::format("witness-{}", number));
   // If there are many details, they go below the witness, which is what the reader looks for.
@@ -126,9 +127,7 @@ std::string finding_part(const Finding& finding, std::size_t number) {
 }
 
 std::string findings(const Results& results) {
-  std::vector<Finding> sorted = results.findings;
-  std::stable_sort(sorted.begin(), sorted.end(),
-                   [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
+  const std::vector<Finding> sorted = worst_first(results.findings);
   std::string parts;
   for (std::size_t at = 0; at < sorted.size(); ++at) parts += finding_part(sorted[at], at);
   return parts.empty() ? "<p>No check was asked for.</p>\n" : parts;
@@ -137,12 +136,6 @@ std::string findings(const Results& results) {
 std::string coverage_part(const Results& results) {
   const std::string words = coverage_words(results);
   return words.empty() ? "" : "<p>" + shown(words) + ".</p>\n" + coverage_table(results.coverage);
-}
-
-std::string suspects_list(const Results& results) {
-  std::string items;
-  for (const std::string& line : results.suspects) items += "<li>" + shown(line, longest_text) + "</li>\n";
-  return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
 }
 
 std::string link(const std::string& path, const char* what) {
@@ -190,7 +183,7 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
          std::string(report_style) + "</style>\n</head>\n<body>\n<main>\n" + banner(results) +
          (failed ? found + figures(results) : figures(results) + found) +
          section(of_an_operation ? "What happened around the impossible operation" : "What happened then",
-                 suspects_list(results) + moment_table(results, history, links.log_lines, links.nodes)) +
+                 bullet_list(results.suspects) + moment_table(results, history, links.log_lines, links.nodes)) +
          section("Every key that fails", failing_keys_table(results)) +
          section("Operation by operation", operation_explorer(results, links.operations)) +
          section("The run over time", run_chart(results, history)) +

@@ -54,7 +54,7 @@ TEST(ReportHtml, HoldsTheVerdictItsMeaningAndEveryFinding) {
       EXPECT_TRUE(contains(html, finding.summary)) << finding.summary;
     for (const auto& [fault, counts] : run.results.faults) EXPECT_TRUE(contains(html, fault)) << fault;
     EXPECT_TRUE(contains(html, run.results.repeat_command)) << run.results.repeat_command;
-    EXPECT_TRUE(contains(html, "operations-per-key: 300")) << "operations-per-key: 300";
+    EXPECT_TRUE(contains(html, "operations-per-key: 300"));
   }
 }
 
@@ -127,10 +127,9 @@ TEST(ReportHtml, SaysHowThoroughTheRunWas) {
 
 TEST(ReportHtml, AnUnexpectedExitLinksTheNodesLogsAndShowsItsLastLines) {
   const std::string html = html_of(sample_run({.verdict = Verdict::unavailable, .operations = 100}));
-  EXPECT_TRUE(contains(html, "<a href=\"nodes/n4/stderr.log\">")) << "<a href=\"nodes/n4/stderr.log\">";
-  EXPECT_TRUE(contains(html, "Assertion `index &lt;= last_index()&#39; failed."))
-      << "Assertion `index &lt;= last_index()&#39; failed.";
-  EXPECT_TRUE(contains(html, "n4: signal 6")) << "n4: signal 6";
+  EXPECT_TRUE(contains(html, "<a href=\"nodes/n4/stderr.log\">"));
+  EXPECT_TRUE(contains(html, "Assertion `index &lt;= last_index()&#39; failed."));
+  EXPECT_TRUE(contains(html, "n4: signal 6"));
 }
 
 TEST(ReportHtml, HostileTextStaysTextEverywhere) {
@@ -168,8 +167,8 @@ TEST(ReportHtml, HostileTextStaysTextEverywhere) {
                .nodes = hostile};
   const std::string html = html_of(run);
   expect_sound(html);
-  EXPECT_FALSE(contains(html, "]]>")) << "]]>";
-  EXPECT_TRUE(contains(html, "&lt;script&gt;")) << "&lt;script&gt;";
+  EXPECT_FALSE(contains(html, "]]>"));
+  EXPECT_TRUE(contains(html, "&lt;script&gt;"));
 }
 
 TEST(ReportHtml, AlmostNothingIsAPageToo) {
@@ -187,15 +186,15 @@ TEST(ReportHtml, AlmostNothingIsAPageToo) {
   for (const Case& c : std::vector<Case>{{{}, {}}, {one, {lonely}}, {one, {untimed}}, {one, {}}}) {
     const std::string html = to_html(c.results, digest_of(c.history), {});
     expect_sound(html);
-    EXPECT_TRUE(contains(html, "No check was asked for.")) << "No check was asked for.";
+    EXPECT_TRUE(contains(html, "No check was asked for."));
   }
 }
 
 TEST(ReportHtml, AHistoryWithoutNemesisSaysSo) {
   const std::string html = html_of(sample_run({.operations = 200, .faults = 0}));
   expect_sound(html);
-  EXPECT_TRUE(contains(html, "faults: none")) << "faults: none";
-  EXPECT_FALSE(contains(html, "Every single fault")) << "Every single fault";
+  EXPECT_TRUE(contains(html, "faults: none"));
+  EXPECT_FALSE(contains(html, "Every single fault"));
 }
 
 TEST(ReportHtml, HalfAMillionEventsAndThousandsOfFaultsAreASmallFile) {
@@ -221,8 +220,8 @@ TEST(ReportHtml, EvidenceOfThousandsOfOperationsIsCutToThoseNearTheImpossibleOne
   const std::string html = html_of(run);
   expect_sound(html);
   EXPECT_LT(html.size(), 200'000U);
-  EXPECT_TRUE(contains(html, "read → 38 ✗")) << "read → 38 ✗";
-  EXPECT_TRUE(contains(html, "19,975 operations are left out")) << "19,975 operations are left out";
+  EXPECT_TRUE(contains(html, "read → 38 ✗"));
+  EXPECT_TRUE(contains(html, "19,975 operations are left out"));
 }
 
 TEST(ReportHtml, EvidenceWithoutTimesIsOrderedByEvent) {
@@ -233,8 +232,8 @@ TEST(ReportHtml, EvidenceWithoutTimesIsOrderedByEvent) {
   const std::string html = html_of(run);
   expect_sound(html);
   EXPECT_TRUE(contains(html, "The history has no times")) << html.size();
-  EXPECT_TRUE(contains(html, "event 48210")) << "event 48210";
-  EXPECT_TRUE(contains(html, "event 48218: impossible from here on")) << "event 48218: impossible from here on";
+  EXPECT_TRUE(contains(html, "event 48210"));
+  EXPECT_TRUE(contains(html, "event 48218: impossible from here on"));
 }
 
 TEST(ReportHtml, TheSameRunGivesTheSamePage) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <set>
-#include <utility>
 
 #include "harness/report/escape.h"
 #include "harness/report/operations.h"
@@ -34,9 +33,8 @@ std::string omitted(std::size_t all, const char* where) {
 }
 
 std::string operation_row(const std::string& name, const OutcomeCounts& counts, const char* style) {
-  return fmt::format("<tr{}><td>{}</td>{}{}{}{}</tr>\n", style, shown(name),
-                     number(counts.ok + counts.fail + counts.info), number(counts.ok), number(counts.fail),
-                     number(counts.info));
+  return fmt::format("<tr{}><td>{}</td>{}{}{}{}</tr>\n", style, shown(name), number(counts.total()), number(counts.ok),
+                     number(counts.fail), number(counts.info));
 }
 
 std::string log_links(const std::string& node, const ReportLinks& links) {
@@ -69,6 +67,14 @@ std::string failing_key_row(const checker::Finding& finding) {
       "<tr><td>{}</td><td class=\"number\"><a href=\"#event-{}\">{}</a></td><td>{}</td><td>{}</td><td>{}</td></tr>\n",
       shown(witness.key.value_or(""), 60), witness.completion.index, moment_text(witness.completion.time),
       shown(operation.node(), 40), process_text(witness.call.process), why);
+}
+
+// "partition 7, kill 2"
+std::string under_words(const SituationSeen& situation) {
+  std::string text;
+  for (const auto& [kind, times] : most_frequent_first(situation.under))
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, grouped(times));
+  return text;
 }
 
 }  // namespace
@@ -113,8 +119,7 @@ std::string operation_table(const Results& results) {
 
 std::string error_table(const Results& results) {
   if (results.errors.empty()) return "";
-  std::vector<std::pair<std::string, std::uint64_t>> errors(results.errors.begin(), results.errors.end());
-  std::stable_sort(errors.begin(), errors.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+  const auto errors = most_frequent_first(results.errors);
   std::string rows;
   for (std::size_t at = 0; at < std::min(errors.size(), most_rows); ++at) {
     rows += fmt::format("<tr><td>{}</td>{}</tr>\n", shown(errors[at].first), number(errors[at].second));
@@ -159,11 +164,25 @@ std::string fault_table(const std::vector<FaultSpan>& spans) {
          omitted(spans.size(), "history.jsonl");
 }
 
+std::string coverage_table(const RunCoverage& coverage) {
+  std::vector<SituationSeen> rows = coverage.situations;
+  std::stable_partition(rows.begin(), rows.end(), [](const SituationSeen& one) { return one.times > 0; });
+  std::string text;
+  for (const SituationSeen& one : rows) {
+    text += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td>{}</td></tr>\n",
+                        one.times == 0 ? " class=\"weak\"" : "", shown(one.meaning),
+                        one.times == 0 ? "never" : grouped(one.times),
+                        shown(one.times == 0 ? one.why_never : under_words(one)));
+  }
+  if (text.empty()) return "";
+  return table("Under every fault that was active then, or had ended less than a second before",
+               "<th>situation</th><th class=\"number\">times</th><th>under which faults, or why never</th>", text);
+}
+
 std::string exit_table(const Results& results, const ReportLinks& links) {
   if (results.exits.empty()) return "<p>No node exited during the run.</p>\n";
   std::vector<NodeExit> exits = results.exits;
-  std::stable_sort(exits.begin(), exits.end(),
-                   [](const NodeExit& a, const NodeExit& b) { return a.expected < b.expected; });
+  std::ranges::stable_sort(exits, {}, &NodeExit::expected);
   std::string rows;
   for (std::size_t at = 0; at < std::min(exits.size(), most_rows); ++at) rows += exit_row(exits[at], links);
   return table("Node exits, those that no fault asked for first",

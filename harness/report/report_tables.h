@@ -21,6 +21,7 @@ std::string operation_table(const Results& results);
 std::string error_table(const Results& results);
 std::string fault_count_table(const Results& results);
 std::string fault_table(const std::vector<FaultSpan>& spans);  // every single one, as the chart shows them
+std::string coverage_table(const RunCoverage& coverage);       // situations that never came up are last
 std::string exit_table(const Results& results, const ReportLinks& links);
 // The copies that were made at a violation, with links into them.
 std::string frozen_table(const Results& results, const ReportLinks& links);

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checker/event.h"
@@ -22,6 +23,7 @@ namespace ordeal::harness {
 struct OutcomeCounts {
   std::uint64_t ok = 0, fail = 0, info = 0;
   bool operator==(const OutcomeCounts&) const = default;
+  std::uint64_t total() const { return ok + fail + info; }
 
   static void describe(auto& field) {
     field("ok", &OutcomeCounts::ok);
@@ -38,6 +40,10 @@ struct FaultCounts {
   std::uint64_t injected = 0;
   std::uint64_t with_effect = 0;
   bool operator==(const FaultCounts&) const = default;
+  void count(bool effect) {
+    ++injected;
+    if (effect) ++with_effect;
+  }
 
   static void describe(auto& field) {
     field("injected", &FaultCounts::injected);
@@ -212,6 +218,10 @@ struct Results {
 };
 
 OutcomeCounts all_operations(const Results& results);
+std::vector<NodeExit> unexpected_exits(const Results& results);
+std::vector<checker::Finding> worst_first(std::vector<checker::Finding> findings);
+std::vector<std::pair<std::string, std::uint64_t>> most_frequent_first(
+    const std::map<std::string, std::uint64_t>& counts);
 std::string build_text(const Build& build);  // "version 3.4.30, sha256 5e0c..."
 
 // Everything of Results that the history alone says: operations, errors, latencies, faults, longest_stall; what they

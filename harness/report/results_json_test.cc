@@ -73,8 +73,7 @@ TEST(ResultsJson, ExtremesSurvive) {
                                     {"deep", deep},
                                     {std::string("nul\0", 4), checker::Map{}}};
   witness.call.process = checker::nemesis_process;
-  results.findings.push_back(
-      {.check = "c", .verdict = Verdict::invalid, .summary = "", .details = {""}, .witness = witness});
+  results.findings.push_back(sample_finding("c", Verdict::invalid, "", {""}, witness));
   expect_round_trip(results);
 }
 
@@ -84,8 +83,7 @@ TEST(ResultsJson, BytesThatAreNoUtf8AndNumbersThatAreNoneAreWrittenSoThatTheyCan
   checker::Witness witness;
   witness.call.value = std::numeric_limits<double>::quiet_NaN();
   witness.completion.value = std::numeric_limits<double>::infinity();
-  results.findings.push_back(
-      {.check = "c", .verdict = Verdict::invalid, .summary = "", .details = {}, .witness = witness});
+  results.findings.push_back(sample_finding("c", Verdict::invalid, "", {}, witness));
   const Results again = results_from_json(to_json(results), "results.json");
   EXPECT_EQ(again.exits[0].last_lines[0], "�� binary");
   EXPECT_EQ(again.findings[0].witness->call.value, checker::Value("##NaN"));

@@ -25,6 +25,14 @@ struct ToJson {
   json::value operator()(checker::Verdict verdict) const { return json::value(checker::to_string(verdict)); }
   json::value operator()(const checker::Event& event) const;
 
+  json::value operator()(const checker::Value& value) const { return std::visit(*this, value.variant()); }
+  json::value operator()(checker::Nil) const { return nullptr; }
+  json::value operator()(std::int64_t number) const { return json::value(number); }
+  json::value operator()(double number) const { return json::value(number); }
+  // As a text, since most readers of JSON would round the number.
+  json::value operator()(const checker::LargeInteger& number) const { return (*this)(number.digits); }
+  json::value operator()(const checker::Map& members) const { return object_of(members); }
+
   template <typename T>
   json::value operator()(const std::optional<T>& value) const {
     return value.has_value() ? (*this)(*value) : json::value(nullptr);
@@ -37,9 +45,7 @@ struct ToJson {
   }
   template <typename T>
   json::value operator()(const std::map<std::string, T>& members) const {
-    json::object object;
-    for (const auto& [name, member] : members) object[valid_utf8(name)] = (*this)(member);
-    return object;
+    return object_of(members);
   }
   template <typename T>
   requires std::is_class_v<T> json::value operator()(const T& fields) const {
@@ -47,24 +53,11 @@ struct ToJson {
     for_each_field<T>([&](const char* name, auto member) { object[name] = (*this)(fields.*member); });
     return object;
   }
-};
 
-struct ValueToJson {
-  json::value operator()(checker::Nil) const { return nullptr; }
-  json::value operator()(bool value) const { return json::value(value); }
-  json::value operator()(std::int64_t value) const { return json::value(value); }
-  json::value operator()(double value) const { return json::value(value); }
-  // As a text, since most readers of JSON would round the number.
-  json::value operator()(const checker::LargeInteger& value) const { return ToJson()(value.digits); }
-  json::value operator()(const std::string& value) const { return ToJson()(value); }
-  json::value operator()(const checker::List& list) const {
-    json::array array;
-    for (const checker::Value& element : list) array.push_back(std::visit(*this, element.variant()));
-    return array;
-  }
-  json::value operator()(const checker::Map& map) const {
+  template <typename Members>
+  json::value object_of(const Members& members) const {
     json::object object;
-    for (const checker::Field& field : map) object[valid_utf8(field.first)] = std::visit(*this, field.second.variant());
+    for (const auto& [name, member] : members) object[valid_utf8(name)] = (*this)(member);
     return object;
   }
 };
@@ -79,7 +72,7 @@ json::value ToJson::operator()(const checker::Event& event) const {
   object["type"] = checker::name_of(event.type);
   object["f"] = (*this)(event.f);
   if (event.key.has_value()) object["key"] = (*this)(*event.key);
-  object["value"] = std::visit(ValueToJson(), event.value.variant());
+  object["value"] = (*this)(event.value);
   if (!event.node.empty()) object["node"] = (*this)(event.node);
   if (!event.error.empty()) object["error"] = (*this)(event.error);
   return object;

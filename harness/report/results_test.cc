@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/report/fault_spans.h"
+#include "harness/report/testing/sample_runs.h"
 
 namespace ordeal::harness {
 namespace {
@@ -15,13 +15,7 @@ using checker::Value;
 using std::chrono::milliseconds;
 
 Event event(int at_ms, checker::Process process, EventType type, const char* f, const char* error = "") {
-  Event event;
-  event.time = milliseconds(at_ms);
-  event.process = process;
-  event.type = type;
-  event.f = f;
-  event.error = error;
-  return event;
+  return {.time = milliseconds(at_ms), .process = process, .type = type, .f = f, .error = error};
 }
 
 Event nemesis(int at_ms, const char* f, Map value) {
@@ -115,18 +109,21 @@ TEST(FaultSpans, SayWhoWasStruckAndWhatWasSeen) {
   const Value both_ways =
       Map{{"n1", checker::List{"n3"}}, {"n2", checker::List{"n3"}}, {"n3", checker::List{"n1", "n2"}}};
   const Value one_way = Map{{"n1", checker::List{"n2", "n3"}}, {"n2", checker::List{}}};
-  const std::vector<FaultSpan> spans = fault_spans({
-      nemesis(10, "partition",
-              {{"id", 1}, {"phase", "injected"}, {"fault", "partition halves"}, {"grudge", both_ways}}),
-      nemesis(20, "partition", {{"id", 2}, {"phase", "injected"}, {"fault", "partition one-way"}, {"grudge", one_way}}),
-      nemesis(30, "kill", {{"id", 3}, {"phase", "injected"}, {"nodes", checker::List{"n1", "n2"}}}),
-      nemesis(40, "partition",
-              {{"id", 1},
-               {"phase", "healed"},
-               {"effect", true},
-               {"note", "late"},
-               {"evidence", Map{{"dropped_packets", 112}, {"links", 4}}}}),
-  });
+  const std::vector<FaultSpan> spans =
+      digest_of({
+                    nemesis(10, "partition",
+                            {{"id", 1}, {"phase", "injected"}, {"fault", "partition halves"}, {"grudge", both_ways}}),
+                    nemesis(20, "partition",
+                            {{"id", 2}, {"phase", "injected"}, {"fault", "partition one-way"}, {"grudge", one_way}}),
+                    nemesis(30, "kill", {{"id", 3}, {"phase", "injected"}, {"nodes", checker::List{"n1", "n2"}}}),
+                    nemesis(40, "partition",
+                            {{"id", 1},
+                             {"phase", "healed"},
+                             {"effect", true},
+                             {"note", "late"},
+                             {"evidence", Map{{"dropped_packets", 112}, {"links", 4}}}}),
+                })
+          .faults();
   ASSERT_EQ(spans.size(), 3U);
   EXPECT_EQ(spans[0].struck, "n1 n2 | n3");
   EXPECT_EQ(spans[0].healed, milliseconds(40));

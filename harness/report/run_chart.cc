@@ -27,6 +27,10 @@ double per_second(std::uint64_t count, const TimeSlices& slices) {
   return static_cast<double>(count) / std::chrono::duration<double>(slices.width).count();
 }
 
+double most_ok_per_second(const TimeSlices& slices) {
+  return per_second(std::ranges::max(slices.slices, {}, &TimeSlice::ok).ok, slices);
+}
+
 // The smallest 1, 2 or 5 times a power of ten that is not below `value`.
 double round_up(double value) {
   if (value <= 0) return 1;
@@ -56,9 +60,7 @@ void draw_phases(Svg& svg, const ChartFrame& frame, const Results& results, doub
 }
 
 void draw_ok(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, double y) {
-  std::uint64_t most = 0;
-  for (const TimeSlice& slice : slices.slices) most = std::max(most, slice.ok);
-  const double scale = round_up(per_second(most, slices));
+  const double scale = round_up(most_ok_per_second(slices));
   frame.draw_panel(svg, "ok per second", y, ok_height);
   frame.draw_level(svg, y, rate_text(scale));
   frame.draw_level(svg, y + ok_height / 2, rate_text(scale / 2));
@@ -95,6 +97,10 @@ void draw_failed(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, do
   frame.draw_legend(svg, y, {{"fail-key", "fail: certainly did not happen"}, {"info-key", "info: nobody knows"}});
 }
 
+double decade_of(nanoseconds latency) {
+  return std::log10(std::max(1.0, static_cast<double>(latency.count())));
+}
+
 // The decades that hold every latency, in powers of ten of a nanosecond.
 struct Decades {
   int low = 3, high = 9;
@@ -104,11 +110,8 @@ Decades decades_of(const TimeSlices& slices) {
   Decades decades{.low = 99, .high = -1};
   for (const TimeSlice& slice : slices.slices) {
     if (slice.max.count() <= 0) continue;
-    const auto log = [](nanoseconds latency) {
-      return std::log10(std::max(1.0, static_cast<double>(latency.count())));
-    };
-    decades.low = std::min(decades.low, static_cast<int>(std::floor(log(slice.p50))));
-    decades.high = std::max(decades.high, static_cast<int>(std::ceil(log(slice.max))));
+    decades.low = std::min(decades.low, static_cast<int>(std::floor(decade_of(slice.p50))));
+    decades.high = std::max(decades.high, static_cast<int>(std::ceil(decade_of(slice.max))));
   }
   if (decades.high < 0) return {};
   decades.high = std::max(decades.high, decades.low + 1);
@@ -119,8 +122,7 @@ void draw_latency(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, d
   const Decades decades = decades_of(slices);
   const double decade_height = latency_height / (decades.high - decades.low);
   const auto height_of = [&](nanoseconds latency) {
-    const double log = std::log10(std::max(1.0, static_cast<double>(latency.count())));
-    return y + latency_height - std::max(0.0, log - decades.low) * decade_height;
+    return y + latency_height - std::max(0.0, decade_of(latency) - decades.low) * decade_height;
   };
   frame.draw_panel(svg, "latency of ok", y, latency_height);
   for (int decade = decades.low; decade <= decades.high; ++decade) {
@@ -181,14 +183,12 @@ void draw_readouts(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, 
 }
 
 std::string description(const Results& results, const TimeSlices& slices, std::size_t faults) {
-  std::uint64_t most = 0;
-  for (const TimeSlice& slice : slices.slices) most = std::max(most, slice.ok);
   return fmt::format(
       "{} over the time of the run, above the ok operations per second (at most {}), the failed and indeterminate "
-      "ones, "
-      "and the latencies on a logarithmic scale (p50 {}, p99 {}, max {} over the whole run). The tables below say the "
+      "ones, and the latencies on a logarithmic scale (p50 {}, p99 {}, max {} over the whole run). The tables below "
+      "say the "
       "same in numbers.",
-      counted(faults, "fault"), rate_text(per_second(most, slices)), duration_text(results.latencies.p50),
+      counted(faults, "fault"), rate_text(most_ok_per_second(slices)), duration_text(results.latencies.p50),
       duration_text(results.latencies.p99), duration_text(results.latencies.max));
 }
 
@@ -219,7 +219,7 @@ std::string draw_run(const Results& results, const HistoryDigest& history, Chart
   frame.end = std::max(results.ended, history.end());
   const TimeSlices slices = history.slices(frame.end, frame.is_narrow() ? 70 : TimeSlicer::most_slices);
   const std::vector<FaultSpan>& spans = history.faults();
-  const FaultLanes lanes(spans, results.exits, frame);
+  const FaultLanes lanes(spans, results, frame);
   const std::vector<LeaderSpan> leaders = leader_spans(history.leaders(), results.exits, frame.end);
   const bool two_led = std::ranges::any_of(leaders, [](const LeaderSpan& span) { return span.lane > 0; });
 

@@ -1,5 +1,5 @@
-// The snapshots that nodes got or began with, as their status shows them: a log that begins behind what it held before
-// is that of a snapshot. Pure.
+// The snapshots that nodes got or began with, as their status shows them: if a log begins beyond its former end, a
+// snapshot has replaced it. Pure.
 //
 //   log of n2:  |----------|                  then       |---|
 //               1         40                            90  95     n2 installed a snapshot up to 90

@@ -1,6 +1,7 @@
 #include "harness/report/status_block.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -41,9 +42,7 @@ std::string bar(double done) {
 }
 
 std::string fault_list(const std::vector<std::string>& faults) {
-  std::string text;
-  for (const std::string& fault : faults) text += (text.empty() ? "" : ", ") + fault;
-  return text.empty() ? "none" : text;
+  return faults.empty() ? "none" : fmt::to_string(fmt::join(faults, ", "));
 }
 
 std::string checked_text(const Status& status) {

@@ -6,12 +6,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdlib>
-#include <iterator>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "harness/report/coverage_words.h"
+#include "harness/report/exit_code.h"
 #include "harness/report/operations.h"
 #include "harness/report/quantities.h"
 #include "harness/report/terminal_text.h"
@@ -50,17 +49,8 @@ class Page {
   }
 
   std::string painted(Verdict verdict, const std::string& text) const {
-    switch (verdict) {
-      case Verdict::valid:
-        return painted("32", text);
-      case Verdict::invalid:
-      case Verdict::unavailable:
-        return painted("31", text);
-      case Verdict::unknown:
-      case Verdict::not_exercised:
-        return painted("33", text);
-    }
-    return text;
+    if (verdict == Verdict::valid) return painted("32", text);
+    return exit_code_of(verdict) == ExitCode::violated ? warning(text) : painted("33", text);
   }
   std::string warning(const std::string& text) const { return painted("31", text); }
   std::string text() && { return std::move(text_); }
@@ -150,10 +140,7 @@ void write_verdict(Page& page, const Results& results) {
   page.line(fmt::format("{}  {}", page.painted(results.verdict, verdict_word(results.verdict)),
                         verdict_meaning(results.verdict)));
   page.gap();
-  // What is wrong comes first.
-  std::vector<Finding> findings = results.findings;
-  std::stable_sort(findings.begin(), findings.end(),
-                   [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
+  const std::vector<Finding> findings = worst_first(results.findings);
   Columns columns;
   for (const Finding& finding : findings) {
     columns.verdict = std::max(columns.verdict, columns_of(checker::to_string(finding.verdict)));
@@ -181,8 +168,7 @@ void write_run(Page& page, const Results& results) {
 void write_operations(Page& page, const Results& results) {
   const auto row = [&](const std::string& f, const OutcomeCounts& counts) {
     page.line(fmt::format("  {}{:>14}{:>14}{:>12}{:>12}", left_aligned(elided(printable(f), 16), 16),
-                          grouped(counts.ok + counts.fail + counts.info), grouped(counts.ok), grouped(counts.fail),
-                          grouped(counts.info)));
+                          grouped(counts.total()), grouped(counts.ok), grouped(counts.fail), grouped(counts.info)));
   };
   page.line(fmt::format("{:<18}{:>14}{:>14}{:>12}{:>12}", "operations", "total", "ok", "fail", "info"));
   for (const auto& [f, counts] : results.operations) row(f, counts);
@@ -204,8 +190,7 @@ void write_speed(Page& page, const Results& results) {
 
 void write_errors(Page& page, const Results& results) {
   if (results.errors.empty()) return;
-  std::vector<std::pair<std::string, std::uint64_t>> errors(results.errors.begin(), results.errors.end());
-  std::stable_sort(errors.begin(), errors.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+  const auto errors = most_frequent_first(results.errors);
   std::string text;
   for (std::size_t at = 0; at < std::min(errors.size(), 2 * most_lines); ++at) {
     text += (text.empty() ? "" : ", ") + elided(printable(errors[at].first), 60) + " " + grouped(errors[at].second);
@@ -238,9 +223,7 @@ void write_coverage(Page& page, const Results& results) {
 }
 
 void write_exits(Page& page, const Results& results) {
-  std::vector<NodeExit> unexpected;
-  std::copy_if(results.exits.begin(), results.exits.end(), std::back_inserter(unexpected),
-               [](const NodeExit& exit) { return !exit.expected; });
+  const std::vector<NodeExit> unexpected = unexpected_exits(results);
   if (unexpected.empty()) return;
   page.gap();
   page.line(page.warning(counted(unexpected.size(), "node exit") + " that no fault asked for"));
@@ -301,7 +284,7 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   page.gap();
   if (!report_path.empty()) page.line(label("report") + printable(report_path));
   if (!results.repeat_command.empty()) page.line(label("repeat") + printable(results.repeat_command));
-  page.line(label("exit code") + exit_words(results.verdict).substr(std::string_view("exit code ").size()));
+  page.line(label("exit code") + std::to_string(static_cast<int>(exit_code_of(results.verdict))));
   return std::move(page).text();
 }
 

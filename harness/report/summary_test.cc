@@ -38,28 +38,8 @@ Results quickstart(Verdict verdict) {
   return results;
 }
 
-Finding liveness() {
-  return {.check = "liveness",
-          .verdict = Verdict::valid,
-          .summary = "Every node served a linearizable read within 1.2 s of the healing.",
-          .details = {},
-          .witness = {}};
-}
-
-TEST(Summary, OfAValidRun) {
-  Results results = quickstart(Verdict::valid);
-  results.findings = {{.check = "linearizable",
-                       .verdict = Verdict::valid,
-                       .summary = "All 611 keys are linearizable.",
-                       .details = {"not shown"},
-                       .witness = {}},
-                      liveness()};
-  EXPECT_EQ(to_summary(results, "store/quickstart/latest/report.html", false), R"(
-VALID  Everything that was asked was decided, and it holds.
-
-  valid  linearizable  All 611 keys are linearizable.
-  valid  liveness      Every node served a linearizable read within 1.2 s of the healing.
-
+// What the summary says of quickstart(), whatever its verdict.
+const std::string run_and_operations = R"(
 run          quickstart on raftd, 2026-03-14T02:00:00Z, 60 s of load
 seed         7
 
@@ -70,12 +50,29 @@ operations                 total            ok        fail        info
   all                    181,827       173,216       8,512          99
 latency      p50 2.41 ms   p99 41.3 ms   max 1.98 s
 no progress  for 1.31 s at the longest
-errors       mismatch 6,950, connection refused 962, timeout 699
+)";
+const std::string errors_and_faults = R"(errors       mismatch 6,950, connection refused 962, timeout 699
 
 faults                                injected   with effect
   kill leader                                4             4
   partition isolate-leader                   3             2   1 without
+)";
 
+Finding liveness() {
+  return sample_finding("liveness", Verdict::valid,
+                        "Every node served a linearizable read within 1.2 s of the healing.");
+}
+
+TEST(Summary, OfAValidRun) {
+  Results results = quickstart(Verdict::valid);
+  results.findings = {sample_finding("linearizable", Verdict::valid, "All 611 keys are linearizable.", {"not shown"}),
+                      liveness()};
+  EXPECT_EQ(to_summary(results, "store/quickstart/latest/report.html", false), R"(
+VALID  Everything that was asked was decided, and it holds.
+
+  valid  linearizable  All 611 keys are linearizable.
+  valid  liveness      Every node served a linearizable read within 1.2 s of the healing.
+)" + run_and_operations + errors_and_faults + R"(
 report       store/quickstart/latest/report.html
 repeat       ordeal run configs/quickstart.yaml --seed 7
 exit code    0
@@ -85,11 +82,9 @@ exit code    0
 TEST(Summary, OfAnInvalidRunTellsWhatWasImpossibleAndWhy) {
   Results results = quickstart(Verdict::invalid);
   results.findings = {liveness(),
-                      {.check = "linearizable",
-                       .verdict = Verdict::invalid,
-                       .summary = "Key 7: process 3 read 38, which had been overwritten before the read began.",
-                       .details = {},
-                       .witness = sample_witness()}};
+                      sample_finding("linearizable", Verdict::invalid,
+                                     "Key 7: process 3 read 38, which had been overwritten before the read began.", {},
+                                     sample_witness())};
   EXPECT_EQ(to_summary(results, "store/quickstart/latest/report.html", false), R"(
 INVALID  The target broke a safety promise; the evidence is below.
 
@@ -115,23 +110,7 @@ INVALID  The target broke a safety promise; the evidence is below.
         that. A read of 38 is impossible there too.
 
   valid    liveness      Every node served a linearizable read within 1.2 s of the healing.
-
-run          quickstart on raftd, 2026-03-14T02:00:00Z, 60 s of load
-seed         7
-
-operations                 total            ok        fail        info
-  cas                     18,012        11,002       6,998          12
-  read                    91,414        90,210       1,204           0
-  write                   72,401        72,004         310          87
-  all                    181,827       173,216       8,512          99
-latency      p50 2.41 ms   p99 41.3 ms   max 1.98 s
-no progress  for 1.31 s at the longest
-errors       mismatch 6,950, connection refused 962, timeout 699
-
-faults                                injected   with effect
-  kill leader                                4             4
-  partition isolate-leader                   3             2   1 without
-
+)" + run_and_operations + errors_and_faults + R"(
 report       store/quickstart/latest/report.html
 repeat       ordeal run configs/quickstart.yaml --seed 7
 exit code    1
@@ -140,11 +119,9 @@ exit code    1
 
 TEST(Summary, OfAnUnavailableRunNamesTheNodeAndHowItDied) {
   Results results = quickstart(Verdict::unavailable);
-  results.findings = {{.check = "liveness",
-                       .verdict = Verdict::unavailable,
-                       .summary = "n4 served no linearizable read within 20 s after everything was healed.",
-                       .details = {"n4 refused each of 97 connections."},
-                       .witness = {}}};
+  results.findings = {sample_finding("liveness", Verdict::unavailable,
+                                     "n4 served no linearizable read within 20 s after everything was healed.",
+                                     {"n4 refused each of 97 connections."})};
   results.faults.clear();
   results.errors.clear();
   results.exits = {{.node = "n2", .time = seconds(9), .expected = true, .status = "signal 9", .last_lines = {}},
@@ -158,18 +135,7 @@ UNAVAILABLE  No safety violation, but no progress when there should have been.
 
   unavailable  liveness  n4 served no linearizable read within 20 s after everything was healed.
                          n4 refused each of 97 connections.
-
-run          quickstart on raftd, 2026-03-14T02:00:00Z, 60 s of load
-seed         7
-
-operations                 total            ok        fail        info
-  cas                     18,012        11,002       6,998          12
-  read                    91,414        90,210       1,204           0
-  write                   72,401        72,004         310          87
-  all                    181,827       173,216       8,512          99
-latency      p50 2.41 ms   p99 41.3 ms   max 1.98 s
-no progress  for 1.31 s at the longest
-
+)" + run_and_operations + R"(
 faults       none was injected
 
 1 node exit that no fault asked for
@@ -187,11 +153,9 @@ exit code    1
 TEST(Summary, WithoutARunSaysOnlyWhatIsKnown) {
   Results results;
   results.verdict = Verdict::unknown;
-  results.findings = {{.check = "linearizable",
-                       .verdict = Verdict::unknown,
-                       .summary = "The search ran for 5 minutes, its bound, and came to no answer.",
-                       .details = {"a", "b", "c", "d", "e", "f"},
-                       .witness = {}}};
+  results.findings = {sample_finding("linearizable", Verdict::unknown,
+                                     "The search ran for 5 minutes, its bound, and came to no answer.",
+                                     {"a", "b", "c", "d", "e", "f"})};
   EXPECT_EQ(to_summary(results, "", false), R"(
 UNKNOWN  Something was left undecided, and below is why.
 

@@ -5,9 +5,9 @@
 //   ^ from here ------------------------------------------ to here ^
 //
 // The time in question begins with the call of the last operation that was still right: what it showed or changed is
-// contradicted afterwards. Of what nodes said of themselves it begins with the last answer that can have been right. A
-// fault counts if it was injected, active or healed in that time; an earlier one only if a node went on after
-// it had failed its disk.
+// contradicted afterwards. For a conflict between statuses of nodes it begins with the last one that can have been
+// right. A fault counts if it was injected, active or healed in that time; an earlier one only if it made calls to a
+// node's disk fail, and the node went on.
 
 #pragma once
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <cstdint>
+#include <algorithm>
 
 #include "harness/report/escape.h"
 
@@ -37,9 +37,7 @@ std::string printable(std::string_view text) {
 }
 
 std::size_t columns_of(std::string_view text) {
-  std::size_t columns = 0;
-  for (const char byte : text) columns += starts_character(byte) ? 1 : 0;
-  return columns;
+  return static_cast<std::size_t>(std::ranges::count_if(text, starts_character));
 }
 
 std::string elided(std::string_view text, std::size_t columns) {

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/report/operations.h"
-
 namespace ordeal::harness {
 
 using checker::EventType;
@@ -73,16 +71,6 @@ TimeSlices TimeSlicer::slices(nanoseconds end, std::size_t most) const {
                              .max = step.latencies.max()});
   }
   return result;
-}
-
-TimeSlices slice_history(const checker::History& history, nanoseconds end, std::size_t most) {
-  TimeSlicer slicer;
-  for (const PairedOperation& operation : pair_operations(history)) {
-    const checker::Event& last = operation.completion != nullptr ? *operation.completion : *operation.call;
-    slicer.add(last.time, operation.outcome(),
-               operation.call == nullptr ? std::nullopt : std::optional(last.time - operation.call->time));
-  }
-  return slicer.slices(end, most);
 }
 
 }  // namespace ordeal::harness

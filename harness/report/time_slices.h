@@ -48,10 +48,6 @@ class TimeSlicer {
   std::vector<Step> steps_;
 };
 
-// Divides [0, end] into at most `most` slices, as narrow as possible, and at least one. Events beyond `end` fall into
-// the last one.
-TimeSlices slice_history(const checker::History& history, std::chrono::nanoseconds end, std::size_t most);
-
 // The smallest of 1, 2, 5, 10, 20, 50... nanoseconds of which at most `most` steps are needed for `span`.
 std::chrono::nanoseconds round_step(std::chrono::nanoseconds span, std::size_t most);
 

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "harness/report/testing/sample_runs.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -15,12 +17,7 @@ using std::chrono::milliseconds;
 using std::chrono::nanoseconds;
 
 Event event(int at_ms, checker::Process process, EventType type) {
-  Event event;
-  event.time = milliseconds(at_ms);
-  event.process = process;
-  event.type = type;
-  event.f = "read";
-  return event;
+  return {.time = milliseconds(at_ms), .process = process, .type = type, .f = "read"};
 }
 
 TEST(TimeSlices, AStepIsTheSmallestRoundOneOfWhichFewEnoughAreNeeded) {
@@ -37,11 +34,11 @@ TEST(TimeSlices, AStepIsTheSmallestRoundOneOfWhichFewEnoughAreNeeded) {
 
 TEST(TimeSlices, AnOperationIsCountedWhereItReturnedOrWhereItWasCalledWhenItNeverDid) {
   const TimeSlices slices =
-      slice_history({event(5, 0, EventType::invoke), event(15, 0, EventType::ok), event(16, 0, EventType::invoke),
-                     event(19, 0, EventType::ok), event(22, 0, EventType::invoke), event(38, 0, EventType::fail),
-                     event(35, 1, EventType::invoke), event(39, 1, EventType::info), event(41, 2, EventType::invoke),
-                     event(90, 3, EventType::ok)},
-                    milliseconds(50), 5);
+      digest_of({event(5, 0, EventType::invoke), event(15, 0, EventType::ok), event(16, 0, EventType::invoke),
+                 event(19, 0, EventType::ok), event(22, 0, EventType::invoke), event(38, 0, EventType::fail),
+                 event(35, 1, EventType::invoke), event(39, 1, EventType::info), event(41, 2, EventType::invoke),
+                 event(90, 3, EventType::ok)})
+          .slices(milliseconds(50), 5);
   EXPECT_EQ(slices.width, milliseconds(10));
   ASSERT_EQ(slices.slices.size(), 5U);
   EXPECT_EQ(slices.slices[0].ok, 0U);
@@ -75,7 +72,7 @@ TEST(TimeSlices, OfAHistoryWhoseEndIsNotKnownBeforeAreExact) {
 }
 
 TEST(TimeSlices, AnEmptyHistoryIsOneEmptySlice) {
-  EXPECT_EQ(slice_history({}, nanoseconds(0), 200).slices.size(), 1U);
+  EXPECT_EQ(digest_of({}).slices(nanoseconds(0), 200).slices.size(), 1U);
 }
 
 }  // namespace

@@ -1,47 +1,39 @@
 #include "harness/report/verdict_words.h"
 
-#include <fmt/format.h>
-
-#include "harness/report/exit_code.h"
-
 namespace ordeal::harness {
+namespace {
 
 using checker::Verdict;
 
-std::string verdict_word(Verdict verdict) {
+struct Words {
+  const char* word = "";
+  const char* meaning = "";
+};
+
+Words words_of(Verdict verdict) {
   switch (verdict) {
     case Verdict::valid:
-      return "VALID";
+      return {"VALID", "Everything that was asked was decided, and it holds."};
     case Verdict::not_exercised:
-      return "NOT EXERCISED";
+      return {"NOT EXERCISED", "Too little happened for this run to prove anything; a green would mislead."};
     case Verdict::unknown:
-      return "UNKNOWN";
+      return {"UNKNOWN", "Something was left undecided, and below is why."};
     case Verdict::unavailable:
-      return "UNAVAILABLE";
+      return {"UNAVAILABLE", "No safety violation, but no progress when there should have been."};
     case Verdict::invalid:
-      return "INVALID";
+      return {"INVALID", "The target broke a safety promise; the evidence is below."};
   }
-  return "";
+  return {};
+}
+
+}  // namespace
+
+std::string verdict_word(Verdict verdict) {
+  return words_of(verdict).word;
 }
 
 std::string verdict_meaning(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::valid:
-      return "Everything that was asked was decided, and it holds.";
-    case Verdict::not_exercised:
-      return "Too little happened for this run to prove anything; a green would mislead.";
-    case Verdict::unknown:
-      return "Something was left undecided, and below is why.";
-    case Verdict::unavailable:
-      return "No safety violation, but no progress when there should have been.";
-    case Verdict::invalid:
-      return "The target broke a safety promise; the evidence is below.";
-  }
-  return "";
-}
-
-std::string exit_words(Verdict verdict) {
-  return fmt::format("exit code {}", static_cast<int>(exit_code_of(verdict)));
+  return words_of(verdict).meaning;
 }
 
 }  // namespace ordeal::harness

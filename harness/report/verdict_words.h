@@ -14,7 +14,4 @@ std::string verdict_word(checker::Verdict verdict);
 // One sentence: what the verdict says about the target, or about the run.
 std::string verdict_meaning(checker::Verdict verdict);
 
-// "exit code 1", what `ordeal` returns to the shell.
-std::string exit_words(checker::Verdict verdict);
-
 }  // namespace ordeal::harness

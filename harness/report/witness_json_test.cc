@@ -5,8 +5,6 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "harness/report/testing/sample_runs.h"
-
 namespace ordeal::harness {
 namespace {
 

@@ -18,19 +18,15 @@ bool same_event(const Event& a, const Event& b) {
   return a.index == b.index && a.process == b.process && a.type == b.type;
 }
 
-void sort_by_index(History& events) {
-  std::stable_sort(events.begin(), events.end(), [](const Event& a, const Event& b) { return a.index < b.index; });
-}
-
 }  // namespace
 
 History evidence(const Witness& witness) {
   History events = witness.operations;
   for (const Event* event : {&witness.call, &witness.completion}) {
-    const bool there = std::any_of(events.begin(), events.end(), [&](const Event& e) { return same_event(e, *event); });
+    const bool there = std::ranges::any_of(events, [&](const Event& e) { return same_event(e, *event); });
     if (!there && !event->f.empty()) events.push_back(*event);
   }
-  sort_by_index(events);
+  std::ranges::stable_sort(events, {}, &Event::index);
   return events;
 }
 
@@ -53,9 +49,8 @@ std::string answer_text(const PairedOperation& operation, const Witness& witness
 std::size_t keep_nearest(History& events, const Witness& witness, std::size_t most) {
   const std::vector<PairedOperation> operations = pair_operations(events);
   if (operations.size() <= most) return 0;
-  const auto impossible = std::find_if(operations.begin(), operations.end(), [&](const PairedOperation& operation) {
-    return is_impossible(operation, witness);
-  });
+  const auto impossible = std::ranges::find_if(
+      operations, [&](const PairedOperation& operation) { return is_impossible(operation, witness); });
   const auto at = static_cast<std::size_t>(impossible - operations.begin());
   const std::size_t end = std::clamp(at + 1, most, operations.size());
   History kept;
@@ -64,7 +59,7 @@ std::size_t keep_nearest(History& events, const Witness& witness, std::size_t mo
       if (event != nullptr) kept.push_back(*event);
     }
   }
-  sort_by_index(kept);
+  std::ranges::stable_sort(kept, {}, &Event::index);
   const std::size_t left_out = operations.size() - most;
   events = std::move(kept);
   return left_out;

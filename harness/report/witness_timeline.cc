@@ -8,7 +8,6 @@
 #include <map>
 #include <vector>
 
-#include "harness/report/escape.h"
 #include "harness/report/operations.h"
 #include "harness/report/quantities.h"
 #include "harness/report/svg.h"

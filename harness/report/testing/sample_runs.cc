@@ -37,14 +37,8 @@ struct Disturbance {
 };
 
 Event nemesis_event(nanoseconds time, const std::string& f, checker::Map value) {
-  return {.time = time,
-          .process = checker::nemesis_process,
-          .type = EventType::info,
-          .f = f,
-          .key = {},
-          .value = std::move(value),
-          .node = "",
-          .error = ""};
+  return {
+      .time = time, .process = checker::nemesis_process, .type = EventType::info, .f = f, .value = std::move(value)};
 }
 
 struct Kind {
@@ -137,25 +131,14 @@ void add_client(SampleRun& run, std::size_t client, std::size_t operations, Dice
       error = "mismatch";
     }
     const std::string node = fmt::format("n{}", 1 + client % 5), key = std::to_string(at / 60);
-    const Value argument = argument_of(f, unique);
-    run.history.push_back({.time = now,
-                           .process = process,
-                           .type = EventType::invoke,
-                           .f = f,
-                           .key = key,
-                           .value = argument,
-                           .node = node,
-                           .error = ""});
+    Event event{.time = now, .process = process, .f = f, .key = key, .value = argument_of(f, unique), .node = node};
+    run.history.push_back(event);
     now += microseconds(static_cast<std::int64_t>(latency_us));
-    const Value result = f == "read" && type == EventType::ok ? Value(unique - 3) : argument;
-    run.history.push_back({.time = now,
-                           .process = process,
-                           .type = type,
-                           .f = f,
-                           .key = key,
-                           .value = result,
-                           .node = node,
-                           .error = error});
+    event.time = now;
+    event.type = type;
+    event.error = error;
+    if (f == "read" && type == EventType::ok) event.value = unique - 3;
+    run.history.push_back(event);
     if (type == EventType::info) process += 10;
     now += nanoseconds(static_cast<std::int64_t>(std::max(0.0, pace - latency_us * 1e3)));
   }
@@ -163,44 +146,36 @@ void add_client(SampleRun& run, std::size_t client, std::size_t operations, Dice
 
 Finding liveness(const SampleOptions& options) {
   if (options.verdict != Verdict::unavailable) {
-    return {.check = "liveness",
-            .verdict = Verdict::valid,
-            .summary = "Every node served a linearizable read within 1.2 s of the healing.",
-            .details = {},
-            .witness = {}};
+    return sample_finding("liveness", Verdict::valid,
+                          "Every node served a linearizable read within 1.2 s of the healing.");
   }
-  return {.check = "liveness",
-          .verdict = Verdict::unavailable,
-          .summary = "n4 served no linearizable read within 20 s after everything was healed.",
-          .details = {"n4 answered 503 {\"code\":\"no-leader\"} to each of 97 reads.",
-                      "n1, n2, n3 and n5 served one after 1.1 s at the latest."},
-          .witness = {}};
+  return sample_finding("liveness", Verdict::unavailable,
+                        "n4 served no linearizable read within 20 s after everything was healed.",
+                        {"n4 answered 503 {\"code\":\"no-leader\"} to each of 97 reads.",
+                         "n1, n2, n3 and n5 served one after 1.1 s at the latest."});
 }
 
 Finding linearizable(const SampleOptions& options) {
   if (options.verdict == Verdict::invalid) {
-    return {.check = "linearizable",
-            .verdict = Verdict::invalid,
-            .summary = "Key 7: process 3 read 38, which had been overwritten before the read began.",
-            .details = {},
-            .witness = sample_witness()};
+    return sample_finding("linearizable", Verdict::invalid,
+                          "Key 7: process 3 read 38, which had been overwritten before the read began.", {},
+                          sample_witness());
   }
   if (options.verdict == Verdict::unknown) {
-    return {.check = "linearizable",
-            .verdict = Verdict::unknown,
-            .summary = "The search on key 12 held 4.0 GiB, its bound, and came to no answer.",
-            .details = {"610 of 611 keys were decided, all of them linearizable.",
-                        "Raise check.memory, or lower operations-per-key in the plan."},
-            .witness = {}};
+    return sample_finding("linearizable", Verdict::unknown,
+                          "The search on key 12 held 4.0 GiB, its bound, and came to no answer.",
+                          {"610 of 611 keys were decided, all of them linearizable.",
+                           "Raise check.memory, or lower operations-per-key in the plan."});
   }
-  return {.check = "linearizable",
-          .verdict = Verdict::valid,
-          .summary = "All 611 keys are linearizable.",
-          .details = {},
-          .witness = {}};
+  return sample_finding("linearizable", Verdict::valid, "All 611 keys are linearizable.");
 }
 
 }  // namespace
+
+Finding sample_finding(const std::string& check, Verdict verdict, const std::string& summary,
+                       const std::vector<std::string>& details, const std::optional<checker::Witness>& witness) {
+  return {.check = check, .verdict = verdict, .summary = summary, .details = details, .witness = witness};
+}
 
 checker::Witness sample_witness() {
   std::uint64_t index = 48'210;
@@ -241,9 +216,8 @@ checker::Witness sample_witness() {
   witness.confirmed = true;
   witness.explanation =
       "Process 3 asked n4 for key 7 and was told 38. But 38 had been replaced by 41 (the cas of process 2, confirmed "
-      "3.1 ms "
-      "before this read began), and process 5 had already seen 41. No order of these operations that respects who "
-      "finished before whom lets this read return 38: it is a stale read.";
+      "3.1 ms before this read began), and process 5 had already seen 41. No order of these operations that respects "
+      "who finished before whom lets this read return 38: it is a stale read.";
   return witness;
 }
 
@@ -281,20 +255,13 @@ SampleRun sample_run(const SampleOptions& options) {
                                             "raft/log.cc:212: Assertion `index <= last_index()' failed."}});
   }
   results.verdict = options.verdict;
-  results.findings = {linearizable(options),
-                      liveness(options),
-                      {.check = "log-alarms",
-                       .verdict = Verdict::valid,
-                       .summary = "No node wrote an alarming line.",
-                       .details = {},
-                       .witness = {}}};
+  results.findings = {linearizable(options), liveness(options),
+                      sample_finding("log-alarms", Verdict::valid, "No node wrote an alarming line.")};
   if (options.verdict == Verdict::not_exercised) {
-    results.findings.insert(results.findings.begin(),
-                            {.check = "exercised",
-                             .verdict = Verdict::not_exercised,
-                             .summary = "Only 40 operations returned ok, and no fault had effect.",
-                             .details = {"Let it run longer, or ask for faults in the plan's nemesis."},
-                             .witness = {}});
+    results.findings.insert(
+        results.findings.begin(),
+        sample_finding("exercised", Verdict::not_exercised, "Only 40 operations returned ok, and no fault had effect.",
+                       {"Let it run longer, or ask for faults in the plan's nemesis."}));
   }
   results.coverage = {.a_minute = 31,
                       .situations = {{.name = "election-under-load",
@@ -312,6 +279,12 @@ SampleRun sample_run(const SampleOptions& options) {
       "name: quickstart\ntarget: raftd\nnodes: 5\nduration: 60s\nseed: 7\nclients: 10\nrate: 0\n"
       "workload: {name: register, keys: 5, operations-per-key: 300, read: linearizable}\n";
   return run;
+}
+
+HistoryDigest digest_of(const checker::History& history) {
+  HistoryDigest digest;
+  for (const Event& event : history) digest.observe(event);
+  return digest;
 }
 
 }  // namespace ordeal::harness

@@ -4,7 +4,9 @@
 
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "checker/event.h"
 #include "checker/verdict.h"
@@ -29,7 +31,13 @@ struct SampleOptions {
 // The same options give the same run, byte for byte.
 SampleRun sample_run(const SampleOptions& options);
 
+checker::Finding sample_finding(const std::string& check, checker::Verdict verdict, const std::string& summary,
+                                const std::vector<std::string>& details = {},
+                                const std::optional<checker::Witness>& witness = std::nullopt);
+
 // A small violation by hand: process 3 reads a value that was overwritten before.
 checker::Witness sample_witness();
+
+HistoryDigest digest_of(const checker::History& history);
 
 }  // namespace ordeal::harness
