@@ -30,16 +30,17 @@ std::string_view trimmed(std::string_view text) {
 
 struct HeaderField {
   std::string_view key;
+  std::string Mutant::*text;  // nullptr: the value is no free text
   bool required;
 };
-constexpr std::array<HeaderField, 8> fields = {{{"Tier", true},
-                                                {"Kind", true},
-                                                {"Mechanism", true},
-                                                {"Rule", true},
-                                                {"Real", true},
-                                                {"Plan", true},
-                                                {"Evidence", false},
-                                                {"Note", false}}};
+constexpr std::array<HeaderField, 8> fields = {{{"Tier", nullptr, true},
+                                                {"Kind", nullptr, true},
+                                                {"Mechanism", &Mutant::mechanism, true},
+                                                {"Rule", &Mutant::rule, true},
+                                                {"Real", &Mutant::real, true},
+                                                {"Plan", &Mutant::plan, true},
+                                                {"Evidence", &Mutant::evidence, false},
+                                                {"Note", &Mutant::note, false}}};
 
 class Parser {
  public:
@@ -99,35 +100,23 @@ class Parser {
     seen_[*place] = true;
     const std::string_view value = trimmed(line_.substr(colon + 1));
     if (value.empty()) refuse(fmt::format("{} is empty; say it, or `none` where there is none", key));
-    current_ = &take(key, value);
+    if (key == "Tier") take_tier(value);
+    if (key == "Kind") take_kind(value);
+    const auto text = fields[*place].text;
+    current_ = text == nullptr ? &ignored_ : &(mutant_.*text);
+    *current_ = value;
   }
 
-  // Returns where the value is kept, so that a continuation line can be appended to it.
-  std::string& take(std::string_view key, std::string_view value) {
-    if (key == "Tier") return take_tier(value);
-    if (key == "Kind") return take_kind(value);
-    std::string& target = key == "Mechanism"  ? mutant_.mechanism
-                          : key == "Rule"     ? mutant_.rule
-                          : key == "Real"     ? mutant_.real
-                          : key == "Plan"     ? mutant_.plan
-                          : key == "Evidence" ? mutant_.evidence
-                                              : mutant_.note;
-    target = value;
-    return target;
-  }
-
-  std::string& take_tier(std::string_view value) {
+  void take_tier(std::string_view value) {
     const auto place = place_of(value, tier_names);
     if (!place) refuse(fmt::format("Tier is `{}`; it must be T1, T2, T3, T4 or control", quotable(value)));
     mutant_.tier = static_cast<Tier>(*place);
-    return ignored_;
   }
 
-  std::string& take_kind(std::string_view value) {
+  void take_kind(std::string_view value) {
     const auto place = place_of(value, kind_names);
     if (!place) refuse(fmt::format("Kind is `{}`; it must be bug, equivalent or slow", quotable(value)));
     mutant_.kind = static_cast<MutantKind>(*place);
-    return ignored_;
   }
 
   void require_fields() const {

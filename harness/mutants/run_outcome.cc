@@ -5,6 +5,7 @@
 
 #include <stdexcept>
 
+#include "harness/campaign/campaign_index.h"
 #include "harness/children/last_words.h"
 #include "harness/cluster/child_status.h"
 #include "harness/config/config_error.h"
@@ -17,6 +18,17 @@ namespace ordeal::harness {
 namespace {
 
 namespace fs = std::filesystem;
+
+// By its exit code. Throws ConfigError if it refused its plan.
+bool gave_a_verdict(const EndedRun& run) {
+  const int code = WIFEXITED(run.wait_status) ? WEXITSTATUS(run.wait_status) : -1;
+  if (code == static_cast<int>(ExitCode::usage)) throw ConfigError(last_words(run.output));
+  return code >= 0 && code <= static_cast<int>(ExitCode::inconclusive);
+}
+
+RunOutcome outcome_in(const RunFolder& folder) {
+  return outcome_of(results_from_json(read_file(folder.results()), folder.results().string()));
+}
 
 bool under_load(const fs::path& history) {
   return read_file(history).find(fmt::format("\"{}\"", stage::load_began)) != std::string::npos;
@@ -40,12 +52,31 @@ RunOutcome outcome_without_results(const EndedRun& run, const fs::path& history)
 
 RunOutcome outcome_of(const EndedRun& run) {
   const RunFolder folder(run.store / "latest");
-  const int code = WIFEXITED(run.wait_status) ? WEXITSTATUS(run.wait_status) : -1;
-  if (code == static_cast<int>(ExitCode::usage)) throw ConfigError(last_words(run.output));
+  const bool judged = gave_a_verdict(run);
   if (!fs::exists(folder.history())) throw std::runtime_error(last_words(run.output));
-  const bool judged = code >= 0 && code <= static_cast<int>(ExitCode::inconclusive);
   if (!judged || !fs::exists(folder.results())) return outcome_without_results(run, folder.history());
-  return outcome_of(results_from_json(read_file(folder.results()), folder.results().string()));
+  return outcome_in(folder);
+}
+
+RunOutcome outcome_of_search(const EndedRun& campaign, Seconds length) {
+  if (!gave_a_verdict(campaign)) throw std::runtime_error(last_words(campaign.output));
+  CampaignIndex index(campaign.store);
+  RunOutcome found;
+  found.load = found.length = length;
+  for (const CampaignRow& night : index.nights("", 1)) {
+    for (const RunRow& run : index.runs(night.id)) {
+      const RunFolder folder(campaign.store / run.folder);
+      if (run.outcome != Outcome::failed || !fs::exists(folder.results())) continue;
+      const RunOutcome one = outcome_in(folder);
+      // If several runs had failed when the search ended, one that proves a bug is worth more than a crash.
+      if (found.end == RunEnd::killed || one.end == RunEnd::undecided) continue;
+      found.end = one.end;
+      found.verdict = one.verdict;
+      found.by = one.by;
+      found.detail = one.detail;
+    }
+  }
+  return found;
 }
 
 }  // namespace ordeal::harness

@@ -1,4 +1,4 @@
-// What an `ordeal run` says, after its end, about the program that it tested. Any thread.
+// What an `ordeal run` or `ordeal campaign` says, after its end, about the program that it tested. Any thread.
 
 #pragma once
 
@@ -18,5 +18,9 @@ struct EndedRun {
 // is the harness's own. Throws ConfigError if the run refused its plan, and std::runtime_error if the machine refused
 // the sandbox, because then no run can tell anything.
 RunOutcome outcome_of(const EndedRun& run);
+
+// `length` is the duration of the campaign with clusters and checks, because that is how long a user waits. Throws what
+// outcome_of(EndedRun) throws.
+RunOutcome outcome_of_search(const EndedRun& campaign, Seconds length);
 
 }  // namespace ordeal::harness

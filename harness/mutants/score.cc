@@ -14,13 +14,6 @@ namespace {
 using checker::Finding;
 using checker::Verdict;
 
-const NodeExit* first_crash(const Results& results) {
-  for (const NodeExit& exit : results.exits) {
-    if (!exit.expected) return &exit;
-  }
-  return nullptr;
-}
-
 // Whether a node that a fault had ended refuses to run when it is started again: it ends by itself, with an exit status
 // and no signal. No fault had damaged its disk, or its exit would count as expected; so the node itself is to blame.
 bool does_not_come_back(const NodeExit& crash, const Results& results) {
@@ -43,15 +36,12 @@ std::string in_words(const NodeExit& crash) {
 
 // The checks that killed the mutant, sorted by the number of seeds.
 std::string killers(const std::vector<SeedScore>& seeds) {
-  std::map<std::string, int> count;
+  std::map<std::string, std::uint64_t> count;
   for (const SeedScore& seed : seeds) {
     if (seed.status == MutantStatus::killed) ++count[seed.by];
   }
-  std::vector<std::pair<int, std::string>> order;
-  for (const auto& [by, times] : count) order.emplace_back(-times, by);
-  std::sort(order.begin(), order.end());
   std::string text;
-  for (const auto& [times, by] : order) text += (text.empty() ? "" : ", ") + by;
+  for (const auto& [by, times] : most_frequent_first(count)) text += (text.empty() ? "" : ", ") + by;
   return text;
 }
 
@@ -67,7 +57,8 @@ RunOutcome outcome_of(const Results& results) {
   outcome.verdict = results.verdict;
   outcome.load = results.load_ended - results.load_began;
   outcome.length = results.ended - results.load_began;
-  const NodeExit* crash = first_crash(results);
+  const std::vector<NodeExit> crashes = unexpected_exits(results);
+  const NodeExit* crash = crashes.empty() ? nullptr : &crashes.front();
   // The worst finding comes first: a violation counts more than a loss of availability. Findings about exits, and log
   // alarms of a node that crashed, belong to the crash itself.
   for (const Verdict verdict : {Verdict::invalid, Verdict::unavailable}) {
@@ -160,13 +151,13 @@ ControlScore control_score(const std::string& name, const std::vector<SeedScore>
 
 int exit_code_of(const Scores& scores) {
   const auto any_control = [&](auto... statuses) {
-    return std::any_of(scores.controls.begin(), scores.controls.end(),
-                       [&](const ControlScore& control) { return ((control.status == statuses) || ...); });
+    return std::ranges::any_of(scores.controls,
+                               [&](const ControlScore& control) { return ((control.status == statuses) || ...); });
   };
   if (any_control("invalid", "unavailable")) return static_cast<int>(ExitCode::violated);
   if (any_control("harness-failure")) return static_cast<int>(ExitCode::harness_failure);
-  const bool all_killed = std::all_of(scores.mutants.begin(), scores.mutants.end(),
-                                      [](const MutantScore& mutant) { return mutant.status == MutantStatus::killed; });
+  const bool all_killed = std::ranges::all_of(
+      scores.mutants, [](const MutantScore& mutant) { return mutant.status == MutantStatus::killed; });
   const bool proven = all_killed && !any_control("unknown", "not-exercised");
   return static_cast<int>(proven ? ExitCode::valid : ExitCode::inconclusive);
 }

@@ -21,11 +21,8 @@ std::string text(const std::string& bytes) {
 }
 
 // One decimal is as exact as such a measurement can be. Boost.JSON would write 3.4E0.
-std::string seconds(double value) {
-  return fmt::format("{:.1f}", value);
-}
 std::string seconds(std::optional<double> value) {
-  return value ? seconds(*value) : "null";
+  return value ? fmt::format("{:.1f}", *value) : "null";
 }
 
 std::string object_of(const MutantScore& score) {

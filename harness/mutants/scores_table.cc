@@ -67,8 +67,6 @@ std::string share_by_time(const Scores& scores) {
   return fmt::format("  of all seeds, killed within {}\n", text);
 }
 
-}  // namespace
-
 std::string status_in_words(const MutantScore& score) {
   switch (score.status) {
     case MutantStatus::killed:
@@ -83,6 +81,8 @@ std::string status_in_words(const MutantScore& score) {
   if (score.killed_seeds == 0) return fmt::format("survived {} x {} of load", score.seeds, seconds_text(per_seed));
   return fmt::format("survived; {} of {} seeds killed it, by {}", score.killed_seeds, score.seeds, score.by);
 }
+
+}  // namespace
 
 std::string known_status(const Mutant& mutant, const Scores& scores) {
   for (const MutantScore& score : scores.mutants) {

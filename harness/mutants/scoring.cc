@@ -4,14 +4,12 @@
 #include <fmt/ranges.h>
 #include <poll.h>
 
-#include <algorithm>
+#include <list>
 #include <memory>
 
 #include "harness/children/child.h"
 #include "harness/config/units.h"
 #include "harness/mutants/run_outcome.h"
-#include "harness/mutants/search_outcome.h"
-#include "harness/run/run_folder.h"
 
 namespace ordeal::harness {
 namespace {
@@ -116,9 +114,9 @@ std::size_t at_once(const Trial& trial, const ScoringOptions& options) {
   return searches ? 1 : static_cast<std::size_t>(options.jobs);
 }
 
-void wait_for_one(const std::vector<std::unique_ptr<Playing>>& playing) {
+void wait_for_one(const std::list<Playing>& playing) {
   std::vector<pollfd> ended;
-  for (const auto& one : playing) ended.push_back({.fd = one->pollable(), .events = POLLIN, .revents = 0});
+  for (const Playing& one : playing) ended.push_back({.fd = one.pollable(), .events = POLLIN, .revents = 0});
   ::poll(ended.data(), ended.size(), 250);
 }
 
@@ -126,26 +124,26 @@ void wait_for_one(const std::vector<std::unique_ptr<Playing>>& playing) {
 
 std::vector<std::optional<SeedScore>> play(const std::vector<Trial>& trials, const ScoringOptions& options) {
   std::vector<std::optional<SeedScore>> scores(trials.size());
-  std::vector<std::unique_ptr<Playing>> playing;
+  std::list<Playing> playing;
   std::size_t next = 0;
   while (next < trials.size() || !playing.empty()) {
     if (options.interrupted()) break;  // destroying `playing` ends the children
     while (next < trials.size() && playing.size() < at_once(trials[next], options)) {
-      playing.push_back(std::make_unique<Playing>(next, trials[next], options));
+      playing.emplace_back(next, trials[next], options);
       ++next;
     }
     wait_for_one(playing);
     for (auto one = playing.begin(); one != playing.end();) {
-      if (!(*one)->over()) {
+      if (!one->over()) {
         ++one;
         continue;
       }
-      scores[(*one)->number()] = (*one)->score();
-      options.finished((*one)->number(), (*one)->score(), (*one)->last_run());
+      scores[one->number()] = one->score();
+      options.finished(one->number(), one->score(), one->last_run());
       one = playing.erase(one);
     }
     std::vector<std::size_t> running;
-    for (const auto& one : playing) running.push_back(one->number());
+    for (const Playing& one : playing) running.push_back(one.number());
     options.tick(running);
   }
   return scores;
