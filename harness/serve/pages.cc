@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <iterator>
 #include <set>
 
 #include "harness/campaign/night_reports.h"
@@ -269,11 +270,8 @@ std::string refusal_page(const std::string& title, const std::string& text) {
 
 std::vector<RunRow> newest_of(const std::vector<RunRow>& some, const std::vector<RunRow>& others, std::size_t most) {
   std::vector<RunRow> newest;
-  auto a = some.begin(), b = others.begin();
-  while (newest.size() < most && (a != some.end() || b != others.end())) {
-    const bool from_some = b == others.end() || (a != some.end() && a->started >= b->started);
-    newest.push_back(from_some ? *a++ : *b++);
-  }
+  std::ranges::merge(some, others, std::back_inserter(newest), std::greater(), &RunRow::started, &RunRow::started);
+  newest.resize(std::min(newest.size(), most));
   return newest;
 }
 

@@ -166,8 +166,8 @@ class Server {
     header.set(http::field::cache_control, "no-cache, private");
     if (answer.status == 405) header.set(http::field::allow, "GET, HEAD");
     if (!answer.location.empty()) header.set(http::field::location, answer.location);
-    if (answer.sets_cookie) {  // Lax: browsers treat links in reports, which are isolated (served_file.h), as links
-                               // from another site
+    if (answer.sets_cookie) {
+      // Lax: browsers treat links in reports, which are isolated (served_file.h), as links from another site.
       header.set(http::field::set_cookie,
                  fmt::format("{}={}; Path=/; HttpOnly; SameSite=Lax", entrance_.cookie, entrance_.token));
     }

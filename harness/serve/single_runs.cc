@@ -33,8 +33,8 @@ RunRow row_of(const Results& results, const std::string& folder) {
 std::string time_in(std::string_view name) {
   constexpr std::string_view shape = "00000000T000000Z";
   for (; name.size() >= shape.size(); name.remove_prefix(1)) {
-    const auto fits = [](char is, char wanted) { return wanted == '0' ? is >= '0' && is <= '9' : is == wanted; };
-    if (!std::equal(shape.begin(), shape.end(), name.begin(), [&](char a, char b) { return fits(b, a); })) continue;
+    const auto fits = [](char wanted, char is) { return wanted == '0' ? is >= '0' && is <= '9' : is == wanted; };
+    if (!std::equal(shape.begin(), shape.end(), name.begin(), fits)) continue;
     std::string time(name.substr(0, shape.size()));
     for (const auto& [at, mark] : {std::pair{13, ':'}, {11, ':'}, {6, '-'}, {4, '-'}}) {
       time.insert(static_cast<std::size_t>(at), 1, mark);
@@ -94,12 +94,7 @@ void SingleRuns::read_on(std::size_t most_results) {
     known = {.stamp = stamp, .run = read(folder).value_or(RunRow{})};
     if (stamp != 0) unsaved_.push_back(known);
   }
-  if (is_complete() || unsaved_.size() >= saved_at_once) save();
-}
-
-void SingleRuns::save() {
-  remembered_.save(unsaved_);
-  unsaved_.clear();
+  if (is_complete() || unsaved_.size() >= saved_at_once) remembered_.save(std::exchange(unsaved_, {}));
 }
 
 std::size_t SingleRuns::unread() const {

@@ -39,8 +39,6 @@ class SingleRuns {
   void read_on(std::size_t most_results);  // goes on, until so many results.json were read
 
  private:
-  void save();
-
   const StoreFiles& store_;
   RememberedRuns remembered_;
   std::unordered_map<std::string, RememberedRun> known_;  // by folder; stamp 0: it was not judged

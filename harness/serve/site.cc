@@ -1,7 +1,5 @@
 #include "harness/serve/site.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
@@ -95,9 +93,7 @@ SiteAnswer page(std::string html) {
 }  // namespace
 
 SiteAnswer refusal(int status, const std::string& title, const std::string& text) {
-  SiteAnswer answer{.status = status};
-  answer.body = refusal_page(title, text);
-  return answer;
+  return {.status = status, .body = refusal_page(title, text)};
 }
 
 std::optional<CampaignIndex> Site::index() const {

@@ -18,13 +18,17 @@ namespace fs = std::filesystem;
 // O_NONBLOCK: opening a pipe would otherwise wait for a writer.
 constexpr int carefully = O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
 
+bool is_file_or_folder(const struct stat& about) {
+  return S_ISREG(about.st_mode) || S_ISDIR(about.st_mode);
+}
+
 std::optional<StoreFile> opened_in(int folder, const char* name) {
   struct stat about {};
   if (::fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) != 0) return std::nullopt;
-  if (!S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) return std::nullopt;  // opening a device may have effects
+  if (!is_file_or_folder(about)) return std::nullopt;  // opening a device may have effects
   StoreFile file{.descriptor = OwnedDescriptor(::openat(folder, name, carefully))};
   if (!file.descriptor.is_open() || ::fstat(file.descriptor.get(), &about) != 0) return std::nullopt;
-  if (!S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) return std::nullopt;
+  if (!is_file_or_folder(about)) return std::nullopt;
   file.is_folder = S_ISDIR(about.st_mode);
   file.size = static_cast<std::uint64_t>(about.st_size);
   file.changed_s = about.st_mtim.tv_sec;
@@ -89,7 +93,7 @@ std::vector<StoreEntry> StoreFiles::list(const fs::path& folder) const {
     }
     struct stat about {};
     if (::fstatat(opened->descriptor.get(), name.c_str(), &about, AT_SYMLINK_NOFOLLOW) != 0) continue;
-    if (!S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) continue;
+    if (!is_file_or_folder(about)) continue;
     found.push_back(
         {.name = name, .is_folder = S_ISDIR(about.st_mode), .size = static_cast<std::uint64_t>(about.st_size)});
   }

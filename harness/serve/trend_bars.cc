@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <map>
 #include <set>
 
@@ -17,24 +16,21 @@ namespace {
 struct Measure {
   const char* name;
   const char* colour;
-  std::function<double(const TrendRow&)> value;
-  std::function<std::string(const TrendRow&)> text;
+  double (*value)(const TrendRow&);
+  std::string (*text)(const TrendRow&);
 };
 
-const std::vector<Measure>& measures() {
-  static const std::vector<Measure> all{
-      {"failed", "--red", [](const TrendRow& row) { return row.runs == 0 ? 0 : 1.0 * row.failed / row.runs; },
-       [](const TrendRow& row) { return fmt::format("{} of {}", row.failed, row.runs); }},
-      {"ok a second", "--green", [](const TrendRow& row) { return row.ok_per_second; },
-       [](const TrendRow& row) { return grouped(static_cast<std::uint64_t>(row.ok_per_second)); }},
-      {"longest pause", "--orange", [](const TrendRow& row) { return row.longest_stall_s; },
-       [](const TrendRow& row) {
-         return duration_text(
-             std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(row.longest_stall_s)));
-       }},
-  };
-  return all;
-}
+const Measure measures[] = {
+    {"failed", "--red", [](const TrendRow& row) { return row.runs == 0 ? 0 : 1.0 * row.failed / row.runs; },
+     [](const TrendRow& row) { return fmt::format("{} of {}", row.failed, row.runs); }},
+    {"ok a second", "--green", [](const TrendRow& row) { return row.ok_per_second; },
+     [](const TrendRow& row) { return grouped(static_cast<std::uint64_t>(row.ok_per_second)); }},
+    {"longest pause", "--orange", [](const TrendRow& row) { return row.longest_stall_s; },
+     [](const TrendRow& row) {
+       return duration_text(
+           std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(row.longest_stall_s)));
+     }},
+};
 
 // `most`: the value whose bar has the full height.
 std::string bars(const std::vector<TrendRow>& nights, const Measure& measure, double most) {
@@ -58,10 +54,10 @@ std::string trend_bars(const std::vector<TrendRow>& trend) {
   }
   if (nights.size() < 2) return "";
   std::string head = "<th>build</th>", rows;
-  for (const Measure& measure : measures()) head += fmt::format("<th>{}</th>", measure.name);
+  for (const Measure& measure : measures) head += fmt::format("<th>{}</th>", measure.name);
   for (const auto& [build, of_build] : builds) {
     rows += fmt::format("<tr><td>{}</td>", shown(build));
-    for (const Measure& measure : measures()) {
+    for (const Measure& measure : measures) {
       const auto most = std::ranges::max_element(trend, {}, measure.value);  // of all builds, so that bars compare
       rows += bars(of_build, measure, measure.value(*most));
     }
