@@ -20,10 +20,8 @@ nanoseconds load_of(const RecordedRun& run) {
 
 // Only faults before the failure can have caused it.
 std::vector<nemesis::ScheduledFault> before_the_failure(const RecordedRun& run) {
-  std::vector<nemesis::ScheduledFault> faults;
-  for (const nemesis::ScheduledFault& fault : *run.schedule) {
-    if (fault.at < load_of(run)) faults.push_back(fault);
-  }
+  std::vector<nemesis::ScheduledFault> faults = *run.schedule;
+  std::erase_if(faults, [&](const nemesis::ScheduledFault& fault) { return fault.at >= load_of(run); });
   return faults;
 }
 

@@ -5,8 +5,8 @@
 //
 // Most failures need no more than that, and such a plan takes a third of the time. When it does not fail, ask for more.
 //
-// Where the target is touchy only for moments, the same faults at the same times seldom meet one. So they come again
-// and again, in any order, and the first failure ends the run:
+// If a bug needs a fault in a short window, the same faults at the same times seldom hit it. So they come again and
+// again, in any order, and the first failure ends the run:
 //
 //   again       kill leader, about every 800 ms for 20 s
 

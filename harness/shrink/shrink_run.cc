@@ -97,8 +97,8 @@ class Shrink {
     }
   }
 
-  // The last faults are asked first, then three times as many, in the end all of them; each time also again and again,
-  // unless they fail for sure when they strike once.
+  // Tries the last three faults, then three times as many, in the end all of them. If striking once does not fail twice
+  // in a row, the same faults are tried again_and_again().
   std::optional<Plan> failing_plan(std::size_t all) {
     constexpr std::size_t first = 3;
     for (std::size_t size = std::min(first, all);; size = std::min(3 * size, all)) {

@@ -19,7 +19,7 @@ struct ShrinkOptions {
   std::filesystem::path binary;   // the nodes' program; empty: the target's own
   std::filesystem::path folder;   // for the runs; removed at the end
   int jobs = 1;                   // how many at the same time
-  // So long smaller ones are tried. Finding a first one that fails, and measuring the last, may take longer.
+  // For trying smaller ones. Finding a first one that fails, and measuring the last, may take longer.
   std::chrono::nanoseconds budget = std::chrono::minutes(10);
   std::function<void(const std::string& line)> say;
   std::function<bool()> interrupted;
@@ -32,7 +32,7 @@ struct Shrunk {
   std::string text;  // of its file, with the rate in a comment
 };
 
-// Neither: the run does not fail often enough to compare; that was said.
+// Both are empty if the run does not fail often enough to compare; the user was told so by `say`.
 struct ShrunkRun {
   std::optional<Shrunk> plan{};      // of a run that played one
   std::optional<Shrunk> scenario{};  // of a plan only if its faults fail as steps, too

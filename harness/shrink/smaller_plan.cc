@@ -53,7 +53,7 @@ class Shrinker {
     narrow_faults();
     shorten_faults();
     fewer_nodes();
-    halve(plan_.clients, 2, "clients");
+    fewer_clients();
     fewer_keys();
     drop_faults();  // the smaller plan may no longer need some of them
     return plan_;
@@ -121,13 +121,12 @@ class Shrinker {
     }
   }
 
-  void halve(int& amount, int least, const char* what) {
-    while (amount / 2 >= least) {
-      const int before = amount;
-      amount /= 2;
-      const Plan smaller = plan_;
-      amount = before;
-      if (!take(smaller, fmt::format("{} {}", before / 2, what))) return;
+  void fewer_clients() {
+    while (plan_.clients / 2 >= 2) {
+      Plan smaller = plan_;
+      smaller.clients /= 2;
+      const std::string what = fmt::format("{} clients", smaller.clients);
+      if (!take(std::move(smaller), what)) return;
     }
   }
 

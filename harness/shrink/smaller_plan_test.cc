@@ -7,7 +7,6 @@
 namespace ordeal::harness {
 namespace {
 
-using nemesis::Fault;
 using std::chrono::seconds;
 
 // Twenty faults, one a second: kills and pauses in turn.
