@@ -17,7 +17,6 @@
 namespace ordeal::harness {
 namespace {
 
-using checker::EventType;
 using checker::List;
 using checker::Nil;
 using testing::HasSubstr;

@@ -33,116 +33,57 @@ std::string put_answer(const std::string& fields) {
   return http_answer(200, "{" + fields + "}");
 }
 
+struct Endings {
+  std::string read, write, cas;
+};
+
 struct FailureCase {
   std::string what;
   Script script;
-  std::string read, write, cas;
+  Endings endings;
   std::chrono::nanoseconds timeout = Asker::patient;
 };
 
 std::vector<FailureCase> failure_cases() {
+  const auto undecided = [](const std::string& error) {
+    return Endings{"fail " + error, "info " + error, "info " + error};
+  };
+  const auto answers = [](int status, const std::string& body) {
+    return Script{ReceiveRequest{}, SendBytes{http_answer(status, body)}};
+  };
   const ReceiveRequest request;
   const std::string whole = http_answer(200, R"({"key":"x","value":"41","index":9})");
   return {
-      {"closes without an answer", {request, Close{}}, "fail closed", "info closed", "info closed"},
-      {"resets without an answer", {request, Reset{}}, "fail reset", "info reset", "info reset"},
-      {"closes amid the head",
-       {request, SendBytes{whole.substr(0, 20)}, Close{}},
-       "fail closed",
-       "info closed",
-       "info closed"},
-      {"closes amid the body",
-       {request, SendBytes{whole.substr(0, whole.size() - 1)}, Close{}},
-       "fail closed",
-       "info closed",
-       "info closed"},
-      {"never answers", {request}, "fail timeout", "info timeout", "info timeout", hasty},
-      {"stops amid the body",
-       {request, SendBytes{whole.substr(0, whole.size() - 1)}},
-       "fail timeout",
-       "info timeout",
-       "info timeout",
-       hasty},
-      {"answers no HTTP",
-       {request, SendBytes{"\x16\x03\x01 hello\r\n\r\n"}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"answers another protocol",
-       {request, SendBytes{"SSH-2.0-OpenSSH_9.2\r\n"}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
+      {"closes without an answer", {request, Close{}}, undecided("closed")},
+      {"resets without an answer", {request, Reset{}}, undecided("reset")},
+      {"closes amid the head", {request, SendBytes{whole.substr(0, 20)}, Close{}}, undecided("closed")},
+      {"closes amid the body", {request, SendBytes{whole.substr(0, whole.size() - 1)}, Close{}}, undecided("closed")},
+      {"never answers", {request}, undecided("timeout"), hasty},
+      {"stops amid the body", {request, SendBytes{whole.substr(0, whole.size() - 1)}}, undecided("timeout"), hasty},
+      {"answers no HTTP", {request, SendBytes{"\x16\x03\x01 hello\r\n\r\n"}}, undecided("bad-answer")},
+      {"answers another protocol", {request, SendBytes{"SSH-2.0-OpenSSH_9.2\r\n"}}, undecided("bad-answer")},
       {"promises a body without bounds",
        {request, SendBytes{"HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n"}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"200 without a body",
-       {request, SendBytes{http_answer(200, "")}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"200 with cut JSON",
-       {request, SendBytes{http_answer(200, R"({"key":"x","value":"41","index":)")}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"200 with JSON that is no object",
-       {request, SendBytes{http_answer(200, R"(["value","41","index",9])")}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"200 with the wrong types",
-       {request, SendBytes{http_answer(200, R"({"value":41,"index":"9"})")}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"200 with JSON nested without end",
-       {request, SendBytes{http_answer(200, std::string(5000, '['))}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
-      {"200 with bytes that are no text",
-       {request, SendBytes{http_answer(200, "\xff\xfe\x01")}},
-       "fail bad-answer",
-       "info bad-answer",
-       "info bad-answer"},
+       undecided("bad-answer")},
+      {"200 without a body", answers(200, ""), undecided("bad-answer")},
+      {"200 with cut JSON", answers(200, R"({"key":"x","value":"41","index":)"), undecided("bad-answer")},
+      {"200 with JSON that is no object", answers(200, R"(["value","41","index",9])"), undecided("bad-answer")},
+      {"200 with the wrong types", answers(200, R"({"value":41,"index":"9"})"), undecided("bad-answer")},
+      {"200 with JSON nested without end", answers(200, std::string(5000, '[')), undecided("bad-answer")},
+      {"200 with bytes that are no text", answers(200, "\xff\xfe\x01"), undecided("bad-answer")},
       {"404 that says not_found",
-       {request, SendBytes{http_answer(404, R"({"code":"not_found","message":"m","definite":true})")}},
-       "ok",
-       "fail not_found",
-       "fail not_found"},
+       answers(404, R"({"code":"not_found","message":"m","definite":true})"),
+       {"ok", "fail not_found", "fail not_found"}},
       {"409 mismatch",
-       {request, SendBytes{http_answer(409, R"({"code":"mismatch","message":"m","definite":true,"actual":"7"})")}},
-       "fail http-409",
-       "fail http-409",
-       "fail mismatch"},
+       answers(409, R"({"code":"mismatch","message":"m","definite":true,"actual":"7"})"),
+       {"fail http-409", "fail http-409", "fail mismatch"}},
       {"definite 503",
-       {request, SendBytes{http_answer(503, R"({"code":"no_leader","message":"m","definite":true})")}},
-       "fail no_leader",
-       "fail no_leader",
-       "fail no_leader"},
-      {"indefinite 504",
-       {request, SendBytes{http_answer(504, R"({"code":"timeout","message":"m","definite":false})")}},
-       "fail timeout",
-       "info timeout",
-       "info timeout"},
-      {"500 that is not JSON",
-       {request, SendBytes{http_answer(500, "<html>oops</html>")}},
-       "fail http-500",
-       "info http-500",
-       "info http-500"},
-      {"500 whose definite is no bool",
-       {request, SendBytes{http_answer(500, R"({"code":"c","definite":"true"})")}},
-       "fail c",
-       "info c",
-       "info c"},
-      {"an interim answer only",
-       {request, SendBytes{"HTTP/1.1 100 Continue\r\n\r\n"}},
-       "fail http-100",
-       "info http-100",
-       "info http-100"},
+       answers(503, R"({"code":"no_leader","message":"m","definite":true})"),
+       {"fail no_leader", "fail no_leader", "fail no_leader"}},
+      {"indefinite 504", answers(504, R"({"code":"timeout","message":"m","definite":false})"), undecided("timeout")},
+      {"500 that is not JSON", answers(500, "<html>oops</html>"), undecided("http-500")},
+      {"500 whose definite is no bool", answers(500, R"({"code":"c","definite":"true"})"), undecided("c")},
+      {"an interim answer only", {request, SendBytes{"HTTP/1.1 100 Continue\r\n\r\n"}}, undecided("http-100")},
   };
 }
 
@@ -150,9 +91,9 @@ TEST(RaftdClient, SaysHonestlyHowAnOperationEndedWhateverTheServerDoes) {
   for (const FailureCase& c : failure_cases()) {
     SCOPED_TRACE(c.what);
     ScriptedServer reads({c.script}), writes({c.script}), compares({c.script});
-    EXPECT_EQ(ended(Asker({.address = reads.address()}).ask(read_x, c.timeout)), c.read);
-    EXPECT_EQ(ended(Asker({.address = writes.address()}).ask(write_x, c.timeout)), c.write);
-    EXPECT_EQ(ended(Asker({.address = compares.address()}).ask(cas_x, c.timeout)), c.cas);
+    EXPECT_EQ(ended(Asker({.address = reads.address()}).ask(read_x, c.timeout)), c.endings.read);
+    EXPECT_EQ(ended(Asker({.address = writes.address()}).ask(write_x, c.timeout)), c.endings.write);
+    EXPECT_EQ(ended(Asker({.address = compares.address()}).ask(cas_x, c.timeout)), c.endings.cas);
   }
 }
 

@@ -15,10 +15,8 @@ namespace ordeal::harness {
 namespace {
 
 using checker::EventType;
-using checker::List;
 using checker::Map;
 using checker::Nil;
-using checker::Value;
 
 const workloads::Operation listens = workloads::watch_for(812, 100), waits = workloads::watch_until(812, 814);
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -41,12 +41,7 @@ std::string refusal(const workloads::WorkloadSpec& workload, ClientKind kind) {
   Target target;
   target.name = "t";
   target.client = {kind};
-  try {
-    require_client_for(workload, target, "plan.yaml");
-    return "accepted";
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
+  return refusal_by([&] { require_client_for(workload, target, "plan.yaml"); });
 }
 
 TEST(ClientAbilities, AWorkloadThatTheClientCannotDoIsRefusedBeforeAnythingStarts) {

@@ -7,6 +7,7 @@
 
 #include "harness/config/client_abilities.h"
 #include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -109,14 +110,7 @@ TEST(DrawOpenChoices, AnyProgramIsEachThatTheTargetNames) {
 TEST(RequireAbilities, AProgramMustBeOneThatTheTargetNames) {
   const nemesis::NemesisSpec faults{.faults = {{nemesis::PauseSpec{.programs = {"sentinle"}}}}};
   Target target = target_with_knobs();
-  const auto refusal = [&]() -> std::string {
-    try {
-      require_abilities(faults, target, "x.yaml");
-      return "accepted";
-    } catch (const ConfigError& error) {
-      return error.what();
-    }
-  };
+  const auto refusal = [&] { return refusal_by([&] { require_abilities(faults, target, "x.yaml"); }); };
   EXPECT_EQ(
       refusal(),
       "x.yaml: nemesis.faults: pause: programs: target full does not say how: its file has no programs; write how "
@@ -131,14 +125,9 @@ TEST(RequireAbilities, AProgramMustBeOneThatTheTargetNames) {
 TEST(RequireAbilities, AnUpgradeNeedsAnotherVersion) {
   const nemesis::NemesisSpec faults{.faults = {{nemesis::UpgradeSpec{}}}};
   Target target = target_with_knobs();
-  try {
-    require_abilities(faults, target, "x.yaml");
-    ADD_FAILURE() << "accepted";
-  } catch (const ConfigError& error) {
-    EXPECT_STREQ(error.what(),
-                 "x.yaml: nemesis.faults: upgrade: target full does not say how: its file has no upgrade; write what "
-                 "the other version is, such as upgrade: {words: [--new]}");
-  }
+  EXPECT_EQ(refusal_by([&] { require_abilities(faults, target, "x.yaml"); }),
+            "x.yaml: nemesis.faults: upgrade: target full does not say how: its file has no upgrade; write what "
+            "the other version is, such as upgrade: {words: [--new]}");
   target.upgrade = OtherVersion{.binary = "newer"};
   require_abilities(faults, target, "x.yaml");
 }
@@ -232,15 +221,10 @@ TEST(WithKnobs, TheWordsOfAChoiceAreAddedToTheCommand) {
 }
 
 TEST(WithKnobs, AKnobOrChoiceThatIsNotThereIsRefusedWithTheCure) {
-  const auto refusal = [](const std::map<std::string, std::string>& knobs, const Target& target) -> std::string {
+  const auto refusal = [](const std::map<std::string, std::string>& knobs, const Target& target) {
     Plan plan;
     plan.knobs = knobs;
-    try {
-      with_knobs(target, plan, "x.yaml");
-    } catch (const ConfigError& error) {
-      return error.what();
-    }
-    return "accepted";
+    return refusal_by([&] { with_knobs(target, plan, "x.yaml"); });
   };
   EXPECT_EQ(refusal({{"pace", "fats"}}, target_with_knobs()),
             "x.yaml: knobs.pace: target full has no choice \"fats\" for it; did you mean fast?");

@@ -4,9 +4,8 @@
 #include <gmock/gmock.h>
 
 #include <filesystem>
-#include <functional>
 
-#include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -21,15 +20,6 @@ using std::chrono::seconds;
 using testing::IsEmpty;
 
 const fs::path testdata = TESTDATA;
-
-std::string refusal(const std::function<void()>& read) {
-  try {
-    read();
-    return "accepted";
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
-}
 
 Plan named(const std::string& name) {
   Plan plan;
@@ -243,13 +233,13 @@ TEST(Plan, NamesTheOverrideThatIsWrong) {
        "--set a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a=1: the path is too deep; write one such as workload.mix.read"},
   };
   for (const auto& [override, expected] : cases) {
-    EXPECT_EQ(refusal([&, &set = override] { parse_plan(yaml, "plan.yaml", {set}); }), expected);
+    EXPECT_EQ(refusal_by([&, &set = override] { parse_plan(yaml, "plan.yaml", {set}); }), expected);
   }
 }
 
 TEST(Plan, ThatCannotBeReadSaysWhatWasLookedFor) {
   const fs::path folder = testdata;
-  const auto message = [](const fs::path& file) { return refusal([&] { load_plan(file, {}); }); };
+  const auto message = [](const fs::path& file) { return refusal_by([&] { load_plan(file, {}); }); };
   EXPECT_EQ(message(""), "the path of the plan is empty; give the path of a plan");
   EXPECT_EQ(message(folder), folder.string() + ": is a folder; give the path of a plan in it");
   EXPECT_EQ(message(folder / "plan_minimal.god.yaml"),

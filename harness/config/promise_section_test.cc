@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/config/config_error.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -56,13 +56,8 @@ TEST(Promises, OfTransactionsAreLookedUpApartFromThoseOfRegisters) {
 }
 
 TEST(Promises, AreRefusedWhereTheyMeanNothing) {
-  const auto refusal = [](const std::string& in_plan, const std::string& in_target) -> std::string {
-    try {
-      promised(in_plan, in_target);
-    } catch (const ConfigError& error) {
-      return error.what();
-    }
-    return "accepted";
+  const auto refusal = [](const std::string& in_plan, const std::string& in_target) {
+    return refusal_by([&] { promised(in_plan, in_target); });
   };
   EXPECT_THAT(refusal(", promises: sequentail", ""), HasSubstr("did you mean sequential?"));
   EXPECT_THAT(refusal(", promises: [sequential, sequential]", ""), HasSubstr("is named twice"));

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "harness/config/config_error.h"
 #include "harness/config/plan.h"
+#include "harness/config/testing/refusal.h"
 #include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
@@ -101,13 +101,8 @@ TEST(ScheduleFile, RefusesWhatWasNotWrittenSo) {
       {good + "\n" + R"({"id":2,"at":4,"lasting":2,"f":"kill","target":"leader","draw":9})",
        "s.jsonl:2: at: lies before the fault of the line above; order them by time"},
   };
-  for (const auto& [text, expected] : cases) {
-    try {
-      schedule_from_json_lines(text, "s.jsonl");
-      ADD_FAILURE() << "accepted: " << text;
-    } catch (const ConfigError& error) {
-      EXPECT_EQ(std::string(error.what()), expected);
-    }
+  for (const auto& one : cases) {
+    EXPECT_EQ(refusal_by([&] { schedule_from_json_lines(one.first, "s.jsonl"); }), one.second) << one.first;
   }
 }
 

@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-#include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -96,13 +96,8 @@ TEST(Target, IsLookedUpByNameInTheConfigFolder) {
 }
 
 TEST(Target, ThatIsNotThereSaysWhatWasLookedFor) {
-  const auto message = [](const std::string& name, const fs::path& folder) -> std::string {
-    try {
-      load_target(name, folder);
-      return "accepted";
-    } catch (const ConfigError& error) {
-      return error.what();
-    }
+  const auto message = [](const std::string& name, const fs::path& folder) {
+    return refusal_by([&] { load_target(name, folder); });
   };
   const fs::path configs = CONFIGS;
   fs::current_path(testing::TempDir());  // a folder without configs/targets/, which would be searched first
@@ -182,12 +177,7 @@ class TargetFiles : public testing::Test {
     return (folder_ / name).string();
   }
   std::string refusal(const std::string& file) const {
-    try {
-      load_target(file, CONFIGS);
-      return "accepted";
-    } catch (const ConfigError& error) {
-      return error.what();
-    }
+    return refusal_by([&] { load_target(file, CONFIGS); });
   }
 
   const fs::path folder_ = fs::path(testing::TempDir()) / fmt::format("target-files-{}", ::getpid());

@@ -9,9 +9,9 @@
 #include <random>
 #include <sstream>
 
-#include "harness/config/config_error.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -42,16 +42,13 @@ bool is_plan(const fs::path& file) {
 
 // The message with which `text` is refused; "accepted" if it is not.
 std::string verdict(const fs::path& file, const std::string& text) {
-  try {
+  return refusal_by([&] {
     if (is_plan(file)) {
       parse_plan(text, file.filename().string(), {});
     } else {
       parse_target(text, file.filename().string());
     }
-    return "accepted";
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
+  });
 }
 
 TEST(BadConfiguration, IsRefusedWithItsExactMessage) {
