@@ -7,7 +7,7 @@
 namespace ordeal::harness {
 
 std::optional<Bursts> bursts_of(const Setting& setting) {
-  if (setting.node.kind == YamlNode::Kind::scalar && setting.node.text == "none") return std::nullopt;
+  if (is_the_word(setting, "none")) return std::nullopt;
   const Section section(setting, {"lasting", "apart"});
   Bursts bursts;
   if (const auto lasting = section.find("lasting")) bursts.lasting = duration_range_of(*lasting);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/config/nemesis_section.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -24,10 +25,6 @@ bool has_file(EventKind kind) {
 
 bool has_place(EventKind kind) {
   return kind == EventKind::line || kind == EventKind::behind || has_file(kind);
-}
-
-std::string_view cure_of(EventKind kind) {
-  return kind == EventKind::line ? "write {line: TEXT}" : "write a number, such as {elected: 1}";
 }
 
 void read_place(const Setting& at, const nemesis::RunSize& size, Event& event) {
@@ -64,7 +61,7 @@ Event event_of(const Setting& setting, const nemesis::RunSize& size) {
     if (kind.value == EventKind::line) {
       event->text = plain_text_of(*given);
     } else {
-      event->count = whole_number_of(*given, 1, most_events, cure_of(kind.value));
+      event->count = whole_number_of(*given, 1, most_events, "write a number, such as {elected: 1}");
     }
   }
   if (!event) refuse(setting, "names no event; write one such as {elected: 1}; `ordeal list faults` names them");
@@ -95,10 +92,6 @@ std::string event_yaml(const Event& event) {
 
 }  // namespace
 
-std::vector<std::string_view> trigger_settings() {
-  return {"when", "hold", "within"};
-}
-
 std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemesis::RunSize& size) {
   const auto when = section.find("when");
   const auto hold = section.find("hold"), within = section.find("within");
@@ -109,12 +102,8 @@ std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemes
     return std::nullopt;
   }
   nemesis::Trigger trigger;
-  if (when->node.kind == YamlNode::Kind::list) {
-    for (const Setting& item : items_of(*when, "[{elected: 1}, {append: 2}]")) {
-      trigger.events.push_back(event_of(item, size));
-    }
-  } else {
-    trigger.events.push_back(event_of(*when, size));
+  for (const Setting& item : one_or_list_of(*when, "[{elected: 1}, {append: 2}]")) {
+    trigger.events.push_back(event_of(item, size));
   }
   if (trigger.events.size() > longest_chain) {
     refuse(*when, fmt::format("holds more than {} events; leave some out", longest_chain));

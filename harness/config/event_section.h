@@ -4,17 +4,11 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "harness/config/nemesis_section.h"
 #include "harness/config/reader.h"
 #include "nemesis/plan/event.h"
 
 namespace ordeal::harness {
-
-// The keys that read_trigger() understands.
-std::vector<std::string_view> trigger_settings();
 
 // nullopt: the fault does not wait for an event. Example: when: [{elected: 1}, {fsync: 3, file: wal, at: leader}]
 std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemesis::RunSize& size);

@@ -142,9 +142,7 @@ FaultSpec read_settings(const std::optional<Setting>& setting, const Setting& en
   const Setting& whole = plain ? entry : *setting;
   Keys keys;
   Spec::describe(keys);
-  keys.names.push_back("lasting");
-  keys.names.push_back("at");
-  for (const std::string_view key : trigger_settings()) keys.names.push_back(key);
+  keys.names.insert(keys.names.end(), {"lasting", "at", "when", "hold", "within"});
   const Section section(plain ? Setting{empty, ""} : *setting, keys.names);
   FaultSpec fault{.what = read_spec<Spec>(section, whole, size)};
   if constexpr (requires { Spec::usual_lasting; }) {
@@ -190,8 +188,7 @@ FaultSpec read_fault(const Setting& setting, const RunSize& size) {
                                 keys.size(), fmt::join(keys, ", ")));
   }
   const Entry& entry = setting.node.entries.front();
-  const Setting settings{entry.value, setting.path + "." + entry.key};
-  if (const auto fault = read_kind(entry.key, settings, setting, size)) return *fault;
+  if (const auto fault = read_kind(entry.key, setting_of(setting, entry), setting, size)) return *fault;
   refuse(entry.place, setting.path,
          fmt::format("unknown kind of fault \"{}\"; {}", quotable(entry.key), suggestion(entry.key, kinds)));
 }

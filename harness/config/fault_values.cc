@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
@@ -33,23 +32,15 @@ Selector named_nodes_of(const Setting& setting, int nodes) {
   return selector;
 }
 
-// The two ends of 2..6; both are 4 of 4.
+// The two ends of a range such as 2..6. A single number is both ends.
 std::pair<std::string, std::string> ends_of(const std::string& text) {
   const std::size_t dots = text.find("..");
   if (dots == std::string::npos) return {text, text};
   return {text.substr(0, dots), text.substr(dots + 2)};
 }
 
-template <typename T>
-std::optional<T> number_in(std::string_view text) {
-  T number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 ClockRate rate_in(const Setting& setting, std::string_view text) {
-  const std::optional<double> rate = number_in<double>(text);
+  const std::optional<double> rate = parse_decimal<double>(text);
   if (!rate || !std::isfinite(*rate) || *rate < least_rate || *rate > most_rate) {
     refuse(setting, fmt::format("{} is no rate of a clock; {}", described(setting), rate_cure));
   }
@@ -70,7 +61,7 @@ void read_value(const Setting& setting, const About& about, int nodes, Selector&
     return;
   }
   const std::vector<nemesis::Node> all = node_names(nodes);
-  if (std::find(all.begin(), all.end(), setting.node.text) != all.end()) {
+  if (std::ranges::find(all, setting.node.text) != all.end()) {
     refuse(setting, fmt::format("{} is a node; write a list of nodes: [{}]", described(setting), setting.node.text));
   }
   value = {};
@@ -114,7 +105,7 @@ void read_value(const Setting& setting, const About& about, int, DurationRange& 
 
 void read_value(const Setting& setting, const About& about, int, Range<int>& value) {
   const auto [first, last] = ends_of(text_of(setting));
-  const std::optional<int> least = number_in<int>(first), most = number_in<int>(last);
+  const std::optional<int> least = parse_decimal<int>(first), most = parse_decimal<int>(last);
   const std::string cure = fmt::format("write one from {} to {}, or a range such as 2..6", about.least, about.most);
   if (!least || !most) refuse(setting, fmt::format("{} is no {}; {}", described(setting), about.noun, cure));
   if (*least < about.least || *most > about.most || *least > *most) {

@@ -1,10 +1,8 @@
-#include "harness/config/hosts.h"
-
-#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/config/config_error.h"
+#include "harness/config/plan.h"
 
 namespace ordeal::harness {
 namespace {

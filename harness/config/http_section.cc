@@ -68,10 +68,6 @@ std::string pointer_of(const Setting& setting) {
   return pointer;
 }
 
-bool is_yes(const Setting& setting) {
-  return truth_of(setting, "answer");
-}
-
 AnswerPattern pattern_of(const Setting& setting, const Names& allowed) {
   const Section section(setting, {"is", "status", "text", "field", "equals", "there", "error"});
   AnswerPattern pattern;
@@ -85,7 +81,7 @@ AnswerPattern pattern_of(const Setting& setting, const Names& allowed) {
   if (const auto field = section.find("field")) {
     pattern.field = pointer_of(*field);
     if (equals) pattern.equals = text_of(*equals);
-    if (there) pattern.there = is_yes(*there);
+    if (there) pattern.there = truth_of(*there, "answer");
     if (equals.has_value() == there.has_value()) {
       refuse(*field, "needs either equals: what it holds, or there: true or false");
     }
@@ -115,13 +111,9 @@ std::vector<AnswerPattern> patterns_of(const Setting& setting, const Names& allo
 
 std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setting, const Names& allowed,
                                                             std::set<std::string>& used) {
-  if (setting.node.kind != YamlNode::Kind::map || setting.node.entries.empty()) {
-    refuse(setting,
-           fmt::format("{} is no map; write names and values, such as Content-Type: text/plain", described(setting)));
-  }
   std::vector<std::pair<std::string, std::string>> headers;
-  for (const Entry& entry : setting.node.entries) {
-    headers.emplace_back(entry.key, template_of({entry.value, setting.path + "." + entry.key}, allowed, used));
+  for (const Entry& entry : entries_of(setting, "write names and values, such as Content-Type: text/plain")) {
+    headers.emplace_back(entry.key, template_of(setting_of(setting, entry), allowed, used));
   }
   return headers;
 }

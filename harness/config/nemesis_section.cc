@@ -20,11 +20,10 @@ constexpr std::int64_t most_faults = 1'000'000;  // in one schedule, which is ke
 
 std::vector<FaultSpec> faults_of(const Setting& setting, const RunSize& size) {
   std::vector<FaultSpec> faults;
-  // An empty list turns the nemesis off.
-  if (setting.node.kind == YamlNode::Kind::list && setting.node.items.empty()) return faults;
-  for (const Setting& item : items_of(setting, "[{kill: {targets: [leader]}}]")) {
+  for (const Setting& item : items_or_none_of(setting, "[{kill: {targets: [leader]}}]")) {
     faults.push_back(read_fault(item, size));
   }
+  if (faults.empty()) return faults;  // which turns the nemesis off
   NemesisSpec spec;
   spec.faults = faults;
   if (nemesis::feasible(spec, node_names(size.nodes)).faults.empty()) {
@@ -36,7 +35,7 @@ std::vector<FaultSpec> faults_of(const Setting& setting, const RunSize& size) {
 
 // nullopt for `none`.
 std::optional<nemesis::Episodes> episodes_of(const Setting& setting) {
-  if (setting.node.kind == YamlNode::Kind::scalar && setting.node.text == "none") return std::nullopt;
+  if (is_the_word(setting, "none")) return std::nullopt;
   constexpr nemesis::About number{.name = "faults", .noun = "number of faults", .most = 1000};
   const Section section(setting, {"faults", "apart", "calm"});
   nemesis::Episodes episodes;
@@ -72,8 +71,7 @@ NemesisSpec read_nemesis(const Setting& setting, const RunSize& size) {
   const std::optional<Setting> lasting = section.find("lasting");
   NemesisSpec spec;
   const std::optional<Setting> faults = section.find("faults");
-  spec.swarm = faults && faults->node.kind == YamlNode::Kind::scalar && faults->node.text == "swarm";
-  if (spec.swarm) return swarm_of(section);
+  if (faults && is_the_word(*faults, "swarm")) return swarm_of(section);
   if (interval) spec.interval = duration_of(*interval);
   if (lasting) spec.lasting = duration_range_of(*lasting);
   if (const auto at_once = section.find("at-once")) {
@@ -87,7 +85,7 @@ NemesisSpec read_nemesis(const Setting& setting, const RunSize& size) {
   }
   if (faults) spec.faults = faults_of(*faults, size);
   const auto inherits = [](const FaultSpec& fault) { return !fault.lasting.has_value(); };
-  if (std::any_of(spec.faults.begin(), spec.faults.end(), inherits)) {
+  if (std::ranges::any_of(spec.faults, inherits)) {
     refuse_too_long(lasting ? *lasting : Setting{setting.node, "nemesis.lasting"}, spec.lasting, duration);
   }
   if (spec.episodes && duration / spec.episodes->calm.least > most_faults / spec.episodes->faults.most) {
@@ -122,7 +120,7 @@ std::vector<nemesis::Node> node_names(int nodes) {
 nemesis::Node node_of(const Setting& setting, int nodes) {
   const std::string name = text_of(setting);
   const std::vector<nemesis::Node> all = node_names(nodes);
-  if (std::find(all.begin(), all.end(), name) == all.end()) {
+  if (std::ranges::find(all, name) == all.end()) {
     const std::string range = nodes == 1 ? "the only one is n1" : fmt::format("they are n1 to n{}", nodes);
     refuse(setting, fmt::format("{} is none of the nodes; {}", described(setting), range));
   }

@@ -98,12 +98,13 @@ void draw_read_mode(const Target& target, nemesis::Draw& draw, workloads::Worklo
 
 void draw_workload(Plan& plan, const Target& target) {
   nemesis::Draw draw(*plan.seed ^ workload_stream);
-  const std::string stands_for_its_own = workloads::own_checks_of(plan.workload).front();
+  // In `checks`, the check of the default workload stands for those of the workload that is drawn.
+  const std::string placeholder = workloads::own_checks_of(plan.workload).front();
   const std::vector<workloads::WorkloadSpec> possible = possible_workloads(plan, target, draw);
   if (!possible.empty()) plan.workload = possible[draw.below(possible.size())];
   draw_read_mode(target, draw, plan.workload);
   if (plan.rate <= 0) plan.rate = rates[draw.below(rates.size())];
-  if (std::erase(plan.checks, stands_for_its_own) > 0) {
+  if (std::erase(plan.checks, placeholder) > 0) {
     const std::vector<std::string> own = workloads::own_checks_of(plan.workload);
     plan.checks.insert(plan.checks.begin(), own.begin(), own.end());
   }

@@ -1,10 +1,12 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
+#include <span>
 
 #include "harness/config/document.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
@@ -15,9 +17,7 @@ struct Path {
   std::vector<std::string> segments;
 
   std::string first(std::size_t count) const {
-    std::string text;
-    for (std::size_t i = 0; i < count; ++i) text += (i == 0 ? "" : ".") + segments[i];
-    return quotable(text);
+    return quotable(fmt::to_string(fmt::join(std::span(segments).first(count), ".")));
   }
 };
 
@@ -35,14 +35,13 @@ Path split(std::string_view text, const Place& place) {
 
 YamlNode& item(YamlNode& list, const Path& path, std::size_t depth, const Place& place) {
   const std::string& segment = path.segments[depth];
-  std::size_t index = 0;
-  const auto [end, error] = std::from_chars(segment.data(), segment.data() + segment.size(), index);
-  if (error != std::errc() || end != segment.data() + segment.size() || index >= list.items.size()) {
+  const std::optional<std::size_t> index = parse_decimal<std::size_t>(segment);
+  if (!index || *index >= list.items.size()) {
     const std::string right = list.items.empty() ? "the list is empty, set it as a whole"
                                                  : fmt::format("write a number from 0 to {}", list.items.size() - 1);
     refuse(place, path.first(depth), fmt::format("is a list without an item \"{}\"; {}", quotable(segment), right));
   }
-  return list.items[index];
+  return list.items[*index];
 }
 
 // The value at the next segment of the path; created if it does not exist.

@@ -4,9 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/config/config_error.h"
 #include "harness/config/fault_values.h"
-#include "harness/config/hosts.h"
 #include "harness/config/input_file.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/config/plain_text.h"
@@ -17,8 +15,6 @@
 
 namespace ordeal::harness {
 namespace {
-
-using Node = YamlNode;
 
 constexpr std::int64_t most_nodes = 250;  // the sandbox has one address block of 254
 constexpr std::int64_t most_clients = 10'000;
@@ -40,6 +36,26 @@ std::string name_of(const Setting& setting) {
   return name;
 }
 
+// Accepts [user@a, b, "ssh://c:2222"]: any destinations of ssh, each only once.
+std::vector<std::string> hosts_of(const Setting& setting) {
+  if (setting.node.kind == YamlNode::Kind::null) return {};
+  constexpr std::string_view allowed =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@:/%[]+";  // nothing that is special to a shell
+  std::vector<std::string> hosts;
+  for (const Setting& item : items_or_none_of(setting, "[user@a, user@b, user@c]")) {
+    const std::string host = text_of(item);
+    if (host.front() == '-' || host.find_first_not_of(allowed) != std::string::npos) {
+      refuse(item,
+             fmt::format("{} is no destination of ssh; write user@host, or a Host of ~/.ssh/config", described(item)));
+    }
+    if (std::ranges::find(hosts, host) != hosts.end()) {
+      refuse(item, fmt::format("\"{}\" is named twice; a host runs one node", host));
+    }
+    hosts.push_back(host);
+  }
+  return hosts;
+}
+
 // Accepts 5, or 3..5.
 void read_nodes(const Setting& setting, Plan& plan) {
   if (setting.node.text.find("..") == std::string::npos) {
@@ -54,7 +70,7 @@ void read_nodes(const Setting& setting, Plan& plan) {
 
 void read_nodes_and_spares(const Section& section, Plan& plan) {
   const auto hosts = section.find("hosts"), nodes = section.find("nodes"), spares = section.find("spares");
-  if (hosts) plan.hosts = read_hosts(*hosts);
+  if (hosts) plan.hosts = hosts_of(*hosts);
   if (nodes) read_nodes(*nodes, plan);
   const int count = static_cast<int>(plan.hosts.size());
   const bool by_hosts = count > 0 && !nodes;
@@ -77,7 +93,7 @@ std::vector<std::string> checks_of(const Setting& setting, const std::vector<std
   std::vector<std::string> checks;
   for (const Setting& item : items_of(setting, "[linearizable, liveness]")) {
     const std::string check = one_of(item, "check", {known.begin(), known.end()});
-    if (std::find(checks.begin(), checks.end(), check) != checks.end()) {
+    if (std::ranges::find(checks, check) != checks.end()) {
       refuse(item, fmt::format("\"{}\" is named twice; leave one of them out", check));
     }
     checks.push_back(check);
@@ -135,8 +151,7 @@ void read_load(const Section& section, Plan& plan) {
   if (const auto timeout = section.find("timeout")) plan.timeout = duration_range_of(*timeout);
   const auto pin = section.find("pin");
   // null or an empty text: the clients are spread over all nodes.
-  const bool spread = !pin || pin->node.kind == YamlNode::Kind::null ||
-                      (pin->node.kind == YamlNode::Kind::scalar && pin->node.text.empty());
+  const bool spread = !pin || pin->node.kind == YamlNode::Kind::null || is_the_word(*pin, "");
   if (!spread) plan.pin = node_of(*pin, plan.nodes);
   if (const auto workload = section.find("workload")) {
     plan.any_workload = is_any_workload(*workload);
@@ -149,9 +164,7 @@ std::map<std::string, std::string> knobs_of(const Setting& setting) {
   if (setting.node.kind == YamlNode::Kind::null) return knobs;
   if (setting.node.kind != YamlNode::Kind::map)
     refuse(setting, "is no map; write knobs of the target, such as {snapshots: often}");
-  for (const Entry& entry : setting.node.entries) {
-    knobs[entry.key] = text_of({entry.value, setting.path + "." + entry.key});
-  }
+  for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
   return knobs;
 }
 

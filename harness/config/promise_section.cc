@@ -26,8 +26,7 @@ std::vector<std::string> promises_of(const Setting& setting) {
   for (const std::string_view model : checker::consistency_names()) known.push_back(model);
   if (setting.node.kind == YamlNode::Kind::scalar) return {one_of(setting, "promise", known)};
   std::vector<std::string> promises;
-  if (setting.node.kind == YamlNode::Kind::list && setting.node.items.empty()) return promises;
-  for (const Setting& item : items_of(setting, "sequential, or [read-your-writes, monotonic-reads]")) {
+  for (const Setting& item : items_or_none_of(setting, "sequential, or [read-your-writes, monotonic-reads]")) {
     const std::string promise = one_of(item, "promise", known);
     if (std::ranges::find(promises, promise) != promises.end()) {
       refuse(item, fmt::format("\"{}\" is named twice; leave one of them out", promise));

@@ -26,7 +26,7 @@ PromisesByRead promises_by_read_of(const Setting& setting);
 // Why this promise says nothing about the plan's workload, with the cure; empty: it does.
 std::string why_meaningless(const std::string& promise, const Plan& plan);
 
-// What is promised of the plan's workload where that is less than the most.
+// What is promised of the plan's workload, if that is weaker than the strongest model.
 struct Promised {
   std::vector<std::string> registers{};  // empty: linearizable, or the workload has none
   std::string transactions{};            // empty: strict-serializable, or the workload has none

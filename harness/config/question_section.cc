@@ -4,7 +4,6 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
 #include "harness/config/plain_text.h"
@@ -29,27 +28,25 @@ std::string address_of(const Setting& setting, const Allowed& allowed) {
   return address;
 }
 
-// Refuses keys that belong to another way of asking.
-void refuse_keys_of_others(const Section& section, Question::Way way) {
-  struct Owned {
-    std::string_view key;
-    Question::Way owner;
-    std::string_view of;
-  };
-  using enum Question::Way;
-  for (const Owned& one : std::initializer_list<Owned>{{"http", http, "http"},
-                                                       {"method", http, "http"},
-                                                       {"body", http, "http"},
-                                                       {"status", http, "http"},
-                                                       {"tcp", tcp, "tcp"},
-                                                       {"send", tcp, "tcp"},
-                                                       {"command", command, "command"}}) {
-    const auto found = section.find(one.key);
-    if (!found || one.owner == way) continue;
-    const std::string_view instead = way == http ? "http" : way == tcp ? "tcp" : "command";
-    refuse(*found, one.key == one.of
-                       ? fmt::format("asks a second time, beside {}; leave one of them out", instead)
-                       : fmt::format("belongs to {}, and this asks by {}; leave it out", one.of, instead));
+std::string url_of(const Setting& setting, const Allowed& allowed) {
+  std::string url = template_of(setting, allowed);
+  if (!url.starts_with("http://") || url.size() == std::string_view("http://").size()) {
+    refuse(setting,
+           fmt::format("{} is not an HTTP address; write one such as http://${{ip}}:8100/status", described(setting)));
+  }
+  return url;
+}
+
+// `way` is http, tcp or command. Refuses keys that belong to one of the other two.
+void refuse_keys_of_others(const Section& section, std::string_view way) {
+  constexpr std::pair<std::string_view, std::string_view> owners[] = {
+      {"http", "http"}, {"method", "http"}, {"body", "http"},      {"status", "http"},
+      {"tcp", "tcp"},   {"send", "tcp"},    {"command", "command"}};
+  for (const auto& [key, owner] : owners) {
+    const auto found = section.find(key);
+    if (!found || owner == way) continue;
+    refuse(*found, key == owner ? fmt::format("asks a second time, beside {}; leave one of them out", way)
+                                : fmt::format("belongs to {}, and this asks by {}; leave it out", owner, way));
   }
 }
 
@@ -60,14 +57,19 @@ Question question_of(const Section& section, std::string_view missing, std::stri
     question.way = Question::Way::tcp;
     question.address = address_of(*tcp, allowed);
     if (const auto send = section.find("send")) question.send = template_of(*send, allowed);
+    refuse_keys_of_others(section, "tcp");
   } else if (const auto command = section.find("command")) {
     question.way = Question::Way::command;
     question.command = words_of(*command, "[sh, -c, \"...\"]", allowed);
+    refuse_keys_of_others(section, "command");
   } else {
-    section.require("http", missing);
-    question.request = request_of(section, default_method, allowed);
+    question.request.url = url_of(section.require("http", missing), allowed);
+    const auto method = section.find("method");
+    question.request.method =
+        method ? one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"}) : std::string(default_method);
+    if (const auto body = section.find("body")) question.request.body = template_of(*body, allowed);
+    refuse_keys_of_others(section, "http");
   }
-  refuse_keys_of_others(section, question.way);
   return question;
 }
 
@@ -76,6 +78,14 @@ void require_pattern(const Setting& setting, const std::string& pattern) {
   if (compiled.ok()) return;
   refuse(setting, fmt::format("{} is no regular expression: {}; mend it, or escape its signs with a backslash",
                               described(setting), quotable(compiled.error())));
+}
+
+// A regular expression that may contain the node's variables.
+std::string pattern_of(const Setting& setting) {
+  const std::string pattern = template_of(setting, of_node);
+  const NodeVariables example{.node = "n1", .id = 1, .ip = "10.77.0.1", .data = "/d", .members = "m", .binary = "b"};
+  require_pattern(setting, substitute(pattern, example));
+  return pattern;
 }
 
 int status_of(const Section& section, int otherwise) {
@@ -92,10 +102,10 @@ SetupStep step_of(const Setting& setting) {
   const Section section(setting, with_question_keys({"when", "at", "status", "matches", "within"}));
   SetupStep step;
   if (const auto when = section.find("when")) {
-    const std::string word = one_of(*when, "moment", {"before-start", "first-ready", "all-ready"});
-    step.when = word == "before-start"  ? SetupStep::When::before_start
-                : word == "first-ready" ? SetupStep::When::first_ready
-                                        : SetupStep::When::all_ready;
+    using When = SetupStep::When;
+    step.when = choice_of<When>(
+        *when, "moment",
+        {{"before-start", When::before_start}, {"first-ready", When::first_ready}, {"all-ready", When::all_ready}});
   }
   const bool before_start = step.when == SetupStep::When::before_start;
   step.at_each = before_start;
@@ -144,32 +154,6 @@ Question question_about_member(const Section& section, std::string_view default_
 ChangeRequest change_request_of(const Setting& setting) {
   const Section section(setting, with_question_keys({"matches"}));
   return {.question = question_about_member(section, "POST"), .matches = matches_of(section)};
-}
-
-std::string url_of(const Setting& setting, const Allowed& allowed) {
-  std::string url = template_of(setting, allowed);
-  if (!url.starts_with("http://") || url.size() == std::string_view("http://").size()) {
-    refuse(setting,
-           fmt::format("{} is not an HTTP address; write one such as http://${{ip}}:8100/status", described(setting)));
-  }
-  return url;
-}
-
-RequestTemplate request_of(const Section& section, std::string_view default_method, const Allowed& allowed) {
-  RequestTemplate request{.method = std::string(default_method), .url = {}};
-  request.url = url_of(section.require("http", "write the address to which it is sent, of the leader ${ip}"), allowed);
-  if (const auto method = section.find("method")) {
-    request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
-  }
-  if (const auto body = section.find("body")) request.body = template_of(*body, allowed);
-  return request;
-}
-
-std::string pattern_of(const Setting& setting) {
-  const std::string pattern = template_of(setting, of_node);
-  const NodeVariables example{.node = "n1", .id = 1, .ip = "10.77.0.1", .data = "/d", .members = "m", .binary = "b"};
-  require_pattern(setting, substitute(pattern, example));
-  return pattern;
 }
 
 std::string line_pattern_of(const Setting& setting) {
@@ -231,20 +215,14 @@ std::vector<SetupStep> setup_of(const Setting& setting) {
 }
 
 std::vector<NodeFile> files_of(const Setting& setting) {
-  if (setting.node.kind != YamlNode::Kind::map || setting.node.entries.empty()) {
-    refuse(setting, fmt::format("{} is no map; write paths and contents, such as \"${{data}}/myid\": \"${{id}}\"",
-                                described(setting)));
-  }
   std::vector<NodeFile> files;
-  for (const Entry& entry : setting.node.entries) {
+  for (const Entry& entry : entries_of(setting, R"(write paths and contents, such as "${data}/myid": "${id}")")) {
     const Setting value{entry.value, setting.path + "." + quotable(entry.key)};
     NodeFile file{.path = file_path_of(entry, value.path), .text = {}};
     if (entry.value.kind == YamlNode::Kind::map) {
       const Section section(value, {"text", "each-start"});
       file.text = template_of(section.require("text", "write what the file holds"), of_node);
-      if (const auto each = section.find("each-start")) {
-        file.each_start = truth_of(*each, "answer");
-      }
+      if (const auto each = section.find("each-start")) file.each_start = truth_of(*each, "answer");
     } else {
       file.text = template_of(value, of_node);
     }
@@ -256,11 +234,8 @@ std::vector<NodeFile> files_of(const Setting& setting) {
 VersionProbe version_of(const Setting& setting) {
   const Section section(setting, {"command", "pattern", "at-least"});
   VersionProbe version;
-  for (const Setting& item :
-       items_of(section.require("command", "write how it tells its version"), "[\"${binary}\", --version]")) {
-    static const Allowed of_program{{"binary"}, false};
-    version.command.push_back(template_of(item, of_program));
-  }
+  version.command = words_of(section.require("command", "write how it tells its version"), "[\"${binary}\", --version]",
+                             Allowed{.names = {"binary"}});
   const Setting pattern = section.require("pattern", "write where in its answer the version is: \"version (\\\\S+)\"");
   version.pattern = pattern_of(pattern);
   if (re2::RE2(version.pattern, re2::RE2::Quiet).NumberOfCapturingGroups() < 1) {

@@ -12,19 +12,13 @@
 
 namespace ordeal::harness {
 
-// Reads the keys http, method and body.
-RequestTemplate request_of(const Section& section, std::string_view default_method, const Allowed& allowed);
-
-// The same, or an exchange by TCP or a command, about a member. A section with one has these keys: http, method, body,
-// tcp, send, command.
+// Reads a request by HTTP, an exchange by TCP or a command, about a member. A section with one has these keys: http,
+// method, body, tcp, send, command.
 Question question_about_member(const Section& section, std::string_view default_method);
 // Reads such a question, and `matches`.
 ChangeRequest change_request_of(const Setting& setting);
 
-std::string url_of(const Setting& setting, const Allowed& allowed);
-
-// These read a regular expression of RE2. In the first one it may contain the node's variables.
-std::string pattern_of(const Setting& setting);
+// These read a regular expression of RE2, without variables.
 std::string line_pattern_of(const Setting& setting);
 std::string pattern_with_group_of(const Setting& setting);  // must have a group, which is what is looked for
 

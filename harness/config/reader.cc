@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cmath>
 #include <limits>
 
@@ -20,48 +19,40 @@ using std::chrono::nanoseconds;
 constexpr nanoseconds longest = std::chrono::hours(24 * 365);
 constexpr std::string_view duration_examples = "200ms, 60s or 1m30s";
 
-// The text of a scalar. Otherwise throws "... is not" followed by `expected` and `cure`.
+[[noreturn]] void refuse_as_not(const Setting& setting, std::string_view expected, std::string_view cure) {
+  refuse(setting, fmt::format("{} is not {}; {}", described(setting), expected, cure));
+}
+
+[[noreturn]] void refuse_unknown(const Setting& setting, std::string_view kind,
+                                 const std::vector<std::string_view>& known) {
+  refuse(setting, fmt::format("unknown {} {}; {}", kind, described(setting), suggestion(setting.node.text, known)));
+}
+
 const std::string& scalar_of(const Setting& setting, std::string_view expected, std::string_view cure) {
-  if (setting.node.kind != YamlNode::Kind::scalar) {
-    refuse(setting, fmt::format("{} is not {}; {}", described(setting), expected, cure));
-  }
+  if (setting.node.kind != YamlNode::Kind::scalar) refuse_as_not(setting, expected, cure);
   return setting.node.text;
 }
 
 // Accepts only digits, without leading zeros, since YAML 1.1 would read those as octal.
 template <typename T>
 std::optional<T> whole(std::string_view text) {
-  T number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   const std::string_view digits = text.starts_with('-') ? text.substr(1) : text;
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   if (digits.size() > 1 && digits.front() == '0') return std::nullopt;
-  return number;
-}
-
-[[noreturn]] void refuse_number(const Setting& setting, std::string_view expected, std::string_view cure) {
-  refuse(setting, fmt::format("{} is not {}; {}", described(setting), expected, cure));
+  return parse_decimal<T>(text);
 }
 
 nanoseconds duration_in(const Setting& setting, std::string_view text) {
-  const std::string shown = quotable(text);
+  const auto refuse_since = [&](std::string_view mistake) {
+    refuse(setting, fmt::format("\"{}\" {}; write a duration such as {}", quotable(text), mistake, duration_examples));
+  };
   const std::optional<nanoseconds> duration = parse_duration(text);
-  const bool number = !text.empty() && text.find_first_not_of("0123456789.") == std::string_view::npos;
-  if (!duration && number) {
-    refuse(setting, fmt::format("\"{}\" has no unit; write a duration such as {}", shown, duration_examples));
-  }
-  if (!duration && text.starts_with('-') && parse_duration(text.substr(1))) {
-    refuse(setting, fmt::format("\"{}\" is negative; write a duration such as {}", shown, duration_examples));
-  }
   if (!duration) {
-    refuse(setting, fmt::format("\"{}\" is not a duration; write one such as {}", shown, duration_examples));
+    if (!text.empty() && text.find_first_not_of("0123456789.") == std::string_view::npos) refuse_since("has no unit");
+    if (text.starts_with('-') && parse_duration(text.substr(1))) refuse_since("is negative");
+    refuse(setting, fmt::format("\"{}\" is not a duration; write one such as {}", quotable(text), duration_examples));
   }
-  if (*duration == nanoseconds(0)) {
-    refuse(setting, fmt::format("\"{}\" is no time at all; write a duration such as {}", shown, duration_examples));
-  }
-  if (*duration > longest) {
-    refuse(setting, fmt::format("\"{}\" is longer than a year; write a duration such as {}", shown, duration_examples));
-  }
+  if (*duration == nanoseconds(0)) refuse_since("is no time at all");
+  if (*duration > longest) refuse_since("is longer than a year");
   return *duration;
 }
 
@@ -85,23 +76,26 @@ std::string described(const Setting& setting) {
   return "";
 }
 
-Section::Section(Setting setting, std::vector<std::string_view> known)
-    : setting_(std::move(setting)), known_(std::move(known)) {
+bool is_the_word(const Setting& setting, std::string_view word) {
+  return setting.node.kind == YamlNode::Kind::scalar && setting.node.text == word;
+}
+
+Section::Section(Setting setting, const std::vector<std::string_view>& known) : setting_(std::move(setting)) {
   if (setting_.node.kind != YamlNode::Kind::map) {
     refuse(setting_,
-           fmt::format("{} is not a map; write keys and values, such as {}: ...", described(setting_), known_.front()));
+           fmt::format("{} is not a map; write keys and values, such as {}: ...", described(setting_), known.front()));
   }
   for (const Entry& entry : setting_.node.entries) {
-    if (std::find(known_.begin(), known_.end(), entry.key) != known_.end()) continue;
+    if (std::ranges::find(known, entry.key) != known.end()) continue;
     refuse(entry.place, path_of(quotable(entry.key)),
-           fmt::format("is an unknown key; {}", suggestion(entry.key, known_)));
+           fmt::format("is an unknown key; {}", suggestion(entry.key, known)));
   }
 }
 
 std::optional<Setting> Section::find(std::string_view key) const {
   const YamlNode* node = harness::find(setting_.node, key);
   if (node == nullptr) return std::nullopt;
-  return std::optional<Setting>(Setting{*node, path_of(key)});
+  return Setting{*node, path_of(key)};
 }
 
 Setting Section::require(std::string_view key, std::string_view what) const {
@@ -123,7 +117,7 @@ std::string text_of(const Setting& setting) {
 std::int64_t whole_number_of(const Setting& setting, std::int64_t least, std::int64_t most, std::string_view why_most) {
   const std::string cure = fmt::format("write one from {} to {}", least, most);
   const std::optional<std::int64_t> number = whole<std::int64_t>(scalar_of(setting, "a whole number", cure));
-  if (!number) refuse_number(setting, "a whole number", cure);
+  if (!number) refuse_as_not(setting, "a whole number", cure);
   if (*number < least || *number > most) {
     const bool explain = *number > most && !why_most.empty();
     refuse(setting,
@@ -135,19 +129,17 @@ std::int64_t whole_number_of(const Setting& setting, std::int64_t least, std::in
 std::uint64_t seed_of(const Setting& setting) {
   const std::string cure = fmt::format("write one from 0 to {}", std::numeric_limits<std::uint64_t>::max());
   const std::optional<std::uint64_t> seed = whole<std::uint64_t>(scalar_of(setting, "a seed", cure));
-  if (!seed) refuse_number(setting, "a seed", cure);
+  if (!seed) refuse_as_not(setting, "a seed", cure);
   return *seed;
 }
 
 double rate_of(const Setting& setting) {
   constexpr std::string_view cure = "write one such as 2000, or 0 for as fast as answers come";
   const std::string& text = scalar_of(setting, "a number", cure);
-  double rate = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), rate);
-  const bool whole_text = error == std::errc() && end == text.data() + text.size();
-  if (!whole_text || !std::isfinite(rate)) refuse_number(setting, "a number", cure);
-  if (std::signbit(rate)) refuse(setting, fmt::format("{} is negative; {}", text, cure));
-  return rate;
+  const std::optional<double> rate = parse_decimal<double>(text);
+  if (!rate || !std::isfinite(*rate)) refuse_as_not(setting, "a number", cure);
+  if (std::signbit(*rate)) refuse(setting, fmt::format("{} is negative; {}", text, cure));
+  return *rate;
 }
 
 nanoseconds duration_of(const Setting& setting) {
@@ -173,7 +165,7 @@ nemesis::DurationRange duration_range_of(const Setting& setting) {
 std::uint64_t size_of(const Setting& setting) {
   constexpr std::string_view cure = "write one such as 512MiB or 4GiB";
   const std::optional<std::uint64_t> size = parse_size(scalar_of(setting, "a size", cure));
-  if (!size) refuse(setting, fmt::format("{} is not a size; {}", described(setting), cure));
+  if (!size) refuse_as_not(setting, "a size", cure);
   if (*size == 0) refuse(setting, fmt::format("{} is no memory at all; {}", described(setting), cure));
   return *size;
 }
@@ -190,12 +182,8 @@ bool truth_of(const Setting& setting, std::string_view kind) {
 
 std::string one_of(const Setting& setting, std::string_view kind, const std::vector<std::string_view>& known) {
   const std::string& text = scalar_of(setting, fmt::format("a {}", kind), suggestion("", known));
-  if (std::find(known.begin(), known.end(), text) == known.end()) refuse_unknown(setting, kind, known);
+  if (std::ranges::find(known, text) == known.end()) refuse_unknown(setting, kind, known);
   return text;
-}
-
-void refuse_unknown(const Setting& setting, std::string_view kind, const std::vector<std::string_view>& known) {
-  refuse(setting, fmt::format("unknown {} {}; {}", kind, described(setting), suggestion(setting.node.text, known)));
 }
 
 std::vector<Setting> items_of(const Setting& setting, std::string_view example) {
@@ -208,6 +196,27 @@ std::vector<Setting> items_of(const Setting& setting, std::string_view example) 
     items.push_back({item, fmt::format("{}[{}]", setting.path, items.size())});
   }
   return items;
+}
+
+std::vector<Setting> items_or_none_of(const Setting& setting, std::string_view example) {
+  if (setting.node.kind == YamlNode::Kind::list && setting.node.items.empty()) return {};
+  return items_of(setting, example);
+}
+
+std::vector<Setting> one_or_list_of(const Setting& setting, std::string_view example) {
+  if (setting.node.kind != YamlNode::Kind::list) return {setting};
+  return items_of(setting, example);
+}
+
+const std::vector<Entry>& entries_of(const Setting& map, std::string_view cure) {
+  if (map.node.kind != YamlNode::Kind::map || map.node.entries.empty()) {
+    refuse(map, fmt::format("{} is no map; {}", described(map), cure));
+  }
+  return map.node.entries;
+}
+
+Setting setting_of(const Setting& map, const Entry& entry) {
+  return {entry.value, map.path + "." + entry.key};
 }
 
 }  // namespace ordeal::harness

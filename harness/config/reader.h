@@ -3,11 +3,14 @@
 
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/config/document.h"
@@ -23,14 +26,16 @@ struct Setting {
 
 [[noreturn]] void refuse(const Setting& setting, const std::string& what);
 
-// Describes the value for a message: "the list", "nothing", "\"abc\"".
+// Describes the value for a message: "a list", "nothing", "\"abc\"".
 std::string described(const Setting& setting);
+
+bool is_the_word(const Setting& setting, std::string_view word);
 
 // A map in which only known keys are allowed.
 class Section {
  public:
   // Throws if the setting is no map, or has a key that is not in `known`.
-  Section(Setting setting, std::vector<std::string_view> known);
+  Section(Setting setting, const std::vector<std::string_view>& known);
 
   std::optional<Setting> find(std::string_view key) const;
   // Throws if the key is missing: "is missing; " followed by `what`.
@@ -40,7 +45,6 @@ class Section {
   std::string path_of(std::string_view key) const;
 
   Setting setting_;
-  std::vector<std::string_view> known_;
 };
 
 std::string text_of(const Setting& setting);  // not empty
@@ -56,10 +60,23 @@ bool truth_of(const Setting& setting, std::string_view kind);      // also accep
 
 // Accepts one of `known`; `kind` names them in messages: "read mode".
 std::string one_of(const Setting& setting, std::string_view kind, const std::vector<std::string_view>& known);
-[[noreturn]] void refuse_unknown(const Setting& setting, std::string_view kind,
-                                 const std::vector<std::string_view>& known);
+// The same for words that stand for values.
+template <typename T>
+T choice_of(const Setting& setting, std::string_view kind,
+            std::initializer_list<std::pair<std::string_view, T>> choices) {
+  std::vector<std::string_view> words;
+  for (const auto& choice : choices) words.push_back(choice.first);
+  const std::string word = one_of(setting, kind, words);
+  return std::ranges::find(choices, word, &std::pair<std::string_view, T>::first)->second;
+}
 
 // The items of a list, which must not be empty; `example` shows a valid one: "[one, leader]".
 std::vector<Setting> items_of(const Setting& setting, std::string_view example);
+std::vector<Setting> items_or_none_of(const Setting& setting, std::string_view example);  // the list may be empty
+std::vector<Setting> one_or_list_of(const Setting& setting, std::string_view example);    // `a` stands for [a]
+
+// The entries of a map with keys of the user's choice, which must not be empty; `cure` says what to write.
+const std::vector<Entry>& entries_of(const Setting& map, std::string_view cure);
+Setting setting_of(const Setting& map, const Entry& entry);
 
 }  // namespace ordeal::harness

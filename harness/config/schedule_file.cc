@@ -21,7 +21,7 @@ class Line {
  public:
   Line(std::string_view text, std::string place) : place_(std::move(place)) {
     json::error_code error;
-    const json::value value = json::parse(json::string_view(text.data(), text.size()), error);
+    const json::value value = json::parse(text, error);
     if (error) throw ConfigError(fmt::format("{}: is no JSON: {}; write one object a line", place_, error.message()));
     if (!value.is_object()) refuse("the line", "is no object; write {\"id\":1,...}");
     object_ = value.as_object();
@@ -32,13 +32,13 @@ class Line {
   }
 
   const json::value& field(std::string_view name) const {
-    const json::value* value = object_.if_contains(json::string_view(name.data(), name.size()));
+    const json::value* value = object_.if_contains(name);
     if (value == nullptr) refuse(name, "is missing; a schedule is written by ordeal run");
     known_.emplace(name);
     return *value;
   }
 
-  bool has(std::string_view name) const { return object_.contains(json::string_view(name.data(), name.size())); }
+  bool has(std::string_view name) const { return object_.contains(name); }
 
   std::uint64_t number(std::string_view name) const {
     const json::value& value = field(name);
@@ -48,6 +48,10 @@ class Line {
       refuse(name, "is not a whole number that is not negative; write one");
     }
     return number;
+  }
+
+  std::chrono::nanoseconds time(std::string_view name) const {
+    return std::chrono::nanoseconds(static_cast<std::int64_t>(number(name)));
   }
 
   std::string text(std::string_view name) const { return text(name, field(name)); }
@@ -208,8 +212,7 @@ nemesis::Event event_of(const Line& line) {
 
 std::optional<nemesis::Trigger> trigger_of(const Line& line) {
   if (!line.has("when")) return std::nullopt;
-  nemesis::Trigger trigger{.hold = std::chrono::nanoseconds(static_cast<std::int64_t>(line.number("hold"))),
-                           .within = std::chrono::nanoseconds(static_cast<std::int64_t>(line.number("within")))};
+  nemesis::Trigger trigger{.hold = line.time("hold"), .within = line.time("within")};
   for (const Line& event : line.objects("when")) trigger.events.push_back(event_of(event));
   if (trigger.events.empty()) line.refuse("when", "is empty; leave it out, with hold and within");
   return trigger;
@@ -247,12 +250,9 @@ std::optional<nemesis::Aim> aim_of(const Line& line, std::uint64_t draw) {
 }
 
 nemesis::ScheduledFault scheduled_fault(const Line& line) {
-  const auto time = [&](std::string_view name) {
-    return std::chrono::nanoseconds(static_cast<std::int64_t>(line.number(name)));
-  };
   nemesis::ScheduledFault fault{.id = line.number("id"),
-                                .at = time("at"),
-                                .lasting = time("lasting"),
+                                .at = line.time("at"),
+                                .lasting = line.time("lasting"),
                                 .fault = fault_of(line),
                                 .draw = line.number("draw"),
                                 .when = trigger_of(line)};

@@ -3,30 +3,22 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 
-#include "harness/config/adapter_section.h"
 #include "harness/config/http_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
-#include "harness/config/programs_section.h"
 #include "harness/config/question_section.h"
 #include "harness/config/reader.h"
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
 
-std::vector<std::string> alarms_of(const Setting& setting) {
-  std::vector<std::string> alarms;
-  if (setting.node.kind == YamlNode::Kind::list && setting.node.items.empty()) return alarms;
-  for (const Setting& item : items_of(setting, "[\"panic\", \"Assertion\"]")) alarms.push_back(text_of(item));
-  return alarms;
-}
+constexpr std::string_view example_of_alarms = R"(["panic", "Assertion"])";
 
 // An alarm is a text, or {matches: PATTERN}.
 void read_alarms(const Setting& setting, Target& target) {
-  if (setting.node.kind == YamlNode::Kind::list && setting.node.items.empty()) return;
-  for (const Setting& item : items_of(setting, "[\"panic\", \"Assertion\"]")) {
+  for (const Setting& item : items_or_none_of(setting, example_of_alarms)) {
     if (item.node.kind == YamlNode::Kind::map) {
       const Section section(item, {"matches"});
       target.log_alarm_patterns.push_back(
@@ -38,28 +30,44 @@ void read_alarms(const Setting& setting, Target& target) {
 }
 
 std::map<std::string, std::string> environment_of(const Setting& setting) {
-  if (setting.node.kind != YamlNode::Kind::map || setting.node.entries.empty()) {
-    refuse(setting, fmt::format("{} is no map; write names and values, such as GOMAXPROCS: \"2\"", described(setting)));
-  }
   std::map<std::string, std::string> environment;
-  for (const Entry& entry : setting.node.entries) {
+  for (const Entry& entry : entries_of(setting, "write names and values, such as GOMAXPROCS: \"2\"")) {
     if (entry.key.empty() || entry.key.find('=') != std::string::npos) {
       refuse(entry.place, setting.path,
              fmt::format("\"{}\" is no name of a variable; write one such as JAVA_HOME", quotable(entry.key)));
     }
-    environment[entry.key] = template_of({entry.value, setting.path + "." + entry.key}, of_node);
+    environment[entry.key] = template_of(setting_of(setting, entry), of_node);
   }
   return environment;
 }
 
+std::map<std::string, NodeProgram> programs_of(const Setting& setting) {
+  constexpr std::string_view cure =
+      "write each program's name and how its processes are recognised, such as sentinel: {matches: ^redis-sentinel}";
+  std::map<std::string, NodeProgram> programs;
+  for (const Entry& entry : entries_of(setting, cure)) {
+    if (!nemesis::is_program_name(entry.key) || entry.key == nemesis::any_program) {
+      refuse(entry.place, setting.path,
+             fmt::format("\"{}\" is no name of a program; write letters and digits, but not {}", quotable(entry.key),
+                         nemesis::any_program));
+    }
+    const Section section(setting_of(setting, entry), {"matches", "supervised"});
+    NodeProgram& program = programs[entry.key];
+    program.matches = line_pattern_of(section.require(
+        "matches", "write a regular expression for the command lines of its processes, such as ^redis-sentinel"));
+    if (const auto supervised = section.find("supervised")) program.supervised = truth_of(*supervised, "choice");
+  }
+  return programs;
+}
+
 int stop_signal_of(const Setting& setting) {
-  const std::string name = one_of(setting, "signal", {"SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP", "SIGUSR1", "SIGUSR2"});
-  return name == "SIGTERM"   ? SIGTERM
-         : name == "SIGINT"  ? SIGINT
-         : name == "SIGQUIT" ? SIGQUIT
-         : name == "SIGHUP"  ? SIGHUP
-         : name == "SIGUSR1" ? SIGUSR1
-                             : SIGUSR2;
+  return choice_of<int>(setting, "signal",
+                        {{"SIGTERM", SIGTERM},
+                         {"SIGINT", SIGINT},
+                         {"SIGQUIT", SIGQUIT},
+                         {"SIGHUP", SIGHUP},
+                         {"SIGUSR1", SIGUSR1},
+                         {"SIGUSR2", SIGUSR2}});
 }
 
 std::string path_of(const Setting& setting) {
@@ -70,13 +78,31 @@ std::string path_of(const Setting& setting) {
   return path;
 }
 
-ClientSpec client_of(const Setting& setting) {
-  const std::string kind = one_of(setting, "client", {"raftd", "etcd-v3", "http", "adapter"});
-  ClientSpec client;
-  if (kind == "etcd-v3") client.kind = ClientKind::etcd_v3;
-  if (kind == "http") client.kind = ClientKind::http;
-  if (kind == "adapter") client.kind = ClientKind::adapter;
-  return client;
+ClientKind client_kind_of(const Setting& setting) {
+  using enum ClientKind;
+  return choice_of<ClientKind>(setting, "client",
+                               {{"raftd", raftd}, {"etcd-v3", etcd_v3}, {"http", http}, {"adapter", adapter}});
+}
+
+// ${here} stands for the folder of the file that contains it. It is the only variable: one adapter serves all nodes.
+std::vector<std::string> adapter_command_of(const Setting& setting) {
+  constexpr std::string_view variable = "${here}";
+  std::vector<std::string> command;
+  for (const Setting& item : items_of(setting, "[python3, \"${here}/adapters/redis.py\"]")) {
+    const std::string here = std::filesystem::absolute(item.node.place.origin).parent_path().string();
+    std::string word = text_of(item);
+    for (std::size_t at = 0; (at = word.find(variable, at)) != std::string::npos; at += here.size()) {
+      word.replace(at, variable.size(), here);
+    }
+    const std::size_t other = word.find("${");
+    if (other != std::string::npos) {
+      refuse(item, fmt::format("{} uses a variable other than ${{here}}; one adapter serves all nodes and is told "
+                               "the node with each call",
+                               described(item)));
+    }
+    command.push_back(std::move(word));
+  }
+  return command;
 }
 
 std::vector<std::string> knob_words_of(const Setting& setting) {
@@ -85,17 +111,12 @@ std::vector<std::string> knob_words_of(const Setting& setting) {
 }
 
 Knobs knobs_of(const Setting& setting) {
-  constexpr std::string_view example = "write choices and the words that each adds, such as often: [--snapshot=50]";
+  constexpr std::string_view cure = "write choices and the words that each adds, such as often: [--snapshot=50]";
   Knobs knobs;
-  const auto entries_of = [&](const Setting& map) -> const std::vector<Entry>& {
-    if (map.node.kind != YamlNode::Kind::map || map.node.entries.empty())
-      refuse(map, fmt::format("{} is no map; {}", described(map), example));
-    return map.node.entries;
-  };
-  for (const Entry& knob : entries_of(setting)) {
-    const Setting choices{knob.value, setting.path + "." + knob.key};
-    for (const Entry& choice : entries_of(choices)) {
-      knobs[knob.key][choice.key] = knob_words_of({choice.value, choices.path + "." + choice.key});
+  for (const Entry& knob : entries_of(setting, cure)) {
+    const Setting choices = setting_of(setting, knob);
+    for (const Entry& choice : entries_of(choices, cure)) {
+      knobs[knob.key][choice.key] = knob_words_of(setting_of(choices, choice));
     }
   }
   return knobs;
@@ -105,11 +126,8 @@ Knobs knobs_of(const Setting& setting) {
 std::optional<std::uint16_t> port_in(const std::string& member) {
   const std::size_t colon = member.rfind(':');
   if (colon == std::string::npos) return std::nullopt;
-  std::uint16_t port = 0;
-  const char* end = member.data() + member.size();
-  const auto [rest, error] = std::from_chars(member.data() + colon + 1, end, port);
-  if (error != std::errc{} || rest != end || port == 0) return std::nullopt;
-  return port;
+  const auto port = parse_decimal<std::uint16_t>(member.substr(colon + 1));
+  return port == 0 ? std::nullopt : port;
 }
 
 nemesis::CorruptibleFiles corruptible_of(const Setting& setting) {
@@ -136,7 +154,9 @@ void read_disk(const Setting& setting, Target& target) {
       target.corruptible.push_back(corruptible_of(item));
     }
   }
-  if (const auto refusals = section.find("refusals")) target.refusals = alarms_of(*refusals);
+  if (const auto refusals = section.find("refusals")) {
+    for (const Setting& item : items_or_none_of(*refusals, example_of_alarms)) target.refusals.push_back(text_of(item));
+  }
 }
 
 OtherVersion other_version_of(const Setting& setting) {
@@ -231,7 +251,7 @@ Target read_target(const Setting& setting) {
   if (const auto leader = section.find("leader")) target.leader = leader_of(*leader);
   if (const auto status = section.find("status")) read_status(*status, target);
   if (const auto metrics = section.find("metrics")) target.metrics_path = path_of(*metrics);
-  target.client = client_of(section.require("client", "write how clients talk to it, such as raftd"));
+  target.client.kind = client_kind_of(section.require("client", "write how clients talk to it, such as raftd"));
   if (target.client.kind == ClientKind::http) {
     target.client.http = http_templates_of(
         section.require("http", "write the requests that read and write a key, as etcd-v2.yaml does"));
@@ -260,10 +280,6 @@ Target read_target(const Setting& setting) {
   return target;
 }
 
-bool uses_members(const std::string& text) {
-  return text.find("${members}") != std::string::npos;
-}
-
 }  // namespace
 
 Target parse_target(std::string_view yaml, const std::string& file) {
@@ -281,7 +297,7 @@ Target parse_target(const YamlNode& root) {
   std::vector<std::string> words = target.command;
   if (target.upgrade) words.insert(words.end(), target.upgrade->command.begin(), target.upgrade->command.end());
   for (const std::string& word : words) {
-    if (!uses_members(word) || !target.member.empty()) continue;
+    if (word.find("${members}") == std::string::npos || !target.member.empty()) continue;
     refuse(root.place, "member",
            "is missing, and the command uses ${members}; write one node's part of it, such as ${ip}:7100");
   }

@@ -117,7 +117,7 @@ struct Target {
   std::optional<MemberRequests> members;
   std::optional<OtherVersion> upgrade{};
   Knobs knobs;
-  PromisesByRead promises{};                           // where that is less than the most
+  PromisesByRead promises{};                           // only what is weaker than linearizable or strict-serializable
   std::vector<std::string> log_alarms;                 // texts that a healthy node never writes to its output ...
   std::vector<std::string> log_alarm_patterns{};       // ... and regular expressions (RE2) for such texts
   std::vector<nemesis::CorruptibleFiles> corruptible;  // what corrupt-file may damage

@@ -14,19 +14,15 @@ namespace fs = std::filesystem;
 
 namespace {
 
+constexpr std::string_view here = "${here}";
 constexpr int most_bases = 10;  // in a chain of `extends`; more must be a circle
 
 void replace_here(YamlNode& node, const std::string& folder) {
-  constexpr std::string_view here = "${here}";
   for (std::size_t at = node.text.find(here); at != std::string::npos; at = node.text.find(here, at + folder.size())) {
     node.text.replace(at, here.size(), folder);
   }
   for (YamlNode& item : node.items) replace_here(item, folder);
   for (Entry& entry : node.entries) replace_here(entry.value, folder);
-}
-
-bool uses_here(std::string_view yaml) {
-  return yaml.find("${here}") != std::string_view::npos;
 }
 
 // Merges `over` into `base` like JSON Merge Patch (RFC 7386).
@@ -49,7 +45,7 @@ void merge(YamlNode& base, const YamlNode& over) {
 }
 
 std::optional<YamlNode> taken(YamlNode& map, std::string_view key) {
-  const auto found = std::ranges::find_if(map.entries, [&](const Entry& entry) { return entry.key == key; });
+  const auto found = std::ranges::find(map.entries, key, &Entry::key);
   if (found == map.entries.end()) return std::nullopt;
   std::optional<YamlNode> value(std::move(found->value));
   map.entries.erase(found);
@@ -82,7 +78,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   const std::optional<YamlNode> words = taken(document.root, "words");
   merge(base, document.root);
   if (words) {
-    const auto command = std::ranges::find_if(base.entries, [](const Entry& entry) { return entry.key == "command"; });
+    const auto command = std::ranges::find(base.entries, "command", &Entry::key);
     for (const Setting& word : items_of({*words, "words"}, "[--verbose]")) {
       if (command != base.entries.end()) command->value.items.push_back(word.node);
     }
@@ -95,7 +91,7 @@ Document read_document(const std::string& name, const fs::path& config_folder, i
   const fs::path file = find_target(name, config_folder);
   Document document{.root = {}, .text = read_input_file(file, "target")};
   document.root = parse_document(document.text, file.string());
-  if (uses_here(document.text)) {
+  if (document.text.find(here) != std::string::npos) {
     replace_here(document.root, fs::absolute(file).lexically_normal().parent_path());
     document.composed = true;
   }

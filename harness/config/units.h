@@ -1,4 +1,4 @@
-// Reads and writes durations and sizes as people write them. Pure; any thread.
+// Reads numbers, and reads and writes durations and sizes as people write them. Pure; any thread.
 //
 //   durations  200ms, 1.5s, 1m30s; units h, m, s, ms, us, ns, each at most once and from large to small
 //   sizes      4GiB, 1.5MiB, 800MB, 4096B; units B, KiB, MiB, GiB, TiB (of 1024), kB, MB, GB, TB (of 1000)
@@ -7,6 +7,7 @@
 
 #pragma once
 
+#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -14,6 +15,15 @@
 #include <string_view>
 
 namespace ordeal::harness {
+
+// nullopt: the text is not just one number, or the type cannot hold it.
+template <typename Number>
+std::optional<Number> parse_decimal(std::string_view text) {
+  Number number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
 
 // nullopt: the text is invalid, has a fraction of a nanosecond or byte, or is too large for the type. Never negative.
 std::optional<std::chrono::nanoseconds> parse_duration(std::string_view text);
