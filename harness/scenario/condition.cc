@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
@@ -33,9 +34,7 @@ std::vector<std::string> words_of(std::string_view text) {
 }
 
 bool is_word(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-  });
+  return !text.empty() && std::ranges::all_of(text, is_name_letter);
 }
 
 bool is_node(std::string_view name) {
@@ -45,9 +44,7 @@ bool is_node(std::string_view name) {
 }
 
 std::variant<Operand, Mistake> parse_operand(const std::string& word) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
-  if (error == std::errc() && end == word.data() + word.size()) return Operand{.kind = Kind::number, .number = number};
+  if (const auto number = parse_decimal<std::int64_t>(word)) return Operand{.kind = Kind::number, .number = *number};
   if (word.size() >= 2 && word.front() == '"' && word.back() == '"') {
     return Operand{.kind = Kind::text, .name = word.substr(1, word.size() - 2)};
   }
@@ -170,7 +167,24 @@ std::optional<bool> compare(const Quantity& left, Relation relation, const Quant
   }
 }
 
+void mention(const Expression& expression, Mentioned& mentioned) {
+  for (const Term& term : expression) {
+    const Operand& operand = term.operand;
+    if (operand.kind == Kind::note) mentioned.notes.insert(operand.name);
+    if (operand.kind == Kind::node) mentioned.nodes.insert(operand.name);
+    if (operand.kind != Kind::status && operand.kind != Kind::metric) continue;
+    mentioned.nodes.insert(operand.name);
+    mentioned.asked.insert(operand.name);
+    if (operand.kind == Kind::status) mentioned.fields.insert(operand.field);
+    if (operand.kind == Kind::metric) mentioned.metrics = true;
+  }
+}
+
 }  // namespace
+
+bool is_name_letter(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
+}
 
 std::variant<Expression, Mistake> parse_expression(std::string_view text) {
   return parse_words(words_of(text));
@@ -194,22 +208,25 @@ std::variant<Condition, Mistake> parse_condition(std::string_view text) {
   return Mistake{fmt::format("\"{}\" compares nothing; write such as L.term > 3, with blanks around the sign", text)};
 }
 
-void mention(const Expression& expression, Mentioned& mentioned) {
-  for (const Term& term : expression) {
-    const Operand& operand = term.operand;
-    if (operand.kind == Kind::note) mentioned.notes.insert(operand.name);
-    if (operand.kind == Kind::node) mentioned.nodes.insert(operand.name);
-    if (operand.kind != Kind::status && operand.kind != Kind::metric) continue;
-    mentioned.nodes.insert(operand.name);
-    mentioned.asked.insert(operand.name);
-    if (operand.kind == Kind::status) mentioned.fields.insert(operand.field);
-    (operand.kind == Kind::status ? mentioned.status : mentioned.metrics) = true;
-  }
+Mentioned mentioned_in(const Expression& expression) {
+  Mentioned mentioned;
+  mention(expression, mentioned);
+  return mentioned;
 }
 
-void mention(const Condition& condition, Mentioned& mentioned) {
-  mention(condition.left, mentioned);
+Mentioned mentioned_in(const Condition& condition) {
+  Mentioned mentioned = mentioned_in(condition.left);
   mention(condition.right, mentioned);
+  return mentioned;
+}
+
+Mentioned mentioned_in(const std::vector<Condition>& conditions) {
+  Mentioned mentioned;
+  for (const Condition& condition : conditions) {
+    mention(condition.left, mentioned);
+    mention(condition.right, mentioned);
+  }
+  return mentioned;
 }
 
 std::string to_string(const Quantity& quantity) {

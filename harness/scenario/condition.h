@@ -17,7 +17,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <variant>
 #include <vector>
 
@@ -25,6 +24,9 @@ namespace ordeal::harness {
 
 // A note that always exists: the number of milliseconds since the run began.
 inline constexpr std::string_view now_note = "now";
+
+// Whether the name of a node, note or field may contain it: a letter, a digit or _.
+bool is_name_letter(char c);
 
 struct Operand {
   enum class Kind : std::uint8_t { number, text, note, node, status, metric };
@@ -60,15 +62,16 @@ struct Mistake {
 std::variant<Expression, Mistake> parse_expression(std::string_view text);
 std::variant<Condition, Mistake> parse_condition(std::string_view text);
 
-// The names that occur in it.
+// The names that occur in an expression or in conditions.
 struct Mentioned {
   std::set<std::string> nodes, notes;
   std::set<std::string> asked;   // names of nodes whose status or metrics are needed
   std::set<std::string> fields;  // fields of the status
-  bool status = false, metrics = false;
+  bool metrics = false;
 };
-void mention(const Expression& expression, Mentioned& mentioned);
-void mention(const Condition& condition, Mentioned& mentioned);
+Mentioned mentioned_in(const Expression& expression);
+Mentioned mentioned_in(const Condition& condition);
+Mentioned mentioned_in(const std::vector<Condition>& conditions);
 
 using Quantity = std::variant<std::int64_t, std::string>;
 std::string to_string(const Quantity& quantity);

@@ -4,8 +4,8 @@
 
 namespace ordeal::harness {
 
-// All messages between the followers take long when the leader goes. So they stand at the same time, votes come in
-// later terms, and the new leader is asked before it has committed anything.
+// All messages between the followers take long when the leader goes. So they are candidates at the same time, votes
+// come in later terms, and the new leader is asked before it has committed anything.
 void DrawnSteps::elect_slowly() {
   const std::string slow = name('l'), written = key(/*reads=*/false);
   step("delay: {{as: {}, from: {}, to: {}, by: {}ms}}", slow, list(present()), list(followers_),
@@ -135,8 +135,8 @@ void DrawnSteps::change_members() {
   let_members_be_known();
 }
 
-// Some servers (etcd's) know after a restart only of changes that an entry was written behind. Until then a majority
-// of the members that are left may not be enough for them.
+// After a restart some servers (etcd's) know of a change of members only if another entry follows it in the log. Until
+// then a majority of the members that are left may not be enough for them.
 void DrawnSteps::let_members_be_known() {
   look();
   for (int left = 2; left > 0; --left) {

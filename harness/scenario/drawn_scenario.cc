@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <utility>
-#include <vector>
 
 #include "harness/config/client_abilities.h"
 #include "harness/config/input_file.h"

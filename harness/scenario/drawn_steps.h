@@ -56,7 +56,7 @@ class DrawnSteps {
   // Chooses each of them with a probability of one half.
   Names some_of(const Names& names);
 
-  // The present leader and its followers get new names.
+  // Waits for a leader, and binds new names to it and its followers.
   void look();
 
   void pass_time() { wait(milliseconds(10), milliseconds(400)); }
@@ -69,7 +69,7 @@ class DrawnSteps {
   void invoke(const std::string& at, bool reads, const std::string& key);
   void send(const std::string& at, bool reads) { send(at, reads, key(reads)); }
   void send(const std::string& at, bool reads, const std::string& key);
-  void use(std::uint64_t most);
+  void use(std::uint64_t most);  // invokes up to so many reads and writes
 
   // Writes until it succeeds, which it must: all has healed.
   void commit(const std::string& at);

@@ -1,8 +1,5 @@
 #include "harness/scenario/fault_step_yaml.h"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <vector>
 
 #include "harness/config/fault_values.h"
@@ -35,7 +32,8 @@ What read_delay(const Setting& body, Scope& scope) {
 }
 
 // Reads {as: name, nodes: [L, F]} and the settings of the fault.
-What read_strike(const Setting& body, Scope& scope, const std::vector<std::string_view>& more, auto fault_of) {
+What read_strike(const Setting& body, Scope& scope, const std::vector<std::string_view>& more,
+                 nemesis::Fault (*fault_of)(const Section&)) {
   std::vector<std::string_view> keys{"as", "nodes"};
   keys.insert(keys.end(), more.begin(), more.end());
   const Section section(body, keys);
@@ -54,13 +52,13 @@ nemesis::Fault power_failure_of(const Section& section) {
 
 nemesis::Fault io_error_of(const Section& section) {
   using nemesis::DiskCall;
+  using nemesis::DiskError;
   nemesis::IoError error;
-  const std::string call =
-      one_of(section.require("call", "write which calls fail"), "call", {"write", "fsync", "rename"});
-  error.call = call == "write" ? DiskCall::write : call == "fsync" ? DiskCall::fsync : DiskCall::rename;
+  error.call =
+      choice_of<DiskCall>(section.require("call", "write which calls fail"), "call",
+                          {{"write", DiskCall::write}, {"fsync", DiskCall::fsync}, {"rename", DiskCall::rename}});
   if (const auto what = section.find("error")) {
-    const bool full = one_of(*what, "error", {"eio", "enospc"}) == "enospc";
-    error.error = full ? nemesis::DiskError::enospc : nemesis::DiskError::eio;
+    error.error = choice_of<DiskError>(*what, "error", {{"eio", DiskError::eio}, {"enospc", DiskError::enospc}});
   }
   return error;
 }

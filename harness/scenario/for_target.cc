@@ -21,18 +21,6 @@ std::string untold(const Mentioned& mentioned, const Target& target) {
   return mentioned.metrics && target.metrics_path.empty() ? "no metrics" : "";
 }
 
-std::string untold(const Expression& expression, const Target& target) {
-  Mentioned mentioned;
-  mention(expression, mentioned);
-  return untold(mentioned, target);
-}
-
-std::string untold(const Condition& condition, const Target& target) {
-  Mentioned mentioned;
-  mention(condition, mentioned);
-  return untold(mentioned, target);
-}
-
 // The operation that a step asks for; nullptr: none.
 template <typename SomeStep>
 auto call_in(SomeStep& step) -> decltype(&std::get<Invoke>(step.what).call) {
@@ -60,7 +48,7 @@ std::string need_of(const Step& step, const Target& target) {
   if (awaited == nullptr) return "";
   for (const Condition& condition : awaited->conditions) {
     if (stage_for(condition, target)) continue;
-    if (const std::string lacking = untold(condition, target); !lacking.empty()) return lacking;
+    if (const std::string lacking = untold(mentioned_in(condition), target); !lacking.empty()) return lacking;
   }
   return "";
 }
@@ -70,7 +58,7 @@ void add_assertions(std::vector<Step>& steps, const Step& step, const Assert& as
   Assert reported;
   std::vector<Condition> others;
   for (const Condition& condition : assertion.conditions) {
-    (untold(condition, target).empty() ? reported.conditions : others).push_back(condition);
+    (untold(mentioned_in(condition), target).empty() ? reported.conditions : others).push_back(condition);
   }
   const auto add = [&](Assert one) {
     steps.push_back(step);
@@ -80,7 +68,7 @@ void add_assertions(std::vector<Step>& steps, const Step& step, const Assert& as
   if (!others.empty()) add({.conditions = std::move(others)});
 }
 
-// A number with leading zeros is one for whoever keeps texts, and a mistake in JSON unless it stands in quotes.
+// Numbers are made long by leading zeros. That works where values are texts; in JSON they must stand in quotes.
 bool writes_long_numbers(const ClientSpec& client) {
   if (client.kind == ClientKind::raftd) return true;
   if (client.kind != ClientKind::http) return false;
@@ -188,11 +176,11 @@ std::string why_skipped(const Step& step, const Target& target) {
   std::string lacking;
   if (const auto* assertion = std::get_if<Assert>(&step.what)) {
     for (const Condition& condition : assertion->conditions) {
-      if (lacking.empty()) lacking = untold(condition, target);
+      if (lacking.empty()) lacking = untold(mentioned_in(condition), target);
     }
   }
-  if (const auto* report = std::get_if<Report>(&step.what)) lacking = untold(report->value, target);
-  if (const auto* note = std::get_if<Note>(&step.what)) lacking = untold(note->value, target);
+  if (const auto* report = std::get_if<Report>(&step.what)) lacking = untold(mentioned_in(report->value), target);
+  if (const auto* note = std::get_if<Note>(&step.what)) lacking = untold(mentioned_in(note->value), target);
   return lacking.empty() ? "" : fmt::format("the target's file says {}", lacking);
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checker/formats/event_fields.h"
 #include "harness/report/quantities.h"
 
 namespace ordeal::harness {
@@ -15,10 +16,6 @@ using checker::Value;
 using checker::Verdict;
 
 namespace {
-
-std::string word_of(EventType type) {
-  return type == EventType::ok ? "ok" : type == EventType::fail ? "fail" : "info";
-}
 
 // The value in an answer; for an increment the sum, without the index beside it.
 Value shown_by(const Event& completion) {
@@ -32,8 +29,8 @@ bool shows_something(const Event& completion) {
 
 std::string reported(const Event& completion) {
   if (shows_something(completion)) return fmt::format("ok, {}", to_string(shown_by(completion)));
-  if (completion.error.empty()) return word_of(completion.type);
-  return fmt::format("{} ({})", word_of(completion.type), completion.error);
+  if (completion.error.empty()) return std::string(checker::name_of(completion.type));
+  return fmt::format("{} ({})", checker::name_of(completion.type), completion.error);
 }
 
 bool wants_only_ok(const Expectation& expectation) {
@@ -73,7 +70,9 @@ StepOutcome judge_return(const Expectation& expectation, const Event& completion
   const bool expected = std::ranges::find(expectation.types, completion.type) != expectation.types.end();
   if (!expected) {
     std::string wanted;
-    for (const EventType type : expectation.types) wanted += (wanted.empty() ? "" : " or ") + word_of(type);
+    for (const EventType type : expectation.types) {
+      wanted += fmt::format("{}{}", wanted.empty() ? "" : " or ", checker::name_of(type));
+    }
     const bool took_effect = completion.type == EventType::ok || completion.error == "mismatch";
     const Verdict verdict = expectation.only_needed      ? Verdict::not_exercised
                             : took_effect                ? Verdict::invalid

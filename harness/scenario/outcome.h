@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "checker/event.h"
 #include "checker/verdict.h"
@@ -29,8 +28,8 @@ StepOutcome failed(checker::Verdict verdict, std::string why);
 // elected, or could not hand over, may refuse requests for a moment. What may have been done is tried again only if
 // doing it twice changes nothing.
 bool may_be_asked_again(const Expectation& expectation, const checker::Event& completion);
-// The same after so many `attempts`. One is never all: a request that a node passes on may be lost, as when a link has
-// just healed, and waiting for it takes all of the time.
+// The same after so many `attempts`. A second one is made even if the time is up: a request that a node passes on may
+// be lost, as when a link has just healed, and waiting for it takes all of the time.
 bool is_asked_again(const Expectation& expectation, const checker::Event& completion, int attempts, bool time_is_up);
 // For an operation that returned. A wrong value, or an ok where none was allowed, is a violation; a missing ok is a
 // lack of progress; any other unexpected failure proves nothing.

@@ -1,7 +1,6 @@
 #include "harness/scenario/player.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <thread>
@@ -42,15 +41,7 @@ StepOutcome judge_evidence(const nemesis::Evidence& evidence) {
 // For a note that the target does not tell: whether it stands for the moment from which packets count (stage.h).
 bool begins_stage(const Step& step) {
   const auto* note = std::get_if<Note>(&step.what);
-  Mentioned mentioned;
-  if (note != nullptr) mention(note->value, mentioned);
-  return note != nullptr && shown_by_wire(mentioned);
-}
-
-Mentioned mentioned_in(const std::vector<Condition>& conditions) {
-  Mentioned mentioned;
-  for (const Condition& condition : conditions) mention(condition, mentioned);
-  return mentioned;
+  return note != nullptr && shown_by_wire(mentioned_in(note->value));
 }
 
 }  // namespace
@@ -87,7 +78,7 @@ void ScenarioPlayer::play(const Scenario& scenario) {
   }
 }
 
-// Binds the names of a step that failed to some node or number, so that later steps can use them.
+// Binds the names of a step to some node or number beforehand, so that later steps can use them even if it fails.
 void ScenarioPlayer::bind_anyone(const Step& step) {
   if (const auto* note = std::get_if<Note>(&step.what)) known_.notes.try_emplace(note->name, std::int64_t{0});
   const auto* await = std::get_if<Await>(&step.what);
@@ -198,7 +189,7 @@ Judged ScenarioPlayer::look_for(const AwaitLine& await, WireTime /*since*/) {
 void ScenarioPlayer::look(const Mentioned& mentioned) {
   std::set<std::string> asked;
   for (const std::string& name : mentioned.asked) asked.insert(node(name));
-  known_.views = observer_.look(asked, mentioned.status, mentioned.metrics);
+  known_.views = observer_.look(asked, /*status=*/!mentioned.fields.empty(), mentioned.metrics);
   const auto since_began = std::chrono::duration_cast<std::chrono::milliseconds>(world_.recorder.now());
   known_.notes[std::string(now_note)] = std::int64_t{since_began.count()};
 }
@@ -209,9 +200,7 @@ StepOutcome ScenarioPlayer::play_one(const Assert& assertion) {
 }
 
 StepOutcome ScenarioPlayer::play_one(const Note& note) {
-  Mentioned mentioned;
-  mention(note.value, mentioned);
-  look(mentioned);
+  look(mentioned_in(note.value));
   const Judged judged = evaluate(note.value, known_);
   if (!judged.lacking.empty()) return skipped(judged.lacking);  // and so is whatever asks for the note
   if (!judged.value) return failed(Verdict::not_exercised, judged.silent);
@@ -220,9 +209,7 @@ StepOutcome ScenarioPlayer::play_one(const Note& note) {
 }
 
 StepOutcome ScenarioPlayer::play_one(const Report& report) {
-  Mentioned mentioned;
-  mention(report.value, mentioned);
-  look(mentioned);
+  look(mentioned_in(report.value));
   const Judged judged = evaluate(report.value, known_);
   if (!judged.value) return skipped(judged.silent + judged.lacking);
   return passed(fmt::format("{}: {}", report.name, to_string(*judged.value)));

@@ -20,10 +20,6 @@ constexpr std::chrono::milliseconds change_within{2000};  // for a single reques
 constexpr std::chrono::milliseconds seen_within{5000};
 constexpr auto taken_over_within = 15s;
 
-nemesis::Nodes set_of(const std::vector<nemesis::Node>& nodes) {
-  return {nodes.begin(), nodes.end()};
-}
-
 }  // namespace
 
 // Sends the request once. If a node is added, starts it as the server that was announced.
@@ -33,7 +29,8 @@ nemesis::Reply ScenarioPlayer::ask_for(const Member& member, const std::string& 
   if (member.change == Change::add) {
     const nemesis::Reply reply = world_.control.add(asked, changed, within);
     if (!reply.accepted) return reply;
-    nemesis::Nodes members = set_of(world_.cluster.nodes());  // includes those that were removed but still run
+    const std::vector<nemesis::Node> running = world_.cluster.nodes();  // also those that were removed but still run
+    nemesis::Nodes members(running.begin(), running.end());
     for (const std::string& node : removed_) members.erase(node);
     world_.control.start_anew(changed, members);
     return reply;
@@ -62,7 +59,7 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
       doubtful_.insert(node(member.node));
     }
     if (member.expect == ChangeReply::any) return passed(reply.said);
-    if (reply.accepted != done_wanted && reply.accepted) {
+    if (reply.accepted && !done_wanted) {
       StepOutcome outcome = failed(Verdict::invalid, "it was done, which must not be possible now: " + reply.said);
       outcome.at_any_stage = true;
       return outcome;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/config/config_error.h"
 #include "harness/config/document.h"
 #include "harness/config/reader.h"
 #include "harness/scenario/scenario.h"
@@ -32,12 +31,13 @@ class Reader {
     for (const Setting& item : items_of(list, "[{await: {leader: L}}, {kill: L}]")) {
       const Section section(item, step_kinds());
       if (item.node.entries.size() != 1) refuse(item, "is no single step; write each step as an item of its own");
-      const Setting body = *section.find(item.node.entries.front().key);
-      if (item.node.entries.front().key == "repeat") {
+      const std::string& kind = item.node.entries.front().key;
+      const Setting body = *section.find(kind);
+      if (kind == "repeat") {
         repeat(body);
         continue;
       }
-      if (item.node.entries.front().key == "only") {
+      if (kind == "only") {
         only(body, suffix);
         continue;
       }
@@ -46,7 +46,7 @@ class Reader {
                         .text = text_of_line(item.node.place.line) + suffix,
                         .only_on = only_on_,
                         .but_on = but_on_,
-                        .what = read_step(item.node.entries.front().key, body, workload_, scope_)});
+                        .what = read_step(kind, body, workload_, scope_)});
     }
   }
 
@@ -100,9 +100,7 @@ class Reader {
 std::map<std::string, std::string> knobs_of(const Setting& setting) {
   if (setting.node.kind != YamlNode::Kind::map) refuse(setting, "is no map; write {elections: without-pre-vote}");
   std::map<std::string, std::string> knobs;
-  for (const Entry& entry : setting.node.entries) {
-    knobs[entry.key] = text_of({entry.value, setting.path + "." + entry.key});
-  }
+  for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
   return knobs;
 }
 
@@ -112,15 +110,13 @@ std::map<std::string, std::vector<std::string>> arguments_of(const Setting& sett
     refuse(setting, fmt::format("{} says no arguments; write {{raftd: [--no-pre-vote]}}", described(setting)));
   }
   for (const Entry& entry : setting.node.entries) {
-    const Setting words{entry.value, setting.path + "." + entry.key};
-    if (entry.key == other_targets) {
-      if (!entry.value.items.empty()) refuse(words, "is of targets whose words nobody knows here; write []");
-      arguments[entry.key];
-      continue;
-    }
+    const Setting words = setting_of(setting, entry);
     std::vector<std::string>& added = arguments[entry.key];  // none: the target is named, and needs no more words
-    if (entry.value.kind == YamlNode::Kind::list && entry.value.items.empty()) continue;
-    for (const Setting& item : items_of(words, "[--no-pre-vote]")) added.push_back(text_of(item));
+    if (entry.key != other_targets) {
+      for (const Setting& item : items_or_none_of(words, "[--no-pre-vote]")) added.push_back(text_of(item));
+    } else if (!entry.value.items.empty()) {
+      refuse(words, "is of targets whose words nobody knows here; write []");
+    }
   }
   return arguments;
 }
@@ -162,9 +158,7 @@ Scenario parse_scenario(std::string_view yaml, const std::string& file) {
                              std::filesystem::path(file).stem().string()));
   }
   scenario.teaches = text_of(section.require("teaches", "write in one line what one learns from it"));
-  if (const auto nodes = section.find("nodes")) {
-    scenario.nodes = static_cast<int>(whole_number_of(*nodes, 1, 9));
-  }
+  if (const auto nodes = section.find("nodes")) scenario.nodes = static_cast<int>(whole_number_of(*nodes, 1, 9));
   if (const auto explores = section.find("explores")) scenario.explores = truth_of(*explores, "answer");
   if (const auto demands = section.find("demands")) scenario.demands = truth_of(*demands, "answer");
   if (const auto spares = section.find("spares")) scenario.spares = static_cast<int>(whole_number_of(*spares, 0, 9));

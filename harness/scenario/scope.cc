@@ -11,11 +11,8 @@ namespace ordeal::harness {
 namespace {
 
 bool is_name(const std::string& name, bool capital) {
-  const auto plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-  };
   const char first = capital ? 'A' : 'a';
-  return !name.empty() && name[0] >= first && name[0] <= first + 25 && std::ranges::all_of(name, plain);
+  return !name.empty() && name[0] >= first && name[0] <= first + 25 && std::ranges::all_of(name, is_name_letter);
 }
 
 std::string known_text(const std::string& name, const std::set<std::string>& known) {

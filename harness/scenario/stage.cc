@@ -69,8 +69,7 @@ bool shown_by_wire(const Mentioned& mentioned) {
 }
 
 std::optional<Stage> stage_for(const Condition& condition, const Target& target) {
-  Mentioned mentioned;
-  mention(condition, mentioned);
+  const Mentioned mentioned = mentioned_in(condition);
   const auto reported = [&](const std::string& field) { return scenarios_may_ask(target, field); };
   if (std::ranges::all_of(mentioned.fields, reported) || !shown_by_wire(mentioned)) return std::nullopt;
   const bool more = condition.relation == Relation::greater;

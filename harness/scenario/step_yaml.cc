@@ -2,14 +2,13 @@
 
 #include <fmt/format.h>
 
-#include "harness/config/nemesis_section.h"
+#include "checker/formats/event_fields.h"
 #include "harness/scenario/fault_step_yaml.h"
 
 namespace ordeal::harness {
 namespace {
 
 using What = decltype(Step::what);
-using checker::EventType;
 using checker::Value;
 
 constexpr std::string_view process_actions[] = {"kill", "stop", "start", "pause", "resume"};
@@ -17,9 +16,7 @@ constexpr std::string_view process_actions[] = {"kill", "stop", "start", "pause"
 template <typename Parsed>
 Parsed parsed_or_refused(const Setting& setting, std::variant<Parsed, Mistake> parsed, const Scope& scope) {
   if (const auto* mistake = std::get_if<Mistake>(&parsed)) refuse(setting, mistake->what);
-  Mentioned mentioned;
-  mention(std::get<Parsed>(parsed), mentioned);
-  scope.require(setting, mentioned);
+  scope.require(setting, mentioned_in(std::get<Parsed>(parsed)));
   return std::get<Parsed>(std::move(parsed));
 }
 
@@ -35,11 +32,10 @@ std::vector<Condition> conditions_of(const Setting& setting, const Scope& scope)
 AwaitLeader await_leader(const Section& section, const Setting& leader, Scope& scope) {
   AwaitLeader await{.leader = text_of(leader)};
   if (const auto except = section.find("not")) await.except = nodes_of(*except, scope);
-  if (const auto followers = section.find("followers")) await.followers = names_of(*followers);
+  const auto followers = section.find("followers");
+  if (followers) await.followers = names_of(*followers);
   scope.bind_node(leader, await.leader);
-  if (const auto followers = section.find("followers")) {
-    for (const std::string& name : await.followers) scope.bind_node(*followers, name);
-  }
+  for (const std::string& name : await.followers) scope.bind_node(*followers, name);
   return await;
 }
 
@@ -70,21 +66,20 @@ What read_named(const Setting& body, Scope& scope) {
     refuse(body, fmt::format("{} says no name and value; write {{base: L.last_log_index}}", described(body)));
   }
   const Entry& entry = body.node.entries.front();
-  const Setting value{entry.value, body.path + "." + entry.key};
+  const Setting value = setting_of(body, entry);
   Named named{.name = entry.key, .value = parsed_or_refused(value, parse_expression(text_of(value)), scope)};
   if constexpr (std::is_same_v<Named, Note>) scope.bind_note(body, entry.key);
   return named;
 }
 
 Value value_of(const Setting& setting) {
-  if (setting.node.kind == YamlNode::Kind::scalar && !setting.node.quoted && setting.node.text == "nil") return Value();
+  if (is_the_word(setting, "nil") && !setting.node.quoted) return Value();
   return whole_number_of(setting, -1'000'000'000, 1'000'000'000);
 }
 
 std::vector<Value> values_of(const Setting& setting) {
   std::vector<Value> values;
-  if (setting.node.kind != YamlNode::Kind::list) return {value_of(setting)};
-  for (const Setting& item : items_of(setting, "[1, 2]")) values.push_back(value_of(item));
+  for (const Setting& item : one_or_list_of(setting, "[1, 2]")) values.push_back(value_of(item));
   return values;
 }
 
@@ -95,10 +90,8 @@ Expectation expectation_of(const Section& section) {
   expectation.only_needed = needs.has_value();
   if (const auto expect = needs ? needs : expects) {
     expectation.types.clear();
-    for (const Setting& item :
-         expect->node.kind == YamlNode::Kind::list ? items_of(*expect, "[ok, info]") : std::vector{*expect}) {
-      const std::string type = one_of(item, "outcome", {"ok", "fail", "info"});
-      expectation.types.push_back(type == "ok" ? EventType::ok : type == "fail" ? EventType::fail : EventType::info);
+    for (const Setting& item : one_or_list_of(*expect, "[ok, info]")) {
+      expectation.types.push_back(*checker::event_type_named(one_of(item, "outcome", {"ok", "fail", "info"})));
     }
   }
   if (const auto sees = section.find("sees")) expectation.sees = values_of(*sees);
@@ -129,12 +122,11 @@ void read_cas(const Setting& cas, Call& call) {
   call.value = checker::List{value_of(pair[0]), value_of(pair[1])};
 }
 
-// A mode, or a list of which the first counts that the target's clients know.
+// A read mode, or a list of them, of which the first is used that the target's clients support.
 void read_modes(const Setting& read, Call& call) {
   call.f = "read";
   std::vector<std::string> modes;
-  for (const Setting& item :
-       read.node.kind == YamlNode::Kind::list ? items_of(read, "[lease, linearizable]") : std::vector{read}) {
+  for (const Setting& item : one_or_list_of(read, "[lease, linearizable]")) {
     modes.push_back(one_of(item, "read mode", {"linearizable", "lease", "follower", "local"}));
   }
   call.read_mode = modes.front();
@@ -215,11 +207,9 @@ What read_member(const Setting& body, const Scope& scope) {
   member.ask = node_of(section.require("ask", "write the node that is asked, which leads"), scope);
   if (const auto within = section.find("within")) member.within = duration_of(*within);
   if (const auto expect = section.find("expect")) {
-    const std::string reply = one_of(*expect, "reply", {"done", "refused", "unanswered", "any"});
-    member.expect = reply == "done"         ? ChangeReply::done
-                    : reply == "refused"    ? ChangeReply::refused
-                    : reply == "unanswered" ? ChangeReply::unanswered
-                                            : ChangeReply::any;
+    using enum ChangeReply;
+    member.expect = choice_of<ChangeReply>(
+        *expect, "reply", {{"done", done}, {"refused", refused}, {"unanswered", unanswered}, {"any", any}});
   }
   return member;
 }
@@ -229,10 +219,8 @@ What read_transfer(const Setting& body, const Scope& scope) {
   TransferTo transfer{.from = node_of(section.require("from", "write who leads"), scope),
                       .to = node_of(section.require("to", "write who shall lead"), scope)};
   if (const auto expect = section.find("expect")) {
-    const std::string end = one_of(*expect, "end", {"done", "failed", "any"});
-    transfer.end = end == "done"     ? TransferTo::End::done
-                   : end == "failed" ? TransferTo::End::failed
-                                     : TransferTo::End::any;
+    using End = TransferTo::End;
+    transfer.end = choice_of<End>(*expect, "end", {{"done", End::done}, {"failed", End::failed}, {"any", End::any}});
   }
   if (const auto within = section.find("within")) transfer.within = duration_of(*within);
   return transfer;

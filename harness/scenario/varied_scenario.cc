@@ -19,10 +19,6 @@ namespace {
 
 constexpr int most_tries = 200;  // since many changes result in no valid scenario
 
-bool is_letter_or_digit(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-}
-
 // A place in a line that names a node: "L" and "F" in `cut: {between: L, and: [F]}`.
 struct Word {
   std::size_t begin = 0, length = 0;
@@ -31,7 +27,7 @@ std::vector<Word> node_names_in(std::string_view line) {
   std::vector<Word> words;
   for (std::size_t begin = 0; begin < line.size();) {
     std::size_t end = begin;
-    while (end < line.size() && is_letter_or_digit(line[end])) ++end;
+    while (end < line.size() && is_name_letter(line[end])) ++end;
     if (end > begin && line[begin] >= 'A' && line[begin] <= 'Z') words.push_back({begin, end - begin});
     begin = std::max(end, begin + 1);
   }

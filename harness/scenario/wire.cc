@@ -14,7 +14,9 @@
 #include <mutex>
 #include <span>
 #include <stdexcept>
+#include <thread>
 
+#include "harness/history/descriptor.h"
 #include "nemesis/inject/ipv4_packet.h"
 #include "nemesis/inject/namespace_visit.h"
 #include "nemesis/plan/links.h"
@@ -26,19 +28,18 @@ constexpr std::size_t longest_packet = 65536;
 constexpr int room_for_packets = 8 << 20;  // bytes in the kernel, for when this thread has to wait for a processor
 
 // A socket that gets a copy of every IPv4 packet that comes to the node.
-int listen_to(int network_namespace, const nemesis::Node& node) {
+OwnedDescriptor listen_to(int network_namespace, const nemesis::Node& node) {
   const nemesis::NamespaceVisit visit(network_namespace, node);
   const int opened = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_IP));
   if (opened < 0) {
     throw std::runtime_error(
-        fmt::format("cannot watch the packets of {}: {}; `ordeal doctor` says what this machine "
-                    "lacks",
-                    node, std::strerror(errno)));
+        fmt::format("cannot watch the packets of {}: {}; `ordeal doctor` says what this machine lacks", node,
+                    std::strerror(errno)));
   }
   if (setsockopt(opened, SOL_SOCKET, SO_RCVBUFFORCE, &room_for_packets, sizeof room_for_packets) != 0) {
     setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &room_for_packets, sizeof room_for_packets);
   }
-  return opened;
+  return OwnedDescriptor(opened);
 }
 
 }  // namespace
@@ -46,18 +47,13 @@ int listen_to(int network_namespace, const nemesis::Node& node) {
 struct Wire::State {
   struct Listener {
     nemesis::Node node;
-    int socket;
+    OwnedDescriptor socket;
   };
 
-  ~State() {
-    for (const Listener& listener : listeners) close(listener.socket);
-    close(wake);
-  }
-
   void run() {
-    std::vector<pollfd> polled{{.fd = wake, .events = POLLIN, .revents = 0}};
+    std::vector<pollfd> polled{{.fd = wake.get(), .events = POLLIN, .revents = 0}};
     for (const Listener& listener : listeners)
-      polled.push_back({.fd = listener.socket, .events = POLLIN, .revents = 0});
+      polled.push_back({.fd = listener.socket.get(), .events = POLLIN, .revents = 0});
     for (;;) {
       poll(polled.data(), polled.size(), -1);
       if (polled.front().revents != 0) return;
@@ -70,7 +66,7 @@ struct Wire::State {
       sockaddr_ll from{};
       socklen_t length = sizeof from;
       const ssize_t received =
-          recvfrom(listener.socket, buffer.data(), buffer.size(), 0, reinterpret_cast<sockaddr*>(&from), &length);
+          recvfrom(listener.socket.get(), buffer.data(), buffer.size(), 0, reinterpret_cast<sockaddr*>(&from), &length);
       if (received <= 0) return;
       if (from.sll_pkttype == PACKET_OUTGOING) continue;
       take(listener.node, std::span(buffer).first(static_cast<std::size_t>(received)));
@@ -94,7 +90,7 @@ struct Wire::State {
   std::map<std::uint32_t, nemesis::Node> senders;  // by their addresses
   std::vector<Listener> listeners;
   std::vector<std::uint8_t> buffer = std::vector<std::uint8_t>(longest_packet);
-  const int wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+  const OwnedDescriptor wake{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   mutable std::mutex mutex;
   Traffic traffic;  // guarded by mutex
   std::thread thread;
@@ -114,7 +110,7 @@ Wire::Wire(const nemesis::Cluster& cluster, const std::vector<nemesis::Node>& no
 
 Wire::~Wire() {
   const std::uint64_t one = 1;
-  [[maybe_unused]] const ssize_t written = write(state_->wake, &one, sizeof one);
+  [[maybe_unused]] const ssize_t written = write(state_->wake.get(), &one, sizeof one);
   state_->thread.join();
 }
 

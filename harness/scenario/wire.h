@@ -3,10 +3,7 @@
 
 #pragma once
 
-#include <exception>
-#include <map>
 #include <memory>
-#include <thread>
 #include <vector>
 
 #include "harness/scenario/stage.h"

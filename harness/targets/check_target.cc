@@ -52,6 +52,10 @@ std::string on_one_line(std::string text) {
   return printable(text, 400);
 }
 
+const char* verdict_word(bool unsupported, const std::string& wrong) {
+  return unsupported ? "-" : wrong.empty() ? "ok" : "WRONG";
+}
+
 // One check of a target, inside the sandbox.
 class Check {
  public:
@@ -109,6 +113,10 @@ class Check {
     };
     if (!has(adapter_.operations, f)) return "the adapter does not offer it";
     return f == "read" && !has(adapter_.reads, "linearizable") ? "the adapter offers no linearizable read" : "";
+  }
+
+  ClientOptions options_at(const nemesis::Node& node) const {
+    return {.client = client_, .node = node, .address = cluster_.endpoint(node)};
   }
 
   void ask_for_leader() {
@@ -171,20 +179,14 @@ class Check {
   // Asks the leader, because some targets answer only there.
   void operate() {
     const nemesis::Node node = leader_.value_or(cluster_.nodes().front());
-    ClientOptions options;
-    options.client = client_;
-    options.address = cluster_.endpoint(node);
-    options.node = node;
+    const ClientOptions options = options_at(node);
     const auto why_not = [this](const std::string& f) { return why_unable(f); };
     const std::vector<TriedOperation> tried = try_operations(options, why_not, answer_within);
     std::map<std::string, bool> works;
     for (const TriedOperation& one : tried) {
       works.emplace(one.workload, true);
       if (one.unsupported || !one.wrong.empty()) works[one.workload] = false;
-      say(one.unsupported     ? "-"
-          : one.wrong.empty() ? "ok"
-                              : "WRONG",
-          one.workload,
+      say(verdict_word(one.unsupported, one.wrong), one.workload,
           fmt::format("{}: {}{}", one.what, one.came,
                       one.wrong.empty() ? "" : fmt::format(", and should be {}", one.wrong)));
     }
@@ -213,7 +215,7 @@ class Check {
     bool wrong = false;
   };
   Behaviour how_it_serves(const nemesis::Node& node) const {
-    const ClientOptions guided{.client = client_, .node = node, .address = cluster_.endpoint(node)};
+    const ClientOptions guided = options_at(node);
     ClientOptions alone = guided;
     alone.client.guide.reset();
     for (const workloads::Operation& operation :
@@ -248,8 +250,8 @@ class Check {
                            .what_is_lost = [this] { return what_is_lost(); },
                            .no_power_failures = no_power_failures_};
     try_faults(trial, [this](const TriedFault& tried) {
-      const char* verdict = tried.unsupported ? "-" : tried.wrong.empty() ? "ok" : "WRONG";
-      say(verdict, tried.fault, tried.wrong.empty() ? tried.came : fmt::format("{}: {}", tried.came, tried.wrong));
+      say(verdict_word(tried.unsupported, tried.wrong), tried.fault,
+          tried.wrong.empty() ? tried.came : fmt::format("{}: {}", tried.came, tried.wrong));
     });
   }
 
@@ -258,8 +260,7 @@ class Check {
     const auto deadline = Clock::now() + serves_within;
     while (Clock::now() < deadline) {
       for (const nemesis::Node& node : cluster_.nodes()) {
-        Outcome outcome = operate_once({.client = client_, .node = node, .address = cluster_.endpoint(node)}, operation,
-                                       answer_within);
+        Outcome outcome = operate_once(options_at(node), operation, answer_within);
         if (outcome.type == checker::EventType::ok) return outcome;
         last_error = outcome.error;
       }

@@ -6,7 +6,6 @@
 
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "harness/cluster/node_processes.h"
 #include "harness/cluster/target_control.h"

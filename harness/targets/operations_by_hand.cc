@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <exception>
 
+#include "checker/formats/event_fields.h"
 #include "harness/clients/adapter.h"
 #include "harness/report/operations.h"
 #include "workloads/workload.h"
@@ -27,18 +28,14 @@ std::string why_unplayable(const ClientSpec& client, const WhyNotAble& why_not, 
   return "";
 }
 
-std::string text_of(EventType type) {
-  return type == EventType::ok ? "ok" : type == EventType::fail ? "fail" : "info";
-}
-
 std::string came_text(const workloads::Operation& operation, const Outcome& outcome) {
-  if (outcome.type != EventType::ok) return fmt::format("{}: {}", text_of(outcome.type), outcome.error);
+  if (outcome.type != EventType::ok) return fmt::format("{}: {}", checker::name_of(outcome.type), outcome.error);
   return operation.f == "read" ? "ok " + value_text(outcome.value) : "ok";
 }
 
 std::string wanted_text(const workloads::Example& expected) {
-  return expected.seen ? fmt::format("{} {}", text_of(expected.type), value_text(*expected.seen))
-                       : text_of(expected.type);
+  const std::string type(checker::name_of(expected.type));
+  return expected.seen ? type + " " + value_text(*expected.seen) : type;
 }
 
 // Tries the operations of one workload, up to the first one that goes wrong.
@@ -67,16 +64,13 @@ void try_workload(const ClientOptions& options, const WhyNotAble& why_not, std::
 Outcome operate_once(const ClientOptions& options, const workloads::Operation& operation,
                      std::chrono::nanoseconds timeout) {
   boost::asio::io_context loop{1};
+  const std::unique_ptr<Client> client = make_client(options, loop);
   Outcome outcome;
-  {
-    const std::unique_ptr<Client> client = make_client(options, loop);
-    boost::asio::co_spawn(loop, client->invoke(operation, timeout),
-                          [&](const std::exception_ptr& reason, Outcome came) {
-                            if (reason) std::rethrow_exception(reason);
-                            outcome = std::move(came);
-                          });
-    loop.run();
-  }
+  boost::asio::co_spawn(loop, client->invoke(operation, timeout), [&](const std::exception_ptr& reason, Outcome came) {
+    if (reason) std::rethrow_exception(reason);
+    outcome = std::move(came);
+  });
+  loop.run();
   return outcome;
 }
 
