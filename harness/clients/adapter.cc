@@ -7,7 +7,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -81,7 +80,6 @@ struct Adapter::State {
   void end_program();
   void note(const std::string& text);
   void complain(std::uint64_t& count, const std::string& what, const std::string& line);
-  void fail(std::exception_ptr reason);
 
   const AdapterSpec spec;
   const std::string name;
@@ -118,11 +116,6 @@ void Adapter::State::complain(std::uint64_t& count, const std::string& what, con
   const std::lock_guard lock(mutex);
   if (first_complaint.empty()) first_complaint = text;
   if (++count <= 100) note(text);
-}
-
-void Adapter::State::fail(std::exception_ptr reason) {
-  const std::lock_guard lock(mutex);
-  if (!failure) failure = std::move(reason);
 }
 
 void Adapter::State::launch() {
@@ -320,7 +313,8 @@ AdapterAbilities Adapter::start() {
       state.end_program();
       state.lose_calls();
       if (!state.abilities) return state.introduced.set_exception(reason);
-      state.fail(std::move(reason));
+      const std::lock_guard lock(state.mutex);
+      state.failure = std::move(reason);
     });
     state.io.run();
   });

@@ -87,7 +87,7 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
   }
   const AdapterAnswer& answer = reply.answer;
   if (answer.type == EventType::ok) return outcome_of_ok(operation, answer);
-  const bool compares = operation.f == "cas" || operation.f == "cas-all";
+  const bool compares = operation_kind(operation.f) == OperationKind::cas;
   if (answer.error == "mismatch" && (!compares || answer.type != EventType::fail)) {
     return indeterminate(operation, "bad-answer");
   }

@@ -91,7 +91,6 @@ bool AdapterProgram::await_end(std::chrono::milliseconds within) {
 }
 
 std::string AdapterProgram::end() {
-  if (child_ <= 0) return "never started";
   if (!std::exchange(ended_, true)) {
     // Kills the first process group of the session, which a wrapper and its program share. Its number cannot be reused
     // as long as nobody has waited for the child.

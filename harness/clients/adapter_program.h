@@ -30,7 +30,6 @@ class AdapterProgram {
 
   int release_input() { return input_.release(); }    // the other end of its standard input
   int release_output() { return output_.release(); }  // the other end of its standard output
-  pid_t id() const { return child_; }
 
   // Whether the program ends by itself in time. end() tells how it ended.
   bool await_end(std::chrono::milliseconds within);

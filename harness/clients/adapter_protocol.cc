@@ -8,7 +8,9 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <cassert>
-#include <charconv>
+
+#include "checker/formats/event_fields.h"
+#include "harness/clients/wire_value.h"
 
 namespace ordeal::harness {
 namespace {
@@ -42,17 +44,12 @@ std::optional<std::int64_t> number_of(const json::value& value) {
   return std::nullopt;
 }
 
-// A text that is a decimal number becomes a number, since many systems store only texts. Any other text is passed on.
-// No client wrote it, which the checker will report.
-Value history_value(const json::value& value) {
+// A text that is a decimal number becomes a number, since many systems store only texts.
+Value answered_value(const json::value& value) {
   if (value.is_null()) return checker::Nil{};
   if (const auto number = number_of(value)) return *number;
   if (!value.is_string()) return json::serialize(value);
-  const std::string text(value.get_string());
-  std::int64_t number = 0;
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && rest == text.data() + text.size()) return number;
-  return text;
+  return history_value(value.get_string());
 }
 
 // Parses [["r","4",41],["w","5",1]]; nullopt: the value is something else.
@@ -65,7 +62,7 @@ std::optional<List> accesses_in(const json::value& value) {
       return std::nullopt;
     }
     accesses.push_back(List{std::string((*access)[0].get_string()), std::string((*access)[1].get_string()),
-                            history_value((*access)[2])});
+                            answered_value((*access)[2])});
   }
   return accesses;
 }
@@ -75,7 +72,7 @@ std::optional<List> history_list(const json::value& value) {
   if (!value.is_array()) return std::nullopt;
   List list;
   for (const json::value& one : value.get_array()) {
-    list.push_back(one.is_array() ? Value(*history_list(one)) : history_value(one));
+    list.push_back(one.is_array() ? Value(*history_list(one)) : answered_value(one));
   }
   return list;
 }
@@ -96,6 +93,12 @@ std::vector<std::string> names_in(const json::object& object, std::string_view f
     if (name.is_string()) names.emplace_back(name.get_string());
   }
   return names;
+}
+
+// Empty: the field is missing, or no text.
+std::string text_in(const json::object& object, std::string_view field) {
+  const json::value* value = object.if_contains(field);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
 }
 
 bool contains(const std::vector<std::string>& names, const std::string& name) {
@@ -134,22 +137,19 @@ std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
   const json::value* id = object->if_contains("id");
   if (id == nullptr || !number_of(*id)) return "its field \"id\" is no number";
   answer.id = *number_of(*id);
-  const json::value* type = object->if_contains("type");
-  const std::string word = type != nullptr && type->is_string() ? std::string(type->get_string()) : "";
+  const std::string word = text_in(*object, "type");
   if (word != "ok" && word != "fail" && word != "info") return "its field \"type\" is none of ok, fail and info";
-  answer.type = word == "ok" ? EventType::ok : word == "fail" ? EventType::fail : EventType::info;
+  answer.type = *checker::event_type_named(word);
   if (const json::value* value = object->if_contains("value")) {
-    answer.value = history_value(*value);
+    answer.value = answered_value(*value);
     answer.accesses = accesses_in(*value);
     answer.list = history_list(*value);
   }
   if (const json::value* index = object->if_contains("index")) answer.index = number_of(*index);
   if (answer.type == EventType::ok) return answer;
-  const json::value* error = object->if_contains("error");
-  if (error != nullptr && error->is_string()) answer.error = std::string(error->get_string());
+  answer.error = text_in(*object, "error");
   if (answer.error.empty()) answer.error = "unexplained";
-  const json::value* leader = object->if_contains("leader");
-  if (leader != nullptr && leader->is_string()) answer.leader = std::string(leader->get_string());
+  answer.leader = text_in(*object, "leader");
   return answer;
 }
 

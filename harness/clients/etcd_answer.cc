@@ -10,6 +10,8 @@
 #include "harness/clients/base64.h"
 #include "harness/clients/classify.h"
 #include "harness/clients/wire_value.h"
+#include "harness/cluster/json_field.h"
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
@@ -55,25 +57,15 @@ struct Body {
   const json::value* items = nullptr;  // the keys that a range request found
 };
 
-std::optional<std::int64_t> whole_number(const json::string& text) {
-  const Value value = history_value({text.data(), text.size()});
-  const std::int64_t* number = value.get_if<std::int64_t>();
-  return number == nullptr ? std::nullopt : std::optional(*number);
-}
-
 Body read_body(const json::value& parsed) {
   Body body;
-  if (!parsed.is_object()) return body;
-  json::error_code missing;
-  const json::value* revision = parsed.find_pointer("/header/revision", missing);
-  if (revision != nullptr && revision->is_string()) body.revision = whole_number(revision->get_string());
-  const json::object& object = parsed.get_object();
-  if (const json::value* field = object.if_contains("succeeded"))
-    body.succeeded = field->is_bool() && field->get_bool();
-  if (const json::value* field = object.if_contains("message"); field != nullptr && field->is_string()) {
-    body.message = field->get_string();
-  }
-  body.items = object.if_contains("kvs");
+  const json::value* revision = field_of(parsed, "/header/revision");
+  const json::value* succeeded = field_of(parsed, "succeeded");
+  const json::value* message = field_of(parsed, "message");
+  if (revision != nullptr && revision->is_string()) body.revision = parse_decimal<std::int64_t>(revision->get_string());
+  body.succeeded = succeeded != nullptr && succeeded->is_bool() && succeeded->get_bool();
+  if (message != nullptr && message->is_string()) body.message = message->get_string();
+  body.items = field_of(parsed, "kvs");
   return body;
 }
 
@@ -96,7 +88,7 @@ std::optional<Value> value_read(const Body& body, const std::string& key) {
 
 // The value that an access of a transaction has read; nullopt: the answer does not say it.
 std::optional<Value> value_in_range(const json::value& response, const std::string& key) {
-  const json::value* range = response.is_object() ? response.get_object().if_contains("response_range") : nullptr;
+  const json::value* range = field_of(response, "response_range");
   if (range == nullptr || !range->is_object()) return std::nullopt;
   return value_read({.revision = 0, .items = range->get_object().if_contains("kvs")}, key);
 }
@@ -149,8 +141,7 @@ Outcome etcd_outcome(const Operation& operation, const HttpAnswer& answer) {
   if (outcome.type == EventType::ok && kind == OperationKind::read) outcome.value = std::move(*read);
   if (outcome.type == EventType::ok && operation.f == "change") outcome.value = *body.revision;
   if (outcome.type == EventType::ok && operation.f == "txn") {
-    const json::value* responses = parsed.is_object() ? parsed.get_object().if_contains("responses") : nullptr;
-    std::optional<Value> answered = with_values_read(operation.value, responses, value_in_range);
+    std::optional<Value> answered = with_values_read(operation.value, field_of(parsed, "responses"), value_in_range);
     if (!answered) return {EventType::info, operation.value, "bad-answer"};
     outcome.value = std::move(*answered);
   }

@@ -23,7 +23,6 @@
 
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "harness/clients/client.h"

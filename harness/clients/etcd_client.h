@@ -15,9 +15,6 @@
 
 #pragma once
 
-#include <memory>
-#include <string>
-
 #include "harness/clients/http_connection.h"
 #include "harness/clients/key_value_client.h"
 

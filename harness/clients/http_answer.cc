@@ -5,15 +5,14 @@
 
 #include <algorithm>
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
-#include <cassert>
 #include <utility>
 
 #include "harness/clients/base64.h"
 #include "harness/clients/classify.h"
 #include "harness/clients/client.h"
 #include "harness/clients/wire_value.h"
+#include "harness/cluster/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -38,10 +37,6 @@ const json::value* find(const json::value& body, const std::string& pointer) {
   return found == nullptr || found->is_null() ? nullptr : found;
 }
 
-std::string as_text(const json::value& value) {
-  return value.is_string() ? std::string(value.get_string()) : json::serialize(value);
-}
-
 bool fits(const AnswerPattern& pattern, const HttpAnswer& answer, const json::value& body) {
   if (pattern.status && *pattern.status != answer.status) return false;
   if (!pattern.text.empty() && answer.body.find(pattern.text) == std::string::npos) return false;
@@ -50,7 +45,7 @@ bool fits(const AnswerPattern& pattern, const HttpAnswer& answer, const json::va
   if (body.is_null()) return false;
   const json::value* field = find(body, pattern.field);
   if (!pattern.equals) return (field != nullptr) == pattern.there;
-  return field != nullptr && as_text(*field) == *pattern.equals;
+  return field != nullptr && as_text(field) == *pattern.equals;
 }
 
 std::string_view without_blanks_around(std::string_view text) {
@@ -162,7 +157,7 @@ Outcome http_outcome(const Operation& operation, const HttpTemplate& request, co
 std::optional<std::string> text_at(const std::string& body, const std::string& pointer) {
   const json::value all = parsed(body);
   const json::value* found = find(all, pointer);
-  return found == nullptr ? std::nullopt : std::optional(as_text(*found));
+  return found == nullptr ? std::nullopt : std::optional(as_text(found));
 }
 
 }  // namespace ordeal::harness

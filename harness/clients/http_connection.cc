@@ -13,10 +13,10 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <cassert>
-#include <charconv>
 #include <optional>
 #include <stdexcept>
 
+#include "harness/config/units.h"
 #include "harness/http/message_io.h"
 
 namespace ordeal::harness {
@@ -37,11 +37,8 @@ tcp::endpoint parse_address(const std::string& text) {
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
   error_code not_an_address;
   asio::ip::address address = asio::ip::make_address(host, not_an_address);
-  std::uint16_t port = 0;
-  const char* begin = text.data() + (colon == std::string::npos ? text.size() : colon + 1);
-  const char* end = text.data() + text.size();
-  auto [rest, not_a_number] = std::from_chars(begin, end, port);
-  if (not_an_address || not_a_number != std::errc() || rest != end || port == 0) {
+  const std::uint16_t port = parse_decimal<std::uint16_t>(text.substr(colon + 1)).value_or(0);
+  if (not_an_address || port == 0) {
     throw std::invalid_argument(
         fmt::format("endpoint '{}': not an address and a port; write it like 10.77.0.1:8100 or [::1]:8100", text));
   }

@@ -6,7 +6,7 @@
 #include <string>
 #include <thread>
 
-#include "harness/clients/adapter_program.h"
+#include "harness/history/descriptor.h"
 
 namespace ordeal::harness {
 

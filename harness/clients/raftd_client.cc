@@ -17,6 +17,7 @@
 #include "harness/clients/deadline.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
+#include "harness/cluster/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -41,14 +42,14 @@ std::string put_text(const std::string& key, const Value& value, std::uint64_t b
 constexpr std::chrono::milliseconds pause_before_retry{30};
 constexpr std::uint64_t answers_until_one_is_lost = 16;
 
-const Value& field_of(const Value& map, const std::string& name) {
+const Value& argument_in(const Value& map, const std::string& name) {
   const Value* field = map.find(name);
   assert(field != nullptr);  // the configuration allows no other workload for this client
   return *field;
 }
 
 std::int64_t number_in(const Value& map, const std::string& name) {
-  const std::int64_t* number = field_of(map, name).get_if<std::int64_t>();
+  const std::int64_t* number = argument_in(map, name).get_if<std::int64_t>();
   assert(number != nullptr);
   return *number;
 }
@@ -113,9 +114,9 @@ json::value field_in(const std::string& text, std::string_view name) {
 // The value that an access of a transaction has read; nullopt: the answer does not say it.
 std::optional<Value> value_in_result(const json::value& result, const std::string& /*key*/) {
   if (result.is_null()) return Nil{};
-  const json::value* value = result.is_object() ? result.get_object().if_contains("value") : nullptr;
+  const json::value* value = field_of(result, "value");
   if (value == nullptr || !value->is_string()) return std::nullopt;
-  return history_value({value->get_string().data(), value->get_string().size()});
+  return history_value(value->get_string());
 }
 
 // Sets all keys if each holds the expected value.
@@ -217,8 +218,7 @@ boost::asio::awaitable<Outcome> RaftdClient::request(const Operation& operation,
 }
 
 boost::asio::awaitable<Outcome> RaftdClient::watch(const Operation& operation, std::chrono::nanoseconds timeout) {
-  request_ = {.method = HttpMethod::get,
-              .target = fmt::format("/watch?from={}", *field_of(operation.value, "from").get_if<std::int64_t>())};
+  request_ = {.method = HttpMethod::get, .target = fmt::format("/watch?from={}", number_in(operation.value, "from"))};
   const HttpAnswer answer = co_await connections_.front()->listen(
       request_, timeout, listening_of(operation, timeout),
       [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::raftd); });
@@ -306,7 +306,7 @@ void RaftdClient::write_request(const Operation& operation) {
     request_.method = HttpMethod::post;
     request_.target = path + "/add";
     request_.body = fmt::format(R"({{"delta":{}}})", number_in(operation.value, "delta"));
-    request_.headers.emplace_back("Session", *field_of(operation.value, "session").get_if<std::string>());
+    request_.headers.emplace_back("Session", *argument_in(operation.value, "session").get_if<std::string>());
     request_.headers.emplace_back("Serial", std::to_string(number_in(operation.value, "serial")));
     return;
   }

@@ -1,9 +1,6 @@
 #include "harness/clients/templated_client.h"
 
-#include <fmt/format.h>
-
 #include <cassert>
-#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <utility>

@@ -5,13 +5,13 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <charconv>
-#include <optional>
 #include <string_view>
 #include <utility>
 
 #include "checker/watch/watch_check.h"
 #include "harness/clients/base64.h"
 #include "harness/clients/wire_value.h"
+#include "harness/cluster/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,12 +37,8 @@ std::int64_t number_in(const Value& asked, const char* name) {
   return number == nullptr ? 0 : *number;
 }
 
-const json::value* at(const json::value& value, std::string_view name) {
-  return value.is_object() ? value.get_object().if_contains(name) : nullptr;
-}
-
 std::string_view text_at(const json::value& value, std::string_view name) {
-  const json::value* field = at(value, name);
+  const json::value* field = field_of(value, name);
   return field == nullptr || !field->is_string() ? std::string_view() : std::string_view(field->get_string());
 }
 
@@ -56,16 +52,16 @@ void hear(std::int64_t revision, std::string key, Value value, Value previous, b
 // A line without a key says that nothing has changed, or why the stream ends.
 void hear_raftd(const json::value& line, Heard& heard) {
   const auto value_at = [&](const char* name) -> Value {
-    const json::value* field = at(line, name);
+    const json::value* field = field_of(line, name);
     return field == nullptr || !field->is_string() ? Value() : history_value(text_at(line, name));
   };
-  const json::value* revision = at(line, "revision");
-  if (at(line, "key") == nullptr || revision == nullptr || !revision->is_int64()) {
+  const json::value* revision = field_of(line, "revision");
+  if (field_of(line, "key") == nullptr || revision == nullptr || !revision->is_int64()) {
     heard.error = text_at(line, "code");
     return;
   }
   hear(revision->get_int64(), std::string(text_at(line, "key")), value_at("value"), value_at("previous"),
-       at(line, "more") != nullptr, heard);
+       field_of(line, "more") != nullptr, heard);
 }
 
 Value decoded(const json::value* pair) {
@@ -74,22 +70,22 @@ Value decoded(const json::value* pair) {
 }
 
 void hear_etcd(const json::value& line, Heard& heard) {
-  const json::value* result = at(line, "result");
+  const json::value* result = field_of(line, "result");
   if (result == nullptr) {
     heard.error = "closed";
     return;
   }
-  if (at(*result, "compact_revision") != nullptr) heard.error = "compacted";
-  const json::value* events = at(*result, "events");
+  if (field_of(*result, "compact_revision") != nullptr) heard.error = "compacted";
+  const json::value* events = field_of(*result, "events");
   if (events == nullptr || !events->is_array()) return;
   for (const json::value& event : events->get_array()) {
-    const json::value* pair = at(event, "kv");
+    const json::value* pair = field_of(event, "kv");
     const std::string_view digits = pair == nullptr ? std::string_view() : text_at(*pair, "mod_revision");
     std::int64_t revision = 0;
     std::from_chars(digits.data(), digits.data() + digits.size(), revision);
     const bool is_deleted = text_at(event, "type") == "DELETE";
     hear(revision, pair == nullptr ? "" : from_base64(text_at(*pair, "key")).value_or("no base64"),
-         is_deleted ? Value() : decoded(pair), decoded(at(event, "prev_kv")), /*more=*/false, heard);
+         is_deleted ? Value() : decoded(pair), decoded(field_of(event, "prev_kv")), /*more=*/false, heard);
   }
 }
 

@@ -3,9 +3,10 @@
 #include <fmt/format.h>
 
 #include <cassert>
-#include <charconv>
 #include <cstdint>
 #include <utility>
+
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 
@@ -16,9 +17,7 @@ std::string wire_text(const checker::Value& value, std::uint64_t bytes) {
 }
 
 checker::Value history_value(std::string_view text) {
-  std::int64_t number = 0;
-  auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && rest == text.data() + text.size()) return number;
+  if (const auto number = parse_decimal<std::int64_t>(text)) return *number;
   return std::string(text);
 }
 
