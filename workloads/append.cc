@@ -12,7 +12,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <utility>
 
 #include "workloads/compare_and_set.h"
 #include "workloads/draw.h"
@@ -55,10 +54,9 @@ class AppendGenerator : public Generator {
   }
 
   Operation next(checker::Process) override {
-    const auto appends = static_cast<std::uint64_t>(spec_.append_share);
-    const bool reads = below(engine_, appends + static_cast<std::uint64_t>(spec_.read_share)) >= appends;
+    const bool reads = !is_drawn(engine_, spec_.append_share, spec_.read_share);
     if (reads && lists_ > 0 && below(engine_, 2) == 0) {
-      return read_of_list(std::to_string(lists_ - 1 - below(engine_, std::min(lists_, still_read))));
+      return read_of_list(std::to_string(among_newest(engine_, lists_, still_read)));
     }
     Growing& list = growing_[drawn_key(engine_, growing_.size(), spec_.hot_percent)];
     if (!list.begun) list = {.begun = true, .name = lists_++};
@@ -67,8 +65,6 @@ class AppendGenerator : public Generator {
     if (list.appends == spec_.appends_per_key) list.begun = false;
     return append;
   }
-
-  void returned(const checker::Event&) override {}
 
   std::vector<std::string> take_retired_keys() override {
     std::uint64_t oldest = lists_ - std::min(lists_, still_read);

@@ -9,11 +9,11 @@
 
 #include "workloads/bank.h"
 
-#include <algorithm>
 #include <cassert>
 #include <utility>
 
 #include "workloads/argument.h"
+#include "workloads/compare_and_set.h"
 #include "workloads/draw.h"
 
 namespace ordeal::workloads {
@@ -26,7 +26,6 @@ using checker::Nil;
 using checker::Value;
 
 constexpr std::int64_t at_first = 100, most_transferred = 5;
-constexpr std::size_t most_answers = 20;  // then it gives up, since others are always faster
 
 std::string key_of(std::int64_t account) {
   return "account-" + std::to_string(account);
@@ -52,15 +51,10 @@ std::int64_t balance(const Value& held) {
 Step step_of_transfer(const Operation& operation, const std::vector<Outcome>& answers) {
   const std::int64_t from = number_in(operation.value, "from"), to = number_in(operation.value, "to"),
                      amount = number_in(operation.value, "amount");
-  const bool has_read = answers.size() % 2 == 1;
-  if (answers.empty()) return reading({from, to});
+  if (is_to_read_all(answers)) return reading({from, to});
   const Outcome& last = answers.back();
-  if (!has_read) {
-    const bool others_were_first = last.type == EventType::fail && last.error == "mismatch";
-    if (others_were_first && answers.size() < most_answers) return reading({from, to});
-    return Outcome{last.type, operation.value, last.error};
-  }
-  if (last.type != EventType::ok) return Outcome{EventType::fail, operation.value, last.error};
+  const bool has_read = answers.size() % 2 == 1;
+  if (!has_read || last.type != EventType::ok) return end_after(operation, answers);
   const Value one = held(last, 0), other = held(last, 1);
   if (balance(one) < amount) return Outcome{EventType::fail, operation.value, "insufficient"};
   return Operation{
@@ -92,16 +86,13 @@ class BankGenerator : public Generator {
   }
 
   Operation next(checker::Process) override {
-    const auto transfers = static_cast<std::uint64_t>(spec_.transfer_share);
-    if (below(engine_, transfers + static_cast<std::uint64_t>(spec_.read_share)) >= transfers) return probe();
+    if (!is_drawn(engine_, spec_.transfer_share, spec_.read_share)) return probe();
     const auto accounts = static_cast<std::uint64_t>(spec_.accounts);
     const std::uint64_t from = below(engine_, accounts), to = (from + 1 + below(engine_, accounts - 1)) % accounts;
     return transfer(static_cast<int>(from), static_cast<int>(to),
                     1 + static_cast<std::int64_t>(below(engine_, most_transferred)));
   }
 
-  void returned(const checker::Event&) override {}
-  std::vector<std::string> take_retired_keys() override { return {}; }
   std::vector<Operation> final_reads() const override { return {probe()}; }
   Operation probe() const override { return read_of_accounts(spec_.accounts); }
 

@@ -58,15 +58,12 @@ Operation read_of_table(const std::string& table, std::int64_t from, std::int64_
 class CausalReverseGenerator : public Generator {
  public:
   CausalReverseGenerator(const CausalReverseSpec& spec, std::uint64_t seed)
-      : engine_(seed),
-        size_(static_cast<std::uint64_t>(spec.elements_per_table)),
-        write_share_(static_cast<std::uint64_t>(spec.write_share)),
-        read_share_(static_cast<std::uint64_t>(spec.read_share)) {
+      : spec_(spec), engine_(seed), size_(static_cast<std::uint64_t>(spec.elements_per_table)) {
     assert(spec.elements_per_table >= 1 && spec.write_share >= 1 && spec.read_share >= 0);
   }
 
   Operation next(checker::Process) override {
-    if (drawn_ > 0 && below(engine_, write_share_ + read_share_) < read_share_) {
+    if (drawn_ > 0 && is_drawn(engine_, spec_.read_share, spec_.write_share)) {
       const std::uint64_t older = below(engine_, 4) == 0 ? std::min<std::uint64_t>(tables() - 1, 1) : 0;
       return read_of(tables() - 1 - older);
     }
@@ -74,8 +71,6 @@ class CausalReverseGenerator : public Generator {
     return write_to_table(std::to_string((element - 1) / size_), static_cast<std::int64_t>(element));
   }
 
-  void returned(const checker::Event&) override {}
-  std::vector<std::string> take_retired_keys() override { return {}; }  // all tables are read at the end
   std::vector<Operation> final_reads() const override {
     return newest(tables(), most_final_reads, [this](const std::string& table) { return read_of(std::stoull(table)); });
   }
@@ -88,8 +83,9 @@ class CausalReverseGenerator : public Generator {
                          static_cast<std::int64_t>(std::min(drawn_, (table + 1) * size_)));
   }
 
+  const CausalReverseSpec spec_;
   std::mt19937_64 engine_;
-  const std::uint64_t size_, write_share_, read_share_;
+  const std::uint64_t size_;
   std::uint64_t drawn_ = 0;  // the highest element so far
 };
 

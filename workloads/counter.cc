@@ -15,10 +15,8 @@
 
 #include "workloads/counter.h"
 
-#include <algorithm>
 #include <cassert>
 #include <unordered_map>
-#include <utility>
 
 #include "workloads/draw.h"
 
@@ -40,8 +38,7 @@ class CounterGenerator : public Generator {
   }
 
   Operation next(checker::Process process) override {
-    const std::uint64_t share = below(engine_, total_share());
-    const bool reads = share < static_cast<std::uint64_t>(spec_.read_share);
+    const bool reads = is_drawn(engine_, spec_.read_share, spec_.increment_share);
     if (reads && next_key_ > 0 && below(engine_, 2) == 0) return read_of(below(engine_, next_key_));
     ActiveKey& key = active_[drawn_key(engine_, active_.size(), spec_.hot_percent)];
     if (key.drawn == 0) key.name = next_key_++;
@@ -58,8 +55,6 @@ class CounterGenerator : public Generator {
       --sessions_[completion.process].serial;
     }
   }
-
-  std::vector<std::string> take_retired_keys() override { return {}; }  // any counter may be read again
 
   std::vector<Operation> final_reads() const override {
     std::vector<Operation> reads;
@@ -78,10 +73,6 @@ class CounterGenerator : public Generator {
     std::int64_t number = 0;  // how many sessions the process has had
     std::int64_t serial = 0;  // the last one used
   };
-
-  std::uint64_t total_share() const {
-    return static_cast<std::uint64_t>(spec_.increment_share) + static_cast<std::uint64_t>(spec_.read_share);
-  }
 
   static Operation read_of(std::uint64_t key) { return {"read", std::to_string(key), Nil{}}; }
 

@@ -57,10 +57,11 @@ class Generator {
   virtual ~Generator() = default;
   virtual Operation next(checker::Process process) = 0;
   // Must be told every ok, fail and info in the order of the history.
-  virtual void returned(const checker::Event& completion) = 0;
+  virtual void returned(const checker::Event& /*completion*/) {}
   // Keys that have had their last operation since the previous call, and will never be drawn again. An operation on
-  // them may still be open.
-  virtual std::vector<std::string> take_retired_keys() = 0;
+  // them may still be open. Most workloads retire none, since they read old keys again, or their check does not judge
+  // keys separately.
+  virtual std::vector<std::string> take_retired_keys() { return {}; }
   // The reads after everything was healed. They read all that the checks need.
   virtual std::vector<Operation> final_reads() const = 0;
   // A cheap read that tells whether a node serves.

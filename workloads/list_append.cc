@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "workloads/compare_and_set.h"
 #include "workloads/number_list.h"
 #include "workloads/transactions.h"
 
@@ -24,8 +25,6 @@ using checker::EventType;
 using checker::List;
 using checker::Nil;
 using checker::Value;
-
-constexpr std::size_t most_answers = 20;  // then it gives up, since others are always faster
 
 const List& access_of(const Value& item) {
   return *item.get_if<List>();
@@ -62,19 +61,14 @@ bool played(List& accesses, const std::vector<Value>& lists, std::vector<Value>&
 Step step_of_transaction(const Operation& operation, const std::vector<Outcome>& answers) {
   List accesses = *operation.value.get_if<List>();
   const std::vector<Value> lists = lists_in(accesses);
-  const auto read_all = [&] {
+  if (is_to_read_all(answers)) {
     List reads;
     for (const Value& list : lists) reads.push_back(List{"r", list, Nil{}});
     return Operation{"txn", "", std::move(reads)};
-  };
-  if (answers.empty()) return read_all();
-  const Outcome& last = answers.back();
-  const bool has_read = answers.size() % 2 == 1;
-  const bool others_were_first = !has_read && last.type == EventType::fail && last.error == "mismatch";
-  if (others_were_first && answers.size() < most_answers) return read_all();
-  if (last.type != EventType::ok) {
-    return Outcome{has_read ? EventType::fail : last.type, operation.value, last.error};
   }
+  const Outcome& last = answers.back();
+  if (last.type != EventType::ok) return end_after(operation, answers);
+  const bool has_read = answers.size() % 2 == 1;
   std::vector<Value> before;
   for (const Value& seen : *(has_read ? last : answers[answers.size() - 2]).value.get_if<List>()) {
     before.push_back(access_of(seen)[2]);
@@ -124,13 +118,11 @@ std::unique_ptr<Generator> ListAppendSpec::generator(std::uint64_t seed) const {
 }
 
 std::vector<Example> ListAppendSpec::examples() {
-  return {
-      {.operation = {"txn", "", List{List{"append", "list-4", 2}, List{"append", "list-5", 1}}, step_of_transaction}},
-      {.operation = read_of("list-4"), .seen = List{Value(List{"r", "list-4", List{2}})}},
-      {.operation = {"txn", "",
-                     List{List{"r", "list-5", Nil{}}, List{"append", "list-4", 1}, List{"r", "list-4", Nil{}}},
-                     step_of_transaction},
-       .seen = List{List{"r", "list-5", List{1}}, List{"append", "list-4", 1}, List{"r", "list-4", List{2, 1}}}}};
+  return {{.operation = transaction_of(List{List{"append", "list-4", 2}, List{"append", "list-5", 1}})},
+          {.operation = read_of("list-4"), .seen = List{Value(List{"r", "list-4", List{2}})}},
+          {.operation = transaction_of(
+               List{List{"r", "list-5", Nil{}}, List{"append", "list-4", 1}, List{"r", "list-4", Nil{}}}),
+           .seen = List{List{"r", "list-5", List{1}}, List{"append", "list-4", 1}, List{"r", "list-4", List{2, 1}}}}};
 }
 
 }  // namespace ordeal::workloads

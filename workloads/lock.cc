@@ -88,8 +88,7 @@ class LockGenerator : public Generator {
 
   Operation next(Process process) override {
     if (const auto held = held_.find(process); held != held_.end()) {
-      const auto releases = static_cast<std::uint64_t>(spec_.release_share);
-      const bool reads = below(engine_, releases + static_cast<std::uint64_t>(spec_.read_share)) >= releases;
+      const bool reads = !is_drawn(engine_, spec_.release_share, spec_.read_share);
       return reads ? read_of_lock(held->second.lock) : release_lock(held->second.lock, process, held->second.token);
     }
     Active& lock = active_[drawn_key(engine_, active_.size(), spec_.hot_percent)];
@@ -112,8 +111,6 @@ class LockGenerator : public Generator {
       held_.erase(completion.process);
     }
   }
-
-  std::vector<std::string> take_retired_keys() override { return {}; }  // any lock may be read again
 
   std::vector<Operation> final_reads() const override { return newest(locks_, most_final_reads, read_of_lock); }
 

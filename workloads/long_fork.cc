@@ -57,8 +57,6 @@ class LongForkGenerator : public Generator {
     if (completion.type == checker::EventType::info) written_.erase(completion.process);  // it will not ask again
   }
 
-  std::vector<std::string> take_retired_keys() override { return {}; }  // keys are not judged separately
-
   std::vector<Operation> final_reads() const override {
     return newest((keys_ + group_ - 1) / group_, most_final_reads, [this](const std::string& group) {
       return Operation{"txn", "", reads_of(std::stoull(group))};

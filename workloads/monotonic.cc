@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "workloads/argument.h"
+#include "workloads/compare_and_set.h"
 #include "workloads/draw.h"
 #include "workloads/newest.h"
 
@@ -28,8 +29,6 @@ using checker::List;
 using checker::Map;
 using checker::Nil;
 using checker::Value;
-
-constexpr std::size_t most_answers = 20;  // then it gives up, since others are always faster
 
 Operation reading_of_tables(const Operation& operation) {
   List accesses;
@@ -60,15 +59,10 @@ Step step_of_number_read(const Operation& operation, const std::vector<Outcome>&
 }
 
 Step step_of_inc(const Operation& operation, const std::vector<Outcome>& answers) {
-  if (answers.empty()) return reading_of_tables(operation);
+  if (is_to_read_all(answers)) return reading_of_tables(operation);
   const Outcome& last = answers.back();
-  if (answers.size() % 2 == 0) {
-    if (last.type == EventType::ok) return Outcome{EventType::ok, largest_in(answers[answers.size() - 2]) + 1, ""};
-    const bool others_were_first = last.type == EventType::fail && last.error == "mismatch";
-    if (others_were_first && answers.size() < most_answers) return reading_of_tables(operation);
-    return Outcome{last.type, operation.value, last.error};
-  }
-  if (last.type != EventType::ok) return Outcome{EventType::fail, operation.value, last.error};
+  if (last.type != EventType::ok) return end_after(operation, answers);
+  if (answers.size() % 2 == 0) return Outcome{EventType::ok, largest_in(answers[answers.size() - 2]) + 1, ""};
   // The tables that keep their number are set to it, so that a change in between is noticed.
   List changes;
   for (const Value& access : *last.value.get_if<List>()) {
@@ -99,16 +93,11 @@ class MonotonicGenerator : public Generator {
     Active& one = active_[drawn_key(engine_, active_.size(), spec_.hot_percent)];
     const std::string name = std::to_string(one.name);
     if (++one.operations == spec_.operations_per_key) one = {.name = sequences_++};
-    const auto incs = static_cast<std::uint64_t>(spec_.inc_share);
-    if (below(engine_, incs + static_cast<std::uint64_t>(spec_.read_share)) >= incs) {
-      return read_of_number(name, spec_.tables);
-    }
+    if (!is_drawn(engine_, spec_.inc_share, spec_.read_share)) return read_of_number(name, spec_.tables);
     const std::uint64_t table = below(engine_, static_cast<std::uint64_t>(spec_.tables));
     return inc_of(name, spec_.tables, static_cast<std::int64_t>(table));
   }
 
-  void returned(const checker::Event&) override {}
-  std::vector<std::string> take_retired_keys() override { return {}; }  // the newest are read at the end
   std::vector<Operation> final_reads() const override {
     return newest(sequences_, most_final_reads,
                   [this](const std::string& sequence) { return read_of_number(sequence, spec_.tables); });

@@ -10,7 +10,7 @@
 
 namespace ordeal::workloads {
 
-// Older ones were read while the run went on.
+// At the end of a run only so many objects are read; older ones were read while it went on.
 constexpr std::size_t most_final_reads = 1000;
 
 // newest(12, 3, read) returns read("11"), read("10") and read("9").

@@ -74,7 +74,7 @@ class QueueGenerator : public Generator {
     const auto dequeues = static_cast<std::uint64_t>(spec_.dequeue_share);
     const std::uint64_t drawn = below(engine_, enqueues + dequeues + static_cast<std::uint64_t>(spec_.drain_share));
     if (drawn >= enqueues + dequeues && queues_ > 0) {
-      return drain(std::to_string(queues_ - 1 - below(engine_, std::min(queues_, still_drained))));
+      return drain(std::to_string(among_newest(engine_, queues_, still_drained)));
     }
     Growing& queue = growing_[drawn_key(engine_, growing_.size(), spec_.hot_percent)];
     if (!queue.begun) queue = {.begun = true, .name = queues_++};
@@ -84,9 +84,6 @@ class QueueGenerator : public Generator {
     if (queue.enqueues == spec_.enqueues_per_key) queue.begun = false;
     return enqueue(name, value);
   }
-
-  void returned(const checker::Event&) override {}
-  std::vector<std::string> take_retired_keys() override { return {}; }  // the check needs all queues until the end
 
   std::vector<Operation> final_reads() const override { return newest(queues_, most_final_reads, drain); }
 

@@ -25,6 +25,7 @@
 #include <string>
 #include <utility>
 
+#include "workloads/argument.h"
 #include "workloads/draw.h"
 
 namespace ordeal::workloads {
@@ -42,12 +43,12 @@ Step step_of_add(const Operation& add, const std::vector<Outcome>& answers) {
 
 // Reads the key of every element in the range. The result is the list of those that exist.
 Step step_of_read(const Operation& read, const std::vector<Outcome>& answers) {
-  const auto bound = [&](const char* name) { return *read.value.find(name)->get_if<std::int64_t>(); };
   if (!answers.empty() && answers.back().type != checker::EventType::ok) {
     return Outcome{answers.back().type, read.value, answers.back().error};
   }
-  const std::int64_t next = bound("from") + static_cast<std::int64_t>(answers.size());
-  if (next <= bound("to")) return Operation{"read", read.key + "." + std::to_string(next), checker::Nil{}};
+  const std::int64_t next = number_in(read.value, "from") + static_cast<std::int64_t>(answers.size());
+  const std::int64_t last = number_in(read.value, "to");
+  if (next <= last) return Operation{"read", read.key + "." + std::to_string(next), checker::Nil{}};
   checker::List elements;
   for (const Outcome& answer : answers) {
     if (!answer.value.is_nil()) elements.push_back(answer.value);
@@ -58,15 +59,12 @@ Step step_of_read(const Operation& read, const std::vector<Outcome>& answers) {
 class SetGenerator : public Generator {
  public:
   SetGenerator(const SetSpec& spec, std::uint64_t seed)
-      : engine_(seed),
-        size_(static_cast<std::uint64_t>(spec.elements_per_set)),
-        add_share_(static_cast<std::uint64_t>(spec.add_share)),
-        read_share_(static_cast<std::uint64_t>(spec.read_share)) {
+      : spec_(spec), engine_(seed), size_(static_cast<std::uint64_t>(spec.elements_per_set)) {
     assert(spec.elements_per_set >= 1 && spec.add_share >= 1 && spec.read_share >= 0);
   }
 
   Operation next(checker::Process) override {
-    const bool reads = below(engine_, add_share_ + read_share_) < read_share_;
+    const bool reads = is_drawn(engine_, spec_.read_share, spec_.add_share);
     if (reads && drawn_ > 0 && open_reads_ < most_open_reads) {
       ++open_reads_;
       return read_of(next_set());
@@ -83,8 +81,6 @@ class SetGenerator : public Generator {
     if (completion.type == checker::EventType::ok) return;
     due_.push_front(std::stoull(*completion.key));
   }
-
-  std::vector<std::string> take_retired_keys() override { return {}; }  // any set may be read again
 
   std::vector<Operation> final_reads() const override {
     std::vector<Operation> reads;
@@ -105,9 +101,7 @@ class SetGenerator : public Generator {
   }
 
   std::uint64_t draw_set() {
-    const std::uint64_t all = sets();
-    if (below(engine_, 2) == 0) return below(engine_, all);
-    return all - 1 - below(engine_, std::min(all, newest_sets));
+    return below(engine_, 2) == 0 ? below(engine_, sets()) : among_newest(engine_, sets(), newest_sets);
   }
 
   Operation read_of(std::uint64_t set) const {
@@ -115,9 +109,9 @@ class SetGenerator : public Generator {
                        static_cast<std::int64_t>(std::min(drawn_, (set + 1) * size_)));
   }
 
+  const SetSpec spec_;
   std::mt19937_64 engine_;
   const std::uint64_t size_;
-  const std::uint64_t add_share_, read_share_;
   std::uint64_t drawn_ = 0;  // the highest element so far
   std::uint64_t open_reads_ = 0;
   std::deque<std::uint64_t> due_;  // filled sets that must still be read, the next one first

@@ -1,6 +1,5 @@
 #include "workloads/transactions.h"
 
-#include <algorithm>
 #include <cassert>
 #include <random>
 #include <utility>
@@ -26,11 +25,10 @@ class Transactions : public Generator {
   }
 
   Operation next(checker::Process) override {
-    const auto transactions = static_cast<std::uint64_t>(spec_.txn_share);
-    if (below(engine_, transactions + static_cast<std::uint64_t>(spec_.read_share)) >= transactions) {
+    if (!is_drawn(engine_, spec_.txn_share, spec_.read_share)) {
       const bool is_active = below(engine_, 2) == 0;
       return spec_.read(std::to_string(is_active ? active_[below(engine_, active_.size())].name
-                                                 : keys_ - 1 - below(engine_, std::min(keys_, still_read))));
+                                                 : among_newest(engine_, keys_, still_read)));
     }
     List accesses;
     for (std::uint64_t i = 0, count = 1 + below(engine_, static_cast<std::uint64_t>(spec_.accesses)); i < count; ++i) {
@@ -46,8 +44,6 @@ class Transactions : public Generator {
     return spec_.transaction(std::move(accesses));
   }
 
-  void returned(const checker::Event&) override {}
-  std::vector<std::string> take_retired_keys() override { return {}; }  // keys are not judged separately
   std::vector<Operation> final_reads() const override { return newest(keys_, most_final_reads, spec_.read); }
   Operation probe() const override { return spec_.read(std::to_string(keys_ - 1)); }
 

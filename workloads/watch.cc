@@ -76,8 +76,6 @@ class WatchGenerator : public Generator {
     }
   }
 
-  std::vector<std::string> take_retired_keys() override { return {}; }  // the check remembers all keys anyway
-
   // Follows each stream up to the newest revision.
   std::vector<Operation> final_reads() const override {
     std::vector<Operation> reads;
