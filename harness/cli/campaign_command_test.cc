@@ -3,10 +3,8 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include <chrono>
 #include <filesystem>
 #include <string>
-#include <thread>
 
 #include "harness/cli/testing/ordeal_program.h"
 
@@ -92,8 +90,7 @@ steps:
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1], at-once: 2, plans: [{scenario: ./long.yaml}]}");
   const Words command{"campaign", "night.yaml", "--target", "./touchy.yaml", "--shrink", "1h"};
   Ordeal begun(folder_, command);
-  while (begun.running() && !contains(begun.err(), "shrinking run"))
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  begun.await_text("shrinking run");
   ::kill(begun.pid(), SIGTERM);
   EXPECT_TRUE(contains(begun.wait().err, "it goes on with --resume"));
   const Finished night = ordeal(with(command, {"--resume"}));
@@ -138,9 +135,7 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
             "name: night\nseeds: [1, 2, 3]\nat-once: 1\nplans: [{plan: ./short.yaml, set: [duration=3s]}]\n");
   for (const int signal : {SIGTERM, SIGKILL}) {
     Ordeal campaign(folder_, {"campaign", "night.yaml", signal == SIGTERM ? "--json" : "--resume"});
-    while (campaign.running() && !contains(campaign.err(), "short on ")) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
+    campaign.await_text("short on ");
     ASSERT_TRUE(campaign.running()) << campaign.wait().err;
     ::kill(campaign.pid(), signal);
     EXPECT_EQ(campaign.wait().exit_code, signal == SIGTERM ? 2 : 128 + SIGKILL) << campaign.err();

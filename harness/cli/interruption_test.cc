@@ -4,9 +4,6 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include <chrono>
-#include <thread>
-
 #include "harness/cli/testing/ordeal_program.h"
 
 namespace ordeal::harness {
@@ -17,16 +14,11 @@ class AnInterruption : public OrdealRunsOnClusters {
   // Waits until the program has printed `text` on standard output or error, sends it one signal, and waits for its end.
   Finished interrupted(const Words& words, const std::string& text, int signal) {
     Ordeal program(folder_, words);
-    while (program.running() && !contains(program.out() + program.err(), text)) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
+    program.await_text(text);
     EXPECT_TRUE(program.running()) << program.wait().out << program.wait().err;
     ::kill(program.pid(), signal);
     const Finished finished = program.wait();
-    for (int attempt = 0; attempt < 500 && !processes_below(folder_).empty(); ++attempt) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
-    EXPECT_EQ(processes_below(folder_), std::set<std::string>());
+    EXPECT_EQ(processes_left_below(folder_), std::set<std::string>());
     return finished;
   }
 };

@@ -11,12 +11,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <string>
 #include <thread>
-#include <vector>
 
 #include "harness/cli/testing/ordeal_program.h"
 
@@ -81,30 +79,23 @@ TEST_F(OrdealRunsOnClusters, LeaveNoNodeBehindThatIsBeingStoppedOrStarted) {
     SCOPED_TRACE(faults);
     Ordeal run(folder_, {"run", "short.yaml", "--seed", "3", "--set", "duration=10m", "--set", "nemesis.interval=1s",
                          "--set", "nemesis.faults=" + faults});
-    while (run.running() && !contains(run.err(), "injected"))
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    run.await_text("injected");
     ASSERT_TRUE(run.running()) << run.wait().err;
     ::kill(run.pid(), SIGKILL);
     EXPECT_EQ(run.wait().exit_code, 128 + SIGKILL);
-    for (int attempt = 0; attempt < 500 && !processes_below(folder_).empty(); ++attempt) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
-    EXPECT_EQ(processes_below(folder_), std::set<std::string>());
+    EXPECT_EQ(processes_left_below(folder_), std::set<std::string>());
   }
 }
 
 TEST_F(OrdealRunsOnClusters, LeaveNothingBehindWhenTheHarnessIsKilledAmidFaults) {
   const std::string mounts = read_all("/proc/self/mounts");
   Ordeal run(folder_, {"run", "short.yaml", "--seed", "3", "--set", "duration=10m"});
-  while (run.running() && !contains(run.err(), "injected")) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  run.await_text("injected");
   ASSERT_TRUE(run.running()) << run.wait().err;
   EXPECT_FALSE(processes_below(folder_).empty()) << "the nodes must be visible for this test to mean anything";
   ::kill(run.pid(), SIGKILL);
   EXPECT_EQ(run.wait().exit_code, 128 + SIGKILL);
-  for (int attempt = 0; attempt < 500 && !processes_below(folder_).empty(); ++attempt) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  }
-  EXPECT_EQ(processes_below(folder_), std::set<std::string>());
+  EXPECT_EQ(processes_left_below(folder_), std::set<std::string>());
   EXPECT_EQ(read_all("/proc/self/mounts"), mounts);
   const Finished check = ordeal({"check", "store/latest"});
   EXPECT_EQ(check.exit_code, 2) << check.out << check.err;

@@ -4,7 +4,6 @@
 #include <signal.h>
 
 #include <optional>
-#include <thread>
 
 #include "harness/cli/testing/ordeal_program.h"
 #include "harness/cli/testing/slurm_cluster.h"
@@ -33,9 +32,7 @@ class OnSlurm : public OrdealRunsOnClusters {
     return with({"campaign", "night.yaml", "--engine", "slurm", "--shards", "2"}, more);
   }
   static void await_a_run(Ordeal& campaign) {
-    while (campaign.running() && !contains(campaign.err(), "short on ")) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
+    campaign.await_text("short on ");
     ASSERT_TRUE(campaign.running()) << campaign.wait().err;
   }
 

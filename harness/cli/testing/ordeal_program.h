@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -16,6 +17,7 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace ordeal::harness {
@@ -55,6 +57,10 @@ inline std::string read_all(const fs::path& file) {
 
 inline void write_all(const fs::path& file, const std::string& text) {
   std::ofstream(file, std::ios::binary) << text;
+}
+
+inline bool contains(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
 }
 
 // A running `ordeal`; its output goes to files.
@@ -97,6 +103,11 @@ class Ordeal {
     return false;
   }
 
+  // Waits until it has printed `text` on standard output or error, or has ended.
+  void await_text(const std::string& text) {
+    while (running() && !contains(out() + err(), text)) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  }
+
   Finished wait() {
     int status = 0;
     if (pid_ > 0) {
@@ -119,7 +130,7 @@ class Ordeal {
   Finished finished_;
 };
 
-// Every network namespace and every raftd on the machine, as /proc shows them.
+// Every process whose command line names this folder, as /proc shows it.
 inline std::set<std::string> processes_below(const fs::path& folder) {
   std::set<std::string> found;
   for (const auto& entry : fs::directory_iterator("/proc")) {
@@ -130,6 +141,14 @@ inline std::set<std::string> processes_below(const fs::path& folder) {
     if (command.find(folder.string()) != std::string::npos) found.insert(pid + " " + command);
   }
   return found;
+}
+
+// Those that are still there after they had ten seconds to end.
+inline std::set<std::string> processes_left_below(const fs::path& folder) {
+  for (int attempt = 0; attempt < 500 && !processes_below(folder).empty(); ++attempt) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  }
+  return processes_below(folder);
 }
 
 class OrdealRuns : public testing::Test {
@@ -168,10 +187,6 @@ class OrdealRunsOnClusters : public OrdealRuns {
     if (doctor.exit_code != 0) GTEST_SKIP() << "this machine cannot make a sandbox:\n" << doctor.out << doctor.err;
   }
 };
-
-inline bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
 
 // Whether a campaign says that it played so many runs without a failure. On a busy machine some of them say nothing.
 inline bool played_without_failure(const std::string& summary, int runs) {
