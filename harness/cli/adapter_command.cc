@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 
@@ -31,8 +32,7 @@ int try_adapter(const std::vector<std::string>& command) {
     const bool quoted = command.size() == 1 && command.front().find(' ') != std::string::npos;
     throw ConfigError(error.what() + std::string(quoted ? "; leave out the quotes around all of them" : ""));
   }
-  std::size_t broken = 0;
-  for (const AdapterTrial& trial : trials) broken += trial.broken.empty() ? 0 : 1;
+  const auto broken = std::ranges::count_if(trials, [](const AdapterTrial& trial) { return !trial.broken.empty(); });
   fmt::print("{}\n", broken == 0 ? "the adapter keeps every promise"
                                  : fmt::format("the adapter breaks {} of {} promises; see "
                                                "configs/targets/adapters/README.md",

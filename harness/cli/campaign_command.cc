@@ -28,7 +28,6 @@
 #include "harness/cli/study_failures.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
-#include "harness/config/input_file.h"
 #include "harness/history/descriptor.h"
 #include "harness/report/exit_code.h"
 #include "harness/report/quantities.h"
@@ -176,7 +175,7 @@ int play_night(const CampaignFlags& flags) {
                           .store = flags.store,
                           .shard = shard_of(flags.shard),
                           .scratch = flags.scratch,
-                          .ended = [](const RunRow& run) { print_run(run); },
+                          .ended = print_run,
                           .is_enough =
                               [&](const RunRow& run) {
                                 return flags.stop_on_failure && run.outcome == Outcome::failed &&

@@ -7,10 +7,10 @@
 
 #include "harness/campaign/slurm.h"
 #include "harness/cli/program.h"
+#include "harness/cli/run_flags.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
-#include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
@@ -45,12 +45,6 @@ void choose_builds(const CampaignFlags& flags, Campaign& campaign) {
   for (CampaignBuild& build : campaign.builds) build.target = target;
 }
 
-std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text) {
-  const auto duration = parse_duration(text);
-  if (!duration) throw ConfigError(fmt::format("{} {}: no duration; write it like 30m or 8h", flag, text));
-  return *duration;
-}
-
 }  // namespace
 
 Shard shard_of(const std::string& text) {
@@ -73,8 +67,8 @@ Campaign load_campaign(const CampaignFlags& flags) {
   Campaign campaign = parse_campaign(read_input_file(file, "campaign"), file.string(), config_folder());
   leave_out(flags.left_out, campaign);
   choose_builds(flags, campaign);
-  if (!flags.budget.empty()) campaign.budget = duration_of_flag("--budget", flags.budget);
-  if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink);
+  if (!flags.budget.empty()) campaign.budget = duration_of_flag("--budget", flags.budget, "30m or 8h");
+  if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink, "30m or 8h");
   if (flags.seed) campaign.seed = flags.seed;
   if (flags.at_once > 0) campaign.at_once = flags.at_once;
   if (!flags.known.empty()) campaign.known = flags.known;

@@ -65,12 +65,6 @@ std::string usual_name(const std::string& consistency_model) {
   return model ? std::string(checker::to_string(*model)) : consistency_model;
 }
 
-std::vector<std::string> consistency_models_to_choose() {
-  std::vector<std::string> names;
-  for (const std::string_view name : checker::consistency_names()) names.emplace_back(name);
-  return names;
-}
-
 // One line for each model, such as: "  set                  add v, read -> [v, ...]".
 std::string models_in_words() {
   std::string text;
@@ -113,10 +107,11 @@ Action declare_check(CLI::App& app) {
                  "MiB, then the verdict is unknown; by default a quarter of the machine")
       ->check(above_zero("a number of MiB above 0, as 512"))
       ->capture_default_str();
+  const std::vector<std::string_view> consistency_models = checker::consistency_names();
   app.add_option("--consistency-model,--consistency-models", flags->consistency_model,
                  "of transactions, what was promised; the strongest by default. Names as Elle's")
       ->transform(usual_name)
-      ->check(one_of(consistency_models_to_choose()))
+      ->check(one_of({consistency_models.begin(), consistency_models.end()}))
       ->type_name("NAME");
   app.add_flag("--linearizable-keys", flags->linearizable_keys,
                "of transactions on registers: each of them is linearizable by itself, whatever was promised of all");

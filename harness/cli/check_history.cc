@@ -1,5 +1,3 @@
-// `ordeal check HISTORY`: judges a bare history, from a file or standard input.
-
 #include "harness/cli/check_history.h"
 
 #include <fmt/format.h>
@@ -8,10 +6,8 @@
 #include <boost/json/serialize.hpp>
 #include <limits>
 #include <optional>
-#include <utility>
 #include <vector>
 
-#include "checker/catalogue.h"
 #include "checker/formats/history_reader.h"
 #include "checker/formats/history_stream.h"
 #include "checker/linearizability/orders.h"
@@ -20,7 +16,6 @@
 #include "harness/report/escape.h"
 #include "harness/report/exit_code.h"
 #include "harness/report/history_digest.h"
-#include "harness/report/results_json.h"
 #include "harness/report/summary.h"
 #include "harness/report/witness_json.h"
 #include "harness/report/witness_timeline.h"
@@ -58,7 +53,7 @@ void print_text(const Assumed& assumed, checker::HistoryStream& history, const c
   Results results;
   results.verdict = result.finding.verdict;
   results.findings = {result.finding};
-  // If a limit has ended the check, this would exceed it.
+  // Counting reads the history again: not a large one, and not after a limit has ended the check.
   if (result.operations <= most_read_again && results.verdict != checker::Verdict::unknown) {
     HistoryDigest digest;
     history.for_each([&](const checker::Event& event) {
@@ -73,7 +68,6 @@ void print_text(const Assumed& assumed, checker::HistoryStream& history, const c
              assumed.why.empty() ? "" : "; assumed: ", assumed.why, assumed.judge.promise);
 }
 
-// Writes the picture of a violation if the flags ask for it.
 void write_picture(const CheckFlags& flags, const std::optional<checker::Witness>& witness) {
   if (flags.svg.empty()) return;
   if (!witness) {

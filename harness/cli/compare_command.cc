@@ -18,8 +18,6 @@
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/config_error.h"
-#include "harness/config/open_choices.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 #include "harness/report/comparison.h"
@@ -203,10 +201,7 @@ Action declare_compare(CLI::App& app) {
   app.add_option("--seeds", flags->seeds, "one run of each target for each (else the plan's, else one that is drawn)")
       ->delimiter(',')
       ->transform(seed_number());
-  app.add_option("--set", flags->overrides, "override one value of the plan")
-      ->type_name("PATH=VALUE")
-      ->expected(1)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  add_set(app, flags->overrides);
   add_jepsen_flags(app, flags->overrides);
   add_store(app, flags->store, "the runs, as PLAN-TARGET");
   app.add_flag("--json", flags->json, "a JSON array of the runs instead of the table");

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
@@ -38,10 +39,7 @@ int examine(bool json) {
   } else {
     print_probes_text(probes);
   }
-  for (const Probe& probe : probes) {
-    if (!probe.works) return static_cast<int>(ExitCode::harness_failure);
-  }
-  return static_cast<int>(ExitCode::valid);
+  return static_cast<int>(std::ranges::all_of(probes, &Probe::works) ? ExitCode::valid : ExitCode::harness_failure);
 }
 
 }  // namespace

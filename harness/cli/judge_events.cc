@@ -2,10 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
 #include <set>
-#include <utility>
 
 #include "checker/streaming/open_calls.h"
 #include "checker/transactions/transaction_events.h"

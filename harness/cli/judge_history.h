@@ -34,8 +34,8 @@ struct Answer {
   checker::LinearizableResult result;
 };
 
-// An interrupt ends the check with what is known by then. `history` becomes what was judged, where its processes needed
-// other numbers.
+// An interrupt ends the check with what is known by then. If processes go on after an `info`, they get new numbers, and
+// `history` is replaced by that version.
 Answer answer_to(const CheckFlags& flags, std::unique_ptr<checker::HistoryStream>& history);
 
 }  // namespace ordeal::harness

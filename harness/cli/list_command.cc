@@ -141,7 +141,7 @@ void print_markdown(const std::vector<ListRow>& rows) {
 // Sorted by tier, for people.
 int list_mutants(bool json) {
   std::vector<Mutant> mutants = load_mutants(mutant_folder());
-  std::stable_sort(mutants.begin(), mutants.end(), [](const Mutant& a, const Mutant& b) { return a.tier < b.tier; });
+  std::ranges::stable_sort(mutants, {}, &Mutant::tier);
   const Scores scores = load_scores(mutant_folder());
   boost::json::array list;
   for (const Mutant& mutant : mutants) {

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "harness/campaign/recorded_run.h"
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -16,7 +17,6 @@
 #include "harness/config/input_file.h"
 #include "harness/config/plan.h"
 #include "harness/config/suggestion.h"
-#include "harness/config/units.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/mutants/scores_json.h"
 #include "harness/mutants/scores_table.h"
@@ -74,7 +74,7 @@ std::vector<Mutant> chosen_mutants(const std::vector<Mutant>& all, const Mutants
     }
     mutants.push_back(mutant);
   }
-  std::stable_sort(mutants.begin(), mutants.end(), [](const Mutant& a, const Mutant& b) { return a.tier < b.tier; });
+  std::ranges::stable_sort(mutants, {}, &Mutant::tier);
   return mutants;
 }
 
@@ -113,9 +113,7 @@ ScoredPlan scored_plan(const std::string& name) {
     return {.file = file, .kind = ScoredPlan::Kind::scenario, .patience = std::chrono::minutes(5)};
   }
   const Plan plan = load_plan(file, {});
-  return {.file = file,
-          .duration = plan.duration,
-          .patience = plan.duration + plan.recovery_within + 2 * plan.check_time_limit + std::chrono::minutes(2)};
+  return {.file = file, .duration = plan.duration, .patience = patience_for(plan)};
 }
 
 // The directed tests that were written for each planted bug. A search leaves them out, since a user's bug has none.
@@ -158,19 +156,13 @@ std::vector<Trial> trials_of(const std::string& name, const fs::path& binary, co
 // For a control, every plan is run with at least one seed.
 std::vector<Trial> trials_of_control(const std::string& name, const fs::path& binary,
                                      const std::vector<ScoredPlan>& plans, nanoseconds budget, int seeds) {
-  std::vector<Trial> trials;
-  const auto runs = (plans.size() + static_cast<std::size_t>(seeds) - 1) / static_cast<std::size_t>(seeds);
-  for (int seed = 1; seed <= seeds; ++seed) {
-    Trial trial{.name = name,
-                .binary = binary,
-                .plans = plans,
-                .seed = static_cast<std::uint64_t>(seed),
-                .budget = budget,
-                .least_runs = static_cast<int>(runs)};
+  std::vector<Trial> trials = trials_of(name, binary, plans, budget, seeds);
+  const std::size_t runs = (plans.size() + trials.size() - 1) / trials.size();
+  for (Trial& trial : trials) {
+    trial.least_runs = static_cast<int>(runs);
     // Each seed begins with other plans, so that all seeds together run all plans.
-    const auto first = (static_cast<std::size_t>(seed) - 1) * runs % plans.size();
-    std::rotate(trial.plans.begin(), trial.plans.begin() + static_cast<std::ptrdiff_t>(first), trial.plans.end());
-    trials.push_back(std::move(trial));
+    const auto first = static_cast<std::ptrdiff_t>((trial.seed - 1) * runs % plans.size());
+    std::rotate(trial.plans.begin(), trial.plans.begin() + first, trial.plans.end());
   }
   return trials;
 }
@@ -307,9 +299,7 @@ void print_scores(const Scores& scores, const std::vector<std::string>& unfinish
 }
 
 int score_mutants(const MutantsFlags& flags) {
-  const auto budget = parse_duration(flags.budget);
-  if (!budget) throw ConfigError(fmt::format("--budget {}: no duration; write it like 120s or 2m", flags.budget));
-  const std::vector<Measured> all = measured(flags, *budget);
+  const std::vector<Measured> all = measured(flags, duration_of_flag("--budget", flags.budget, "120s or 2m"));
   std::vector<Trial> trials;
   for (const Measured& one : all) trials.insert(trials.end(), one.trials.begin(), one.trials.end());
 

@@ -49,10 +49,7 @@ Action declare_plan(CLI::App& app) {
   CLI::App* command = app.add_subcommand("check", "judge a plan without a run, and write it in full");
   command->add_option("PLAN", flags->plan, "the plan: a YAML file, or the name of one that came with ordeal")
       ->required();
-  command->add_option("--set", flags->overrides, "override one value of the plan")
-      ->type_name("PATH=VALUE")
-      ->expected(1)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  add_set(*command, flags->overrides);
   add_target(*command, flags->overrides);
   command->add_option("--seed", flags->seed, "with it, what `faults: swarm` draws is written, too")
       ->transform(seed_number());

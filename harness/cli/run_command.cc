@@ -11,9 +11,7 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/input_file.h"
-#include "harness/config/plain_text.h"
 #include "harness/config/schedule_file.h"
-#include "harness/config/timeouts.h"
 #include "harness/run/before_start.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run.h"
@@ -62,16 +60,16 @@ int run_plan(const RunOptions& flags) {
   RunRequest request{.plan = std::move(fitted.plan),
                      .target = std::move(fitted.target),
                      .target_yaml = std::move(fitted.target_yaml),
-                     .binary = std::move(fitted.binary)};
-  request.store = flags.store;
-  request.folder = flags.folder;
+                     .binary = std::move(fitted.binary),
+                     .store = flags.store,
+                     .folder = flags.folder,
+                     .keep_going = flags.keep_going,
+                     .compact = flags.compact,
+                     .json = flags.json};
   if (!flags.schedule.empty()) {
     request.schedule = schedule_from_json_lines(read_input_file(flags.schedule, "schedule"), flags.schedule);
     require_schedule_of(request.plan, *request.schedule, flags.schedule);
   }
-  request.keep_going = flags.keep_going;
-  request.compact = flags.compact;
-  request.json = flags.json;
   request.repeat_command = repeat_command(flags, *request.plan.seed);
   if (const int code = try_adapter(request.target, request.plan.workload); code != 0) return code;
   return run(request);
@@ -82,10 +80,7 @@ int run_plan(const RunOptions& flags) {
 Action declare_run(CLI::App& app) {
   auto flags = std::make_shared<RunOptions>();
   app.add_option("PLAN", flags->plan, "the plan: a YAML file, or the name of one that came with ordeal")->required();
-  app.add_option("--set", flags->overrides, "override one value of the plan: --set nodes=3 --set nemesis.at-once=1")
-      ->type_name("PATH=VALUE")
-      ->expected(1)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  add_set(app, flags->overrides, "override one value of the plan: --set nodes=3 --set nemesis.at-once=1");
   add_target(app, flags->overrides);
   app.add_option("--seed", flags->seed, "seed of the schedule and the workload (else the plan's, else drawn)")
       ->transform(seed_number());

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "harness/config/config_error.h"
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
@@ -54,6 +55,19 @@ CLI::Validator seed_number() {
     return "";
   };
   return CLI::Validator(complaint, "");
+}
+
+std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text, const char* example) {
+  const auto duration = parse_duration(text);
+  if (!duration) throw ConfigError(fmt::format("{} {}: no duration; write it like {}", flag, text, example));
+  return *duration;
+}
+
+void add_set(CLI::App& app, std::vector<std::string>& overrides, const std::string& help) {
+  app.add_option("--set", overrides, help)
+      ->type_name("PATH=VALUE")
+      ->expected(1)
+      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
 }
 
 void add_target(CLI::App& app, std::vector<std::string>& overrides) {

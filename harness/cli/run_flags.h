@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,13 @@ void add_store(CLI::App& app, std::string& store, const std::string& keeps);
 
 // Checks a flag that takes seeds: whole numbers from 0. CLI11 alone reads -1 as 18446744073709551615, and 010 as 8.
 CLI::Validator seed_number();
+
+// The value of a flag that takes a duration. Throws ConfigError, which names `flag` and shows `example`.
+std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text, const char* example);
+
+// --set PATH=VALUE, as often as it is given.
+void add_set(CLI::App& app, std::vector<std::string>& overrides,
+             const std::string& help = "override one value of the plan");
 
 // --target TARGET: plays the plan on another system than it names. Appended to `overrides` like a `--set`, so the app
 // must have that flag already.

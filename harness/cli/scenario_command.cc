@@ -1,6 +1,5 @@
 // `ordeal scenario NAME...|all|list`: plays directed tests from configs/scenarios, each on a cluster of its own.
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -19,7 +18,6 @@
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
 #include "harness/report/exit_code.h"
-#include "harness/report/verdict_words.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run_adapter.h"
@@ -65,10 +63,6 @@ fs::path scenario_folder() {
   return config_folder() / "scenarios";
 }
 
-fs::path scenario_file(const std::string& name) {
-  return find_named_file(name, {scenario_folder()}, "scenario");
-}
-
 bool asks_for_all(const ScenarioFlags& flags) {
   return flags.names == std::vector<std::string>{"all"};
 }
@@ -107,7 +101,8 @@ std::vector<Loaded> chosen_scenarios(const ScenarioFlags& flags, const Target& t
   std::vector<Loaded> scenarios;
   for (const std::string& name : asks_for_all(flags) ? names_of_all(flags) : flags.names) {
     const bool draws = name == drawn_scenario || name == varied_scenario;
-    scenarios.push_back(draws ? load_drawn(name, flags, target) : load(name, scenario_file(name)));
+    scenarios.push_back(draws ? load_drawn(name, flags, target)
+                              : load(name, find_named_file(name, {scenario_folder()}, "scenario")));
   }
   return scenarios;
 }
@@ -129,15 +124,14 @@ struct Row {
 };
 
 Row row_of(const PlayedScenario& played) {
-  Row row{.folder = played.folder};
-  if (!played.results || played.exit_code == static_cast<int>(ExitCode::harness_failure) || played.exit_code > 2) {
+  if (!played.results || played.exit_code > static_cast<int>(ExitCode::inconclusive)) {
     return {.word = "ERROR",
             .detail = fmt::format("exit code {}", played.exit_code),
             .code = ExitCode::harness_failure,
             .folder = played.folder};
   }
   const Results& results = *played.results;
-  row.code = exit_code_of(results.verdict);
+  Row row{.code = exit_code_of(results.verdict), .folder = played.folder};
   row.word = row.code == ExitCode::valid ? "passed" : checker::to_string(results.verdict);
   row.seconds = std::chrono::duration<double>(results.ended).count();
   for (const checker::Finding& finding : results.findings) {
@@ -245,11 +239,6 @@ int play_all(const ScenarioFlags& flags) {
   return static_cast<int>(code);
 }
 
-// The mutants that must fail this scenario: those that the flags name, or else its own.
-std::vector<std::string> mutants_of(const Scenario& scenario, const ScenarioFlags& flags) {
-  return flags.mutants.empty() ? scenario.mutants : flags.mutants;
-}
-
 // Plays each scenario on its mutants, and shows what failed it, and where.
 int play_matrix(ScenarioFlags flags) {
   auto [target, target_yaml] = load_target_file(flags.target, config_folder());
@@ -257,7 +246,8 @@ int play_matrix(ScenarioFlags flags) {
   const std::vector<Loaded> scenarios = chosen_scenarios(flags, target);
   std::vector<std::pair<const Loaded*, std::string>> matrix;
   for (const Loaded& loaded : scenarios) {
-    for (const std::string& mutant : mutants_of(loaded.scenario, flags)) matrix.emplace_back(&loaded, mutant);
+    const std::vector<std::string>& mutants = flags.mutants.empty() ? loaded.scenario.mutants : flags.mutants;
+    for (const std::string& mutant : mutants) matrix.emplace_back(&loaded, mutant);
   }
   remember_interruptions();
   outlive_readers();

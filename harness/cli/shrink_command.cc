@@ -11,8 +11,6 @@
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/config_error.h"
-#include "harness/config/units.h"
 #include "harness/report/exit_code.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
@@ -33,8 +31,7 @@ struct ShrinkFlags {
 };
 
 int shrink(const ShrinkFlags& flags) {
-  const auto budget = parse_duration(flags.budget);
-  if (!budget) throw ConfigError(fmt::format("--budget {}: no duration; write it like 10m", flags.budget));
+  const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "10m");
   must_exist(flags.run);
   const RunFolder folder(flags.run);
   const RecordedRun run = read_recorded_run(folder);
@@ -48,7 +45,7 @@ int shrink(const ShrinkFlags& flags) {
                        .folder = fs::absolute(flags.store) / fmt::format("shrink-{:%Y%m%dT%H%M%SZ}-{}",
                                                                          fmt::gmtime(std::time(nullptr)), ::getpid()),
                        .jobs = flags.jobs,
-                       .budget = *budget,
+                       .budget = budget,
                        .say = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); },
                        .interrupted = interrupted});
   const std::string program = binary.empty() ? "" : " --binary " + as_typed(binary);
