@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <stdexcept>
+#include <chrono>
 #include <string_view>
 
 #include "harness/config/config_error.h"

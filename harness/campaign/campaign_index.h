@@ -4,7 +4,6 @@
 
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
@@ -73,11 +72,11 @@ struct CampaignTally {
   std::uint64_t fingerprints = 0;  // how many different ones
 };
 
-// The numbers stand in the index.
+// These numbers are stored in the index, and must not change.
 enum class Covered : std::uint8_t { operations = 0, faults = 1, situations = 2 };
 
-// How often something occurred during a night. `with_effect`: of an operation, it returned ok; of a situation, in so
-// many runs.
+// How often something occurred during a night. `with_effect` counts, of an operation, how often it returned ok; of a
+// situation, in how many runs it came up.
 struct CoverageRow {
   std::string what;
   std::uint64_t times = 0, with_effect = 0;

@@ -27,8 +27,7 @@ std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std:
   if (root.kind == YamlNode::Kind::null) return all;
   for (const Setting& item : items_of({root, ""}, "[{failure: linearizable/stale/links, link: ...}]")) {
     const Section section(item, {"failure", "link", "until"});
-    KnownFailure known{
-        .failure = text_of(section.require("failure", "write the fingerprint of one")), .link = {}, .until = {}};
+    KnownFailure known{.failure = text_of(section.require("failure", "write the fingerprint of one"))};
     if (const auto link = section.find("link")) known.link = text_of(*link);
     if (const auto until = section.find("until")) known.until = day_of(*until);
     all.push_back(std::move(known));

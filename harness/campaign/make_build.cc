@@ -31,10 +31,10 @@ class Maker {
       : build_(build), builds_(fs::absolute(store) / "builds"), interrupted_(interrupted) {}
 
   fs::path make() {
-    fs::path folder = fs::current_path();
-    if (!build_.revision.empty()) folder = checkout();
+    const bool is_revision = !build_.revision.empty();
+    const fs::path folder = is_revision ? checkout() : fs::current_path();
     const fs::path binary = build_.binary.empty() ? fs::path() : folder / build_.binary;
-    if (!build_.command.empty() && !(is_revision() && fs::exists(binary))) {
+    if (!build_.command.empty() && !(is_revision && fs::exists(binary))) {
       run(in_folder(folder, {"/bin/sh", "-c", build_.command}));
     }
     if (!binary.empty() && ::access(binary.c_str(), X_OK) != 0) {
@@ -45,7 +45,6 @@ class Maker {
   }
 
  private:
-  bool is_revision() const { return !build_.revision.empty(); }
   // Names of branches may contain slashes.
   fs::path log() const {
     std::string name = build_.name;

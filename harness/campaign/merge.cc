@@ -46,10 +46,9 @@ void refuse_what_does_not_fit(const std::vector<Part>& parts) {
   }
 }
 
-// Calls `action` with all that the runs left: their folders, and what those without results printed. Lists the
-// campaign's folder only once, since on a network disk each question about a single file is slow.
-template <typename Action>
-void for_each_remnant(const Part& part, const fs::path& into, const Action& action) {
+// All that the runs left: their folders, and what those without results printed. Lists the campaign's folder only once,
+// since on a network disk each question about a single file is slow.
+std::vector<fs::path> remnants_of(const Part& part) {
   std::set<fs::path> names;
   for (const RunRow& run : part.runs) names.insert(fs::path(run.folder).filename());
   std::vector<fs::path> remnants;
@@ -57,7 +56,7 @@ void for_each_remnant(const Part& part, const fs::path& into, const Action& acti
   for (const fs::directory_entry& entry : fs::directory_iterator(part.store / part.campaign.folder, no_run_began)) {
     if (names.contains(entry.path().stem())) remnants.push_back(entry.path());
   }
-  for (const fs::path& from : remnants) action(from, into / from.filename());
+  return remnants;
 }
 
 }  // namespace
@@ -82,9 +81,10 @@ CampaignRow merge_campaigns(const std::vector<fs::path>& stores, const fs::path&
   merged.id = index.begin_campaign(merged);
   index.spend(merged.id, merged.spent_s);
   for (const Part& part : parts) {
-    for_each_remnant(part, into / merged.folder, [](const fs::path& from, const fs::path& to) {
+    for (const fs::path& from : remnants_of(part)) {
+      const fs::path to = into / merged.folder / from.filename();
       fs::is_directory(from) ? copy_folder(from, to) : fs::copy(from, to);
-    });
+    }
     index.add_runs_of(part.store, part.campaign, merged);
   }
   return merged;
@@ -93,8 +93,7 @@ CampaignRow merge_campaigns(const std::vector<fs::path>& stores, const fs::path&
 void take_runs(const fs::path& from, const fs::path& into, const CampaignRow& campaign, CampaignIndex& index) {
   const Part part = part_in(from);
   index.add_runs_of(from, part.campaign, campaign);
-  for_each_remnant(part, into / campaign.folder,
-                   [](const fs::path& folder, const fs::path& to) { fs::rename(folder, to); });
+  for (const fs::path& remnant : remnants_of(part)) fs::rename(remnant, into / campaign.folder / remnant.filename());
   CampaignIndex(from).keep_no_folder_of(part.campaign.id);
 }
 

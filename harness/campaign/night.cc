@@ -104,6 +104,10 @@ bool is_shrunk(const RunRow& run) {
   return !run.shrunk.empty() && run.kept != Kept::nothing;
 }
 
+std::string folder_name(const RunRow& run) {
+  return run.folder.substr(run.folder.rfind('/') + 1);
+}
+
 int Night::new_failures() const {
   return static_cast<int>(std::ranges::count(failures, false, &FailureGroup::is_known));
 }

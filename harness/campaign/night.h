@@ -2,7 +2,6 @@
 
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -20,7 +19,8 @@ struct FailureGroup {
   bool seen_before = false;  // in an earlier night
 };
 
-bool is_shrunk(const RunRow& run);  // and the file is still there
+bool is_shrunk(const RunRow& run);           // and the file is still there
+std::string folder_name(const RunRow& run);  // below the folder of its night
 
 // The results of one build in one night.
 struct TrendRow {

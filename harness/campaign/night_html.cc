@@ -21,10 +21,6 @@ std::string section(const std::string& title, const std::string& body) {
   return body.empty() ? "" : fmt::format("<section>\n<h2>{}</h2>\n{}</section>\n", title, body);
 }
 
-std::string folder_name(const RunRow& run) {
-  return run.folder.substr(run.folder.rfind('/') + 1);
-}
-
 std::string run_link(const RunRow& run, const char* page) {
   if (run.kept == Kept::nothing) return fmt::format("run {}", run.number);
   return fmt::format("<a href=\"{}/{}\">run {}</a>", escape_path_segment(folder_name(run)), page, run.number);

@@ -26,10 +26,6 @@ std::string code(const std::string& text) {
   return "`" + quoted + "`";
 }
 
-std::string name_of(const RunRow& run) {
-  return run.folder.substr(run.folder.rfind('/') + 1);
-}
-
 json::value json_of(const RunRow& run) {
   return {{"number", run.number},
           {"plan", valid_utf8(run.plan)},
@@ -91,10 +87,10 @@ std::string to_markdown(const Night& night, const std::string& folder) {
     if (best.replays.runs > 0) text += fmt::format("  - played again it failed {}\n", to_string(best.replays));
     if (is_shrunk(best)) {
       text += fmt::format("  - shrunk to {}: {}\n", printable(best.shrunk_to),
-                          code(fmt::format("{}/{}/{}", folder, name_of(best), best.shrunk)));
+                          code(fmt::format("{}/{}/{}", folder, folder_name(best), best.shrunk)));
     }
     if (best.kept != Kept::nothing) {
-      text += fmt::format("  - {}\n", code(fmt::format("{}/{}/report.html", folder, name_of(best))));
+      text += fmt::format("  - {}\n", code(fmt::format("{}/{}/report.html", folder, folder_name(best))));
     }
   }
   for (const KnownFailure& one : night.long_not_seen) {

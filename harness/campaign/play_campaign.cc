@@ -33,10 +33,6 @@ namespace fs = std::filesystem;
 using std::chrono::nanoseconds;
 using Clock = std::chrono::steady_clock;
 
-double seconds(nanoseconds duration) {
-  return std::chrono::duration<double>(duration).count();
-}
-
 std::string workload_of(const fs::path& plan_yaml) {
   if (!fs::exists(plan_yaml)) return "";
   return std::string(workloads::name_of(load_plan(plan_yaml, {}).workload));
@@ -113,6 +109,10 @@ class Player {
   nanoseconds left() const {
     const auto before = std::chrono::duration_cast<nanoseconds>(std::chrono::duration<double>(row_.spent_s));
     return campaign_.budget - before - (Clock::now() - began_);
+  }
+
+  void note_spent_time() {
+    index_.spend(row_.id, row_.spent_s + std::chrono::duration<double>(Clock::now() - began_).count());
   }
 
   bool is_of_missing_build(std::uint64_t number) const {
@@ -207,7 +207,7 @@ class Player {
     row.kept = !fs::exists(folder.path()) ? Kept::nothing : green ? Kept::results : Kept::all;
     if (!options_.scratch.empty() && row.kept != Kept::nothing) move_folder(folder.path(), folder_of(ended.id));
     index_.add_run(row_.id, row, played.results);
-    index_.spend(row_.id, row_.spent_s + seconds(Clock::now() - began_));
+    note_spent_time();
     if (played.results) fs::remove(output_of(ended.id));
     done_.insert(ended.id);
     any_verdict_ = any_verdict_ || played.results.has_value();
@@ -236,7 +236,7 @@ class Player {
       fs::remove_all(played_in(number));
       fs::remove(output_of(number));
     }
-    index_.spend(row_.id, row_.spent_s + seconds(Clock::now() - began_));
+    note_spent_time();
   }
 
   const Campaign& campaign_;

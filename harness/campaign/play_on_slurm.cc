@@ -20,13 +20,13 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto for_the_last_runs = std::chrono::hours(1);  // the time that they get after the budget
+constexpr auto for_the_last_runs = std::chrono::hours(1);  // a job may exceed the budget by so much, for its last runs
 constexpr auto longest_end = std::chrono::minutes(3);      // how long cancelled elements may take to end
 
 struct ShardState {
   int number = 0;
   std::string job{};        // the job array that plays it; empty: it is to be submitted
-  std::size_t telling = 0;  // runs so far that were not silent (Outcome)
+  std::size_t telling = 0;  // runs so far that passed or failed
   int fruitless = 0;        // submissions in a row that brought no such run
   bool open = true;
   std::streamoff read = 0;  // how much of its log was passed on
