@@ -1,6 +1,5 @@
 #include "harness/agent/agent_work.h"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <chrono>

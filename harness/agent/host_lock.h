@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "harness/clients/adapter_program.h"
+#include "harness/history/descriptor.h"
 
 namespace ordeal::harness {
 

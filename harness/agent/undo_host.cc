@@ -11,8 +11,8 @@
 #include <fstream>
 #include <string>
 
-#include "harness/clients/adapter_program.h"
 #include "harness/cluster/cluster_error.h"
+#include "harness/history/descriptor.h"
 #include "nemesis/inject/iptables.h"
 #include "nemesis/inject/iptables_rules.h"
 

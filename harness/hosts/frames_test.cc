@@ -90,7 +90,7 @@ TEST(ShareOfAnAim, IsWhatTheNodeItselfHasToDo) {
 TEST(EvidenceOfSeveralHosts, IsToldAsOne) {
   const nemesis::Evidence one{.effect = false, .counts = {{"links_cut", 2}, {"damaged_nodes", 1}}, .note = "same"};
   const nemesis::Evidence other{.effect = true, .counts = {{"links_cut", 1}, {"damaged_nodes", 2}}, .note = "same"};
-  const nemesis::Evidence all = evidence_as_one({{"n1", one}, {"n2", other}});
+  const nemesis::Evidence all = evidence_as_one({one, other});
   EXPECT_TRUE(all.effect);
   EXPECT_EQ(all.counts, (decltype(all.counts){{"links_cut", 3}, {"damaged_nodes", 2}}));
   EXPECT_EQ(all.note, "same");

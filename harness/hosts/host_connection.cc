@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <fstream>
 #include <system_error>
@@ -127,10 +128,7 @@ void HostConnection::run() {
     auto ends_at = steady_clock::time_point::max(), next_sign = steady_clock::now();
     while (steady_clock::now() < ends_at) {
       if (const std::optional<Frame> frame = reader_.next(milliseconds(100))) hear(*frame);
-      const bool ending = [&] {
-        const std::lock_guard lock(mutex_);
-        return ending_;
-      }();
+      const bool ending = ending_;
       if (reader_.closed() && ending) return;
       if (reader_.closed()) refuse("the connection was lost");
       if (ending) ends_at = std::min(ends_at, steady_clock::now() + undone_within);
@@ -191,10 +189,7 @@ std::future<Frame> HostConnection::ask(boost::json::object question) {
 
 void HostConnection::end() {
   if (!thread_.joinable()) return;
-  {
-    const std::lock_guard lock(mutex_);
-    ending_ = true;
-  }
+  ending_ = true;
   write({{"do", "end"}});
   thread_.join();
 }

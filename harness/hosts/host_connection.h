@@ -10,7 +10,7 @@
 
 #pragma once
 
-#include <chrono>
+#include <atomic>
 #include <cstdint>
 #include <exception>
 #include <filesystem>
@@ -75,11 +75,11 @@ class HostConnection {
   std::vector<std::filesystem::path> programs_;
 
   std::function<void(const Frame&)> reported_;
+  std::atomic<bool> ending_ = false;
   std::mutex writing_;
   mutable std::mutex mutex_;  // guards what follows
   std::map<std::int64_t, std::promise<Frame>> asked_;
   std::int64_t last_ = 0;
-  bool ending_ = false;
   std::exception_ptr failure_;
   std::thread thread_;
 };

@@ -26,7 +26,7 @@ namespace {
 using nemesis::Evidence;
 using nemesis::Node;
 
-// For a node that its agent has already awaited.
+// How long a node may take to prove ready. Short, since its agent has waited for that already.
 constexpr std::chrono::seconds ready_bound{1};
 
 class HostInjector final : public nemesis::Injector {
@@ -91,7 +91,8 @@ class HostInjector final : public nemesis::Injector {
         node, {{"do", "inject"}, {"id", id}, {"fault", nemesis::to_json_line(alone)}, {"damaged", damaged_nodes()}});
   }
 
-  // Only here it is known who votes, and each agent must know what the others have damaged before.
+  // Damages one node after the other, and spares those without which no majority would be intact. An agent cannot
+  // decide that: it knows neither who votes nor what the others have damaged.
   Evidence corrupt(std::uint64_t id, const nemesis::CorruptFile& damage, const nemesis::Aim& aim, Struck& struck) {
     const std::size_t most = damage.beyond_minority ? nodes_.nodes().size() : most_damaged(nodes_, control_);
     Answers answers;
@@ -114,7 +115,7 @@ class HostInjector final : public nemesis::Injector {
     return findings.evidence();
   }
 
-  // Each agent waits until its own node is ready again, but only here it is known what that means for the next one.
+  // Each agent waits until its own node is ready again, but only the harness can stop the roll if it is not.
   Evidence roll(std::uint64_t id, const nemesis::Fault& fault, const nemesis::Aim& aim, Struck& struck) {
     std::vector<Node> order(aim.nodes.begin(), aim.nodes.end());
     nemesis::Draw(aim.draw).shuffle(order);
@@ -145,11 +146,11 @@ class HostInjector final : public nemesis::Injector {
 
   // Waits for all answers, even when one of them is a failure.
   static Evidence sum_of(const Answers& answers) {
-    std::vector<std::pair<Node, Evidence>> observed;
+    std::vector<Evidence> observed;
     std::string failures;
     for (const auto& [node, answer] : answers) {
       try {
-        observed.emplace_back(node, evidence_of(answer.get()));
+        observed.push_back(evidence_of(answer.get()));
       } catch (const std::runtime_error& error) {
         failures += fmt::format("{}{}: {}", failures.empty() ? "" : "; ", node, error.what());
       }
@@ -170,12 +171,12 @@ std::unique_ptr<nemesis::Injector> make_host_injector(HostedNodes& nodes, nemesi
   return std::make_unique<HostInjector>(nodes, control);
 }
 
-Evidence evidence_as_one(const std::vector<std::pair<Node, Evidence>>& observed) {
+Evidence evidence_as_one(const std::vector<Evidence>& observed) {
   nemesis::Findings findings;
   std::map<std::string, std::int64_t> largest{
       {"damaged_nodes", 0}, {"majority_damaged", 0}, {"furthest_us", 0}, {"mean_delay_us", 0}};
   std::set<std::string> notes;
-  for (const auto& [node, evidence] : observed) {
+  for (const Evidence& evidence : observed) {
     if (evidence.effect) findings.saw_effect();
     for (const auto& [name, count] : evidence.counts) {
       const auto one = largest.find(name);

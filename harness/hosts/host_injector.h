@@ -4,7 +4,6 @@
 #pragma once
 
 #include <memory>
-#include <utility>
 #include <vector>
 
 #include "harness/hosts/hosted_nodes.h"
@@ -21,6 +20,6 @@ nemesis::Aim share_of(const nemesis::Aim& aim, const nemesis::Node& node);
 
 // Merges what the hosts of several nodes observed of one fault. Counts are added up, but of those whose sum would mean
 // nothing the largest is taken. A note that several hosts made is kept once. Pure.
-nemesis::Evidence evidence_as_one(const std::vector<std::pair<nemesis::Node, nemesis::Evidence>>& observed);
+nemesis::Evidence evidence_as_one(const std::vector<nemesis::Evidence>& observed);
 
 }  // namespace ordeal::harness

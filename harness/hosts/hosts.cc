@@ -38,8 +38,8 @@ Hosts connect_hosts(const Plan& plan, const std::string& target_yaml,
   std::vector<CopiedProgram> programs{program_at(std::filesystem::read_symlink("/proc/self/exe"))};
   for (const std::filesystem::path& binary : binaries) programs.push_back(program_at(binary));
   const boost::json::object hello{{"plan", to_yaml(plan)}, {"target", target_yaml}};
-  for (const std::string& node :
-       node_names(plan.nodes + plan.spares)) {  // starts all logins first, since each takes a while
+  // Starts all logins first, since each takes a while.
+  for (const std::string& node : node_names(plan.nodes + plan.spares)) {
     hosts.push_back({.node = node, .connection = std::make_unique<HostConnection>(plan.hosts[hosts.size()])});
   }
   for (HostOfNode& host : hosts) host.address = host.connection->install(programs, hello).text("address");
