@@ -1,11 +1,9 @@
 #include "harness/cluster/node_question.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 #include <signal.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -30,6 +28,7 @@
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/printable.h"
+#include "harness/history/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -81,23 +80,15 @@ struct Started {
 };
 
 Started start_command(const NodeQuestion& question) {
-  std::array<int, 2> pipe{};
-  if (::pipe2(pipe.data(), O_CLOEXEC) != 0) throw ClusterError(fmt::format("no pipe: {}", std::strerror(errno)));
-  Launch program{.executable = question.executable,
-                 .arguments = {question.question.command.begin() + 1, question.question.command.end()},
-                 .working_folder = question.folder,
-                 .output = {pipe[1], pipe[1]},
-                 .node = question.node,
-                 .environment = question.environment};
-  try {
-    const pid_t pid = launch(program);
-    ::close(pipe[1]);
-    return {.pid = pid, .output = pipe[0]};
-  } catch (const ClusterError&) {
-    ::close(pipe[0]);
-    ::close(pipe[1]);
-    throw;
-  }
+  OwnedPipe pipe;
+  if (!pipe.is_open()) throw ClusterError(fmt::format("no pipe: {}", std::strerror(errno)));
+  const pid_t pid = launch({.executable = question.executable,
+                            .arguments = {question.question.command.begin() + 1, question.question.command.end()},
+                            .working_folder = question.folder,
+                            .output = {pipe.write_end.get(), pipe.write_end.get()},
+                            .node = question.node,
+                            .environment = question.environment});
+  return {.pid = pid, .output = pipe.read_end.release()};
 }
 
 // What a program said last is why it failed: "ValueError: 7", below the calls that led there.

@@ -2,8 +2,12 @@
 
 #pragma once
 
+#include <fcntl.h>
 #include <unistd.h>
 
+#include <cerrno>
+#include <span>
+#include <string_view>
 #include <utility>
 
 namespace ordeal::harness {
@@ -25,8 +29,37 @@ class OwnedDescriptor {
     if (is_open()) ::close(release());
   }
 
+  // Both go on after a signal. If they fail, with -1 or false, errno says why.
+  ssize_t read_some(std::span<char> into) const {
+    while (true) {
+      const ssize_t got = ::read(number_, into.data(), into.size());
+      if (got >= 0 || errno != EINTR) return got;
+    }
+  }
+  bool write_all(std::string_view bytes) const {
+    while (!bytes.empty()) {
+      const ssize_t written = ::write(number_, bytes.data(), bytes.size());
+      if (written < 0 && errno != EINTR) return false;
+      if (written > 0) bytes.remove_prefix(static_cast<std::size_t>(written));
+    }
+    return true;
+  }
+
  private:
   int number_;
+};
+
+// A new pipe, which is closed on exec. If none can be made, it is not open, and errno says why.
+struct OwnedPipe {
+  OwnedPipe() {
+    int ends[2] = {};
+    if (::pipe2(ends, O_CLOEXEC) != 0) return;
+    read_end = OwnedDescriptor(ends[0]);
+    write_end = OwnedDescriptor(ends[1]);
+  }
+  bool is_open() const { return read_end.is_open(); }
+
+  OwnedDescriptor read_end, write_end;
 };
 
 }  // namespace ordeal::harness

@@ -17,15 +17,9 @@ class FileSink final : public checker::ByteSink {
   FileSink(OwnedDescriptor file, std::string name) : file_(std::move(file)), name_(std::move(name)) {}
 
   void write(std::string_view bytes) override {
-    while (!bytes.empty()) {
-      const ssize_t written = ::write(file_.get(), bytes.data(), bytes.size());
-      if (written >= 0) {
-        bytes.remove_prefix(static_cast<std::size_t>(written));
-      } else if (errno != EINTR) {
-        throw std::system_error(errno, std::generic_category(),
-                                fmt::format("{}: cannot be written; is there space?", name_));
-      }
-    }
+    if (file_.write_all(bytes)) return;
+    throw std::system_error(errno, std::generic_category(),
+                            fmt::format("{}: cannot be written; is there space?", name_));
   }
 
  private:

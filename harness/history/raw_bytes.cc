@@ -64,13 +64,8 @@ void SpooledBytes::keep(std::string_view bytes) {
       kept_ += bytes;
       rest = kept_;
     }
-    while (!rest.empty()) {
-      const ssize_t written = ::write(spool_.get(), rest.data(), rest.size());
-      if (written >= 0) {
-        rest.remove_prefix(static_cast<std::size_t>(written));
-      } else if (errno != EINTR) {
-        refuse(name_, "cannot be kept in the folder for temporary files; set TMPDIR to one with space");
-      }
+    if (!spool_.write_all(rest)) {
+      refuse(name_, "cannot be kept in the folder for temporary files; set TMPDIR to one with space");
     }
     kept_ = std::string();
   }
@@ -88,16 +83,12 @@ std::size_t SpooledBytes::read(std::span<char> into) {
     at_ += size;
     return size;
   }
-  while (true) {
-    const ssize_t got = ::read(pipe_.get(), into.data(), into.size());
-    if (got >= 0) {
-      const auto size = static_cast<std::size_t>(got);
-      keep({into.data(), size});
-      at_ += size;
-      return size;
-    }
-    if (errno != EINTR) refuse(name_, "cannot be read");
-  }
+  const ssize_t got = pipe_.read_some(into);
+  if (got < 0) refuse(name_, "cannot be read");
+  const auto size = static_cast<std::size_t>(got);
+  keep({into.data(), size});
+  at_ += size;
+  return size;
 }
 
 }  // namespace ordeal::harness

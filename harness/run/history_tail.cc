@@ -35,23 +35,12 @@ HistoryTail::HistoryTail(std::filesystem::path file)
       descriptor_(opened(file_)),
       unpacked_(file_.extension() == ".zst" ? open_bytes(file_.string()) : nullptr) {}
 
-HistoryTail::~HistoryTail() {
-  ::close(descriptor_);
-}
-
 // True: there were more bytes.
 bool HistoryTail::read_more() {
   const std::size_t had = text_.size();
   text_.resize(had + piece);
-  ssize_t got = 0;
-  if (unpacked_) {
-    got = static_cast<ssize_t>(unpacked_->read(std::span(text_).subspan(had)));
-    text_.resize(had + static_cast<std::size_t>(got));
-    return got > 0;
-  }
-  do {
-    got = ::read(descriptor_, text_.data() + had, piece);
-  } while (got < 0 && errno == EINTR);
+  const std::span<char> room = std::span(text_).subspan(had);
+  const ssize_t got = unpacked_ ? static_cast<ssize_t>(unpacked_->read(room)) : descriptor_.read_some(room);
   text_.resize(had + static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   if (got < 0) cannot(file_, "read");
   return got > 0;
@@ -86,7 +75,7 @@ HistoryTail::Cut HistoryTail::last_line() const {
 
 void HistoryTail::rewind() {
   if (unpacked_) unpacked_->rewind();
-  if (::lseek(descriptor_, 0, SEEK_SET) != 0) cannot(file_, "read");
+  if (::lseek(descriptor_.get(), 0, SEEK_SET) != 0) cannot(file_, "read");
   text_.clear();
   given_ = 0;
   before_ = {};

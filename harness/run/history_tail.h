@@ -13,6 +13,7 @@
 #include "checker/event.h"
 #include "checker/formats/byte_source.h"
 #include "checker/formats/json_lines.h"
+#include "harness/history/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -20,9 +21,6 @@ class HistoryTail {
  public:
   // Throws std::system_error, naming the file, if it cannot be opened or, later, read.
   explicit HistoryTail(std::filesystem::path file);
-  ~HistoryTail();
-  HistoryTail(const HistoryTail&) = delete;
-  HistoryTail& operator=(const HistoryTail&) = delete;
 
   // The events of the next complete lines, a few hundred KiB at a time; empty: no further line is complete yet. Valid
   // until the next call. Throws checker::FormatError, naming the line, if it is not one of ours.
@@ -43,7 +41,7 @@ class HistoryTail {
   bool read_more();
 
   const std::filesystem::path file_;
-  const int descriptor_;
+  const OwnedDescriptor descriptor_;
   const std::unique_ptr<checker::ByteSource> unpacked_;  // only for a compressed file
   std::string text_;                                     // read, but not all of it returned yet
   std::size_t given_ = 0;                                // how much of it belongs to the lines of `events_`

@@ -17,6 +17,7 @@
 
 #include "checker/formats/json_lines.h"
 #include "checker/streaming/retired_processes.h"
+#include "harness/history/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -29,12 +30,11 @@ using checker::Process;
   throw std::system_error(error, std::generic_category(), fmt::format("history {}: {}", file.string(), what));
 }
 
-int open_history(const std::filesystem::path& file) {
-  int descriptor = open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (descriptor < 0) refuse(errno, file, "cannot be created; check that its folder exists and may be written");
+OwnedDescriptor open_history(const std::filesystem::path& file) {
+  OwnedDescriptor descriptor(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+  if (!descriptor.is_open()) refuse(errno, file, "cannot be created; check that its folder exists and may be written");
   struct stat status {};
-  if (fstat(descriptor, &status) == 0 && status.st_size == 0) return descriptor;
-  close(descriptor);
+  if (fstat(descriptor.get(), &status) == 0 && status.st_size == 0) return descriptor;
   refuse(EEXIST, file, "holds events of an earlier run; a recorder begins a new file and overwrites none");
 }
 
@@ -48,9 +48,6 @@ struct Recorder::State {
   };
 
   explicit State(const std::filesystem::path& path) : file(path), descriptor(open_history(path)) {}
-  ~State() { close(descriptor); }
-  State(const State&) = delete;
-  State& operator=(const State&) = delete;
 
   void check_contract(const Event& event) const;
   void follow(const Event& event);
@@ -59,7 +56,7 @@ struct Recorder::State {
 
   const std::filesystem::path file;
   const std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
-  const int descriptor;
+  const OwnedDescriptor descriptor;
 
   mutable std::mutex mutex;  // guards everything below, and the order of the file
   std::uint64_t events = 0;
@@ -97,12 +94,7 @@ void Recorder::State::follow(const Event& event) {
 }
 
 void Recorder::State::write_line(const std::string& line) {
-  std::size_t done = 0;
-  while (done < line.size() && write_error == 0) {
-    ssize_t written = write(descriptor, line.data() + done, line.size() - done);
-    if (written >= 0) done += static_cast<std::size_t>(written);
-    if (written < 0 && errno != EINTR) write_error = errno;
-  }
+  if (write_error == 0 && !descriptor.write_all(line)) write_error = errno;
   if (write_error == 0) {
     size += static_cast<off_t>(line.size());
     return;
@@ -115,7 +107,7 @@ void Recorder::State::write_line(const std::string& line) {
 
 // A full disk may have taken the first half of a line. Removes it, so that the file ends with a complete event.
 void Recorder::State::drop_cut_line() {
-  if (ftruncate(descriptor, size) != 0) return;  // readers can handle a last line that was cut short
+  if (ftruncate(descriptor.get(), size) != 0) return;  // readers can handle a last line that was cut short
 }
 
 Recorder::Recorder(const std::filesystem::path& history_file) : state_(std::make_unique<State>(history_file)) {}

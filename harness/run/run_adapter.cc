@@ -1,6 +1,5 @@
 #include "harness/run/run_adapter.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <signal.h>
@@ -39,17 +38,15 @@ int try_adapter(const Target& target, const workloads::WorkloadSpec& workload) {
 void ask_adapter(Target& target) {
   ClientSpec& client = target.client;
   if (client.kind != ClientKind::adapter || !client.operations.empty()) return;
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
-  const OwnedDescriptor answer(ends[0]);
-  OwnedDescriptor reported(ends[1]);
+  OwnedPipe answer;
+  if (!answer.is_open()) return;
   const int code = run_in_sandbox([&] {
     try {
       Adapter adapter({.command = client.adapter, .log = {}});
       const AdapterAbilities abilities = adapter.start();
       const std::string words =
           fmt::format("{}\n{}", fmt::join(abilities.operations, " "), fmt::join(abilities.reads, " "));
-      return ::write(reported.get(), words.data(), words.size()) > 0 ? 0 : 1;
+      return ::write(answer.write_end.get(), words.data(), words.size()) > 0 ? 0 : 1;
     } catch (const AdapterError&) {
       return 1;
     }
@@ -58,9 +55,9 @@ void ask_adapter(Target& target) {
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
     if (code == 128 + signal) ::raise(signal);
   }
-  reported = OwnedDescriptor();
+  answer.write_end.close();
   std::array<char, 4096> words{};  // fits into a pipe's buffer, so writing it does not block
-  const ssize_t size = ::read(answer.get(), words.data(), words.size());
+  const ssize_t size = ::read(answer.read_end.get(), words.data(), words.size());
   std::istringstream lines(std::string(words.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))));
   for (std::vector<std::string>* names : {&client.operations, &client.reads}) {
     std::string line;

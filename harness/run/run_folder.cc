@@ -75,16 +75,11 @@ void write_file(const fs::path& file, std::string_view content) {
   const fs::path fresh = file.string() + ".new";
   {
     const OwnedDescriptor out(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
-    if (out.get() < 0) throw_errno(errno, file, "write");
-    while (!content.empty()) {
-      const ssize_t written = ::write(out.get(), content.data(), content.size());
-      if (written < 0 && errno == EINTR) continue;
-      if (written < 0) {
-        const int error = errno;
-        ::unlink(fresh.c_str());
-        throw_errno(error, file, "write");
-      }
-      content.remove_prefix(static_cast<std::size_t>(written));
+    if (!out.is_open()) throw_errno(errno, file, "write");
+    if (!out.write_all(content)) {
+      const int error = errno;
+      ::unlink(fresh.c_str());
+      throw_errno(error, file, "write");
     }
   }
   if (::rename(fresh.c_str(), file.c_str()) != 0) throw_errno(errno, file, "write");
@@ -108,12 +103,11 @@ std::string as_typed(const fs::path& path) {
 
 std::string read_file(const fs::path& file) {
   const OwnedDescriptor in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-  if (in.get() < 0) throw_errno(errno, file, "read");
+  if (!in.is_open()) throw_errno(errno, file, "read");
   std::string content;
   char buffer[1 << 16];
   for (;;) {
-    const ssize_t got = ::read(in.get(), buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
+    const ssize_t got = in.read_some(buffer);
     if (got < 0) throw_errno(errno, file, "read");
     if (got == 0) return content;
     content.append(buffer, static_cast<std::size_t>(got));

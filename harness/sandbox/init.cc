@@ -18,6 +18,7 @@
 #include <exception>
 #include <string>
 
+#include "harness/history/descriptor.h"
 #include "harness/sandbox/refusal.h"
 
 namespace ordeal::harness {
@@ -36,13 +37,8 @@ void check(bool done, SandboxStep step) {
 }
 
 bool write_file(const char* path, const std::string& text, int flags = 0) {
-  const int file = open(path, O_WRONLY | O_CLOEXEC | flags, 0644);
-  if (file < 0) return false;
-  const bool written = write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
-  const int error = errno;
-  close(file);
-  errno = error;
-  return written;
+  const OwnedDescriptor file(open(path, O_WRONLY | O_CLOEXEC | flags, 0644));
+  return file.is_open() && file.write_all(text);
 }
 
 void map_user(const InitStart& start) {
@@ -65,16 +61,12 @@ void make_mounts() {
 }
 
 void raise_loopback() {
-  const int socket_fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  check(socket_fd >= 0, SandboxStep::raise_loopback);
+  const OwnedDescriptor udp(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  check(udp.is_open(), SandboxStep::raise_loopback);
   ifreq request{};
   std::strcpy(request.ifr_name, "lo");
   request.ifr_flags = IFF_UP;
-  const bool raised = ioctl(socket_fd, SIOCSIFFLAGS, &request) == 0;
-  const int error = errno;
-  close(socket_fd);
-  errno = error;
-  check(raised, SandboxStep::raise_loopback);
+  check(ioctl(udp.get(), SIOCSIFFLAGS, &request) == 0, SandboxStep::raise_loopback);
 }
 
 bool supervisor_is_gone(int pipe_end) {

@@ -7,7 +7,6 @@
 #include <linux/veth.h>
 #include <net/if.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <array>
 #include <cassert>
@@ -30,11 +29,7 @@ namespace {
 }  // namespace
 
 Netlink::Netlink() : socket_(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {
-  if (socket_ < 0) refuse("open a netlink socket", errno);
-}
-
-Netlink::~Netlink() {
-  close(socket_);
+  if (!socket_.is_open()) refuse("open a netlink socket", errno);
 }
 
 void Netlink::append(const void* data, std::size_t length) {
@@ -140,10 +135,10 @@ void Netlink::add_address(int index, const std::string& address, std::uint8_t pr
 }
 
 void Netlink::commit() {
-  if (send(socket_, batch_.data(), batch_.size(), 0) < 0) refuse(asked_.front(), errno);
+  if (send(socket_.get(), batch_.data(), batch_.size(), 0) < 0) refuse(asked_.front(), errno);
   std::array<char, 32768> buffer;
   for (std::size_t awaited = asked_.size(); awaited > 0;) {
-    const ssize_t received = recv(socket_, buffer.data(), buffer.size(), 0);
+    const ssize_t received = recv(socket_.get(), buffer.data(), buffer.size(), 0);
     if (received < 0 && errno == EINTR) continue;
     if (received < 0) refuse("read the kernel's answers", errno);
     for (std::size_t at = 0; at + NLMSG_HDRLEN <= static_cast<std::size_t>(received);) {

@@ -15,14 +15,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/history/descriptor.h"
+
 namespace ordeal::harness {
 
 class Netlink {
  public:
   Netlink();  // always works on the namespace in which it was created
-  ~Netlink();
-  Netlink(const Netlink&) = delete;
-  Netlink& operator=(const Netlink&) = delete;
 
   void add_bridge(const std::string& name, int index);
   // Connects this namespace with another one, where the other end is called `peer`.
@@ -43,7 +42,7 @@ class Netlink {
   void end_nested(std::size_t at);
   void change_flags(std::string what, int index, const int* bridge_index);
 
-  int socket_ = -1;
+  const OwnedDescriptor socket_;
   std::string batch_;
   std::size_t request_start_ = 0;
   std::vector<std::string> asked_;  // a description of each request, by sequence number

@@ -20,6 +20,7 @@
 #include <system_error>
 #include <thread>
 
+#include "harness/history/descriptor.h"
 #include "harness/sandbox/probe_packets.h"
 #include "harness/sandbox/refusal.h"
 #include "harness/sandbox/sandbox.h"
@@ -42,16 +43,13 @@ using Attempt = std::function<std::string()>;  // returns how it works, or throw
 class Answer {
  public:
   explicit Answer(const std::string& what) : what_(what) {
-    if (pipe2(ends_.data(), O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "doctor: pipe");
+    if (!pipe_.is_open()) throw std::system_error(errno, std::generic_category(), "doctor: pipe");
   }
-  ~Answer() { close(ends_[0]), close(ends_[1]); }
-  Answer(const Answer&) = delete;
-  Answer& operator=(const Answer&) = delete;
 
   // The text is at most a page long, so writing it does not block even if nobody reads yet.
   void say(bool works, const std::string& detail, const std::string& cure = "") {
     const std::string said = fmt::format("{}{}\n{}", works ? '+' : '-', detail, cure).substr(0, 4000);
-    [[maybe_unused]] const ssize_t written = write(ends_[1], said.data(), said.size());
+    pipe_.write_end.write_all(said);
   }
   void say_how(const Attempt& attempt) {
     try {
@@ -66,9 +64,9 @@ class Answer {
   }
   Probe hear(pid_t child) {
     if (child > 0) waitpid(child, nullptr, 0);
-    fcntl(ends_[0], F_SETFL, O_NONBLOCK);
+    fcntl(pipe_.read_end.get(), F_SETFL, O_NONBLOCK);
     std::array<char, 4096> buffer;
-    const ssize_t length = read(ends_[0], buffer.data(), buffer.size());
+    const ssize_t length = pipe_.read_end.read_some(buffer);
     if (length <= 0)
       return {what_, false, "the process that tried it ended without a word", "see the kernel's log: dmesg"};
     const std::string said(buffer.data(), static_cast<std::size_t>(length));
@@ -78,7 +76,7 @@ class Answer {
 
  private:
   std::string what_;
-  std::array<int, 2> ends_{};
+  OwnedPipe pipe_;
 };
 
 // Runs the attempt in a child process, which may change its namespaces.

@@ -1,44 +1,21 @@
 #include "harness/sandbox/sandbox.h"
 
-#include <fcntl.h>
 #include <sched.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cassert>
 #include <cerrno>
 #include <cstdio>
 #include <system_error>
 
+#include "harness/history/descriptor.h"
 #include "harness/sandbox/init.h"
 #include "harness/sandbox/refusal.h"
 
 namespace ordeal::harness {
 namespace {
-
-// Both ends are closed on exec, and when the object is destroyed.
-class Pipe {
- public:
-  Pipe() {
-    if (pipe2(ends_.data(), O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "sandbox: pipe");
-  }
-  ~Pipe() { close_read(), close_write(); }
-  Pipe(const Pipe&) = delete;
-  Pipe& operator=(const Pipe&) = delete;
-  int read_end() const { return ends_[0]; }
-  int write_end() const { return ends_[1]; }
-  void close_read() { shut(ends_[0]); }
-  void close_write() { shut(ends_[1]); }
-
- private:
-  static void shut(int& end) {
-    if (end >= 0) close(end);
-    end = -1;
-  }
-  std::array<int, 2> ends_{-1, -1};
-};
 
 // While this object exists, the watched signals are blocked and wait for sigwait. Children can be waited for even if
 // the caller ignores SIGCHLD, as some launchers do.
@@ -120,45 +97,39 @@ int supervise(pid_t init) {
   }
 }
 
-int wait_for(pid_t init) {
-  int status = 0;
-  while (waitpid(init, &status, 0) < 0) assert(errno == EINTR);
-  return status;
-}
-
 // Returns when the harness runs, or throws what stopped init before that.
-void await_set_up(pid_t init, int report) {
+void await_set_up(pid_t init, const OwnedDescriptor& report) {
   Refusal refusal;
-  ssize_t length = 0;
-  do {
-    length = read(report, &refusal, sizeof refusal);
-  } while (length < 0 && errno == EINTR);
+  const ssize_t length = report.read_some({reinterpret_cast<char*>(&refusal), sizeof refusal});
   if (length != sizeof refusal) return;  // EOF: the harness runs, or init was killed, which supervise() will notice
-  wait_for(init);
+  while (waitpid(init, nullptr, 0) < 0) assert(errno == EINTR);
   throw explain(refusal, read_sysctl);
 }
 
 }  // namespace
 
 int run_in_sandbox(const std::function<int()>& inside, SandboxNetwork network) {
-  Pipe supervisor_lives, report;
+  OwnedPipe supervisor_lives, report;
+  if (!supervisor_lives.is_open() || !report.is_open()) {
+    throw std::system_error(errno, std::generic_category(), "sandbox: pipe");
+  }
   const SignalScope signals;
   std::fflush(nullptr);  // otherwise the harness would write buffered output a second time
-  InitStart start{.supervisor_lives = supervisor_lives.read_end(),
-                  .report = report.write_end(),
+  InitStart start{.supervisor_lives = supervisor_lives.read_end.get(),
+                  .report = report.write_end.get(),
                   .own_network = network == SandboxNetwork::own,
                   .uid = geteuid(),
                   .gid = getegid(),
                   .signal_mask = signals.mask_before()};
   const pid_t init = clone_init(start.user_namespace, network);
   if (init == 0) {
-    supervisor_lives.close_write();
-    report.close_read();
+    supervisor_lives.write_end.close();
+    report.read_end.close();
     be_init(start, inside);
   }
   if (init < 0) throw explain({.error = errno, .user_namespace = start.user_namespace}, read_sysctl);
-  report.close_write();
-  await_set_up(init, report.read_end());
+  report.write_end.close();
+  await_set_up(init, report.read_end);
   return supervise(init);
 }
 
