@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/cluster/log_tail.h"
+#include "harness/run/run_events.h"
 #include "harness/run/status_poller.h"
 
 namespace ordeal::harness {
@@ -119,8 +120,8 @@ class Behind final : public EventSource {
       const auto answer = world_.statuses->last_answer(node);
       const auto event = answer ? status_event(node, 0, answer->body) : std::nullopt;
       if (!event) continue;
-      committed = std::max(committed, number_of(event->value, "commit"));
-      applied[node] = number_of(event->value, "applied");
+      committed = std::max(committed, field_as<std::int64_t>(event->value, "commit"));
+      applied[node] = field_as<std::int64_t>(event->value, "applied");
     }
     const std::set<Node> where = places(event_, world_.cluster);
     for (const auto& [node, index] : applied) {
@@ -132,12 +133,6 @@ class Behind final : public EventSource {
   }
 
  private:
-  static std::int64_t number_of(const checker::Value& fields, const std::string& name) {
-    const checker::Value* value = fields.find(name);
-    const std::int64_t* number = value == nullptr ? nullptr : value->get_if<std::int64_t>();
-    return number == nullptr ? 0 : *number;
-  }
-
   const Event event_;
   const EventWorld world_;
 };
@@ -219,8 +214,7 @@ class Appended final : public EventSource {
   std::atomic<std::chrono::nanoseconds> at_{};
 };
 
-}  // namespace
-
+// `id` must be unique among all sources.
 std::unique_ptr<EventSource> watch_for(const Event& event, std::uint64_t id, EventWorld world,
                                        std::function<void()> wake) {
   switch (event.kind) {
@@ -240,6 +234,8 @@ std::unique_ptr<EventSource> watch_for(const Event& event, std::uint64_t id, Eve
   }
   return nullptr;
 }
+
+}  // namespace
 
 EventWatch::EventWatch(nemesis::Trigger trigger, std::uint64_t id, EventWorld world, std::function<void()> wake)
     : trigger_(std::move(trigger)), id_(id), world_(world), wake_(std::move(wake)) {

@@ -41,14 +41,10 @@ class EventSource {
   virtual ~EventSource() = default;  // releases what is held up
   virtual std::optional<SeenEvent> look() = 0;
 };
-// `id` must be unique among all sources.
-std::unique_ptr<EventSource> watch_for(const nemesis::Event& event, std::uint64_t id, EventWorld world,
-                                       std::function<void()> wake);
 
 class EventWatch {
  public:
   EventWatch(nemesis::Trigger trigger, std::uint64_t id, EventWorld world, std::function<void()> wake);
-
   ~EventWatch();
   EventWatch(const EventWatch&) = delete;
   EventWatch& operator=(const EventWatch&) = delete;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/report/recorded_losses.h"
+#include "harness/run/run_events.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -59,12 +60,7 @@ checker::Event fault_event(const nemesis::ScheduledFault& fault, std::string_vie
   value.emplace_back("evidence", std::move(counts));
   if (!evidence.losses.empty()) value.emplace_back("lost", value_of(evidence.losses));
   if (!evidence.note.empty()) value.emplace_back("note", evidence.note);
-  checker::Event event;
-  event.process = checker::nemesis_process;
-  event.type = checker::EventType::info;
-  event.f = nemesis::kind_of(fault.fault);
-  event.value = Value(std::move(value));
-  return event;
+  return harness_event(nemesis::kind_of(fault.fault), std::move(value));
 }
 
 }  // namespace ordeal::harness

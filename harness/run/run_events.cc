@@ -16,43 +16,17 @@ using checker::List;
 using checker::Map;
 using checker::Value;
 
-Event harness_event(std::string f, Map value) {
-  Event event;
-  event.process = checker::nemesis_process;
-  event.type = EventType::info;
-  event.f = std::move(f);
-  event.value = Value(std::move(value));
-  return event;
-}
-
 bool is(const Event& event, std::string_view f) {
   return event.process == checker::nemesis_process && event.f == f;
 }
 
-std::string text_of(const Value& map, const std::string& field) {
-  const Value* value = map.find(field);
-  const std::string* text = value == nullptr ? nullptr : value->get_if<std::string>();
-  return text == nullptr ? std::string() : *text;
-}
-
-bool flag_of(const Value& map, const std::string& field) {
-  const Value* value = map.find(field);
-  const bool* flag = value == nullptr ? nullptr : value->get_if<bool>();
-  return flag != nullptr && *flag;
-}
-
-std::int64_t number_of(const Value& map, const std::string& field) {
-  const Value* value = map.find(field);
-  const std::int64_t* number = value == nullptr ? nullptr : value->get_if<std::int64_t>();
-  return number == nullptr ? 0 : *number;
+std::chrono::nanoseconds duration_of(const Value& map, const std::string& field) {
+  return std::chrono::nanoseconds(field_as<std::int64_t>(map, field));
 }
 
 std::vector<std::string> lines_of(const Value& map, const std::string& field) {
   std::vector<std::string> lines;
-  const Value* value = map.find(field);
-  const List* list = value == nullptr ? nullptr : value->get_if<List>();
-  if (list == nullptr) return lines;
-  for (const Value& line : *list) {
+  for (const Value& line : field_as<List>(map, field)) {
     if (const std::string* text = line.get_if<std::string>()) lines.push_back(*text);
   }
   return lines;
@@ -71,14 +45,12 @@ Value value_of(const std::vector<std::string>& lines) {
   return List(lines.begin(), lines.end());
 }
 
-void read(const Value& map, const char* name, std::string& into) {
-  into = text_of(map, name);
-}
-void read(const Value& map, const char* name, bool& into) {
-  into = flag_of(map, name);
+template <typename T>
+void read(const Value& map, const char* name, T& into) {
+  into = field_as<T>(map, name);
 }
 void read(const Value& map, const char* name, std::uint64_t& into) {
-  into = static_cast<std::uint64_t>(number_of(map, name));
+  into = static_cast<std::uint64_t>(field_as<std::int64_t>(map, name));
 }
 void read(const Value& map, const char* name, std::vector<std::string>& into) {
   into = lines_of(map, name);
@@ -114,13 +86,6 @@ T noted_in(const Event& event) {
   return noted;
 }
 
-template <typename T>
-Event event_of_node(std::string f, const T& noted) {
-  Event event = harness_event(std::move(f), map_of(noted));
-  event.node = noted.node;
-  return event;
-}
-
 constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};  // indexed by StepResult
 
 // An unknown word must not look like a success.
@@ -133,6 +98,14 @@ checker::Verdict verdict_named(const std::string& name) {
 }
 
 }  // namespace
+
+Event harness_event(std::string f, Map value, std::string node) {
+  return {.process = checker::nemesis_process,
+          .type = EventType::info,
+          .f = std::move(f),
+          .value = std::move(value),
+          .node = std::move(node)};
+}
 
 Event stage_event(std::string_view name) {
   return harness_event("stage", {{"name", std::string(name)}});
@@ -155,17 +128,15 @@ Event violation_event(const SeenViolation& seen) {
 }
 
 Event frozen_event(const FrozenNode& node) {
-  return event_of_node("frozen", node);
+  return harness_event("frozen", map_of(node), node.node);
 }
 
 Event exit_event(const NodeExit& exit) {
-  return event_of_node("exit", exit);
+  return harness_event("exit", map_of(exit), exit.node);
 }
 
 Event emptied_event(const std::string& node) {
-  Event event = harness_event(checker::folder_emptied, {{"node", node}});
-  event.node = node;
-  return event;
+  return harness_event(checker::folder_emptied, {{"node", node}}, node);
 }
 
 Event recovery_event(const NodeRecovery& recovery) {
@@ -174,9 +145,7 @@ Event recovery_event(const NodeRecovery& recovery) {
   value.emplace_back("attempts", static_cast<std::int64_t>(recovery.attempts));
   value.emplace_back("last_error", recovery.last_error);
   if (!recovery.excused.empty()) value.emplace_back("excused", recovery.excused);
-  Event event = harness_event("recovery", std::move(value));
-  event.node = recovery.node;
-  return event;
+  return harness_event("recovery", std::move(value), recovery.node);
 }
 
 Event step_event(const PlayedStep& step) {
@@ -201,20 +170,20 @@ Event machine_event(const Strain& strain) {
 
 std::optional<std::string> stage_of(const Event& event) {
   if (!is(event, "stage")) return std::nullopt;
-  return text_of(event.value, "name");
+  return field_as<std::string>(event.value, "name");
 }
 
 std::optional<RunBegan> run_began_of(const Event& event) {
   if (stage_of(event) != std::string(stage::run_began)) return std::nullopt;
   RunBegan began;
-  const std::string seed = text_of(event.value, "seed");
+  const std::string seed = field_as<std::string>(event.value, "seed");
   if (!seed.empty() && seed.size() <= 20 && seed.find_first_not_of("0123456789") == std::string::npos) {
     began.seed = std::strtoull(seed.c_str(), nullptr, 10);
   }
-  began.started = text_of(event.value, "started");
-  began.command = text_of(event.value, "command");
+  began.started = field_as<std::string>(event.value, "started");
+  began.command = field_as<std::string>(event.value, "command");
   if (const Value* build = event.value.find("build")) read_fields(*build, event.time, began.build);
-  began.zero_unix = std::chrono::nanoseconds(number_of(event.value, "zero_unix_ns"));
+  began.zero_unix = duration_of(event.value, "zero_unix_ns");
   return began;
 }
 
@@ -232,48 +201,48 @@ std::optional<FrozenNode> frozen_of(const Event& event) {
 
 std::optional<PlayedStep> step_of(const Event& event) {
   if (!is(event, "step")) return std::nullopt;
-  PlayedStep step{.line = static_cast<int>(number_of(event.value, "line")),
-                  .text = text_of(event.value, "text"),
+  PlayedStep step{.line = static_cast<int>(field_as<std::int64_t>(event.value, "line")),
+                  .text = field_as<std::string>(event.value, "text"),
                   .result = StepResult::failed,
-                  .verdict = verdict_named(text_of(event.value, "verdict")),
-                  .detail = text_of(event.value, "detail")};
+                  .verdict = verdict_named(field_as<std::string>(event.value, "verdict")),
+                  .detail = field_as<std::string>(event.value, "detail")};
   for (std::size_t i = 0; i < words_of_results.size(); ++i) {
-    if (text_of(event.value, "result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
+    if (field_as<std::string>(event.value, "result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
   }
   return step;
 }
 
 std::optional<DamagedFiles> damaged_files_of(const Event& event) {
-  if (!is(event, nemesis::CorruptFile::name) || !flag_of(event.value, "effect")) {
+  if (!is(event, nemesis::CorruptFile::name) || !field_as<bool>(event.value, "effect")) {
     return std::nullopt;
   }
   DamagedFiles damaged;
   const std::vector<std::string> nodes = lines_of(event.value, "nodes");
   damaged.nodes = {nodes.begin(), nodes.end()};
-  const Value* evidence = event.value.find("evidence");
-  damaged.majority = evidence != nullptr && number_of(*evidence, "majority_damaged") > 0;
-  damaged.wiped = evidence != nullptr && number_of(*evidence, "folders_wiped") > 0;
-  damaged.note = text_of(event.value, "note");
+  const Value evidence = field_as<Map>(event.value, "evidence");
+  damaged.majority = field_as<std::int64_t>(evidence, "majority_damaged") > 0;
+  damaged.wiped = field_as<std::int64_t>(evidence, "folders_wiped") > 0;
+  damaged.note = field_as<std::string>(event.value, "note");
   return damaged;
 }
 
 std::optional<NodeRecovery> recovery_of(const Event& event) {
   if (!is(event, "recovery")) return std::nullopt;
   NodeRecovery recovery;
-  recovery.node = text_of(event.value, "node");
-  if (flag_of(event.value, "recovered")) recovery.after = std::chrono::nanoseconds(number_of(event.value, "after_ns"));
-  recovery.attempts = static_cast<std::uint64_t>(number_of(event.value, "attempts"));
-  recovery.last_error = text_of(event.value, "last_error");
-  recovery.excused = text_of(event.value, "excused");
+  recovery.node = field_as<std::string>(event.value, "node");
+  if (field_as<bool>(event.value, "recovered")) recovery.after = duration_of(event.value, "after_ns");
+  recovery.attempts = static_cast<std::uint64_t>(field_as<std::int64_t>(event.value, "attempts"));
+  recovery.last_error = field_as<std::string>(event.value, "last_error");
+  recovery.excused = field_as<std::string>(event.value, "excused");
   return recovery;
 }
 
 std::optional<Strain> strain_of(const Event& event) {
   if (!is(event, "machine")) return std::nullopt;
-  return Strain{.wait = std::chrono::nanoseconds(number_of(event.value, "wait_ns")),
-                .late = std::chrono::nanoseconds(number_of(event.value, "late_ns")),
-                .queued = std::chrono::nanoseconds(number_of(event.value, "queued_ns")),
-                .sync = std::chrono::nanoseconds(number_of(event.value, "sync_ns"))};
+  return Strain{.wait = duration_of(event.value, "wait_ns"),
+                .late = duration_of(event.value, "late_ns"),
+                .queued = duration_of(event.value, "queued_ns"),
+                .sync = duration_of(event.value, "sync_ns")};
 }
 
 }  // namespace ordeal::harness

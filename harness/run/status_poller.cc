@@ -21,6 +21,7 @@
 #include "harness/clients/http_connection.h"
 #include "harness/cluster/node_question.h"
 #include "harness/cluster/reported_status.h"
+#include "harness/run/run_events.h"
 
 namespace ordeal::harness {
 namespace {
@@ -206,12 +207,7 @@ std::optional<checker::Event> status_event(const std::string& node, std::int64_t
   add_text(value, "hash", fields, "state_hash");
   add_number(value, "log_begin", fields, "log_base");
   add_number(value, "log_end", fields, "last_log_index");
-  checker::Event event;
-  event.process = checker::nemesis_process;
-  event.type = checker::EventType::info;
-  event.f = checker::status_observation;
-  event.value = std::move(value);
-  return event;
+  return harness_event(checker::status_observation, std::move(value));
 }
 
 }  // namespace ordeal::harness
