@@ -234,11 +234,10 @@ void ClusterSession::node_exited(const NodeExit& exit) {
   for (const std::string& line : exit.last_lines) spdlog::warn("{} | {}", exit.node, line);
 }
 
-// The reads are linearizable, whatever the clients asked for under load, and there are several, since one may be lost.
+// The timeout leaves time for several reads, since one may be lost.
 AskOptions ClusterSession::ask_options() const {
   return {.endpoints = endpoints(),
           .client = target_.client,
-          .read_mode = "linearizable",
           .timeout = std::min(options_.plan.timeout.most, options_.plan.recovery_within / 4),
           .first_process = next_process_};
 }

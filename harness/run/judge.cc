@@ -39,16 +39,17 @@ using checker::Finding;
 using checker::Verdict;
 
 bool asked(const Plan& plan, std::string_view check) {
-  return std::find(plan.checks.begin(), plan.checks.end(), check) != plan.checks.end();
+  return std::ranges::find(plan.checks, check) != plan.checks.end();
 }
 
-Finding judge_linearizable(const JudgeInput& input, const SearchedCheck& check) {
+// Adds each key that is not linearizable to `refused`.
+Finding judge_linearizable(const JudgeInput& input, const SearchedCheck& check, std::set<std::string>& refused) {
   checker::LinearizableOptions options;
   options.model = check.model;
   options.time_limit = input.plan.check_time_limit;
   options.memory_limit = input.plan.check_memory_limit;
   options.progress = input.progress;
-  options.refused = input.refused;
+  options.refused = [&](const std::string& key) { refused.insert(key); };
   options.cancelled = input.cancelled;
   lend_machine(options);
   HistoryFileSource source(input.folder.history(), [&](const Event& event) { return judges(check.name, event); });
@@ -56,8 +57,8 @@ Finding judge_linearizable(const JudgeInput& input, const SearchedCheck& check) 
 }
 
 // Judges registers by what was promised, which may be less than linearizability.
-Finding judge_registers(const JudgeInput& input, const SearchedCheck& check) {
-  Finding linearizable = finding_or_failure(check.name, [&] { return judge_linearizable(input, check); });
+Finding judge_registers(const JudgeInput& input, const SearchedCheck& check, std::set<std::string>& refused) {
+  Finding linearizable = finding_or_failure(check.name, [&] { return judge_linearizable(input, check, refused); });
   const std::vector<std::string> names = promised_in(input.plan, input.target).registers;
   if (names.empty() || check.name != workloads::RegisterSpec::check || is_failure(linearizable)) return linearizable;
   const std::string shown = shown_promise(names);
@@ -187,10 +188,7 @@ void require_agreement(const Results& results, const RunFolder& folder) {
       fmt::format("{} ({}; {}). {}", disagreement->summary, disagreement->details[0], disagreement->details[1], cure));
 }
 
-Judgement judge(const JudgeInput& asked_for) {
-  JudgeInput input = asked_for;
-  std::set<std::string> refused;
-  input.refused = [&](const std::string& key) { refused.insert(key); };
+Judgement judge(const JudgeInput& input) {
   const Plan& plan = input.plan;
   Pass pass(input);
   const RunStages& stages = pass.stages;
@@ -206,9 +204,8 @@ Judgement judge(const JudgeInput& asked_for) {
   std::vector<Finding>& findings = results.findings;
   if (auto cut_short = judge_completeness(plan, stages)) findings.push_back(std::move(*cut_short));
   if (scenario) findings.push_back(judge_steps(plan, stages));
-  if (const auto searched = searched_check(plan.checks)) {
-    findings.push_back(judge_registers(input, *searched));
-  }
+  std::set<std::string> refused;
+  if (const auto searched = searched_check(plan.checks)) findings.push_back(judge_registers(input, *searched, refused));
   for (const IncrementalCheck& check : pass.checks) {
     const bool untold = check.name() == "status" && input.target.status_path.empty();
     findings.push_back(untold ? status_untold(input.target) : check.finding(input.folder));

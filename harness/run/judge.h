@@ -29,8 +29,7 @@ struct JudgeInput {
   const RunFolder& folder;
   // Reports on the linearizability check; may be empty.
   std::function<void(std::size_t decided, std::size_t total)> progress{};
-  std::function<bool()> cancelled{};                      // whether to stop with what is known so far; may be empty
-  std::function<void(const std::string& key)> refused{};  // is told each key that is not linearizable; may be empty
+  std::function<bool()> cancelled{};  // whether to stop with what is known so far; may be empty
 };
 
 struct Judgement {

@@ -191,16 +191,12 @@ void Load::State::collect_retired_keys(const std::string& returned_key) {
   for (std::string& key : generator.take_retired_keys()) retired_but_open.insert(std::move(key));
   auto count = open_by_key.find(returned_key);
   if (--count->second == 0) open_by_key.erase(count);
-  if (retired_but_open.empty()) return;
-  for (auto key = retired_but_open.begin(); key != retired_but_open.end();) {
-    if (open_by_key.contains(*key)) {
-      ++key;
-      continue;
-    }
+  std::erase_if(retired_but_open, [this](const std::string& key) {
+    if (open_by_key.contains(key)) return false;
     std::lock_guard lock(mutex);
-    retired_keys.push_back(*key);
-    key = retired_but_open.erase(key);
-  }
+    retired_keys.push_back(key);
+    return true;
+  });
 }
 
 void Load::State::begin_stop() {

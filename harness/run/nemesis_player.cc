@@ -79,18 +79,18 @@ struct NemesisPlayer::State {
   const StatusPoller* statuses;
   std::unique_ptr<nemesis::PacketWatch> packets = cluster.make_packet_watch();
   WaitingFaults waiting{};  // used only by the player's thread
-  Clock::time_point began;
-  std::thread thread;
+  Clock::time_point began{};
+  std::thread thread{};
 
-  std::mutex acting;  // held while an injector is used; always locked before `mutex`
+  std::mutex acting{};  // held while an injector is used; always locked before `mutex`
 
-  mutable std::mutex mutex;  // guards everything below
-  std::condition_variable wake;
+  mutable std::mutex mutex{};  // guards everything below
+  std::condition_variable wake{};
   bool ceased = false;        // nothing strikes any more
   bool finishing = false;     // and everything is to be healed
   bool worth_a_look = false;  // an event may have come
-  std::vector<Active> active;
-  std::exception_ptr failure;
+  std::vector<Active> active{};
+  std::exception_ptr failure{};
 
   bool is_over() const { return ceased || finishing; }  // call it with `mutex` held
 
@@ -127,8 +127,7 @@ struct NemesisPlayer::State {
   // Removes and returns the active fault that is due first, if it is due no later than `limit`.
   std::optional<Active> take_due(Clock::time_point limit) {
     const std::lock_guard lock(mutex);
-    const auto first = std::min_element(active.begin(), active.end(),
-                                        [](const Active& a, const Active& b) { return a.heal_at < b.heal_at; });
+    const auto first = std::ranges::min_element(active, {}, &Active::heal_at);
     if (first == active.end() || first->heal_at > limit) return std::nullopt;
     Active due = std::move(*first);
     active.erase(first);
@@ -290,17 +289,7 @@ NemesisPlayer::NemesisPlayer(nemesis::Schedule schedule, nemesis::Cluster& clust
                        .recorder = recorder,
                        .say = std::move(say),
                        .injector = std::move(injector),
-                       .statuses = statuses,
-                       .began = {},
-                       .thread = {},
-                       .acting = {},
-                       .mutex = {},
-                       .wake = {},
-                       .ceased = false,
-                       .finishing = false,
-                       .worth_a_look = false,
-                       .active = {},
-                       .failure = {}}) {}
+                       .statuses = statuses}) {}
 
 NemesisPlayer::~NemesisPlayer() {
   finish();

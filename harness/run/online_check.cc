@@ -207,8 +207,7 @@ struct OnlineCheck::State {
   void judge_retired() {
     {
       const std::lock_guard lock(mutex);
-      retired.insert(retired.end(), std::make_move_iterator(newly_retired.begin()),
-                     std::make_move_iterator(newly_retired.end()));
+      std::ranges::move(newly_retired, std::back_inserter(retired));
       newly_retired.clear();
     }
     while (!retired.empty() && retired.front().events <= read && !must_stop()) {

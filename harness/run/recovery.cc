@@ -26,8 +26,7 @@ constexpr std::size_t final_readers_per_node = 4;
 
 RecordedClient client_of(const AskOptions& options, const Endpoint& endpoint, asio::io_context& io,
                          Recorder& recorder) {
-  const ClientOptions client{
-      .client = options.client, .node = endpoint.node, .address = endpoint.address, .read_mode = options.read_mode};
+  const ClientOptions client{.client = options.client, .node = endpoint.node, .address = endpoint.address};
   return {endpoint.node, make_client(client, io), recorder};
 }
 
@@ -139,10 +138,6 @@ asio::awaitable<void> read_worklist(FinalReader& reader, Worklist& worklist,
 }
 
 }  // namespace
-
-bool RecoveryReport::recovered() const {
-  return std::all_of(nodes.begin(), nodes.end(), [](const NodeRecovery& node) { return node.after.has_value(); });
-}
 
 RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
                               std::chrono::nanoseconds within, Recorder& recorder, std::optional<std::size_t> enough) {

@@ -1,6 +1,6 @@
 // Asks after healing whether every node serves again, and what the keys hold. Both functions block the calling thread
 // and run their clients on a loop of their own. They record every read in the history like any other operation, under
-// process numbers that were never used before.
+// process numbers that were never used before. The reads are linearizable, whatever the clients asked for under load.
 //
 // They throw what the recorder throws, and std::invalid_argument if an address is invalid.
 
@@ -20,7 +20,6 @@ namespace ordeal::harness {
 struct AskOptions {
   std::vector<Endpoint> endpoints;  // at least one
   ClientSpec client{};
-  std::string read_mode = "linearizable";
   std::chrono::nanoseconds timeout = std::chrono::seconds(2);  // for each request
   checker::Process first_process = 0;                          // this number and all larger ones must be unused
 };
@@ -40,7 +39,6 @@ struct NodeRecovery {
 struct RecoveryReport {
   std::vector<NodeRecovery> nodes;    // in the order of the endpoints
   checker::Process next_process = 0;  // the first number that is still unused
-  bool recovered() const;             // whether every node did
 };
 
 // Does `read` at every node, all at the same time, again and again until the node serves, or says that another one

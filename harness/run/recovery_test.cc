@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <map>
@@ -53,11 +54,15 @@ std::map<std::string, std::set<Process>> processes_by_node(const History& histor
   return processes;
 }
 
+bool all_recovered(const RecoveryReport& report) {
+  return std::ranges::all_of(report.nodes, [](const NodeRecovery& node) { return node.after.has_value(); });
+}
+
 TEST_F(RecoveryTest, EveryNodeThatAnswersAReadHasRecoveredAndItsReadIsInTheHistory) {
   RegisterStub first, second;
   AskOptions options = options_of({{"n1", first.address()}, {"n2", second.address()}});
   RecoveryReport report = await_recovery(options, read_of("x"), patient, recorder_);
-  EXPECT_TRUE(report.recovered());
+  EXPECT_TRUE(all_recovered(report));
   EXPECT_EQ(report.next_process, 19);
   ASSERT_EQ(report.nodes.size(), 2U);
   EXPECT_EQ(report.nodes[0].node, "n1");
@@ -80,7 +85,7 @@ TEST_F(RecoveryTest, ANodeThatDoesNotAnswerWithinTheBoundIsNamedWithItsLastAnswe
   AskOptions options = options_of(
       {{"n1", healthy.address()}, {"n2", dead.address()}, {"n3", silent.address()}, {"n4", stuck.address()}});
   RecoveryReport report = await_recovery(options, read_of("x"), 500ms, recorder_);
-  EXPECT_FALSE(report.recovered());
+  EXPECT_FALSE(all_recovered(report));
   EXPECT_TRUE(report.nodes[0].after.has_value());
   EXPECT_FALSE(report.nodes[1].after.has_value());
   EXPECT_EQ(report.nodes[1].last_error, "refused");
@@ -110,7 +115,7 @@ TEST_F(RecoveryTest, ANodeThatServesAgainLaterHasRecovered) {
   });
   RecoveryReport report = await_recovery(options_of({{"n1", late.address()}}), read_of("x"), patient, recorder_);
   repairer.join();
-  EXPECT_TRUE(report.recovered());
+  EXPECT_TRUE(all_recovered(report));
   EXPECT_GT(report.nodes[0].attempts, 3U);
   EXPECT_EQ(report.nodes[0].last_error, "no_leader");
   EXPECT_EQ(report.next_process, 18) << "a failed read is known not to have happened: its process goes on";

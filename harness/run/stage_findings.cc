@@ -153,8 +153,7 @@ Finding status_untold(const Target& target) {
 
 std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
   if (!seen || seen->check.empty()) return std::nullopt;
-  const auto same =
-      std::find_if(judged.begin(), judged.end(), [&](const Finding& finding) { return finding.check == seen->check; });
+  const auto same = std::ranges::find(judged, seen->check, &Finding::check);
   if (same != judged.end() && (same->verdict == Verdict::invalid || same->summary.starts_with(nothing_proven))) {
     return std::nullopt;
   }
