@@ -45,7 +45,7 @@ TEST(BringUp, WritesFilesAndRunsCommandsBeforeEachNodesFirstStart) {
   std::ofstream(folder / "data/deep/myid") << "changed";
   cluster.processes->expect_exit("n2");
   cluster.tell("n2", "/exit/0");
-  ASSERT_TRUE(cluster.processes->await_exit("n2", std::chrono::seconds(60)));
+  ASSERT_TRUE(cluster.processes->await_exit("n2", long_enough));
   cluster.processes->start("n2");
   EXPECT_EQ(content_of(folder / "conf"), "n1\nn2");             // written at each start
   EXPECT_EQ(content_of(folder / "data/deep/myid"), "changed");  // written at the first start only

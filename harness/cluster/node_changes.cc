@@ -49,11 +49,7 @@ void NodeProcesses::start_anew(const nemesis::Node& name, int number, const neme
     for (const auto& other : nodes_) {
       if (other.get() == &node || beside.contains(other->name())) members.push_back(other->variables);
     }
-    node.variables.members = members_text(target_, members);
-    node.variables.cluster.clear();
-    for (const NodeVariables& member : members) {
-      node.variables.cluster.push_back({.node = member.node, .id = std::to_string(member.id), .ip = member.ip});
-    }
+    set_members(node.variables, target_, members);
     node.joined = true;
     node.joining = true;
     node.removing = false;

@@ -16,7 +16,7 @@ void NodeProcesses::set_clocks(const nemesis::Node& name, const nemesis::ClockSe
     node.clocks = setting;
     return node.clock_page;
   }();
-  for (const pid_t process : processes(node)) nemesis::set_clocks(process, page, setting);
+  for (const pid_t process : processes(name)) nemesis::set_clocks(process, page, setting);
 }
 
 nemesis::ClockReport NodeProcesses::read_clocks(const nemesis::Node& name) const {
@@ -26,7 +26,7 @@ nemesis::ClockReport NodeProcesses::read_clocks(const nemesis::Node& name) const
     return node.clock_page;
   }();
   nemesis::ClockReport report;
-  for (const pid_t process : processes(node)) {
+  for (const pid_t process : processes(name)) {
     if (const std::optional<nemesis::ClockSlot> slot = nemesis::current_slot(process, page)) {
       ++report.controlled;
       report.wall = report.wall + slot->wall;
@@ -36,11 +36,6 @@ nemesis::ClockReport NodeProcesses::read_clocks(const nemesis::Node& name) const
     }
   }
   return report;
-}
-
-nemesis::ClockSetting NodeProcesses::clocks_of(const Node& node) const {
-  const std::lock_guard lock(mutex_);
-  return node.clocks;
 }
 
 }  // namespace ordeal::harness

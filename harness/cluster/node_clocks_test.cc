@@ -36,8 +36,8 @@ void change_clocks() {
   EXPECT_EQ(off("n1"), -50);
   EXPECT_EQ(off("n2"), 0);
   cluster.processes->expect_exit("n1");
-  for (const pid_t pid : cluster.processes->processes("n1")) ::kill(pid, SIGKILL);
-  EXPECT_EQ(cluster.processes->await_exit("n1", std::chrono::seconds(60)), "signal 9");
+  kill_all(*cluster.processes, "n1", SIGKILL);
+  EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "signal 9");
   cluster.start_again("n1");
   EXPECT_EQ(off("n1"), -50) << "the clock is the node's, not the process'";
   jump.by = std::chrono::hours(80);

@@ -33,15 +33,8 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
     variables.binary = binary;
   }
   const auto first_spare = all.end() - static_cast<std::ptrdiff_t>(std::min(spares, all.size()));
-  const std::string members = members_text(target, {all.begin(), first_spare});
-  std::vector<MemberVariables> cluster;
-  for (auto node = all.begin(); node != first_spare; ++node) {
-    cluster.push_back({.node = node->node, .id = std::to_string(node->id), .ip = node->ip});
-  }
-  for (NodeVariables& variables : all) {
-    variables.members = members;
-    variables.cluster = cluster;
-  }
+  const std::vector<NodeVariables> members(all.begin(), first_spare);
+  for (NodeVariables& variables : all) set_members(variables, target, members);
   return all;
 }
 
@@ -74,10 +67,13 @@ std::map<std::string, std::string> environment_of(const Target& target, const No
   return environment;
 }
 
-std::string members_text(const Target& target, const std::vector<NodeVariables>& nodes) {
-  std::string text;
-  for (const NodeVariables& node : nodes) text += (text.empty() ? "" : ",") + substitute(target.member, node);
-  return text;
+void set_members(NodeVariables& node, const Target& target, const std::vector<NodeVariables>& members) {
+  node.members.clear();
+  node.cluster.clear();
+  for (const NodeVariables& member : members) {
+    node.members += (node.members.empty() ? "" : ",") + substitute(target.member, member);
+    node.cluster.push_back({.node = member.node, .id = std::to_string(member.id), .ip = member.ip});
+  }
 }
 
 std::vector<NodeDescription> describe_nodes(const Target& target, const std::vector<SandboxNode>& nodes,

@@ -49,7 +49,7 @@ std::map<std::string, std::string> environment_of(const Target& target, const No
 std::filesystem::path find_executable(const Target& target, const std::string& name,
                                       const std::filesystem::path& binary);
 
-// The target's ${members} text: its part for each of `nodes`, joined by commas.
-std::string members_text(const Target& target, const std::vector<NodeVariables>& nodes);
+// Tells `node` who the members are: its ${members} becomes the target's text for each of them, joined by commas.
+void set_members(NodeVariables& node, const Target& target, const std::vector<NodeVariables>& members);
 
 }  // namespace ordeal::harness

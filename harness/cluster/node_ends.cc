@@ -139,17 +139,14 @@ void NodeProcesses::expect_removal(const nemesis::Node& name) {
   permit_exit(name, being_removed);
 }
 
-std::optional<std::string> NodeProcesses::await_exit(const nemesis::Node& node, std::chrono::milliseconds within) {
-  return await_exit(at(node), within);
-}
-
-std::optional<std::string> NodeProcesses::await_exit(Node& node, milliseconds within) {
+std::optional<std::string> NodeProcesses::await_exit(const nemesis::Node& name, milliseconds within) {
+  const Node& node = at(name);
   const auto deadline = steady_clock::now() + within;
   std::unique_lock lock(mutex_);
   if (!ended_.wait_until(lock, deadline, [&] { return !node.running; })) return std::nullopt;
   while (true) {
     lock.unlock();
-    const bool gone = processes(node).empty();
+    const bool gone = processes(name).empty();
     lock.lock();
     if (gone) return node.status;
     if (steady_clock::now() >= deadline) return std::nullopt;
@@ -158,11 +155,8 @@ std::optional<std::string> NodeProcesses::await_exit(Node& node, milliseconds wi
   }
 }
 
-std::optional<std::string> NodeProcesses::end_of(const nemesis::Node& node) {
-  return how_it_ended(at(node));
-}
-
-std::optional<std::string> NodeProcesses::how_it_ended(const Node& node) const {
+std::optional<std::string> NodeProcesses::end_of(const nemesis::Node& name) {
+  const Node& node = at(name);
   const std::lock_guard lock(mutex_);
   return node.running ? std::nullopt : std::optional(node.status);
 }
@@ -172,11 +166,8 @@ std::vector<NodeExit> NodeProcesses::exits() const {
   return exits_;
 }
 
-std::vector<pid_t> NodeProcesses::processes(const nemesis::Node& node) const {
-  return processes(at(node));
-}
-
-std::vector<pid_t> NodeProcesses::processes(Node& node) const {
+std::vector<pid_t> NodeProcesses::processes(const nemesis::Node& name) const {
+  Node& node = at(name);
   const auto [session, elsewhere, running] = [&] {
     const std::lock_guard lock(mutex_);
     return std::tuple(node.session, node.elsewhere, node.running);
@@ -214,20 +205,20 @@ void NodeProcesses::program_ended(const nemesis::Node& node) {
   if (listeners_.program_ended) listeners_.program_ended(node);
 }
 
-void NodeProcesses::signal_all_of(Node& node, int signal) const {
+void NodeProcesses::signal_all_of(const Node& node, int signal) const {
   {
     const std::lock_guard lock(mutex_);
     assert(!node.elsewhere && "here its numbers are those of other processes");
   }
-  for (const pid_t pid : processes(node)) ::kill(pid, signal);
+  for (const pid_t pid : processes(node.name())) ::kill(pid, signal);
 }
 
 // Repeats, since a process may fork while it is being killed.
-bool NodeProcesses::kill_all_of(Node& node) {
+bool NodeProcesses::kill_all_of(const Node& node) {
   const auto deadline = steady_clock::now() + std::chrono::seconds(10);
   do {
     signal_all_of(node, SIGKILL);
-    if (await_exit(node, milliseconds(10))) return true;
+    if (await_exit(node.name(), milliseconds(10))) return true;
   } while (steady_clock::now() < deadline);
   return false;
 }
@@ -247,7 +238,7 @@ std::vector<nemesis::Node> NodeProcesses::stop_all(milliseconds grace) {
   const auto deadline = steady_clock::now() + grace;
   for (const auto& node : nodes_) {
     const auto left = std::chrono::ceil<milliseconds>(deadline - steady_clock::now());
-    if (await_exit(*node, std::max(left, milliseconds(0)))) continue;
+    if (await_exit(node->name(), std::max(left, milliseconds(0)))) continue;
     killed.push_back(node->name());
     kill_all_of(*node);
   }

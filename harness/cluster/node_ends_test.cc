@@ -16,8 +16,6 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
-constexpr seconds long_enough{60};  // only ends a test that hangs
-
 void kill_as_announced(FakeCluster& cluster) {
   cluster.processes->expect_exit("n1");
   kill_all(*cluster.processes, "n1", SIGKILL);

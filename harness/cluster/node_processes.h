@@ -67,9 +67,8 @@ class NodeProcesses : public nemesis::Cluster {
   using OnClaim = std::function<void(const nemesis::Node& node, std::optional<std::uint64_t> term)>;
   void tell_who_leads(OnClaim on_claim);
 
-  // From the next start on, nodes are started so that set_clocks() works. Must be called before start_all().
+  // From the next start on, nodes are started so that set_clocks() works. Must be called before any node starts.
   void control_clocks() { controls_clocks_ = true; }
-  void start_all();
   // Returns when every node's ready probe has answered as wanted. Throws ClusterError if a node does not do so in time
   // (with its last answer), or exits (with its status), and adds its last lines of output.
   void await_ready(std::chrono::nanoseconds within);
@@ -158,21 +157,16 @@ class NodeProcesses : public nemesis::Cluster {
 
   Node& at(const nemesis::Node& name) const;
   NodeProbes probes_of(const nemesis::Node& name) const;
-  std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes) const;
-  void start(Node& node);
+  std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   void launch_one(Node& node);
   std::uintmax_t empty_data(Node& node);
   void require_startable(Node& node);
   void watch(Node& node, pid_t pid);
   void record_end(Node& node, pid_t pid, int wait_status);
   void tell_end(Node& node, const NodeExit& exit);
-  std::optional<std::string> await_exit(Node& node, std::chrono::milliseconds within);
-  std::optional<std::string> how_it_ended(const Node& node) const;
-  std::vector<pid_t> processes(Node& node) const;
   pid_t life_of(const Node& node) const;
-  nemesis::ClockSetting clocks_of(const Node& node) const;
-  void signal_all_of(Node& node, int signal) const;
-  bool kill_all_of(Node& node);
+  void signal_all_of(const Node& node, int signal) const;
+  bool kill_all_of(const Node& node);
 
   const Target target_;
   const std::optional<Target> other_;  // the target with the settings of its other version

@@ -61,8 +61,8 @@ TEST(NodeProcessesInSandbox, ANodeIsKilledWithItsOrphansAndComesBackInItsNamespa
               cluster.tell("n1", "/orphan");
               EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(3));
               cluster.processes->expect_exit("n1");
-              for (const pid_t pid : cluster.processes->processes("n1")) ::kill(pid, SIGKILL);
-              EXPECT_EQ(cluster.processes->await_exit("n1", std::chrono::seconds(60)), "signal 9");
+              kill_all(*cluster.processes, "n1", SIGKILL);
+              EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "signal 9");
               EXPECT_EQ(cluster.processes->leader(), std::nullopt);
               cluster.start_again("n1");
               EXPECT_EQ(cluster.tell("n1", "/host").body, "n1");
@@ -133,7 +133,7 @@ TEST(NodeProcessesInSandbox, APowerFailureTakesWhatWasNotSyncedAndNothingElse) {
     const nemesis::Evidence evidence = disks->heal(1);
     EXPECT_TRUE(evidence.effect);
     EXPECT_THAT(evidence.counts, ::testing::Contains(::testing::Pair("bytes_dropped", 4)));
-    cluster.processes->await_ready(std::chrono::seconds(60));
+    cluster.processes->await_ready(long_enough);
     cluster.tell("n1", "/append/again");
     EXPECT_EQ(file_of(cluster, "n1"), "safeagain");
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
@@ -156,7 +156,7 @@ TEST(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsStart
       EXPECT_TRUE(evidence.effect);
       EXPECT_THAT(evidence.counts, ::testing::Contains(::testing::Pair("calls_failed", 1)));
       EXPECT_THAT(evidence.note, ::testing::HasSubstr("n1 ended after the error: exit status 5"));
-      cluster.processes->await_ready(std::chrono::seconds(60));
+      cluster.processes->await_ready(long_enough);
     }
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
     cluster.tell("n2", "/exit/5");  // without an error of the disk, the exit is the node's own doing
@@ -177,8 +177,8 @@ TEST(NodeProcessesInSandbox, ANodeWhoseFirstSyncFailsIsExpectedToEndHoweverEarly
               disks->inject(1, nemesis::IoError{}, {.nodes = {"n1"}});
               constexpr std::size_t lives = 40;
               for (std::size_t life = 0; life < lives; ++life) {
-                life == 0 ? cluster.processes->start_all() : cluster.processes->start("n1");
-                EXPECT_EQ(cluster.processes->await_exit("n1", std::chrono::seconds(60)), "exit status 3");
+                life == 0 ? start_all(*cluster.processes) : cluster.processes->start("n1");
+                EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 3");
               }
               EXPECT_THAT(cluster.processes->exits(), SizeIs(lives));
               EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
@@ -214,7 +214,7 @@ TEST(NodeProcessesInSandbox, ACrashLoopKillsANodeAfterEachStartKnowsWhetherItWas
     EXPECT_THAT(healed.counts, ::testing::Contains(::testing::Key("killed_when_ready")));
     EXPECT_THAT(healed.counts, ::testing::Contains(::testing::Pair("nodes_started", 3)));
     EXPECT_THAT(healed.note, ::testing::HasSubstr("n1 was killed after a start 2 times"));
-    nodes.await_ready(std::chrono::seconds(60));
+    nodes.await_ready(long_enough);
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
   });
 }
@@ -260,7 +260,7 @@ TEST(NodeProcessesInSandbox, AWipedNodeComesBackWithWhatIsMadeForItsFirstStartAn
     EXPECT_THAT(evidence.note, ::testing::HasSubstr("n1: its data folder was emptied of 2 files and folders"));
     EXPECT_THAT(evidence.note, ::testing::HasSubstr("n2 is spared")) << "one of three is a minority";
     disks->heal(1);
-    cluster.processes->await_ready(std::chrono::seconds(60));
+    cluster.processes->await_ready(long_enough);
     EXPECT_EQ(file_of(cluster, "n1"), "");
     EXPECT_TRUE(std::filesystem::exists(cluster.processes->data_folder("n1") / "made"));
     EXPECT_EQ(file_of(cluster, "n2"), "safe");

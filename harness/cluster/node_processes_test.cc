@@ -16,15 +16,12 @@ namespace ordeal::harness {
 namespace {
 
 using std::chrono::milliseconds;
-using std::chrono::seconds;
 using ::testing::AllOf;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::MatchesRegex;
 using ::testing::SizeIs;
-
-constexpr seconds long_enough{60};  // only ends a test that hangs
 
 std::string content_of(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
@@ -80,7 +77,7 @@ TEST(NodeProcesses, ANodeThatIsNotReadyIsNamedWithWhatItAnsweredLast) {
   Target target = fake_target();
   target.ready.status = 418;
   FakeCluster cluster(loopback_nodes(2), target);
-  cluster.processes->start_all();
+  start_all(*cluster.processes);
   EXPECT_TRUE(await([&] { return cluster.tell("n1", "/say/still-waiting").status == 200; }));
   EXPECT_TRUE(await([&] { return cluster.tell("n2", "/unready").status == 200; }));
   const std::string n1 = loopback_nodes(2)[0].address, n2 = loopback_nodes(2)[1].address;
@@ -105,7 +102,7 @@ TEST(NodeProcesses, ANodeThatExitsBeforeItIsReadyIsNamedAtOnce) {
   first.start();
   first.tell("n1", "/unready");  // otherwise it could answer for the other node, since both are in one namespace
   FakeCluster second(loopback_nodes(2));  // n1's port is in use
-  second.processes->start_all();
+  start_all(*second.processes);
   const std::string n1 = loopback_nodes(1)[0].address;
   EXPECT_EQ(message_of([&] { second.processes->await_ready(long_enough); }),
             "n1: ended before all nodes were ready: exit status 1\nn1 wrote last (all of it: " +
@@ -132,7 +129,7 @@ TEST(NodeProcesses, AProgramThatCannotBeExecutedIsAnErrorThatSaysWhy) {
   for (const Case& c : cases) {
     SCOPED_TRACE(c.binary);
     NodeProcesses processes(fake_target(), loopback_nodes(1), c.binary, folder.path() / "run", clock, {.exit = never});
-    EXPECT_EQ(message_of([&] { processes.start_all(); }),
+    EXPECT_EQ(message_of([&] { start_all(processes); }),
               "n1: cannot be started: " + c.binary.native() + ": cannot be executed: " + c.reason);
     EXPECT_THAT(processes.processes("n1"), IsEmpty());
   }

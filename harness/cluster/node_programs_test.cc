@@ -14,8 +14,6 @@ using nemesis::Evidence;
 using nemesis::Kill;
 using nemesis::Pause;
 using ::testing::Contains;
-using ::testing::ElementsAre;
-using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Pair;
 using ::testing::SizeIs;
@@ -59,7 +57,7 @@ TEST_F(NodePrograms, OneThatItsNodeStartsAgainIsKeptDownUntilTheFaultHeals) {
   EXPECT_TRUE(await([&] { return !processes("helper").empty(); }));
   injector_->act();  // kills it again
   EXPECT_THAT(injector_->heal(1).counts, Contains(Pair("processes_ended", 2)));
-  EXPECT_EQ(injector_->settle(std::chrono::seconds(60)), std::nullopt);
+  EXPECT_EQ(injector_->settle(long_enough), std::nullopt);
   EXPECT_NE(processes("helper"), helper);
   EXPECT_EQ(processes("server"), server);
   EXPECT_THAT(cluster_.noticed(), IsEmpty());
@@ -71,7 +69,7 @@ TEST_F(NodePrograms, OneThatNothingStartsAgainComesBackWithItsNode) {
   EXPECT_THAT(processes("server"), IsEmpty());
   EXPECT_EQ(processes("helper"), helper);
   EXPECT_THAT(injector_->heal(1).counts, Contains(Pair("nodes_started", 1)));
-  cluster_.processes->await_ready(std::chrono::seconds(60));
+  cluster_.processes->await_ready(long_enough);
   const std::vector<NodeExit> exits = cluster_.processes->exits();
   ASSERT_THAT(exits, SizeIs(1));
   EXPECT_TRUE(exits[0].expected);  // so it is not said that the node ended by itself

@@ -17,8 +17,6 @@ using testing::EndsWith;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-constexpr milliseconds long_enough{60'000};  // only ends a test that hangs
-
 class AskedNode : public testing::Test {
  protected:
   AskedNode() : cluster_(loopback_nodes(1)) { cluster_.start(); }

@@ -27,15 +27,8 @@ using std::chrono::steady_clock;
 
 }  // namespace
 
-void NodeProcesses::start_all() {
-  for (const auto& node : nodes_) start(node->name());
-}
-
-void NodeProcesses::start(const nemesis::Node& node) {
-  start(at(node));
-}
-
-void NodeProcesses::start(Node& node) {
+void NodeProcesses::start(const nemesis::Node& name) {
+  Node& node = at(name);
   const std::lock_guard one_at_a_time(starting_);
   {
     const std::lock_guard lock(mutex_);
@@ -49,7 +42,7 @@ void NodeProcesses::launch_one(Node& node) {
   require_startable(node);
   if (!kill_all_of(node))
     throw ClusterError(fmt::format("{}: cannot be started: processes of its former life cannot be killed: {}",
-                                   node.name(), fmt::join(processes(node), ", ")));
+                                   node.name(), fmt::join(processes(node.name()), ", ")));
   const NodeDescription& description = node.description;
   auto [variables, joined, other, prepared] = [&] {
     const std::lock_guard lock(mutex_);
@@ -67,19 +60,21 @@ void NodeProcesses::launch_one(Node& node) {
                                        executable.native(), fmt::join(arguments, " "));
   const std::array<int, 2> output = node.log.open_for_start(mark);
   const int disk_socket = node.disk ? node.disk->begin_life() : -1;
-  Launch program{executable,
-                 arguments,
-                 description.folder,
-                 output,
-                 description.sandbox,
-                 disk_socket,
-                 {},
-                 environment_of(target, variables)};
+  Launch program{.executable = executable,
+                 .arguments = arguments,
+                 .working_folder = description.folder,
+                 .output = output,
+                 .node = description.sandbox,
+                 .disk_socket = disk_socket,
+                 .environment = environment_of(target, variables)};
   program.environment[std::string(node_mark)] = description.folder.native();
   std::uintptr_t clock_page = 0;
   if (controls_clocks_) {
     program.at_first_instruction = [&](pid_t stopped) {
-      clock_page = nemesis::control_clocks(stopped, clocks_of(node));
+      std::unique_lock lock(mutex_);
+      const nemesis::ClockSetting clocks = node.clocks;
+      lock.unlock();
+      clock_page = nemesis::control_clocks(stopped, clocks);
     };
   }
   const bool removing = [&] {
@@ -136,12 +131,11 @@ void NodeProcesses::await_ready(std::chrono::nanoseconds within, const std::vect
                                                    first.description.folder.native(), fmt::join(lines, "\n  "))));
 }
 
-std::vector<Unready> NodeProcesses::unready(std::chrono::nanoseconds within,
-                                            const std::vector<nemesis::Node>& nodes) const {
+std::vector<Unready> NodeProcesses::unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes) {
   std::vector<NodeProbes> awaited;
   for (const nemesis::Node& node : nodes) awaited.push_back(probes_of(node));
   return await_readiness(awaited, target_.ready.status, within,
-                         [this](const nemesis::Node& name) { return how_it_ended(at(name)); });
+                         [this](const nemesis::Node& name) { return end_of(name); });
 }
 
 std::optional<std::string> NodeProcesses::why_not_ready(const nemesis::Node& node, milliseconds within) {

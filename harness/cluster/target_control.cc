@@ -4,7 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <boost/json.hpp>
+#include <boost/json/parse.hpp>
 #include <cassert>
 #include <utility>
 #include <vector>
@@ -85,7 +85,7 @@ std::optional<nemesis::Members> TargetControl::members(const nemesis::Node& aske
   const NodeVariables variables = nodes_.variables(asked);
   const ProbeAnswer answer = ask(list.question, asked, {}, within);
   if (!why_not(answer, any_success, "").empty()) return std::nullopt;
-  std::map<std::string, nemesis::Node> node_by_text;
+  NodeByText node_by_text;
   for (const nemesis::Node& node : nodes_.all_nodes()) {
     const MemberVariables member{
         .node = node, .id = std::to_string(nodes_.variables(node).id), .ip = nodes_.address(node)};
@@ -95,7 +95,7 @@ std::optional<nemesis::Members> TargetControl::members(const nemesis::Node& aske
 }
 
 std::optional<nemesis::Members> members_in(std::string_view answer, const MemberList& list,
-                                           const std::map<std::string, nemesis::Node>& node_by_text) {
+                                           const NodeByText& node_by_text) {
   if (!list.matches.empty()) return members_in_text(answer, list, node_by_text);
   boost::system::error_code error;
   const json::value parsed = json::parse(json::string_view(answer.data(), answer.size()), error);

@@ -7,10 +7,6 @@
 namespace ordeal::harness {
 namespace {
 
-using std::chrono::seconds;
-
-constexpr seconds long_enough{60};  // only ends a test that hangs
-
 std::string said(const std::optional<nemesis::Members>& members) {
   if (!members) return "none";
   std::string text;

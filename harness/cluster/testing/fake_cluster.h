@@ -21,6 +21,8 @@
 
 namespace ordeal::harness {
 
+inline constexpr std::chrono::seconds long_enough{60};  // only ends a test that hangs
+
 inline Target fake_target() {
   Target target;
   target.name = "fake";
@@ -45,14 +47,18 @@ inline std::vector<SandboxNode> loopback_nodes(int count) {
   return nodes;
 }
 
-// Returns whether the condition came true. The limit only ends a test that hangs.
+// Returns whether the condition came true.
 inline bool await(const std::function<bool()>& condition) {
-  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+  const auto limit = std::chrono::steady_clock::now() + long_enough;
   while (!condition()) {
     if (std::chrono::steady_clock::now() > limit) return false;
     std::this_thread::sleep_for(std::chrono::milliseconds(2));
   }
   return true;
+}
+
+inline void start_all(NodeProcesses& processes) {
+  for (const std::string& node : processes.nodes()) processes.start(node);
 }
 
 inline void kill_all(const NodeProcesses& processes, const std::string& node, int signal) {
@@ -73,18 +79,17 @@ class FakeCluster {
             0, watch_disks)) {}
 
   void start() {
-    processes->start_all();
-    processes->await_ready(std::chrono::seconds(60));
+    start_all(*processes);
+    processes->await_ready(long_enough);
   }
 
   void start_again(const std::string& node) {
     processes->start(node);
-    processes->await_ready(std::chrono::seconds(60));
+    processes->await_ready(long_enough);
   }
 
   // Sends a request to the node; returns its answer, with status 0 if there is none.
-  ProbeAnswer tell(const std::string& node, const std::string& path,
-                   std::chrono::milliseconds within = std::chrono::seconds(60)) {
+  ProbeAnswer tell(const std::string& node, const std::string& path, std::chrono::milliseconds within = long_enough) {
     boost::asio::io_context loop;
     auto answer = boost::asio::co_spawn(
         loop, ask(parse_probe_url("http://" + processes->endpoint(node) + path), within), boost::asio::use_future);
