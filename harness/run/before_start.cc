@@ -11,7 +11,6 @@
 #include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"
-#include "harness/sandbox/probe_packets.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/clock_patch.h"
 #include "nemesis/inject/disk_filter.h"

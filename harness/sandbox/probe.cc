@@ -21,7 +21,6 @@
 #include <thread>
 
 #include "harness/history/descriptor.h"
-#include "harness/sandbox/probe_packets.h"
 #include "harness/sandbox/refusal.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/clock_patch.h"
@@ -106,12 +105,11 @@ Probe in_sandbox(const std::string& what, const Attempt& attempt) {
 }
 
 bool may_create_namespaces_itself() {
-  return in_child("",
-                  [] {
-                    if (unshare(CLONE_NEWUTS) != 0) throw std::runtime_error("no");
-                    return std::string();
-                  })
-      .works;
+  const auto attempt = [] {
+    if (unshare(CLONE_NEWUTS) != 0) throw std::runtime_error("no");
+    return std::string();
+  };
+  return in_child("", attempt).works;
 }
 
 // Uses clone, like run_in_sandbox. unshare would refuse a user namespace to a process with threads.
@@ -123,13 +121,18 @@ std::string try_namespaces(int kinds, bool user_namespace) {
   return "can be created";
 }
 
-// A UDP socket in the node's namespace. The thread stays there as well, but it belongs to a child that ends soon.
-int socket_in(const SandboxNode& node) {
-  const int made = enter_node(node) == 0 ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+sockaddr_in address_of(const SandboxNode& node) {
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(7777);
   inet_pton(AF_INET, node.address.c_str(), &address.sin_addr);
+  return address;
+}
+
+// A UDP socket in the node's namespace. The thread stays there as well, but it belongs to a child that ends soon.
+int socket_in(const SandboxNode& node) {
+  const int made = enter_node(node) == 0 ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+  sockaddr_in address = address_of(node);
   if (made < 0 || bind(made, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
     throw SandboxError(fmt::format("cannot open a socket in {}: {}", node.name, std::strerror(errno)),
                        "see the kernel's log: dmesg");
@@ -137,10 +140,7 @@ int socket_in(const SandboxNode& node) {
 }
 
 void send_packet(int from, const SandboxNode& to) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(7777);
-  inet_pton(AF_INET, to.address.c_str(), &address.sin_addr);
+  sockaddr_in address = address_of(to);
   sendto(from, "x", 1, 0, reinterpret_cast<sockaddr*>(&address), sizeof address);
 }
 

@@ -3,7 +3,6 @@
 #include <fstream>
 #include <string>
 
-#include "harness/sandbox/probe_packets.h"
 #include "harness/sandbox/sandbox.h"
 #include "harness/sandbox/testing/world.h"
 

@@ -93,5 +93,7 @@ struct Probe {
 
 // Tries everything out, in child processes and a separate sandbox. The process must have a single thread.
 std::vector<Probe> probe_machine();
+// The same for faults of packets alone, for runs that need them.
+Probe probe_packets();
 
 }  // namespace ordeal::harness
