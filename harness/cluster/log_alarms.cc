@@ -120,7 +120,8 @@ class Scanner {
     if (first == std::string_view::npos) return;
     line_found_ = true;
     if (excuse_.empty()) ++counted_;
-    // Enough of this life, even if it turns out to end in a crash.
+    // Excused alarms count after all if the node crashes before its next start; even then no more than these are
+    // needed.
     if (!excuse_.empty() && found_.size() - life_began_ >= at_most_) return;
     constexpr std::size_t shown_before = 100;
     const std::size_t begin = first > shown_before ? first - shown_before : 0;

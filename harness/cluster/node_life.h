@@ -1,5 +1,6 @@
-// The state of a node over its lives, shared by the sources of NodeProcesses: node_starts.cc starts it, node_ends.cc
-// ends it, node_clocks.cc sets its clocks, node_changes.cc prepares its next life. The comments name the locks.
+// The state of a node over its lives (a life lasts from a start to the next exit), shared by the sources of
+// NodeProcesses: node_starts.cc starts it, node_ends.cc ends it, node_clocks.cc sets its clocks, node_changes.cc
+// prepares its next life. The comments name the locks.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// Adapters for checks of the time under load: the events of a run tell them when that time begins and ends. One thread
-// at a time.
+// Wraps checks that judge only the time under load, and tells them by the run's events when it begins and ends. One
+// thread at a time.
 
 #pragma once
 

@@ -25,8 +25,8 @@ std::vector<checker::Finding> findings_of_keys(const std::set<std::string>& keys
 // lock. Transactions, accounts and streams of changes are about all keys together.
 bool judges_keys_alone(const std::string& check);
 
-// The same of such a check. It does not say which keys fail, so each is judged by itself, except `told`, which has its
-// finding already.
+// Like findings_of_keys(), for such a check. It does not say which keys fail, so each is judged by itself, except
+// `told`, which has its finding already.
 std::vector<checker::Finding> findings_of_other_keys(const std::string& told, const std::string& check,
                                                      const RunFolder& folder, const std::function<bool()>& cancelled);
 

@@ -157,8 +157,8 @@ Anomalies anomalies_in(const Pass& pass) {
   return anomalies;
 }
 
-// Of the first check that found a key that fails and can judge each by itself. `refused`: those that the search
-// refused.
+// A check's finding names only the key that failed first. This explains the other failing keys, for the first such
+// check that can judge each key by itself. `refused`: the keys that are not linearizable.
 std::vector<Finding> judge_other_keys(const JudgeInput& input, const std::vector<Finding>& findings,
                                       std::set<std::string>& refused) {
   const auto searched = searched_check(input.plan.checks);

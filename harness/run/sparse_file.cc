@@ -10,7 +10,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::size_t piece_bytes = 64 << 10;  // of so many zeros in a row at least a hole is made
+constexpr std::size_t piece_bytes = 64 << 10;  // the shortest run of zeros that becomes a hole
 
 bool is_zero(std::string_view bytes) {
   return std::ranges::all_of(bytes, [](char byte) { return byte == 0; });

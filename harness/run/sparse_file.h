@@ -1,5 +1,5 @@
-// Gives back to the disk what a file holds of zeros. It keeps its length and reads as before. Nodes allocate their logs
-// in advance, so that most of a failed run's folder is zeros. Any thread.
+// Turns the zeros in a file into holes, which need no disk. It keeps its length and reads as before. Nodes allocate
+// their logs in advance, so that most of a failed run's folder is zeros. Any thread.
 
 #pragma once
 

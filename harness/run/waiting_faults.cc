@@ -46,7 +46,7 @@ void WaitingFaults::look(const std::function<void(const End&)>& act) {
     waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(i));
     std::jthread early;
     if (seen && nemesis::hurts(done.fault.fault) == nemesis::Hurts::nobody) {
-      // It asks the target for something, and many a server answers only when its disk and its network have.
+      // Such a fault is a request to the target, which may not answer while the event holds up its sync or its packet.
       early = std::jthread([&done] {
         std::this_thread::sleep_for(on_its_way);
         done.watch->let_go();
