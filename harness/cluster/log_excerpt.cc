@@ -1,7 +1,6 @@
 #include "harness/cluster/log_excerpt.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <cstdint>

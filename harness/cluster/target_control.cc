@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <cassert>
-#include <utility>
 #include <vector>
 
 #include "harness/cluster/json_field.h"

@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/cluster/cluster_error.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/printable.h"

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 #include <zlib.h>
 
-#include <stdexcept>
 #include <vector>
 
 #include "checker/formats/history_reader.h"

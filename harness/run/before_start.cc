@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cassert>
 #include <string>
-#include <utility>
 #include <variant>
 
 #include "harness/cluster/find_binary.h"

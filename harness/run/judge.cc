@@ -20,7 +20,6 @@
 #include "harness/report/junit.h"
 #include "harness/report/moment_table.h"
 #include "harness/report/operation_window.h"
-#include "harness/report/quantities.h"
 #include "harness/report/report_html.h"
 #include "harness/report/results_json.h"
 #include "harness/run/check_of_load.h"

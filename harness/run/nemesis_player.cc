@@ -9,7 +9,6 @@
 #include <optional>
 #include <thread>
 #include <utility>
-#include <variant>
 
 #include "harness/run/event_watch.h"
 #include "harness/run/fault_event.h"

@@ -13,7 +13,6 @@
 #include "harness/clients/adapter_program.h"
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
-#include "harness/report/exit_code.h"
 #include "harness/run/failure.h"
 #include "harness/sandbox/sandbox.h"
 

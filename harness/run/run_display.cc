@@ -1,7 +1,5 @@
 #include "harness/run/run_display.h"
 
-#include <utility>
-
 namespace ordeal::harness {
 
 void RunDisplay::print(const std::string& line) {

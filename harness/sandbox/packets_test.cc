@@ -20,7 +20,6 @@ namespace {
 
 using nemesis::Evidence;
 using nemesis::Grudge;
-using nemesis::LinkChoice;
 using nemesis::PacketKind;
 using nemesis::Packets;
 using nemesis::Scope;

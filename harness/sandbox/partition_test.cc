@@ -18,7 +18,6 @@ namespace {
 
 using nemesis::Evidence;
 using nemesis::Grudge;
-using nemesis::Node;
 using nemesis::Partition;
 using std::chrono::milliseconds;
 using ::testing::HasSubstr;
