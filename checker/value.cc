@@ -117,8 +117,7 @@ Value::Value(double value) {
 }
 
 std::string Value::text_at(const std::string& field) const {
-  const std::string* text = find_as<std::string>(field);
-  return text == nullptr ? std::string() : *text;
+  return field_or<std::string>(field);
 }
 
 std::optional<std::int64_t> Value::integer_at(const std::string& field) const {

@@ -73,6 +73,12 @@ class Value {
     const Value* value = find(field);
     return value == nullptr ? nullptr : value->get_if<T>();
   }
+  // A copy of it, or `otherwise`.
+  template <typename T>
+  T field_or(const std::string& field, const T& otherwise = T()) const {
+    const T* found = find_as<T>(field);
+    return found == nullptr ? otherwise : *found;
+  }
   std::string text_at(const std::string& field) const;  // empty: there is no text
   std::optional<std::int64_t> integer_at(const std::string& field) const;
 

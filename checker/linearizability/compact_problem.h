@@ -97,7 +97,6 @@ struct KeyProblem final : Steps {
   StateId step(StateId state, std::uint32_t operation) override {
     return machine->step(state, source->effect(source->operations[operation]));
   }
-  std::size_t states() const override { return machine->states(); }
   std::size_t bytes() const override { return machine->bytes(); }
 };
 

@@ -62,8 +62,7 @@ class Steps {
   virtual ~Steps() = default;
   // The next state, which may be a new one, or no_state if the operation refuses. `source`: PreparedOperation's.
   virtual StateId step(StateId state, std::uint32_t source) = 0;
-  virtual std::size_t states() const = 0;  // how many are known so far
-  virtual std::size_t bytes() const = 0;   // held, approximately
+  virtual std::size_t bytes() const = 0;  // held, approximately
 };
 
 // The question to an algorithm: are these operations, which are in the order of their calls, linearizable?
@@ -94,7 +93,6 @@ struct KeyHistory final : Steps {
             .steps = this};
   }
   StateId step(StateId state, std::uint32_t source) override;
-  std::size_t states() const override { return known_states.size(); }
   std::size_t bytes() const override { return known_states.bytes(); }
 };
 

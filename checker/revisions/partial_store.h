@@ -23,7 +23,6 @@ class PartialStore final : public Steps {
   Problem problem(std::vector<PreparedOperation>& operations);
 
   StateId step(StateId state, std::uint32_t source) override;
-  std::size_t states() const override { return states_.size(); }
   std::size_t bytes() const override { return states_.bytes(); }
 
  private:

@@ -9,8 +9,7 @@ std::optional<LeaderClaim> leader_claim_of(const Event& event) {
   const Value& value = event.value;
   LeaderClaim claim{.node = value.text_at("node"), .term = value.integer_at("term").value_or(0)};
   if (event.f == leader_observation) {
-    const bool* leads = value.find_as<bool>("leads");
-    claim.leads = leads != nullptr && *leads;
+    claim.leads = value.field_or("leads", false);
   } else if (event.f == status_observation) {
     const std::string role = value.text_at("role");
     if (role.empty()) return std::nullopt;

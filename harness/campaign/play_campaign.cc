@@ -20,7 +20,7 @@
 #include "harness/report/exit_code.h"
 #include "harness/report/history_digest.h"
 #include "harness/report/quantities.h"
-#include "harness/report/results_json.h"
+#include "harness/report/results.h"
 #include "harness/run/history_source.h"
 #include "harness/run/judge.h"
 #include "harness/run/run_folder.h"
@@ -259,7 +259,7 @@ class Player {
 // Writes the report again, since the old one has links to files that are removed.
 void leave_results_of(const RunFolder& folder) {
   if (!fs::exists(folder.results()) || !fs::exists(folder.history())) return leave_results(folder);
-  const Results results = results_from_json(read_file(folder.results()), folder.results().string());
+  const Results results = results_in(folder);
   HistoryDigest digest;
   for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
   leave_results(folder);

@@ -8,7 +8,7 @@
 #include "harness/children/last_words.h"
 #include "harness/cluster/child_status.h"
 #include "harness/report/exit_code.h"
-#include "harness/report/results_json.h"
+#include "harness/report/results.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {
@@ -52,7 +52,7 @@ PlayedRun read_played_run(const std::filesystem::path& path, int wait_status, co
   if (!judged || !std::filesystem::exists(folder.results())) {
     return {.why = fmt::format("ordeal ended with {}: {}", describe_status(wait_status), last_words(output))};
   }
-  PlayedRun run{.results = results_from_json(read_file(folder.results()), folder.results().string())};
+  PlayedRun run{.results = results_in(folder)};
   run.outcome = counted_as(*run.results);
   run.why = why_not_passed(*run.results);
   return run;

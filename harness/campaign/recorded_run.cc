@@ -38,7 +38,7 @@ RecordedRun read_recorded_run(const RunFolder& folder) {
   }
   if (!plays_steps) run.schedule = struck.schedule();
   if (fs::exists(folder.results())) {
-    run.results = results_from_json(read_file(folder.results()), folder.results().string());
+    run.results = results_in(folder);
     run.build = run.results->build;
   }
   return run;

@@ -99,7 +99,7 @@ Stalls stalls_of(const RunFolder& folder, const Results& results) {
 }
 
 ComparedRun read_run(const RunFolder& folder, const Contestant& one, std::uint64_t seed) {
-  const Results results = results_from_json(read_file(folder.results()), folder.results().string());
+  const Results results = results_in(folder);
   ComparedRun run{.target = one.target.name, .seed = seed, .verdict = checker::to_string(results.verdict)};
   for (const checker::Finding& finding : results.findings) {
     if (finding.verdict == results.verdict && results.verdict != checker::Verdict::valid && run.why.empty()) {
@@ -123,7 +123,7 @@ std::optional<fs::path> latest_run(const CompareFlags& flags, const Contestant& 
 
 struct Compared {
   ComparedRun run;
-  int code = 0;
+  ExitCode code = ExitCode::valid;
   std::string schedule{};  // the text of the schedule; empty: there is no run folder
 };
 
@@ -148,18 +148,6 @@ std::optional<Compared> compare_one(const CompareFlags& flags, const Contestant&
   return compared;
 }
 
-// Ranks exit codes as a single run does: a failure of the harness is worst, then a violation, then a run that proves
-// nothing.
-int worse_of(int a, int b) {
-  const auto rank = [](int code) {
-    return code == static_cast<int>(ExitCode::violated)       ? 2
-           : code == static_cast<int>(ExitCode::inconclusive) ? 1
-           : code == static_cast<int>(ExitCode::valid)        ? 0
-                                                              : 3;
-  };
-  return rank(a) >= rank(b) ? a : b;
-}
-
 int compare(const CompareFlags& flags) {
   const std::vector<Contestant> all = contestants(flags);
   remember_interruptions();
@@ -168,13 +156,13 @@ int compare(const CompareFlags& flags) {
   fs::create_directories(flags.store);
   const fs::path output = fs::absolute(flags.store) / "compare.log";
   std::vector<ComparedRun> runs;
-  int code = 0;
+  ExitCode code = ExitCode::valid;
   for (const std::uint64_t seed : seeds) {
     std::optional<std::string> schedule;
     for (const Contestant& one : all) {
       const std::optional<Compared> compared = interrupted() ? std::nullopt : compare_one(flags, one, seed, output);
       if (!compared) continue;
-      code = worse_of(code, compared->code);
+      code = worse(code, static_cast<ExitCode>(compared->code));
       if (!compared->schedule.empty() && schedule.value_or(compared->schedule) != compared->schedule) {
         fmt::print(stderr, "ordeal: seed {}: {} was given another schedule, since the swarm draws its knobs, too\n",
                    seed, one.target.name);
@@ -186,10 +174,10 @@ int compare(const CompareFlags& flags) {
   const std::size_t missing = seeds.size() * all.size() - runs.size();
   if (missing > 0) {
     fmt::print(stderr, "ordeal: interrupted; {} of {} runs are not in the table\n", missing, missing + runs.size());
-    code = worse_of(code, static_cast<int>(ExitCode::inconclusive));
+    code = worse(code, ExitCode::inconclusive);
   }
   fmt::print("{}", flags.json ? to_json(runs) + "\n" : to_table(runs));
-  return code;
+  return static_cast<int>(code);
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 // `ordeal mutants`: the mutation score. The flags give the trials (harness/mutants/scoring.h), their scores a table.
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
@@ -303,8 +302,7 @@ int score_mutants(const MutantsFlags& flags) {
   std::vector<Trial> trials;
   for (const Measured& one : all) trials.insert(trials.end(), one.trials.begin(), one.trials.end());
 
-  const fs::path folder =
-      fs::absolute(flags.store) / fmt::format("mutants-{:%Y%m%dT%H%M%SZ}", fmt::gmtime(std::time(nullptr)));
+  const fs::path folder = fs::absolute(flags.store) / fmt::format("mutants-{}", time_stamp());
   fmt::print(stderr, "ordeal: {} mutants and controls, {} seeds each, {} of load a seed at most; runs in {}\n",
              all.size(), flags.seeds, flags.budget, as_typed(folder));
   remember_interruptions();

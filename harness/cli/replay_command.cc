@@ -1,6 +1,5 @@
 // `ordeal replay RUN`: repeats a run with the same faults at the same nodes and times, and tells how often it fails.
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -17,6 +16,7 @@
 #include "harness/report/exit_code.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
+#include "harness/run/run_folder.h"
 
 namespace ordeal::harness {
 namespace {
@@ -71,8 +71,7 @@ int replay_run(const ReplayFlags& flags) {
     for (nemesis::ScheduledFault& fault : *run.schedule) fault.aim.reset();
   }
   const fs::path binary = binary_for(flags, run);
-  const fs::path folder = fs::absolute(flags.store) /
-                          fmt::format("replay-{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(std::time(nullptr)), *run.plan.seed);
+  const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), *run.plan.seed);
   fmt::print(stderr, "ordeal: {} on {}, seed {}, {} faults; failures are kept in {}\n", run.plan.name, as_typed(binary),
              *run.plan.seed, run.schedule ? run.schedule->size() : 0, as_typed(folder));
   remember_interruptions();

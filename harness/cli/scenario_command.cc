@@ -185,17 +185,6 @@ Row play_one(const Loaded& loaded, const Target& target, const std::string& targ
   return row;
 }
 
-// The worse of two exit codes: worst is a failure of the harness, then a violation, then a run that proves nothing.
-ExitCode worse(ExitCode a, ExitCode b) {
-  const auto rank = [](ExitCode code) {
-    return code == ExitCode::harness_failure ? 3
-           : code == ExitCode::violated      ? 2
-           : code == ExitCode::inconclusive  ? 1
-                                             : 0;
-  };
-  return rank(b) > rank(a) ? b : a;
-}
-
 void print_row(const std::string& name, const Row& row) {
   fmt::print("{:<36} {:<13} {:6.1f} s  {}\n", name, row.word, row.seconds, row.detail);
   if (row.code != ExitCode::valid && !row.folder.empty()) fmt::print("{:<36} {}\n", "", as_typed(row.folder));

@@ -1,6 +1,5 @@
 // `ordeal shrink RUN`: the smallest plan or scenario that fails as the recorded run did.
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 #include "harness/report/exit_code.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
+#include "harness/run/run_folder.h"
 #include "harness/shrink/shrink_run.h"
 
 namespace ordeal::harness {
@@ -42,8 +42,7 @@ int shrink(const ShrinkFlags& flags) {
   const ShrunkRun small =
       shrink_run(run, {.program = program_file(),
                        .binary = binary,
-                       .folder = fs::absolute(flags.store) / fmt::format("shrink-{:%Y%m%dT%H%M%SZ}-{}",
-                                                                         fmt::gmtime(std::time(nullptr)), ::getpid()),
+                       .folder = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
                        .jobs = flags.jobs,
                        .budget = budget,
                        .say = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); },

@@ -1,6 +1,5 @@
 // `ordeal targets check TARGET`: shows what a target's file says, and tests whether it is true.
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -14,6 +13,7 @@
 #include "harness/cli/target_binary.h"
 #include "harness/config/target.h"
 #include "harness/report/exit_code.h"
+#include "harness/run/run_folder.h"
 #include "harness/targets/check_target.h"
 #include "harness/targets/explain.h"
 
@@ -31,8 +31,7 @@ struct TargetsFlags {
 
 // A new folder below `parent`, named by the time, so that it holds nothing of an earlier check.
 std::filesystem::path new_folder(const std::filesystem::path& parent) {
-  const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
-  const std::string name = fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(now));
+  const std::string name = time_stamp();
   std::filesystem::create_directories(parent);
   std::filesystem::path folder = parent / name;
   for (int number = 2; !std::filesystem::create_directory(folder); ++number) {

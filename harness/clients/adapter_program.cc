@@ -21,16 +21,6 @@
 namespace ordeal::harness {
 namespace {
 
-struct Pipe {
-  OwnedDescriptor read, write;
-};
-
-Pipe make_pipe() {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw AdapterError(fmt::format("no pipe to an adapter: {}", std::strerror(errno)));
-  return {OwnedDescriptor(ends[0]), OwnedDescriptor(ends[1])};
-}
-
 // The settings for posix_spawn; frees them at the end.
 struct SpawnSettings {
   SpawnSettings() {
@@ -57,11 +47,12 @@ struct SpawnSettings {
 }  // namespace
 
 AdapterProgram::AdapterProgram(const std::vector<std::string>& command, int errors) {
-  Pipe input = make_pipe();
-  Pipe output = make_pipe();
+  OwnedPipe input, output;
+  if (!input.is_open() || !output.is_open())
+    throw AdapterError(fmt::format("no pipe to an adapter: {}", std::strerror(errno)));
   SpawnSettings settings;
-  posix_spawn_file_actions_adddup2(&settings.actions, input.read.get(), STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&settings.actions, output.write.get(), STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&settings.actions, input.read_end.get(), STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&settings.actions, output.write_end.get(), STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&settings.actions, errors, STDERR_FILENO);
   std::vector<std::string> words = command;
   std::vector<char*> arguments;
@@ -73,8 +64,8 @@ AdapterProgram::AdapterProgram(const std::vector<std::string>& command, int erro
     throw AdapterError(fmt::format("{}: cannot be started: {}; the target's `adapter` names the program and its words",
                                    command.front(), std::strerror(error)));
   }
-  input_ = std::move(input.write);
-  output_ = std::move(output.read);
+  input_ = std::move(input.write_end);
+  output_ = std::move(output.read_end);
 }
 
 AdapterProgram::~AdapterProgram() {

@@ -31,12 +31,6 @@ struct Heard {
   std::string error = {};     // the error that ended the stream
 };
 
-std::int64_t number_in(const Value& asked, const char* name) {
-  const Value* field = asked.find(name);
-  const auto* number = field == nullptr ? nullptr : field->get_if<std::int64_t>();
-  return number == nullptr ? 0 : *number;
-}
-
 std::string_view text_at(const json::value& value, std::string_view name) {
   const json::value* field = field_of(value, name);
   return field == nullptr || !field->is_string() ? std::string_view() : std::string_view(field->get_string());
@@ -104,12 +98,12 @@ Heard heard_in(std::string_view stream, WatchDialect dialect) {
 }  // namespace
 
 std::chrono::nanoseconds listening_of(const Operation& watch, std::chrono::nanoseconds timeout) {
-  const std::int64_t milliseconds = number_in(watch.value, "for");
+  const std::int64_t milliseconds = watch.value.field_or<std::int64_t>("for");
   return milliseconds == 0 ? timeout : std::chrono::milliseconds(milliseconds);
 }
 
 bool is_enough(const Operation& watch, const std::string& heard, WatchDialect dialect) {
-  const std::int64_t until = number_in(watch.value, "until");
+  const std::int64_t until = watch.value.field_or<std::int64_t>("until");
   if (until == 0) return heard.size() >= very_much;
   const std::size_t end = heard.rfind('\n');
   if (end == std::string::npos || end == 0) return false;
@@ -133,7 +127,8 @@ Outcome watch_outcome(const Operation& watch, const HttpAnswer& answer, WatchDia
 
 Outcome watch_outcome(const Operation& watch, List changes) {
   const std::int64_t last = changes.empty() ? 0 : *changes.back().get_if<List>()->front().get_if<std::int64_t>();
-  if (last < number_in(watch.value, "until")) return {EventType::fail, watch.value, std::string(checker::not_reported)};
+  if (last < watch.value.field_or<std::int64_t>("until"))
+    return {EventType::fail, watch.value, std::string(checker::not_reported)};
   return {EventType::ok, std::move(changes), ""};
 }
 

@@ -10,7 +10,7 @@
 #include "harness/cluster/child_status.h"
 #include "harness/config/config_error.h"
 #include "harness/report/exit_code.h"
-#include "harness/report/results_json.h"
+#include "harness/report/results.h"
 #include "harness/run/run_events.h"
 #include "harness/run/run_folder.h"
 
@@ -24,10 +24,6 @@ bool gave_a_verdict(const EndedRun& run) {
   const int code = WIFEXITED(run.wait_status) ? WEXITSTATUS(run.wait_status) : -1;
   if (code == static_cast<int>(ExitCode::usage)) throw ConfigError(last_words(run.output));
   return code >= 0 && code <= static_cast<int>(ExitCode::inconclusive);
-}
-
-RunOutcome outcome_in(const RunFolder& folder) {
-  return outcome_of(results_from_json(read_file(folder.results()), folder.results().string()));
 }
 
 bool under_load(const fs::path& history) {
@@ -55,7 +51,7 @@ RunOutcome outcome_of(const EndedRun& run) {
   const bool judged = gave_a_verdict(run);
   if (!fs::exists(folder.history())) throw std::runtime_error(last_words(run.output));
   if (!judged || !fs::exists(folder.results())) return outcome_without_results(run, folder.history());
-  return outcome_in(folder);
+  return outcome_of(results_in(folder));
 }
 
 RunOutcome outcome_of_search(const EndedRun& campaign, Seconds length) {
@@ -67,7 +63,7 @@ RunOutcome outcome_of_search(const EndedRun& campaign, Seconds length) {
     for (const RunRow& run : index.runs(night.id)) {
       const RunFolder folder(campaign.store / run.folder);
       if (run.outcome != Outcome::failed || !fs::exists(folder.results())) continue;
-      const RunOutcome one = outcome_in(folder);
+      const RunOutcome one = outcome_of(results_in(folder));
       // If several runs had failed when the search ended, one that proves a bug is worth more than a crash.
       if (found.end == RunEnd::killed || one.end == RunEnd::undecided) continue;
       found.end = one.end;

@@ -5,7 +5,6 @@
 
 #include "checker/status/leader_claim.h"
 #include "harness/report/operations.h"
-#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -108,13 +107,13 @@ void ClueFinder::weigh_old_answer() {
 }
 
 void ClueFinder::observe_progress(const Event& event) {
-  const auto node = field_or<std::string>(event.value, "node");
+  const auto node = event.value.text_at("node");
   if (event.f == "exit") {
     const bool is_between = event.index > newest_->index && event.index < witness_.call.index;
     clues_.restarted = clues_.restarted || (is_between && node == witness_.completion.node);
     if (applied_.contains(node)) applied_[node] = 0;
   } else if (event.value.find("applied") != nullptr) {
-    applied_[node] = field_or<std::int64_t>(event.value, "applied");
+    applied_[node] = event.value.field_or<std::int64_t>("applied");
     if (event.index < newest_->index) committed_ = std::max(committed_, applied_[node]);
     if (node != answered_old_) return;
     weigh_old_answer();
@@ -134,13 +133,13 @@ void ClueFinder::observe_nemesis(const Event& event) {
 }
 
 void ClueFinder::observe_partition(const Event& event) {
-  const auto id = field_or<std::int64_t>(event.value, "id");
-  const auto phase = field_or<std::string>(event.value, "phase");
+  const auto id = event.value.field_or<std::int64_t>("id");
+  const auto phase = event.value.text_at("phase");
   const Value* grudge = event.value.find("grudge");
   if (phase == "injected" && grudge != nullptr && event.time <= called_ && cuts_off(*grudge, newest_->node)) {
     cut_off_.insert(id);
   } else if (phase == "healed" && cut_off_.erase(id) > 0 && event.time >= newest_->time) {
-    clues_.acknowledged_alone = clues_.acknowledged_alone || field_or<bool>(event.value, "effect");
+    clues_.acknowledged_alone = clues_.acknowledged_alone || event.value.field_or<bool>("effect");
   }
 }
 

@@ -28,4 +28,12 @@ constexpr ExitCode exit_code_of(checker::Verdict verdict) {
   return ExitCode::harness_failure;
 }
 
+// Worst is that ordeal could not do its work, then a violation, then a run that proves nothing.
+constexpr ExitCode worse(ExitCode a, ExitCode b) {
+  const auto rank = [](ExitCode code) {
+    return code == ExitCode::valid ? 0 : code == ExitCode::inconclusive ? 1 : code == ExitCode::violated ? 2 : 3;
+  };
+  return rank(b) > rank(a) ? b : a;
+}
+
 }  // namespace ordeal::harness

@@ -7,7 +7,6 @@
 #include "harness/report/operations.h"
 #include "harness/report/recorded_losses.h"
 #include "harness/report/terminal_text.h"
-#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -73,7 +72,7 @@ std::set<std::string> struck_nodes(const Value& value) {
   std::set<std::string> names;
   if (const Value* nodes = value.find("nodes")) add_names(*nodes, names);
   for (const char* field : {"grudge", "links"}) {
-    const auto* rows = field_if<checker::Map>(value, field);
+    const auto* rows = value.find_as<checker::Map>(field);
     if (rows == nullptr) continue;
     for (const auto& [receiver, senders] : *rows) {
       const auto* list = senders.get_if<checker::List>();
@@ -87,13 +86,13 @@ std::set<std::string> struck_nodes(const Value& value) {
 
 std::string struck_text(const Value& value) {
   if (const Value* nodes = value.find("nodes"); nodes != nullptr && !nodes->is_nil()) return joined(*nodes, ", ");
-  if (const auto* rows = field_if<checker::Map>(value, "links")) return links_text(*rows);
-  const auto* rows = field_if<checker::Map>(value, "grudge");
+  if (const auto* rows = value.find_as<checker::Map>("links")) return links_text(*rows);
+  const auto* rows = value.find_as<checker::Map>("grudge");
   return rows == nullptr ? "" : grudge_text(*rows);
 }
 
 std::string evidence_text(const Value& value) {
-  const auto* counts = field_if<checker::Map>(value, "evidence");
+  const auto* counts = value.find_as<checker::Map>("evidence");
   if (counts == nullptr) return "";
   std::string text;
   for (const checker::Field& count : *counts) {
@@ -116,14 +115,14 @@ void learn(FaultSpan& span, const Value& value) {
   } else if (span.kind == "power-failure") {
     span.losses = losses_in_note(span.note);
   }
-  span.effect = field_or(value, "effect", span.effect);
+  span.effect = value.field_or("effect", span.effect);
 }
 
 }  // namespace
 
 void FaultSpans::observe(const Event& event) {
   if (event.process != checker::nemesis_process) return;
-  const auto* id = field_if<std::int64_t>(event.value, "id");
+  const auto* id = event.value.find_as<std::int64_t>("id");
   if (id == nullptr) return;
   const std::string phase = field_text(event.value, "phase");
   if (phase == "injected") {
@@ -132,7 +131,7 @@ void FaultSpans::observe(const Event& event) {
     span.id = *id;
     span.kind = span.fault = printable(event.f);
     span.injected = event.time;
-    span.began = std::chrono::nanoseconds(field_or(event.value, "began_ns", event.time.count()));
+    span.began = std::chrono::nanoseconds(event.value.field_or("began_ns", event.time.count()));
     learn(span, event.value);
   } else if (const auto span = active_.find(*id); phase == "healed" && span != active_.end()) {
     learn(spans_[span->second], event.value);

@@ -23,11 +23,7 @@ constexpr std::size_t most_in_a_case = 40;  // operations of a witness
 std::vector<Finding> test_cases(const Results& results) {
   std::vector<Finding> cases = results.findings;
   if (std::ranges::find(cases, results.verdict, &Finding::verdict) == cases.end()) {
-    cases.push_back({.check = "verdict",
-                     .verdict = results.verdict,
-                     .summary = verdict_meaning(results.verdict),
-                     .details = {},
-                     .witness = {}});
+    cases.push_back({.check = "verdict", .verdict = results.verdict, .summary = verdict_meaning(results.verdict)});
   }
   return cases;
 }

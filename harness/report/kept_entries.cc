@@ -4,17 +4,16 @@
 
 #include "checker/status/status_check.h"
 #include "harness/report/quantities.h"
-#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
 
 void KeptEntriesFinder::observe(const checker::Event& event) {
   if (event.process != checker::nemesis_process || event.f != checker::status_observation || first_) return;
-  const auto* node = field_if<std::string>(event.value, "node");
-  const auto* role = field_if<std::string>(event.value, "role");
-  const auto* term = field_if<std::int64_t>(event.value, "term");
-  const auto* commit = field_if<std::int64_t>(event.value, "commit");
-  const auto* end = field_if<std::int64_t>(event.value, "log_end");
+  const auto* node = event.value.find_as<std::string>("node");
+  const auto* role = event.value.find_as<std::string>("role");
+  const auto* term = event.value.find_as<std::int64_t>("term");
+  const auto* commit = event.value.find_as<std::int64_t>("commit");
+  const auto* end = event.value.find_as<std::int64_t>("log_end");
   if (!node || !role || !term || !commit || !end) return;
   if (*role != "leader") {
     followers_[*node] = {.term = *term, .commit = *commit, .end = *end};

@@ -7,8 +7,6 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/report/typed_field.h"
-
 namespace ordeal::harness {
 namespace {
 
@@ -74,12 +72,12 @@ std::vector<Loss> losses_of(const Value& lost) {
   const auto* list = lost.get_if<checker::List>();
   if (list == nullptr) return losses;
   for (const Value& one : *list) {
-    Loss loss{.node = field_or<std::string>(one, "node"),
-              .file = field_or<std::string>(one, "file"),
-              .former = field_or<std::string>(one, "former"),
-              .bytes = field_or<std::int64_t>(one, "bytes"),
-              .age = std::chrono::nanoseconds(field_or<std::int64_t>(one, "age_ns"))};
-    const auto change = field_or<std::string>(one, "change");
+    Loss loss{.node = one.text_at("node"),
+              .file = one.text_at("file"),
+              .former = one.text_at("former"),
+              .bytes = one.field_or<std::int64_t>("bytes"),
+              .age = std::chrono::nanoseconds(one.field_or<std::int64_t>("age_ns"))};
+    const auto change = one.text_at("change");
     for (const auto& [what, word] : changes) {
       if (change == word) loss.what = what;
     }

@@ -1,19 +1,18 @@
 #include "harness/report/snapshots_seen.h"
 
 #include "checker/status/status_check.h"
-#include "harness/report/typed_field.h"
 
 namespace ordeal::harness {
 
 void SnapshotsSeen::observe(const checker::Event& event) {
   if (event.process != checker::nemesis_process) return;
-  const auto* node = field_if<std::string>(event.value, "node");
+  const auto* node = event.value.find_as<std::string>("node");
   if (node != nullptr && event.f == checker::folder_emptied) logs_.erase(*node);
   if (event.f != checker::status_observation) return;
-  const auto* begin = field_if<std::int64_t>(event.value, "log_begin");
-  const auto* end = field_if<std::int64_t>(event.value, "log_end");
+  const auto* begin = event.value.find_as<std::int64_t>("log_begin");
+  const auto* end = event.value.find_as<std::int64_t>("log_end");
   if (node == nullptr || begin == nullptr || end == nullptr) return;
-  const Log now{.life = field_or<std::int64_t>(event.value, "life"), .begin = *begin, .end = *end};
+  const Log now{.life = event.value.field_or<std::int64_t>("life"), .begin = *begin, .end = *end};
   const auto [found, is_new] = logs_.try_emplace(*node, now);
   const Log before = found->second;
   found->second = now;
@@ -24,9 +23,9 @@ void SnapshotsSeen::observe(const checker::Event& event) {
   if (now.life != before.life) {
     if (now.begin > 0) see(SnapshotSeen::How::started_from);
   } else if (now.begin > before.end) {
-    const bool leads = field_or<std::string>(event.value, "role") == "leader";
+    const bool leads = event.value.text_at("role") == "leader";
     if (!leads) see(SnapshotSeen::How::installed);  // a leader got none: it made one, of entries that are newer
-  } else if (now.begin > before.begin && now.begin > field_or(event.value, "commit", now.begin)) {
+  } else if (now.begin > before.begin && now.begin > event.value.field_or("commit", now.begin)) {
     see(SnapshotSeen::How::ahead);
   }
 }

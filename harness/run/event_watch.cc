@@ -120,8 +120,8 @@ class Behind final : public EventSource {
       const auto answer = world_.statuses->last_answer(node);
       const auto event = answer ? status_event(node, 0, answer->body) : std::nullopt;
       if (!event) continue;
-      committed = std::max(committed, field_as<std::int64_t>(event->value, "commit"));
-      applied[node] = field_as<std::int64_t>(event->value, "applied");
+      committed = std::max(committed, event->value.field_or<std::int64_t>("commit"));
+      applied[node] = event->value.field_or<std::int64_t>("applied");
     }
     const std::set<Node> where = places(event_, world_.cluster);
     for (const auto& [node, index] : applied) {

@@ -75,9 +75,7 @@ std::vector<Finding> findings_of_keys(const std::set<std::string>& keys, const S
     if (finding.verdict != checker::Verdict::invalid) {
       finding = {.check = check.name,
                  .verdict = checker::Verdict::invalid,
-                 .summary = fmt::format("not linearizable: key {}", key),
-                 .details = {},
-                 .witness = {}};
+                 .summary = fmt::format("not linearizable: key {}", key)};
     }
     findings.push_back(std::move(finding));
   }

@@ -165,9 +165,7 @@ struct OnlineCheck::State {
   void tell(const Key& key, const checker::Event& event, std::uint64_t at) {
     checker::Finding finding{.check = by_key->name,
                              .verdict = checker::Verdict::invalid,
-                             .summary = fmt::format("not linearizable: key {}, at event {}", *event.key, at),
-                             .details = {},
-                             .witness = {}};
+                             .summary = fmt::format("not linearizable: key {}, at event {}", *event.key, at)};
     if (!key.too_long) {
       checker::Finding searched = search(key.events);
       if (searched.verdict == checker::Verdict::invalid) finding = std::move(searched);

@@ -26,11 +26,7 @@ Finding finding_or_failure(const std::string& check, const std::function<Finding
     finding.check = check;
     return finding;
   } catch (const std::exception& error) {
-    return {.check = check,
-            .verdict = checker::Verdict::unknown,
-            .summary = std::string(check_failed) + error.what(),
-            .details = {},
-            .witness = {}};
+    return {.check = check, .verdict = checker::Verdict::unknown, .summary = std::string(check_failed) + error.what()};
   }
 }
 
@@ -66,8 +62,7 @@ void IncrementalCheck::look_back_when_due() {
 std::optional<Finding> IncrementalCheck::violation() const {
   const std::optional<std::string>& sentence = seen_looking_back_ ? seen_looking_back_ : check_->violation();
   if (!sentence) return std::nullopt;
-  return Finding{
-      .check = name_, .verdict = checker::Verdict::invalid, .summary = *sentence, .details = {}, .witness = {}};
+  return Finding{.check = name_, .verdict = checker::Verdict::invalid, .summary = *sentence};
 }
 
 Finding IncrementalCheck::finding(const RunFolder& of) const {

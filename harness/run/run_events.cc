@@ -21,12 +21,12 @@ bool is(const Event& event, std::string_view f) {
 }
 
 std::chrono::nanoseconds duration_of(const Value& map, const std::string& field) {
-  return std::chrono::nanoseconds(field_as<std::int64_t>(map, field));
+  return std::chrono::nanoseconds(map.field_or<std::int64_t>(field));
 }
 
 std::vector<std::string> lines_of(const Value& map, const std::string& field) {
   std::vector<std::string> lines;
-  for (const Value& line : field_as<List>(map, field)) {
+  for (const Value& line : map.field_or<List>(field)) {
     if (const std::string* text = line.get_if<std::string>()) lines.push_back(*text);
   }
   return lines;
@@ -47,10 +47,10 @@ Value value_of(const std::vector<std::string>& lines) {
 
 template <typename T>
 void read(const Value& map, const char* name, T& into) {
-  into = field_as<T>(map, name);
+  into = map.field_or<T>(name);
 }
 void read(const Value& map, const char* name, std::uint64_t& into) {
-  into = static_cast<std::uint64_t>(field_as<std::int64_t>(map, name));
+  into = static_cast<std::uint64_t>(map.field_or<std::int64_t>(name));
 }
 void read(const Value& map, const char* name, std::vector<std::string>& into) {
   into = lines_of(map, name);
@@ -170,18 +170,18 @@ Event machine_event(const Strain& strain) {
 
 std::optional<std::string> stage_of(const Event& event) {
   if (!is(event, "stage")) return std::nullopt;
-  return field_as<std::string>(event.value, "name");
+  return event.value.text_at("name");
 }
 
 std::optional<RunBegan> run_began_of(const Event& event) {
   if (stage_of(event) != std::string(stage::run_began)) return std::nullopt;
   RunBegan began;
-  const std::string seed = field_as<std::string>(event.value, "seed");
+  const std::string seed = event.value.text_at("seed");
   if (!seed.empty() && seed.size() <= 20 && seed.find_first_not_of("0123456789") == std::string::npos) {
     began.seed = std::strtoull(seed.c_str(), nullptr, 10);
   }
-  began.started = field_as<std::string>(event.value, "started");
-  began.command = field_as<std::string>(event.value, "command");
+  began.started = event.value.text_at("started");
+  began.command = event.value.text_at("command");
   if (const Value* build = event.value.find("build")) read_fields(*build, event.time, began.build);
   began.zero_unix = duration_of(event.value, "zero_unix_ns");
   return began;
@@ -201,39 +201,39 @@ std::optional<FrozenNode> frozen_of(const Event& event) {
 
 std::optional<PlayedStep> step_of(const Event& event) {
   if (!is(event, "step")) return std::nullopt;
-  PlayedStep step{.line = static_cast<int>(field_as<std::int64_t>(event.value, "line")),
-                  .text = field_as<std::string>(event.value, "text"),
+  PlayedStep step{.line = static_cast<int>(event.value.field_or<std::int64_t>("line")),
+                  .text = event.value.text_at("text"),
                   .result = StepResult::failed,
-                  .verdict = verdict_named(field_as<std::string>(event.value, "verdict")),
-                  .detail = field_as<std::string>(event.value, "detail")};
+                  .verdict = verdict_named(event.value.text_at("verdict")),
+                  .detail = event.value.text_at("detail")};
   for (std::size_t i = 0; i < words_of_results.size(); ++i) {
-    if (field_as<std::string>(event.value, "result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
+    if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
   }
   return step;
 }
 
 std::optional<DamagedFiles> damaged_files_of(const Event& event) {
-  if (!is(event, nemesis::CorruptFile::name) || !field_as<bool>(event.value, "effect")) {
+  if (!is(event, nemesis::CorruptFile::name) || !event.value.field_or<bool>("effect")) {
     return std::nullopt;
   }
   DamagedFiles damaged;
   const std::vector<std::string> nodes = lines_of(event.value, "nodes");
   damaged.nodes = {nodes.begin(), nodes.end()};
-  const Value evidence = field_as<Map>(event.value, "evidence");
-  damaged.majority = field_as<std::int64_t>(evidence, "majority_damaged") > 0;
-  damaged.wiped = field_as<std::int64_t>(evidence, "folders_wiped") > 0;
-  damaged.note = field_as<std::string>(event.value, "note");
+  const Value evidence = event.value.field_or<Map>("evidence");
+  damaged.majority = evidence.field_or<std::int64_t>("majority_damaged") > 0;
+  damaged.wiped = evidence.field_or<std::int64_t>("folders_wiped") > 0;
+  damaged.note = event.value.text_at("note");
   return damaged;
 }
 
 std::optional<NodeRecovery> recovery_of(const Event& event) {
   if (!is(event, "recovery")) return std::nullopt;
   NodeRecovery recovery;
-  recovery.node = field_as<std::string>(event.value, "node");
-  if (field_as<bool>(event.value, "recovered")) recovery.after = duration_of(event.value, "after_ns");
-  recovery.attempts = static_cast<std::uint64_t>(field_as<std::int64_t>(event.value, "attempts"));
-  recovery.last_error = field_as<std::string>(event.value, "last_error");
-  recovery.excused = field_as<std::string>(event.value, "excused");
+  recovery.node = event.value.text_at("node");
+  if (event.value.field_or<bool>("recovered")) recovery.after = duration_of(event.value, "after_ns");
+  recovery.attempts = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("attempts"));
+  recovery.last_error = event.value.text_at("last_error");
+  recovery.excused = event.value.text_at("excused");
   return recovery;
 }
 

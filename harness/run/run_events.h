@@ -73,14 +73,6 @@ struct DamagedFiles {
 // What all of these events are made of. `node`: the one that it is about, if any.
 checker::Event harness_event(std::string f, checker::Map value, std::string node = {});
 
-// A field of an event's value; 0, false or empty if it is missing or has another type.
-template <typename T>
-T field_as(const checker::Value& map, const std::string& name) {
-  const checker::Value* value = map.find(name);
-  const T* typed = value == nullptr ? nullptr : value->get_if<T>();
-  return typed == nullptr ? T() : *typed;
-}
-
 checker::Event stage_event(std::string_view name);
 checker::Event run_began_event(const RunBegan& began);
 checker::Event violation_event(const SeenViolation& seen);  // without a time, which the recorder sets

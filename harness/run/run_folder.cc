@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "harness/history/descriptor.h"
+#include "harness/report/results_json.h"
 
 namespace ordeal::harness {
 namespace {
@@ -46,8 +47,7 @@ RunFolder RunFolder::create(const fs::path& store, const std::string& plan, std:
   std::error_code error;
   fs::create_directories(parent, error);
   if (error) throw_errno(error.value(), parent, "make the folder");
-  const std::string name =
-      fmt::format("{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(std::chrono::system_clock::to_time_t(now)), seed);
+  const std::string name = fmt::format("{}-{}", time_stamp(now), seed);
   fs::path path = parent / name;
   for (int attempt = 2; ::mkdir(path.c_str(), 0777) != 0; ++attempt) {
     if (errno != EEXIST) throw_errno(errno, path, "make the folder");
@@ -93,6 +93,14 @@ void require_space(const fs::path& folder) {
   const bool blocks = disk.f_blocks == 0 || std::uintmax_t{disk.f_bavail} * disk.f_frsize >= least_space;
   const bool files = disk.f_files == 0 || disk.f_favail > 0;
   if (!blocks || !files) throw_errno(ENOSPC, folder, "write into");
+}
+
+Results results_in(const RunFolder& folder) {
+  return results_from_json(read_file(folder.results()), folder.results().string());
+}
+
+std::string time_stamp(std::chrono::system_clock::time_point time) {
+  return fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(std::chrono::system_clock::to_time_t(time)));
 }
 
 std::string as_typed(const fs::path& path) {

@@ -11,6 +11,8 @@
 
 namespace ordeal::harness {
 
+struct Results;
+
 class RunFolder {
  public:
   // Makes the folder and points the links at it. If the name is taken, appends `-2`, `-3`... Throws std::runtime_error,
@@ -45,6 +47,12 @@ void write_file(const std::filesystem::path& file, std::string_view content);
 // Throws std::system_error "No space left on device", naming the folder and the cure, if less than 64 KiB are free
 // there, or no new file is possible. A node that fails to write then is not to blame.
 void require_space(const std::filesystem::path& folder);
+
+// What the run's results.json says. Throws what read_file() and results_from_json() throw.
+Results results_in(const RunFolder& folder);
+
+// For the names of folders: "20261226T075656Z".
+std::string time_stamp(std::chrono::system_clock::time_point time = std::chrono::system_clock::now());
 
 // The path as a person would type it: relative if it is below the working directory, otherwise absolute.
 std::string as_typed(const std::filesystem::path& path);

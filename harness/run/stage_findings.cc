@@ -102,13 +102,11 @@ std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& sta
   return Finding{
       .check = "complete",
       .verdict = Verdict::unknown,
-      .summary = fmt::format("the run was cut short by {} {}; what was recorded until then is judged", by, when),
-      .details = {},
-      .witness = {}};
+      .summary = fmt::format("the run was cut short by {} {}; what was recorded until then is judged", by, when)};
 }
 
 Finding judge_liveness(const Plan& plan, const RunStages& stages) {
-  Finding finding{.check = "liveness", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "liveness", .verdict = Verdict::valid};
   std::chrono::nanoseconds slowest{0};
   std::vector<std::string> missing, excused;
   for (const NodeRecovery& recovery : stages.recoveries) {
@@ -146,9 +144,7 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
 Finding status_untold(const Target& target) {
   return {.check = "status",
           .verdict = Verdict::valid,
-          .summary = fmt::format("not judged: target {} does not say where a node tells its status", target.name),
-          .details = {},
-          .witness = {}};
+          .summary = fmt::format("not judged: target {} does not say where a node tells its status", target.name)};
 }
 
 std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
@@ -171,7 +167,7 @@ std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen,
 }
 
 Finding judge_steps(const Plan& plan, const RunStages& stages) {
-  Finding finding{.check = "steps", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "steps", .verdict = Verdict::valid};
   std::size_t skipped = 0;
   for (const PlayedStep& step : stages.steps) {
     const std::string where = step.line > 0 ? fmt::format("line {}, ", step.line) : "";
@@ -216,7 +212,7 @@ void permit_data_loss(const RunStages& stages, std::vector<Finding>& findings) {
 }
 
 Finding judge_exits(const std::vector<NodeExit>& exits) {
-  Finding finding{.check = "exits", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "exits", .verdict = Verdict::valid};
   for (const NodeExit& exit : exits) {
     if (exit.expected) continue;
     const std::string reason = reason_for_end(exit.last_lines);
@@ -235,7 +231,7 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
 }
 
 Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages) {
-  Finding finding{.check = "exercised", .verdict = Verdict::valid, .summary = {}, .details = {}, .witness = {}};
+  Finding finding{.check = "exercised", .verdict = Verdict::valid};
   finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults had observed effect", done.ok,
                                 done.faults.with_effect, done.faults.injected);
   if (done.ok < least_ok_operations) {

@@ -13,12 +13,6 @@ namespace {
 using checker::Value;
 using std::chrono::nanoseconds;
 
-std::optional<std::int64_t> number_in(const Value& map, const char* field) {
-  const Value* value = map.find(field);
-  const auto* number = value == nullptr ? nullptr : value->get_if<std::int64_t>();
-  return number == nullptr ? std::nullopt : std::optional(*number);
-}
-
 nemesis::Nodes nodes_in(const Value* list) {
   nemesis::Nodes nodes;
   const auto* items = list == nullptr ? nullptr : list->get_if<checker::List>();
@@ -42,11 +36,11 @@ nemesis::Grudge rows_in(const Value* map) {
 void StruckSchedule::observe(const checker::Event& event) {
   if (event.process != checker::nemesis_process) return;
   if (stage_of(event) == stage::load_began) load_began_ = event.time;
-  const std::optional<std::int64_t> id = number_in(event.value, "id");
+  const std::optional<std::int64_t> id = event.value.integer_at("id");
   const Value* phase = event.value.find("phase");
   if (!id || phase == nullptr) return;
   // Older histories only tell when the injection was done, not when it began.
-  const nanoseconds began(number_in(event.value, "began_ns").value_or(event.time.count()));
+  const nanoseconds began(event.value.integer_at("began_ns").value_or(event.time.count()));
   const nanoseconds since_load = std::max(began - load_began_, nanoseconds(0));
   const auto known = strikes_.find(static_cast<std::uint64_t>(*id));
   if (*phase == Value("healed") && known != strikes_.end()) known->second.healed = since_load;

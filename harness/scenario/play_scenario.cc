@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/config/plan.h"
-#include "harness/report/results_json.h"
+#include "harness/report/results.h"
 #include "harness/run/before_start.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/interruption.h"
@@ -105,7 +105,7 @@ PlayedScenario play_scenario(const ScenarioRequest& request) {
                 request.compact);
   });
   if (std::filesystem::exists(folder.results())) {
-    played.results = results_from_json(read_file(folder.results()), folder.results().string());
+    played.results = results_in(folder);
   }
   return played;
 }
