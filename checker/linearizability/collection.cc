@@ -18,7 +18,7 @@ OngoingCollection::OngoingCollection(const Vocabulary& vocabulary, const Lineari
       kinds_(kinds_of(model_, options)),
       before_event_(which.before_event),
       group_mask_(model_.keys_are_independent ? ~no_key : no_key),
-      texts_(model_.usual_are_texts),
+      texts_(model_.fast_path_needs_texts),
       nil_reads_say_nothing_(options.nil_reads_say_nothing && !options.initial.is_nil()),
       calls_(vocabulary) {}
 
@@ -37,7 +37,7 @@ OngoingCollection::Kinds OngoingCollection::kinds_of(const Model& model, const L
   };
   Kinds kinds;
   Verb f = 0;
-  for (auto& kinds_of_one : kinds) kinds_of_one = by_effect[static_cast<std::size_t>(model.usual[f++])];
+  for (auto& kinds_of_one : kinds) kinds_of_one = by_effect[static_cast<std::size_t>(model.fast_path[f++])];
   return kinds;
 }
 

@@ -57,7 +57,7 @@ class OngoingCollection {
 
  private:
   // The kind of an operation, by its function and by how it ended; `steps`: ask Model::effect.
-  using Kinds = std::array<std::array<KeyOperation::Kind, 4>, UsualEffects::verbs>;
+  using Kinds = std::array<std::array<KeyOperation::Kind, 4>, FastPathEffects::verbs>;
   static Kinds kinds_of(const Model& model, const LinearizableOptions& options);
 
   // A call's note holds the index of its object and its slot there.

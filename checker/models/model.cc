@@ -19,7 +19,7 @@
 namespace ordeal::checker {
 namespace {
 
-using enum UsualEffect;
+using enum FastPathEffect;
 
 constexpr std::array<Model, 9> models = {{
     {.name = ModelName::register_,
@@ -27,20 +27,21 @@ constexpr std::array<Model, 9> models = {{
      .noun = "register",
      .initial = register_initial,
      .effect = register_effect,
-     .usual = {{verb::read, reads}, {verb::write, makes}}},
+     .fast_path = {{verb::read, reads}, {verb::write, makes}}},
     {.name = ModelName::cas_register,
      .text = "cas-register",
      .noun = "register",
      .initial = register_initial,
      .effect = cas_register_effect,
-     .usual = {{verb::read, reads}, {verb::write, makes}, {verb::cas, swaps}},
+     .fast_path = {{verb::read, reads}, {verb::write, makes}, {verb::cas, swaps}},
      .has_cas = true},
     {.name = ModelName::kv,
      .text = "kv",
      .noun = "key",
      .initial = register_initial,
      .effect = kv_effect,
-     .usual = {{verb::get, reads}, {verb::read, reads}, {verb::put, makes}, {verb::write, makes}, {verb::cas, swaps}},
+     .fast_path =
+         {{verb::get, reads}, {verb::read, reads}, {verb::put, makes}, {verb::write, makes}, {verb::cas, swaps}},
      .has_cas = true},
     {.name = ModelName::mutex,
      .text = "mutex",
@@ -59,9 +60,9 @@ constexpr std::array<Model, 9> models = {{
      .noun = "key",
      .initial = kv_append_initial,
      .effect = kv_append_effect,
-     .usual =
+     .fast_path =
          {{verb::get, reads}, {verb::read, reads}, {verb::put, makes}, {verb::write, makes}, {verb::append, appends}},
-     .usual_are_texts = true,
+     .fast_path_needs_texts = true,
      .step = kv_append_step,
      .machine = prefix_machine,
      .order = append_order},
@@ -70,7 +71,7 @@ constexpr std::array<Model, 9> models = {{
      .noun = "list",
      .initial = list_append_initial,
      .effect = list_append_effect,
-     .usual = {{verb::append, appends}},
+     .fast_path = {{verb::append, appends}},
      .step = list_append_step,
      .machine = prefix_machine,
      .order = append_order},

@@ -89,8 +89,8 @@ struct FullEffect {
   std::optional<Value> second = {}, result = {};
 };
 
-// What Model::effect returns for a function whatever its values are (but see Model::usual_are_texts).
-enum class UsualEffect : std::uint8_t {
+// What Model::effect returns for a function whatever its values are (but see Model::fast_path_needs_texts).
+enum class FastPathEffect : std::uint8_t {
   none,    // ask
   reads,   // {needs result, reads only}
   makes,   // {makes argument}
@@ -98,20 +98,20 @@ enum class UsualEffect : std::uint8_t {
   appends  // {steps, f, argument}
 };
 // One entry for each Verb below `verbs`.
-class UsualEffects {
+class FastPathEffects {
  public:
   static constexpr std::size_t verbs = 16;  // functions with a higher number have no entry
   struct Line {
     Verb f;
-    UsualEffect effect;
+    FastPathEffect effect;
   };
-  constexpr UsualEffects(std::initializer_list<Line> lines) {
+  constexpr FastPathEffects(std::initializer_list<Line> lines) {
     for (const Line& line : lines) effects_[line.f] = line.effect;
   }
-  constexpr UsualEffect operator[](Verb f) const { return f < verbs ? effects_[f] : UsualEffect::none; }
+  constexpr FastPathEffect operator[](Verb f) const { return f < verbs ? effects_[f] : FastPathEffect::none; }
 
  private:
-  std::array<UsualEffect, verbs> effects_ = {};
+  std::array<FastPathEffect, verbs> effects_ = {};
 };
 
 struct Model {
@@ -124,10 +124,10 @@ struct Model {
   // Throws MalformedHistory for an f or a value that the model does not know.
   Effect (*effect)(const CompactOperation& operation, const Vocabulary& vocabulary);
   // A faster way to get the same result for most operations for which effect() may be called.
-  UsualEffects usual = {};
-  bool usual_are_texts = false;      // `usual` applies only to strings; use effect() for other values
-  bool has_cas = false;              // a failed one may observe the state
-  bool keys_are_independent = true;  // each key is judged by itself
+  FastPathEffects fast_path = {};
+  bool fast_path_needs_texts = false;  // `fast_path` applies only to strings; use effect() for other values
+  bool has_cas = false;                // a failed one may observe the state
+  bool keys_are_independent = true;    // each key is judged by itself
   std::optional<Value> (*step)(const Value& state, const FullEffect& effect) = nullptr;  // for effects with `steps`
   // Makes smaller states and faster steps than `step` on values; nullptr: not needed.
   std::unique_ptr<Machine> (*machine)(const MachineMaterials& materials) = nullptr;

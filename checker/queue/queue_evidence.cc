@@ -67,7 +67,7 @@ struct Teller {
   }
 
   // Why none of the unanswered dequeues can have taken the missing value.
-  std::string excuse() const {
+  std::string about_unanswered() const {
     const std::size_t dequeues = fault.unanswered.size();
     if (dequeues == 0) return "";
     return fmt::format(
@@ -130,7 +130,7 @@ Witness witness_of(const QueueFault& fault, const QueueRecord& queue, const Queu
   }
   for (std::size_t i = 0; i < std::min(most_shown, fault.unanswered.size()); ++i) add(fault.unanswered[i]);
   const Teller teller{fault, queue, key, history};
-  std::string why = sentence(fault, queue, key) + ": " + teller.story() + "." + teller.excuse();
+  std::string why = sentence(fault, queue, key) + ": " + teller.story() + "." + teller.about_unanswered();
   why.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(why.front())));
   return witness_of(history, key, fault.culprit, std::move(operations), std::move(why));
 }

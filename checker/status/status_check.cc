@@ -129,7 +129,7 @@ struct StatusCheck::State {
     if (found == nodes.end()) {
       nodes.emplace(answer.node, Node{.last = answer, .term_began = answer, .durable = std::nullopt});
     } else if (found->second.last.life == answer.life) {
-      go_on(found->second, answer);
+      check_in_same_life(found->second, answer);
     } else if (found->second.last.life < answer.life) {
       begin_life(found->second, answer);
     }
@@ -169,7 +169,7 @@ struct StatusCheck::State {
               .since = std::min({agreed[other.node], agreed[answer.node], other.time})});
   }
 
-  void go_on(Node& node, const Answer& answer) {
+  void check_in_same_life(Node& node, const Answer& answer) {
     const Answer& last = node.last;
     check_growth("commit index", last.commit, answer.commit, last, answer);
     check_growth("applied index", last.applied, answer.applied, last, answer);

@@ -1,4 +1,4 @@
-// An event of a transaction as atoms, so that a reader of usual lines need not create any Value.  Plain values; any
+// An event of a transaction as atoms, so that the fast path of a reader need not create any Value.  Plain values; any
 // thread.
 
 #pragma once

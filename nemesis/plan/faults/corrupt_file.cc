@@ -8,7 +8,7 @@ const Words<CorruptKind>& words(CorruptKind) {
   static const Words<CorruptKind> table{
       {CorruptKind::bit_flip, "bit-flip", "one bit of a file is another"},
       {CorruptKind::truncate, "truncate", "a file ends too early"},
-      {CorruptKind::wipe, "wipe", "the data folder is emptied; what is lost from then on is the target's right"},
+      {CorruptKind::wipe, "wipe", "the data folder is emptied; from then on the loss of data is permitted"},
   };
   return table;
 }
