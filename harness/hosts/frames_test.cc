@@ -94,6 +94,8 @@ TEST(EvidenceOfSeveralHosts, IsToldAsOne) {
   EXPECT_TRUE(all.effect);
   EXPECT_EQ(all.counts, (decltype(all.counts){{"links_cut", 3}, {"damaged_nodes", 2}}));
   EXPECT_EQ(all.note, "same");
+  const nemesis::Loss of_one{.node = "n1", .bytes = 7}, of_other{.node = "n2", .bytes = 9};
+  EXPECT_EQ(evidence_as_one({{.losses = {of_one}}, {.losses = {of_other}}}).losses, (std::vector{of_one, of_other}));
   EXPECT_EQ(evidence_as_one({}).note, "nobody was to be struck");
 }
 

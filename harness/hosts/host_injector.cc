@@ -178,6 +178,7 @@ Evidence evidence_as_one(const std::vector<Evidence>& observed) {
   std::set<std::string> notes;
   for (const Evidence& evidence : observed) {
     if (evidence.effect) findings.saw_effect();
+    findings.lost(evidence.losses);
     for (const auto& [name, count] : evidence.counts) {
       const auto one = largest.find(name);
       if (one == largest.end()) {
