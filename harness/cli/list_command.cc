@@ -62,7 +62,7 @@ std::vector<ListRow> plans() {
 
 std::vector<ListRow> targets() {
   std::vector<ListRow> rows;
-  std::set<std::filesystem::path> folders{"configs/targets", config_folder() / "targets"};
+  const std::filesystem::path folders[] = {"configs/targets", config_folder() / "targets"};
   std::map<std::string, std::string> found;  // those of the working directory come first, as in load_target()
   for (const std::filesystem::path& folder : folders) {
     if (!std::filesystem::is_directory(folder)) continue;

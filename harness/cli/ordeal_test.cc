@@ -312,6 +312,13 @@ TEST_F(OrdealRunsOnClusters, BlameAnOccupiedPortOnTheEnvironmentAndSayWhichNode)
   EXPECT_TRUE(contains(run.err, ":7100")) << run.err;
 }
 
+TEST_F(OrdealRuns, ListTheTargetOfTheWorkingFolderThatHidesAShippedOne) {
+  fs::create_directories(folder_ / "configs/targets");
+  fs::copy_file(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml", folder_ / "configs/targets/raftd.yaml");
+  const Finished list = ordeal({"list", "targets"});
+  EXPECT_TRUE(contains(list.out, "(configs/targets/raftd.yaml)")) << list.out;
+}
+
 TEST_F(OrdealRuns, ListEveryMutantWithWhatIsKnownOfIt) {
   const Finished list = ordeal({"list", "mutants"});
   EXPECT_EQ(list.exit_code, 0) << list.err;
