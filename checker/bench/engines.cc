@@ -81,7 +81,8 @@ Prepare prepare_verdict(const Input& input) {
       all.insert(all.end(), events.begin(), events.end());
     }
     return [&input, source, all = std::move(all)] {
-      OngoingCollection collection(source->vocabulary(), input.options, {});
+      const CollectionOptions everything;
+      OngoingCollection collection(source->vocabulary(), input.options, everything);
       collection.add(all);
       return portfolio_of(input, collection.finish(), source->vocabulary());
     };

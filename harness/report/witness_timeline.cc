@@ -189,7 +189,7 @@ std::string caption(const Picture& picture, std::size_t left_out, bool with_poin
                                ? "Time 0 is " + moment_text(picture.events.front().time) + " into the run."
                                : "The history has no times, so its events are numbered.";
   return zero + " Waits are not to scale; what overlaps and what precedes is exact. " +
-         (left_out == 0 ? "" : counted(left_out, "operation") + " are left out. ") +
+         (left_out == 0 ? "" : counted(left_out, "operation") + (left_out == 1 ? " is" : " are") + " left out. ") +
          (with_points ? "The numbered dots are an order in which all but the impossible operation could have taken "
                         "effect. "
                       : "") +

@@ -31,6 +31,7 @@ constexpr std::int64_t a_week = 7 * 24 * 3600 * second;
 // What `date` prints when its clock is a week late. Its output is read from `read_end`.
 std::string reported(pid_t date, int read_end) {
   int status = 0;
+  if (date < 0) throw std::runtime_error("no process can be started; raise ulimit -u");
   if (waitpid(date, &status, 0) != date || !WIFSTOPPED(status))
     throw std::runtime_error(
         "`date` could not be traced; install coreutils, and allow tracing of children: "
