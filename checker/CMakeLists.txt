@@ -262,14 +262,8 @@ ordeal_test(checker_formats_test
     formats/json_fast_path_test.cc
     formats/binary_test.cc
     formats/recorded_histories_test.cc
-  LINK checker_testing)
-if(TARGET checker_transactions_test AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # GCC 12 takes the sets in a table of cases for uninitialised where it cleans up after an exception.
-  target_compile_options(checker_transactions_test PRIVATE -Wno-maybe-uninitialized)
-endif()
-if(ORDEAL_TESTS)
-  target_compile_definitions(checker_formats_test PRIVATE ORDEAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-endif()
+  LINK checker_testing
+  DEFINE ORDEAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 ordeal_test(checker_generator_test SOURCES testing/generator_test.cc LINK checker_generator)
 

@@ -81,19 +81,27 @@ function(ordeal_library name)
   precompile_headers(${name} standard_headers)
 endfunction()
 
-# ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [LABELS l...] [TIMEOUT seconds]): a GoogleTest program; each of
-# its tests becomes one ctest case. TIMEOUT only ends a hung test (default 300): it is no statement about speed.
+# ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [DEFINE MACRO=value...] [RUNS program...] [LABELS l...]
+# [TIMEOUT seconds]): a GoogleTest program; each of its tests becomes one ctest case. The programs that it RUNS are built
+# first. TIMEOUT only ends a hung test (default 300): it is no statement about speed.
 function(ordeal_test name)
   if(NOT ORDEAL_TESTS)
     return()
   endif()
-  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LINK;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LINK;DEFINE;RUNS;LABELS" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 300)
   endif()
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE ${ARG_LINK} fmt::fmt GTest::gmock GTest::gtest_main)
-  target_compile_options(${name} PRIVATE ${quick_to_compile})  # saves a fifth of the time
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_definitions(${name} PRIVATE ${ARG_DEFINE} ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs"
+                             ORDEAL_PROGRAM="$<TARGET_FILE_DIR:${name}>/ordeal" TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
+  if(ARG_RUNS)
+    add_dependencies(${name} ${ARG_RUNS})
+  endif()
+  # Less optimisation saves a fifth of the time. GCC 12 takes what stands in tables of cases for uninitialised.
+  target_compile_options(${name} PRIVATE ${quick_to_compile} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   group_sources(${name})
   precompile_headers(${name} test_headers)
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST

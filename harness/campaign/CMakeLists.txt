@@ -12,6 +12,3 @@ ordeal_test(harness_campaign_test
   SOURCES campaign_index_test.cc campaign_test.cc drawn_run_test.cc kept_folders_test.cc known_failures_test.cc
           moved_folder_test.cc rate_test.cc shards_test.cc throttle_test.cc
   LINK harness_campaign)
-if(TARGET harness_campaign_test)
-  target_compile_definitions(harness_campaign_test PRIVATE CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-endif()

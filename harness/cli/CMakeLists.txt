@@ -12,31 +12,16 @@ ordeal_program(ordeal
 target_compile_definitions(ordeal PRIVATE ORDEAL_VERSION="${PROJECT_VERSION}")
 
 # The program as a user runs it, on real clusters.
-ordeal_test(ordeal_test SOURCES ordeal_test.cc availability_test.cc campaign_command_test.cc interruption_test.cc leader_only_test.cc LABELS cluster)
-if(ORDEAL_TESTS)
-  target_include_directories(ordeal_test PRIVATE "${PROJECT_SOURCE_DIR}")
-  target_compile_definitions(ordeal_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>"
-                             TESTDATA="${PROJECT_SOURCE_DIR}/harness/cli/testdata"
-                             ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-  add_dependencies(ordeal_test ordeal raftd)
-endif()
+ordeal_test(ordeal_test SOURCES ordeal_test.cc availability_test.cc campaign_command_test.cc interruption_test.cc leader_only_test.cc LABELS cluster RUNS ordeal raftd)
 
-ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mutants harness_cluster harness_report LABELS cluster)
-if(ORDEAL_TESTS)
-  target_compile_definitions(adapter_targets_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>"
-                             ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs"
-                             TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/clients/testdata/adapter.py")
-  add_dependencies(adapter_targets_test ordeal raftd)
-endif()
+ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mutants harness_cluster harness_report LABELS cluster
+  DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/clients/testdata/adapter.py"
+  RUNS ordeal raftd)
 
 # What earlier versions wrote.
-ordeal_test(released_test SOURCES released_test.cc LABELS cluster)
-if(ORDEAL_TESTS)
-  target_compile_definitions(released_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>"
-                             ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs"
-                             RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released")
-  add_dependencies(released_test ordeal raftd)
-endif()
+ordeal_test(released_test SOURCES released_test.cc LABELS cluster
+  DEFINE RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"
+  RUNS ordeal raftd)
 
 # What was published about transactions.
 if(ORDEAL_TESTS)
@@ -47,31 +32,13 @@ if(ORDEAL_TESTS)
 endif()
 
 # On other systems, where they are installed.
-ordeal_test(etcd_test SOURCES etcd_test.cc LINK harness_mutants harness_cluster LABELS cluster)
-if(ORDEAL_TESTS)
-  target_compile_definitions(etcd_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>"
-                             ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-  add_dependencies(etcd_test ordeal)
-endif()
+ordeal_test(etcd_test SOURCES etcd_test.cc LINK harness_mutants harness_cluster LABELS cluster RUNS ordeal)
 
 # On a cluster of machines, where Slurm is installed.
-ordeal_test(slurm_test SOURCES slurm_test.cc LINK harness_children harness_cluster LABELS cluster)
-if(ORDEAL_TESTS)
-  target_compile_definitions(slurm_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>")
-  add_dependencies(slurm_test ordeal raftd)
-endif()
+ordeal_test(slurm_test SOURCES slurm_test.cc LINK harness_children harness_cluster LABELS cluster RUNS ordeal raftd)
 
 # What people type.
-ordeal_test(command_line_test SOURCES command_line_test.cc serve_command_test.cc LINK boost_io)
-if(ORDEAL_TESTS)
-  target_include_directories(command_line_test PRIVATE "${PROJECT_SOURCE_DIR}")
-  target_compile_definitions(command_line_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>")
-  add_dependencies(command_line_test ordeal raftd)
-endif()
+ordeal_test(command_line_test SOURCES command_line_test.cc serve_command_test.cc LINK boost_io RUNS ordeal raftd)
 
 # The program on small histories.
-ordeal_test(check_history_test SOURCES check_history_test.cc LINK fmt::fmt)
-if(ORDEAL_TESTS)
-  target_compile_definitions(check_history_test PRIVATE ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>")
-  add_dependencies(check_history_test ordeal)
-endif()
+ordeal_test(check_history_test SOURCES check_history_test.cc LINK fmt::fmt RUNS ordeal)

@@ -14,14 +14,8 @@ ordeal_test(harness_clients_test
   SOURCES base64_test.cc classify_test.cc etcd_client_test.cc templated_client_test.cc raftd_client_test.cc redirected_client_test.cc set_and_counter_test.cc
     watch_answer_test.cc
   LINK harness_clients harness_clients_testing harness_config)
-if(TARGET harness_clients_test)
-  target_compile_definitions(harness_clients_test PRIVATE TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
-endif()
 ordeal_test(harness_adapter_test
   SOURCES adapter_test.cc adapter_check_test.cc adapter_protocol_test.cc
-  LINK harness_clients)
-if(TARGET harness_adapter_test)
-  target_compile_definitions(harness_adapter_test PRIVATE
-    TEST_ADAPTER="${CMAKE_CURRENT_SOURCE_DIR}/testdata/adapter.py"
+  LINK harness_clients
+  DEFINE TEST_ADAPTER="${CMAKE_CURRENT_SOURCE_DIR}/testdata/adapter.py"
     SHIPPED_ADAPTERS="${PROJECT_SOURCE_DIR}/configs/targets/adapters")
-endif()

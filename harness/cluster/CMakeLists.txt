@@ -15,8 +15,6 @@ ordeal_test(harness_cluster_test
   SOURCES bring_up_test.cc find_binary_test.cc launch_test.cc leader_poller_test.cc log_alarms_test.cc log_excerpt_test.cc log_tail_test.cc log_time_test.cc node_log_test.cc
           node_ends_test.cc node_processes_sandbox_test.cc node_processes_test.cc node_question_test.cc printable_test.cc probe_test.cc process_table_test.cc reported_status_test.cc target_control_test.cc version_test.cc node_programs_test.cc node_clocks_test.cc
           ../sandbox/testing/world.cc
-  LINK harness_cluster)
-if(ORDEAL_TESTS)
-  target_compile_definitions(harness_cluster_test PRIVATE FAKE_NODE="$<TARGET_FILE:fake_node>")
-  add_dependencies(harness_cluster_test fake_node)
-endif()
+  LINK harness_cluster
+  DEFINE FAKE_NODE="$<TARGET_FILE:fake_node>"
+  RUNS fake_node)

@@ -9,7 +9,3 @@ ordeal_test(harness_config_test
   SOURCES client_abilities_test.cc hosts_test.cc open_choices_test.cc plan_test.cc plan_yaml_test.cc
           promise_section_test.cc schedule_file_test.cc target_test.cc testdata_test.cc timeouts_test.cc units_test.cc
   LINK harness_config)
-if(TARGET harness_config_test)
-  target_compile_definitions(harness_config_test PRIVATE
-    TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata" CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-endif()

@@ -5,8 +5,5 @@ ordeal_library(harness_mutants PART_OF harness_waiting
   LINK harness_campaign harness_children harness_run harness_config harness_report harness_cluster checker Boost::json)
 ordeal_test(harness_mutants_test
   SOURCES mutant_test.cc score_test.cc scores_json_test.cc scoring_test.cc
-  LINK harness_mutants)
-if(TARGET harness_mutants_test)
-  target_compile_definitions(harness_mutants_test PRIVATE
-    MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants" CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-endif()
+  LINK harness_mutants
+  DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")

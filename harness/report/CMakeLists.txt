@@ -86,7 +86,5 @@ ordeal_test(harness_report_test
     witness_json_test.cc
     witness_timeline_test.cc
     witness_cycle_test.cc
-  LINK harness_report_testing)
-if(TARGET harness_report_test)
-  target_compile_definitions(harness_report_test PRIVATE FAILURES="${CMAKE_CURRENT_SOURCE_DIR}/testdata/failures.jsonl")
-endif()
+  LINK harness_report_testing
+  DEFINE FAILURES="${CMAKE_CURRENT_SOURCE_DIR}/testdata/failures.jsonl")

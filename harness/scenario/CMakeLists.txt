@@ -6,15 +6,9 @@ ordeal_library(harness_scenario PART_OF harness_waiting
   LINK harness_run harness_config harness_cluster harness_sandbox nemesis_inject nemesis_plan)
 ordeal_test(harness_scenario_test
   SOURCES condition_test.cc drawn_scenario_test.cc outcome_test.cc scenario_test.cc stage_test.cc
-  LINK harness_scenario harness_mutants)
+  LINK harness_scenario harness_mutants
+  DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")
 ordeal_test(harness_scenario_command_test
   SOURCES scenario_command_test.cc
   LINK harness_mutants
-  LABELS cluster)
-if(TARGET harness_scenario_test)
-  target_compile_definitions(harness_scenario_test PRIVATE
-    CONFIGS="${PROJECT_SOURCE_DIR}/configs" MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")
-  target_compile_definitions(harness_scenario_command_test PRIVATE
-    ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>" ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-  add_dependencies(harness_scenario_command_test ordeal raftd)
-endif()
+  LABELS cluster RUNS ordeal raftd)

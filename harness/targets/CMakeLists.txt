@@ -8,10 +8,4 @@ ordeal_test(harness_targets_test
 ordeal_test(harness_targets_command_test
   SOURCES targets_command_test.cc
   LINK harness_mutants
-  LABELS cluster)
-if(TARGET harness_targets_test)
-  target_compile_definitions(harness_targets_test PRIVATE CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-  target_compile_definitions(harness_targets_command_test PRIVATE
-    ORDEAL_PROGRAM="$<TARGET_FILE:ordeal>" ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs")
-  add_dependencies(harness_targets_command_test ordeal raftd)
-endif()
+  LABELS cluster RUNS ordeal raftd)

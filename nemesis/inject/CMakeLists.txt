@@ -31,12 +31,11 @@ if(ORDEAL_TESTS)
   endif()
 endif()
 ordeal_test(nemesis_inject_test SOURCES clock_patch_test.cc crash_loop_injector_test.cc impairment_test.cc ipv4_packet_test.cc membership_injector_test.cc process_injector_test.cc starvation_test.cc program_seen_test.cc upgrade_injector_test.cc iptables_rules_test.cc
-  corrupt_files_test.cc held_syncs_test.cc node_disk_test.cc undo_log_test.cc unsynced_writes_test.cc watched_calls_test.cc LINK nemesis_inject)
-if(ORDEAL_TESTS)
-  target_compile_definitions(nemesis_inject_test PRIVATE CLOCK_TELLER="$<TARGET_FILE:clock_teller>"
-    CLOCK_TELLER_STATIC="$<TARGET_FILE:clock_teller_static>" CLOCK_TELLER_GO="${PROJECT_BINARY_DIR}/bin/clock_teller_go")
-  add_dependencies(nemesis_inject_test clock_teller clock_teller_static)
-  if(TARGET clock_teller_go)
-    add_dependencies(nemesis_inject_test clock_teller_go)
-  endif()
+  corrupt_files_test.cc held_syncs_test.cc node_disk_test.cc undo_log_test.cc unsynced_writes_test.cc watched_calls_test.cc LINK nemesis_inject
+  DEFINE CLOCK_TELLER="$<TARGET_FILE:clock_teller>"
+    CLOCK_TELLER_STATIC="$<TARGET_FILE:clock_teller_static>"
+    CLOCK_TELLER_GO="${PROJECT_BINARY_DIR}/bin/clock_teller_go"
+  RUNS clock_teller clock_teller_static)
+if(TARGET clock_teller_go AND ORDEAL_TESTS)
+  add_dependencies(nemesis_inject_test clock_teller_go)
 endif()

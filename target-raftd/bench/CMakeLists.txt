@@ -16,6 +16,4 @@ ordeal_library(raftd_bench SOURCES
 
 ordeal_program(raftd-bench SOURCES main.cc LINK raftd_bench)
 
-if(ORDEAL_TESTS)
-  ordeal_test(raftd_bench_test SOURCES bench_test.cc LINK raftd_bench)
-endif()
+ordeal_test(raftd_bench_test SOURCES bench_test.cc LINK raftd_bench)

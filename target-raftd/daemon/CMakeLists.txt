@@ -28,14 +28,11 @@ target_compile_definitions(raftd_daemon PUBLIC RAFTD_VERSION="${PROJECT_VERSION}
 
 ordeal_program(raftd SOURCES main.cc LINK raftd_daemon)
 
-if(ORDEAL_TESTS)
-  ordeal_test(raftd_daemon_test
-    SOURCES api_test.cc cluster_test.cc flags_test.cc http_connections_test.cc http_messages_test.cc
-            http_server_test.cc lanes_test.cc testing/http_peers.cc
-            metrics_test.cc operator_slips_test.cc raftd_test.cc released_data_test.cc
-            testing/raftd_process.cc waiting_test.cc watch_test.cc
-    LINK raftd_daemon)
-  add_dependencies(raftd_daemon_test raftd)
-  target_compile_definitions(raftd_daemon_test PRIVATE RAFTD_BINARY="$<TARGET_FILE:raftd>"
-                             RELEASED_DATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released")
-endif()
+ordeal_test(raftd_daemon_test
+  SOURCES api_test.cc cluster_test.cc flags_test.cc http_connections_test.cc http_messages_test.cc
+          http_server_test.cc lanes_test.cc testing/http_peers.cc
+          metrics_test.cc operator_slips_test.cc raftd_test.cc released_data_test.cc
+          testing/raftd_process.cc waiting_test.cc watch_test.cc
+  LINK raftd_daemon
+  DEFINE RAFTD_BINARY="$<TARGET_FILE:raftd>" RELEASED_DATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"
+  RUNS raftd)

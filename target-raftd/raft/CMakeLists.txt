@@ -32,11 +32,7 @@ ordeal_test(raftd_raft_test SOURCES
   replication_test.cc
   snapshots_test.cc
   transcript_test.cc
-  LINK raftd_raft_testing)
-if(ORDEAL_TESTS)
-  target_compile_definitions(raftd_raft_test PRIVATE RAFTD_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
-  # GCC warns wrongly about vectors inside a std::variant when it builds with sanitizers.
-  target_compile_options(raftd_raft_test PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-endif()
+  LINK raftd_raft_testing
+  DEFINE RAFTD_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
 
 tests_start_no_thread()
