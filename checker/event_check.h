@@ -16,6 +16,8 @@ struct LinearizableOptions;
 
 class EventCheck {
  public:
+  static constexpr std::size_t most_details = 20;  // further violations that a finding names
+
   virtual ~EventCheck() = default;
 
   // Called in the order of the history. Ignores events that do not concern it. An exception spoils only its verdict.

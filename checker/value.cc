@@ -90,7 +90,7 @@ constexpr std::size_t most_digits_of_a_double = 309;
 constexpr std::int64_t most_exponent = 1'000'000'000;
 
 // `digits` must have no leading zeros.
-Value whole_number(bool is_negative, std::string digits) {
+Value number_of_digits(bool is_negative, std::string digits) {
   if (digits.empty()) return 0;
   if (is_negative) digits.insert(digits.begin(), '-');
   std::int64_t small = 0;
@@ -153,7 +153,7 @@ std::optional<Value> decimal_value(std::string_view text) {
   for (; !is_huge && scale < 0 && digits.back() == '0'; ++scale) digits.pop_back();
   const std::size_t zeros = is_huge || scale < 0 ? 0 : static_cast<std::size_t>(scale);
   if (!is_huge && scale >= 0 && (zeros == 0 || digits.size() + zeros <= most_digits_of_a_double)) {
-    return whole_number(is_negative, digits + std::string(zeros, '0'));
+    return number_of_digits(is_negative, digits + std::string(zeros, '0'));
   }
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);

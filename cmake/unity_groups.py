@@ -30,7 +30,7 @@ DECLARATIONS = (re.compile(r"(?:template <.*> )?(?:struct|class|enum class|enum)
 def declared(line: str) -> str:
     """The name that a line declares; empty: none."""
     line = re.sub(r"^(\[\[.*?\]\]|__attribute__\(\(.*?\)\)+) ", "", line)
-    if MEMBER.match(line) or not re.match(r"(?!TEST|INSTANTIATE|static_assert|using namespace|namespace)\w", line):
+    if MEMBER.match(line) or not re.match(r"(?!TEST|INSTANTIATE|static_assert|using |namespace)\w", line):
         return ""
     return next((found[1] for form in DECLARATIONS if (found := form.match(line))), "")
 
@@ -79,8 +79,7 @@ class Names:
         """The private names of this source that would disturb the other one."""
         return {mine.name for mine in self.private for theirs in other.seen.get(mine.name, [])
                 if (not mine.using or mine.using != theirs.using)
-                and (mine.namespace.startswith(theirs.namespace) or theirs.namespace.startswith(mine.namespace)
-                     or not mine.using and mine.name in other.called)}
+                and (mine.namespace.startswith(theirs.namespace) or not mine.using and mine.name in other.called)}
 
 
 def groups(sources: list[Names]) -> list[int]:

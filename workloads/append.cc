@@ -26,7 +26,7 @@ using checker::List;
 using checker::Nil;
 using checker::Value;
 
-constexpr std::uint64_t still_read = 200;  // how many of the newest lists
+constexpr std::uint64_t lists_still_read = 200;  // how many of the newest lists
 
 Change appended(const Operation& append, const Value& seen) {
   const auto longer = with_element(seen, *append.value.get_if<std::int64_t>());
@@ -56,7 +56,7 @@ class AppendGenerator : public Generator {
   Operation next(checker::Process) override {
     const bool reads = !is_drawn(engine_, spec_.append_share, spec_.read_share);
     if (reads && lists_ > 0 && below(engine_, 2) == 0) {
-      return read_of_list(std::to_string(among_newest(engine_, lists_, still_read)));
+      return read_of_list(std::to_string(among_newest(engine_, lists_, lists_still_read)));
     }
     Growing& list = growing_[drawn_key(engine_, growing_.size(), spec_.hot_percent)];
     if (!list.begun) list = {.begun = true, .name = lists_++};
@@ -67,7 +67,7 @@ class AppendGenerator : public Generator {
   }
 
   std::vector<std::string> take_retired_keys() override {
-    std::uint64_t oldest = lists_ - std::min(lists_, still_read);
+    std::uint64_t oldest = lists_ - std::min(lists_, lists_still_read);
     for (const Growing& list : growing_) {
       if (list.begun) oldest = std::min(oldest, list.name);
     }

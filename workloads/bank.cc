@@ -62,7 +62,7 @@ Step step_of_transfer(const Operation& operation, const std::vector<Outcome>& an
       List{List{key_of(from), one, balance(one) - amount}, List{key_of(to), other, balance(other) + amount}}};
 }
 
-Step step_of_read(const Operation& operation, const std::vector<Outcome>& answers) {
+Step step_of_balances(const Operation& operation, const std::vector<Outcome>& answers) {
   const std::int64_t accounts = number_in(operation.value, "accounts");
   if (answers.empty()) {
     std::vector<std::int64_t> all;
@@ -108,7 +108,7 @@ Operation transfer(int from, int to, std::int64_t amount) {
 }
 
 Operation read_of_accounts(int accounts) {
-  return {"read", "", Map{{"accounts", accounts}}, step_of_read};
+  return {"read", "", Map{{"accounts", accounts}}, step_of_balances};
 }
 
 std::unique_ptr<Generator> BankSpec::generator(std::uint64_t seed) const {

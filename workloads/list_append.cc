@@ -98,7 +98,7 @@ Operation read_of(const std::string& list) {
   return {"txn", "", List{Value(List{"r", list, Nil{}})}, step_of_read};
 }
 
-Operation transaction_of(List accesses) {
+Operation transaction_on_lists(List accesses) {
   return {"txn", "", std::move(accesses), step_of_transaction};
 }
 
@@ -111,16 +111,16 @@ std::unique_ptr<Generator> ListAppendSpec::generator(std::uint64_t seed) const {
                        .accesses = accesses,
                        .txn_share = txn_share,
                        .read_share = read_share,
-                       .transaction = transaction_of,
+                       .transaction = transaction_on_lists,
                        .read = read_of,
                        .write = "append"},
                       seed);
 }
 
 std::vector<Example> ListAppendSpec::examples() {
-  return {{.operation = transaction_of(List{List{"append", "list-4", 2}, List{"append", "list-5", 1}})},
+  return {{.operation = transaction_on_lists(List{List{"append", "list-4", 2}, List{"append", "list-5", 1}})},
           {.operation = read_of("list-4"), .seen = List{Value(List{"r", "list-4", List{2}})}},
-          {.operation = transaction_of(
+          {.operation = transaction_on_lists(
                List{List{"r", "list-5", Nil{}}, List{"append", "list-4", 1}, List{"r", "list-4", Nil{}}}),
            .seen = List{List{"r", "list-5", List{1}}, List{"append", "list-4", 1}, List{"r", "list-4", List{2, 1}}}}};
 }

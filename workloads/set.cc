@@ -42,7 +42,7 @@ Step step_of_add(const Operation& add, const std::vector<Outcome>& answers) {
 }
 
 // Reads the key of every element in the range. The result is the list of those that exist.
-Step step_of_read(const Operation& read, const std::vector<Outcome>& answers) {
+Step step_of_elements(const Operation& read, const std::vector<Outcome>& answers) {
   if (!answers.empty() && answers.back().type != checker::EventType::ok) {
     return Outcome{answers.back().type, read.value, answers.back().error};
   }
@@ -124,7 +124,7 @@ Operation add_to_set(const std::string& set, std::int64_t element) {
 }
 
 Operation read_of_set(const std::string& set, std::int64_t from, std::int64_t to) {
-  return {"read", set, checker::Map{{"from", from}, {"to", to}}, step_of_read};
+  return {"read", set, checker::Map{{"from", from}, {"to", to}}, step_of_elements};
 }
 
 std::unique_ptr<Generator> SetSpec::generator(std::uint64_t seed) const {

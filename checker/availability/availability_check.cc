@@ -27,7 +27,7 @@ double seconds(nanoseconds time) {
 }
 
 // Running totals at one point of the history; two of them are subtracted to measure what lies between.
-struct Moment {
+struct TimeAndEvent {
   nanoseconds time{0};
   nanoseconds awake{0};           // the part of `time` in which somebody wanted to write and the harness was awake
   std::uint64_t failed = 0;       // writes that have failed so far
@@ -36,7 +36,7 @@ struct Moment {
 
 // The time since the last successful write.
 struct Wait {
-  Moment from;
+  TimeAndEvent from;
   nanoseconds overdue{0}, calm{0}, longest_calm{0};
   std::map<std::string, nanoseconds> causes{};  // what was struck while no demand could be made
 };
@@ -69,12 +69,12 @@ std::string most_frequent(const std::map<std::string, nanoseconds>& causes) {
 struct AvailabilityCheck::State {
   const nanoseconds within, settled;  // a majority that has been whole for `settled` should have served
   ClusterHealth health;
-  std::vector<Moment> epochs{Moment()};  // when each epoch of `health` began
+  std::vector<TimeAndEvent> epochs{TimeAndEvent()};  // when each epoch of `health` began
 
   bool expected = false;                 // between begin() and end()
   std::unordered_set<Process> underway;  // processes that have called a write which has not returned
   nanoseconds last_event{0}, last_write_event{0};
-  Moment now;
+  TimeAndEvent now;
   std::uint64_t writes = 0;  // that were called under load
 
   Wait wait;
@@ -86,21 +86,21 @@ struct AvailabilityCheck::State {
   explicit State(const AvailabilityOptions& options)
       : within(options.within), settled(std::max(options.within / 3, least_calm)), health(options.nodes) {}
 
-  Moment moment() const {
-    Moment moment = now;
+  TimeAndEvent moment() const {
+    TimeAndEvent moment = now;
     moment.outstanding = underway.size();
     return moment;
   }
 
   // How many writes failed that had been called after `since`. Those already under way at `since` do not count.
-  std::uint64_t attempts_since(const Moment& since) const {
+  std::uint64_t attempts_since(const TimeAndEvent& since) const {
     const std::uint64_t former = since.failed + since.outstanding;
     return now.failed < former ? 0 : now.failed - former;
   }
 
   // When the present calm began: a majority is whole, and a write is awaited. The later of the two counts.
-  const Moment& calm_began() const {
-    const Moment& whole = epochs[health.majority()->since];
+  const TimeAndEvent& calm_began() const {
+    const TimeAndEvent& whole = epochs[health.majority()->since];
     return whole.awake > wait.from.awake ? whole : wait.from;
   }
 
@@ -141,7 +141,7 @@ struct AvailabilityCheck::State {
   // Must be called before a calm ends, whatever ends it: a fault, a successful write, or the end of the load.
   void judge_calm() {
     if (!expected || !health.majority()) return;
-    const Moment& began = calm_began();
+    const TimeAndEvent& began = calm_began();
     if (now.awake - began.awake > within && attempts_since(began) >= least_attempts) {
       blame(began.time, words_of_one_calm(began));
     } else if (wait.overdue > within && attempts_since(wait.from) >= least_attempts) {
@@ -154,7 +154,7 @@ struct AvailabilityCheck::State {
     worst = {.from = from, .to = now.time, .sentence = std::move(sentence), .meanwhile = health.problems()};
   }
 
-  std::string words_of_one_calm(const Moment& began) const {
+  std::string words_of_one_calm(const TimeAndEvent& began) const {
     return fmt::format(
         "from {:.3f} s to {:.3f} s {} ran and heard each other, a majority, and no write succeeded for {:.1f} s "
         "({} failed or timed out; the bound is {:.1f} s)",

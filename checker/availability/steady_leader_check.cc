@@ -44,7 +44,7 @@ nanoseconds began(const Event& event) {
 }
 
 // "partition one-way (n3)": names the struck nodes, or the one node that all struck links have in common.
-std::string words_of(const Affected& fault) {
+std::string fault_words(const Affected& fault) {
   std::vector<std::string> whom = fault.nodes;
   if (whom.empty() && !fault.links.empty()) {
     for (const std::string& end : {fault.links.front().first, fault.links.front().second}) {
@@ -53,7 +53,7 @@ std::string words_of(const Affected& fault) {
       if (everywhere && whom.empty()) whom = {end};
     }
   }
-  return words_of(HealthProblem{.what = fault.words, .whom = whom});
+  return fault_words(HealthProblem{.what = fault.words, .whom = whom});
 }
 
 std::string times(std::size_t count) {
@@ -109,7 +109,7 @@ struct SteadyLeaderCheck::State {
     if (fault.nobody()) {
       if (const auto active = faults.find(fault.fault); active != faults.end()) active->second.ended = event.time;
     } else {
-      faults.insert_or_assign(fault.fault, Fault{.words = words_of(fault)});
+      faults.insert_or_assign(fault.fault, Fault{.words = fault_words(fault)});
     }
     if (event.f == hand_over && fault.aimed) {
       last_hand_over = event.time;

@@ -11,13 +11,13 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
+constexpr std::uint64_t unanswered_forever = std::numeric_limits<std::uint64_t>::max();
 constexpr std::size_t most_shown = 8;               // adds that are listed as evidence
 constexpr std::size_t most_combined = 12;           // adds of which every subset is tried ...
 constexpr std::size_t most_looked_at = 20'000'000;  // ... if finding them takes no more steps than this
 
 std::uint64_t returned(const CounterAdd& add) {
-  return add.certain ? add.place.completion : never;
+  return add.certain ? add.place.completion : unanswered_forever;
 }
 
 // The smallest value that the read may see: all adds that had returned before its call, and all possible decrements.
@@ -78,25 +78,26 @@ CounterFault too_low(const CounterHistory& counter, const CounterRead& read) {
 }
 
 // A call or return of an add or a read.
-struct Moment {
+struct CounterMoment {
   enum class What : std::uint8_t { add_called, add_returned, read_called, read_returned };
   std::uint64_t event = 0;
   What what = What::add_called;
   std::size_t which = 0;
 };
 
-std::vector<Moment> moments(const CounterHistory& counter) {
-  std::vector<Moment> out;
+std::vector<CounterMoment> moments(const CounterHistory& counter) {
+  std::vector<CounterMoment> out;
   out.reserve(2 * (counter.adds.size() + counter.reads.size()));
   for (std::size_t i = 0; i < counter.adds.size(); ++i) {
-    out.push_back({counter.adds[i].place.call, Moment::What::add_called, i});
-    if (counter.adds[i].certain) out.push_back({counter.adds[i].place.completion, Moment::What::add_returned, i});
+    out.push_back({counter.adds[i].place.call, CounterMoment::What::add_called, i});
+    if (counter.adds[i].certain)
+      out.push_back({counter.adds[i].place.completion, CounterMoment::What::add_returned, i});
   }
   for (std::size_t i = 0; i < counter.reads.size(); ++i) {
-    out.push_back({counter.reads[i].place.call, Moment::What::read_called, i});
-    out.push_back({counter.reads[i].place.completion, Moment::What::read_returned, i});
+    out.push_back({counter.reads[i].place.call, CounterMoment::What::read_called, i});
+    out.push_back({counter.reads[i].place.completion, CounterMoment::What::read_returned, i});
   }
-  std::sort(out.begin(), out.end(), [](const Moment& a, const Moment& b) { return a.event < b.event; });
+  std::sort(out.begin(), out.end(), [](const CounterMoment& a, const CounterMoment& b) { return a.event < b.event; });
   return out;
 }
 
@@ -107,19 +108,19 @@ std::optional<CounterFault> fault_with_one_size(const CounterHistory& counter) {
   std::vector<std::int64_t> at_call(counter.reads.size(), 0);
   const std::int64_t size = counter.adds.empty() ? 1 : counter.adds.front().delta;
   std::int64_t count = 0;
-  for (const Moment& moment : moments(counter)) {
+  for (const CounterMoment& moment : moments(counter)) {
     switch (moment.what) {
-      case Moment::What::add_called:
+      case CounterMoment::What::add_called:
         waiting.emplace(returned(counter.adds[moment.which]), moment.which);
         break;
-      case Moment::What::add_returned:
+      case CounterMoment::What::add_returned:
         if (!counted[moment.which]) ++count;
         counted[moment.which] = true;
         break;
-      case Moment::What::read_called:
+      case CounterMoment::What::read_called:
         at_call[moment.which] = count;
         break;
-      case Moment::What::read_returned: {
+      case CounterMoment::What::read_returned: {
         const CounterRead& read = counter.reads[moment.which];
         const std::int64_t sum = read.value - counter.initial;
         if (sum % size != 0) return CounterFault{.kind = CounterFault::Kind::no_sum, .read = read};
@@ -174,23 +175,23 @@ std::optional<CounterFault> fault_with_many_sizes(const CounterHistory& counter)
     std::int64_t certain, up, down, highest;
   };
   std::vector<AtCall> at_call(counter.reads.size());
-  for (const Moment& moment : moments(counter)) {
+  for (const CounterMoment& moment : moments(counter)) {
     switch (moment.what) {
-      case Moment::What::add_called: {
+      case CounterMoment::What::add_called: {
         const std::int64_t delta = counter.adds[moment.which].delta;
         (delta > 0 ? up : down) += delta;
         break;
       }
-      case Moment::What::add_returned: {
+      case CounterMoment::What::add_returned: {
         const std::int64_t delta = counter.adds[moment.which].delta;
         (delta > 0 ? certain_up : certain_down) += delta;
         certain += delta;
         break;
       }
-      case Moment::What::read_called:
+      case CounterMoment::What::read_called:
         at_call[moment.which] = {certain, certain_up, certain_down, highest};
         break;
-      case Moment::What::read_returned: {
+      case CounterMoment::What::read_returned: {
         const CounterRead& read = counter.reads[moment.which];
         const AtCall& then = at_call[moment.which];
         if (read.value > then.certain + up - then.up) return above_called(counter, read);

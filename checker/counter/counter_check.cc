@@ -15,15 +15,13 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t most_details = 20;
-
 using Key = std::optional<std::string>;
 
-std::string prefix(const Key& key) {
+std::string about_counter(const Key& key) {
   return key ? fmt::format("counter {}: ", *key) : "";
 }
 
-struct Violation {
+struct CounterViolation {
   Key key;
   std::string sentence;
   OperationPlace culprit;
@@ -60,7 +58,7 @@ struct Counter {
   std::map<std::uint64_t, std::int64_t> unanswered;
 };
 
-struct Open {
+struct CounterCall {
   std::string f;
   Key key;
   std::int64_t delta = 0;
@@ -75,7 +73,7 @@ std::optional<std::int64_t> number_in(const Value& value, const std::string& fie
   return whole_number(inner == nullptr ? value : *inner);
 }
 
-std::string what(const Open& call) {
+std::string what(const CounterCall& call) {
   return call.f == "read" ? "a read" : "an increment";
 }
 
@@ -100,7 +98,7 @@ class CounterCheck final : public ObjectCheck {
     if (event.type == EventType::invoke) return called(event);
     const auto found = open_.find(event.process);
     if (found == open_.end() || found->second.f != event.f) return;
-    const Open call = std::move(found->second);
+    const CounterCall call = std::move(found->second);
     open_.erase(found);
     returned(call, event);
   }
@@ -109,7 +107,7 @@ class CounterCheck final : public ObjectCheck {
   std::string initially() const override { return initially_; }
 
   Finding finding(const History& history) const override {
-    const std::vector<Violation> all = all_violations();
+    const std::vector<CounterViolation> all = all_violations();
     Finding finding{.check = "counter", .verdict = Verdict::valid};
     if (all.empty() && increments_ == 0) {
       finding.verdict = Verdict::not_exercised;
@@ -144,8 +142,8 @@ class CounterCheck final : public ObjectCheck {
   }
 
  private:
-  void complain(Violation violation) {
-    violation.sentence = prefix(violation.key) + violation.sentence;
+  void complain(CounterViolation violation) {
+    violation.sentence = about_counter(violation.key) + violation.sentence;
     if (!first_) first_ = violation.sentence;
     violations_.push_back(std::move(violation));
   }
@@ -154,7 +152,7 @@ class CounterCheck final : public ObjectCheck {
     const auto [found, is_new] = counters_.try_emplace(event.key);
     Counter& counter = found->second;
     if (is_new) counter.begin_with(initial_.value_or(0));
-    Open& call = open_[event.process];
+    CounterCall& call = open_[event.process];
     call = {.f = event.f,
             .key = event.key,
             .delta = event.f == "read" ? 0 : number_in(event.value, "delta").value_or(1),
@@ -166,7 +164,7 @@ class CounterCheck final : public ObjectCheck {
     counter.unanswered.emplace(call.call, call.delta);
   }
 
-  void returned(const Open& call, const Event& completion) {
+  void returned(const CounterCall& call, const Event& completion) {
     Counter& counter = counters_[call.key];
     if (completion.type == EventType::fail && call.f != "read") {
       counter.possible -= call.delta;
@@ -201,7 +199,7 @@ class CounterCheck final : public ObjectCheck {
     if (*value > counter.highest.value) counter.highest = {place, *value};
   }
 
-  void check_at_least(const Open& call, OperationPlace place, std::int64_t value) {
+  void check_at_least(const CounterCall& call, OperationPlace place, std::int64_t value) {
     const std::int64_t before = value - call.delta;
     if (before < call.highest.value && call.highest.place.call != OperationPlace::nowhere) {
       complain({call.key,
@@ -220,7 +218,7 @@ class CounterCheck final : public ObjectCheck {
     }
   }
 
-  void check_at_most(const Open& call, OperationPlace place, std::int64_t value, const Counter& counter) {
+  void check_at_most(const CounterCall& call, OperationPlace place, std::int64_t value, const Counter& counter) {
     if (value <= counter.possible) return;
     complain({call.key,
               fmt::format("{} saw {} though increments of only {} in all had been asked for: one was applied twice",
@@ -230,7 +228,7 @@ class CounterCheck final : public ObjectCheck {
               "applied-twice"});
   }
 
-  void check_step(const Open& call, OperationPlace place, std::int64_t value, Counter& counter) {
+  void check_step(const CounterCall& call, OperationPlace place, std::int64_t value, Counter& counter) {
     const auto above = counter.steps.lower_bound(value);  // the first step that ends at `value` or above
     const auto overlaps = [&] {
       if (above != counter.steps.end() && above->first - above->second.delta < value) return above;
@@ -247,7 +245,7 @@ class CounterCheck final : public ObjectCheck {
     counter.steps.emplace(value, Step{place, call.delta});
   }
 
-  void check_again(const Open& call, OperationPlace place, const Event& completion) {
+  void check_again(const CounterCall& call, OperationPlace place, const Event& completion) {
     const Value* again = completion.value.find("again");
     if (again == nullptr) return;
     for (const char* field : {"value", "index"}) {
@@ -266,7 +264,7 @@ class CounterCheck final : public ObjectCheck {
   }
 
   // The rule "counted" of the header, for one counter: the first observation that is too high.
-  static std::optional<Violation> uncounted(const Key& key, const Counter& counter) {
+  static std::optional<CounterViolation> uncounted(const Key& key, const Counter& counter) {
     std::vector<Observation> all = counter.observations;
     std::sort(all.begin(), all.end(),
               [](const Observation& a, const Observation& b) { return a.place.completion < b.place.completion; });
@@ -281,18 +279,18 @@ class CounterCheck final : public ObjectCheck {
       const std::int64_t acknowledged =
           above == acknowledged_up_to.begin() ? counter.began_with : std::prev(above)->second;
       if (one.value <= acknowledged + unanswered) continue;
-      return Violation{key,
-                       fmt::format("{}{} was seen, which is more than the {} of the acknowledged increments "
-                                   "up to there and the {} of those that nobody knows of: one was applied twice",
-                                   prefix(key), one.value, acknowledged, unanswered),
-                       one.place,
-                       {},
-                       "applied-twice"};
+      return CounterViolation{key,
+                              fmt::format("{}{} was seen, which is more than the {} of the acknowledged increments "
+                                          "up to there and the {} of those that nobody knows of: one was applied twice",
+                                          about_counter(key), one.value, acknowledged, unanswered),
+                              one.place,
+                              {},
+                              "applied-twice"};
     }
     return std::nullopt;
   }
 
-  static Witness witness(const Violation& violation, const History& history) {
+  static Witness witness(const CounterViolation& violation, const History& history) {
     std::string why = violation.sentence;
     if (!history.empty()) {
       why += fmt::format(". It is {}", named_with_events(history, violation.culprit));
@@ -301,8 +299,8 @@ class CounterCheck final : public ObjectCheck {
     return witness_of(history, violation.key, violation.culprit, violation.others, why + ".");
   }
 
-  std::vector<Violation> all_violations() const {
-    std::vector<Violation> all = violations_;
+  std::vector<CounterViolation> all_violations() const {
+    std::vector<CounterViolation> all = violations_;
     if (!all.empty()) return all;
     for (const auto& [key, counter] : counters_) {
       if (auto violation = uncounted(key, counter)) all.push_back(std::move(*violation));
@@ -313,8 +311,8 @@ class CounterCheck final : public ObjectCheck {
   std::optional<std::int64_t> initial_;  // nullopt: the first answer tells
   std::string initially_ = "0";
   std::map<Key, Counter> counters_;
-  std::unordered_map<Process, Open> open_;
-  std::vector<Violation> violations_;
+  std::unordered_map<Process, CounterCall> open_;
+  std::vector<CounterViolation> violations_;
   std::optional<std::string> first_;
   std::uint64_t increments_ = 0;
   std::uint64_t reads_ = 0;

@@ -12,7 +12,7 @@
 namespace ordeal::checker {
 namespace {
 
-bool is_blank(char c) {
+bool is_separator(char c) {
   return is_space(c) || c == ',' || c == '\f';
 }
 bool is_symbol(char c) {
@@ -25,7 +25,7 @@ Value parse(Cursor& cursor, int depth);
 
 void skip(Cursor& cursor, int depth) {
   while (true) {
-    cursor.take_while(is_blank);
+    cursor.take_while(is_separator);
     if (cursor.peek() == ';') {
       cursor.take_while([](char c) { return c != '\n' && c != '\r'; });
     } else if ((cursor.peek() == '#' && (cursor.peek(1) == '_' || cursor.peek(1) == '^')) || cursor.peek() == '^') {
@@ -119,7 +119,7 @@ Value parse_map(Cursor& cursor, int depth, std::string_view space = "") {
 }
 
 // #<java.util.Foo <1>>, up to the matching '>'.
-std::string parse_object(Cursor& cursor) {
+std::string parse_java_object(Cursor& cursor) {
   const std::size_t begin = cursor.at();
   int open = 0;
   do {
@@ -134,7 +134,7 @@ Value parse_hashed(Cursor& cursor, int depth) {
   cursor.take();
   const char c = cursor.peek();
   if (cursor.take_if('{')) return parse_set(cursor, depth);
-  if (c == '<') return parse_object(cursor);
+  if (c == '<') return parse_java_object(cursor);
   if (c == '"') return parse_string(cursor, true);  // a regular expression
   if (c == '#') {                                   // ##Inf
     cursor.take();

@@ -25,7 +25,7 @@ namespace {
 }
 
 // One record as an operation, or as its call or return.
-struct Part {
+struct RecordPart {
   const Record* record = nullptr;
   std::string client = {}, f = {};
   std::optional<std::string> key = {};
@@ -58,7 +58,7 @@ class Reader {
     const bool whole = words.find(Meaning::begin) != nullptr && words.find(Meaning::end) != nullptr;
     if (words.find(Meaning::client) == nullptr || (!whole && words.find(Meaning::type) == nullptr)) return std::nullopt;
     if (whole && part_of(*first, whole).f.empty()) return std::nullopt;
-    std::vector<Part> parts;
+    std::vector<RecordPart> parts;
     for (const Record& record : records_.all) {
       if (!is_other(record)) parts.push_back(part_of(record, whole));
     }
@@ -66,13 +66,13 @@ class Reader {
   }
 
  private:
-  Part part_of(const Record& record, bool whole) const {
+  RecordPart part_of(const Record& record, bool whole) const {
     const RecordWords words(record.fields);
     const auto text = [&](Meaning meaning) {
       const Value* value = words.find(meaning);
       return value == nullptr || value->is_nil() ? std::string() : name_of(*value);
     };
-    Part part{.record = &record, .client = text(Meaning::client), .f = function_meant_by(text(Meaning::f))};
+    RecordPart part{.record = &record, .client = text(Meaning::client), .f = function_meant_by(text(Meaning::f))};
     if (part.client.empty()) refuse(file_name_, record, "no client", "each record to name its client");
     if (const std::string key = text(Meaning::key); !key.empty()) part.key = key;
     if (const Value* value = words.find(Meaning::argument)) part.argument = *value;
@@ -97,7 +97,7 @@ class Reader {
   }
 
   // Porcupine's operations: {"Input": {"Op": "put", "Key": "x", "Value": 3}, "Output": {"Value": 2}}.
-  static void open_input(Part& part) {
+  static void open_input(RecordPart& part) {
     const Value input = part.argument, output = part.result;
     const Map* map = input.get_if<Map>();
     if (map == nullptr) return;
@@ -138,7 +138,7 @@ class Reader {
     return *outcome == Value(false) ? EventType::info : type_of(outcome, record);
   }
 
-  History from_operations(std::vector<Part> parts) const {
+  History from_operations(std::vector<RecordPart> parts) const {
     struct Moment {
       long double time;
       bool returns;
@@ -155,7 +155,7 @@ class Reader {
     std::vector<Process> processes(parts.size());
     History events;
     for (const Moment& moment : moments) {
-      const Part& part = parts[moment.operation];
+      const RecordPart& part = parts[moment.operation];
       Process& process = processes[moment.operation];
       if (!moment.returns) process = clients.call(part.client);
       events.push_back(event(part, process, moment.returns ? part.type : EventType::invoke, events.size()));
@@ -164,15 +164,15 @@ class Reader {
     return events;
   }
 
-  History from_events(const std::vector<Part>& parts) const {
+  History from_events(const std::vector<RecordPart>& parts) const {
     struct Call {
-      const Part* part;
+      const RecordPart* part;
       Process process;
     };
     std::map<std::string, Call> open;
     ClientProcesses clients;
     History events;
-    for (const Part& part : parts) {
+    for (const RecordPart& part : parts) {
       const auto found = open.find(part.client);
       if (part.type == EventType::invoke) {
         if (part.f.empty()) refuse(file_name_, *part.record, "no operation", "op: what is called, as read or write");
@@ -191,8 +191,8 @@ class Reader {
         refuse(file_name_, *part.record, fmt::format("a return to client {}, which has called nothing", part.client),
                "the call of each operation before its return");
       }
-      const Part& call = *found->second.part;
-      Part answer = part;
+      const RecordPart& call = *found->second.part;
+      RecordPart answer = part;
       if (answer.f.empty()) answer.f = call.f;
       answer.key = call.key;
       answer.argument = call.argument;
@@ -203,7 +203,7 @@ class Reader {
     return events;
   }
 
-  static Event event(const Part& part, Process process, EventType type, std::size_t index) {
+  static Event event(const RecordPart& part, Process process, EventType type, std::size_t index) {
     Event out{.index = index, .process = process, .type = type, .f = part.f, .key = part.key, .error = part.error};
     const bool answers = type == EventType::ok && (only_asks(part.f) || part.argument.is_nil() || part.f == "txn");
     out.value = answers ? part.result : part.argument;

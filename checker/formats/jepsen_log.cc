@@ -79,7 +79,7 @@ Value nemesis_value(Cursor& cursor) {
 
 // 4  :info  :write  3  :timed-out: if an operation did not end as ok, the reason may come after its value, or instead
 // of it.
-Event parse_event(Cursor& cursor, std::uint64_t index) {
+Event parse_logged_event(Cursor& cursor, std::uint64_t index) {
   const std::size_t event_at = cursor.at();
   EventBuilder builder;
   set(builder, cursor, EventField::process, "the number of a process");
@@ -148,7 +148,7 @@ HistoryFile read_jepsen_log(std::string_view original, const std::string& file_n
     if (const std::optional<std::size_t> event = event_in(line)) {
       cursor.jump(begin + *event);
       try {
-        file.events.push_back(parse_event(cursor, file.events.size()));
+        file.events.push_back(parse_logged_event(cursor, file.events.size()));
       } catch (const FormatError& error) {
         if (begin + line.size() < text.size()) throw;
         file.warnings.push_back(cut_line_warning(error, cursor.line(), file.events.size()));

@@ -126,7 +126,7 @@ struct Front {
   std::size_t length, index_end;
 };
 
-ORDEAL_WIDE_INLINE Front front_of(const JsonFastPathParts& parts) {
+ORDEAL_WIDE_INLINE Front front_in(const JsonFastPathParts& parts) {
   const auto digits = static_cast<std::ptrdiff_t>(parts.index_digits);
   // Only the last eight digits of the index are read, and any of them may be 0.
   return {text_of(parts.front), _mm_move_epi64(digits_of(std::min(digits, most_digits))),
@@ -242,7 +242,7 @@ ORDEAL_WIDE_INLINE const char* take_line(const JsonFastPathParts& parts, const F
 
 // Needs a front: numbers are loaded with the eight bytes before their end, which lie in the front for short numbers.
 ORDEAL_WIDE std::size_t take_lines(const JsonFastPathParts& parts, const char*& at, std::span<CompactEvent> out) {
-  const Front front = front_of(parts);
+  const Front front = front_in(parts);
   const char* line = at;
   CompactEvent* event = out.data();
   CompactEvent* const end = event + out.size();

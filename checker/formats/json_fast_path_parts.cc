@@ -7,7 +7,7 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t index_at = 9;  // after {"index":
+constexpr std::size_t part_index_at = 9;  // after {"index":
 
 const char* past_digits(const char* at) {
   while (*at >= '0' && *at <= '9') ++at;
@@ -16,7 +16,7 @@ const char* past_digits(const char* at) {
 
 // If `text` stands at `at`, moves `at` past it.
 template <std::size_t size>
-bool take(const char*& at, const char (&text)[size]) {
+bool take_part(const char*& at, const char (&text)[size]) {
   if (std::strncmp(at, text, size - 1) != 0) return false;
   at += size - 1;
   return true;
@@ -25,7 +25,7 @@ bool take(const char*& at, const char (&text)[size]) {
 // The end of the value, if the line has one here. If it is not one for the fast path, returns a place without a comma,
 // so that no tail is learned. The scanner has checked that the value is complete.
 const char* past_value(const char* at) {
-  if (!take(at, ",\"value\":")) return at;
+  if (!take_part(at, ",\"value\":")) return at;
   if (*at != '[') return past_digits(at);
   const char* const comma = past_digits(at + 1);
   const char* const end = *comma == ',' ? past_digits(comma + 1) : at;
@@ -75,12 +75,12 @@ void JsonFastPathParts::Parts<bits>::put(std::uint64_t one, std::uint64_t other,
 
 void JsonFastPathParts::learn_front(const char* line, const char* process) {
   const std::size_t size = bytes_between(line, process);
-  const std::size_t digits = bytes_between(line + index_at, past_digits(line + index_at));
-  const std::size_t time_at = index_at + digits + 8;
+  const std::size_t digits = bytes_between(line + part_index_at, past_digits(line + part_index_at));
+  const std::size_t time_at = part_index_at + digits + 8;
   if (size > Part::longest) return;
   const std::size_t same = digits > 8 ? digits - 8 : 0;
-  front = Part(line, size, number_of(line + index_at, same) * 100'000'000);
-  front.allow_digits(index_at + same, digits - same, same == 0);
+  front = Part(line, size, number_of(line + part_index_at, same) * 100'000'000);
+  front.allow_digits(part_index_at + same, digits - same, same == 0);
   front.allow_digits(time_at, bytes_between(line + time_at, past_digits(line + time_at)), true);
   index_digits = digits;
 }
@@ -89,7 +89,7 @@ void JsonFastPathParts::learn_front(const char* line, const char* process) {
 const char* JsonFastPathParts::learn_middle(const char* at, const CompactEvent& event) {
   const char* const type_end = std::strchr(at + 9, '"');
   const char* end = std::strchr(type_end + 7, '"');
-  if (!take(end, "\",\"key\":\"") || bytes_between(at, end) > Part::longest) return nullptr;
+  if (!take_part(end, "\",\"key\":\"") || bytes_between(at, end) > Part::longest) return nullptr;
   const std::uint64_t type = static_cast<std::uint8_t>(event.type);
   middles.put(
       word_at(at + 9), word_at(at + 17),
@@ -105,7 +105,7 @@ void JsonFastPathParts::learn_tail(const char* at, const CompactEvent& event) {
 }
 
 void JsonFastPathParts::learn(const char* line, const CompactEvent& event) {
-  const char* at = past_digits(past_digits(line + index_at) + 8) + 11;
+  const char* at = past_digits(past_digits(line + part_index_at) + 8) + 11;
   learn_front(line, at);
   at = learn_middle(past_digits(at), event);
   if (at == nullptr) return;

@@ -27,7 +27,7 @@ bool take_string(const char*& at, std::string_view& text) {
 }
 
 // Seven letters at most, as word_at() reads them.
-constexpr std::uint64_t word_of(std::string_view letters) {
+constexpr std::uint64_t transaction_word(std::string_view letters) {
   std::uint64_t word = 0;
   for (std::size_t i = letters.size(); i-- > 0;) word = word << 8 | static_cast<unsigned char>(letters[i]);
   return word;
@@ -36,15 +36,15 @@ constexpr std::uint64_t word_of(std::string_view letters) {
 // Tells the names that every line has by one comparison. `name` lies within the line.
 EventField field_named(std::string_view name) {
   switch (name.size() < 8 ? front_of(word_at(name.data()), static_cast<unsigned>(name.size())) : 0) {
-    case word_of("index"):
+    case transaction_word("index"):
       return EventField::index;
-    case word_of("process"):
+    case transaction_word("process"):
       return EventField::process;
-    case word_of("type"):
+    case transaction_word("type"):
       return EventField::type;
-    case word_of("f"):
+    case transaction_word("f"):
       return EventField::f;
-    case word_of("value"):
+    case transaction_word("value"):
       return EventField::value;
     default:
       return event_field_named(name);

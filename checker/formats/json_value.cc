@@ -16,7 +16,7 @@ namespace {
 // The elements of all lists that are still being read, the innermost list's last. So each list is allocated only once.
 using Elements = boost::container::small_vector<Value, 16>;
 
-Value parse_json(Cursor& cursor, int depth, Elements& elements);
+Value parse_nested(Cursor& cursor, int depth, Elements& elements);
 
 Value parse_word(Cursor& cursor) {
   const std::size_t begin = cursor.at();
@@ -37,7 +37,7 @@ Value parse_array(Cursor& cursor, int depth, Elements& elements) {
   skip_json_blanks(cursor);
   if (cursor.take_if(']')) return List();
   while (true) {
-    elements.push_back(parse_json(cursor, depth + 1, elements));
+    elements.push_back(parse_nested(cursor, depth + 1, elements));
     skip_json_blanks(cursor);
     if (cursor.take_if(']')) break;
     if (!cursor.take_if(',')) cursor.fail("',' or ']' in the array");
@@ -68,7 +68,7 @@ void parse_object(Cursor& cursor, const Field& field) {
   }
 }
 
-Value parse_json(Cursor& cursor, int depth, Elements& elements) {
+Value parse_nested(Cursor& cursor, int depth, Elements& elements) {
   if (depth > deepest_nesting) cursor.fail(fmt::format("at most {} levels of nesting", deepest_nesting));
   skip_json_blanks(cursor);
   switch (cursor.peek()) {
@@ -81,7 +81,7 @@ Value parse_json(Cursor& cursor, int depth, Elements& elements) {
       FieldNames names;
       parse_object(cursor, [&](const std::string& name, std::size_t at) {
         if (!names.add(name)) cursor.fail_at(at, fmt::format("\"{}\" a second time", name), "each name once");
-        map.emplace_back(name, parse_json(cursor, depth + 1, elements));
+        map.emplace_back(name, parse_nested(cursor, depth + 1, elements));
       });
       return map;
     }
@@ -129,7 +129,7 @@ void skip_json_blanks(Cursor& cursor) {
 
 Value parse_json(Cursor& cursor) {
   Elements elements;
-  return parse_json(cursor, 0, elements);
+  return parse_nested(cursor, 0, elements);
 }
 
 void parse_json_fields(Cursor& cursor, const std::function<void(const std::string&, std::size_t)>& field) {

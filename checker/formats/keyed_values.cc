@@ -31,7 +31,7 @@ const List* tuple_in(const Event& event) {
   return holds_two || event.type != EventType::invoke ? tuple : nullptr;
 }
 
-Value value_behind_key(const List& tuple) {
+Value value_of_pair(const List& tuple) {
   return tuple.size() == 3 ? Value(List{tuple[1], tuple[2]}) : Value(tuple[1]);
 }
 
@@ -114,7 +114,7 @@ bool KeyedValues::take(Event& event) {
     if (is_call && (tuple == nullptr || event.key)) return false;
     if (!is_call && call == called_.end()) return true;  // a completion without a call, which the checker reports
     std::string key = is_call ? name_of(tuple->front()) : std::move(call->second);
-    if (tuple != nullptr && (is_call || name_of(tuple->front()) == key)) event.value = value_behind_key(*tuple);
+    if (tuple != nullptr && (is_call || name_of(tuple->front()) == key)) event.value = value_of_pair(*tuple);
     if (is_call) {
       called_[event.process] = key;
     } else {
@@ -134,7 +134,7 @@ ValueForm value_form(HistoryStream& history) {
   history.for_each([&](const Event& event) {
     if (event.process == nemesis_process || event.type != EventType::invoke) return --left > 0;
     const List* tuple = event.key ? nullptr : tuple_in(event);
-    const Value value = tuple == nullptr ? event.value : value_behind_key(*tuple);
+    const Value value = tuple == nullptr ? event.value : value_of_pair(*tuple);
     all.has_keys = all.has_keys && tuple != nullptr;
     all.has_versions = all.has_versions && has_version(value);
     if (event.f != "cas") {

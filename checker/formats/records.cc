@@ -16,7 +16,7 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::string_view blanks = " \t\r\n";
+constexpr std::string_view white_space = " \t\r\n";
 
 bool holds_maps(const Value& value) {
   const List* list = value.get_if<List>();
@@ -51,7 +51,7 @@ std::optional<std::vector<Record>> read_document(std::string_view text, const st
   std::size_t line = 1, counted = 0;
   try {
     while (true) {
-      cursor.take_while([](char c) { return c == ',' || blanks.find(c) != blanks.npos; });
+      cursor.take_while([](char c) { return c == ',' || white_space.find(c) != white_space.npos; });
       if (cursor.at_end()) return out;
       line += static_cast<std::size_t>(std::count(text.begin() + static_cast<std::ptrdiff_t>(counted),
                                                   text.begin() + static_cast<std::ptrdiff_t>(cursor.at()), '\n'));
@@ -76,12 +76,12 @@ std::vector<std::string_view> lines_of(std::string_view text) {
     if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
     lines.push_back(line);
   }
-  while (!lines.empty() && lines.back().find_first_not_of(blanks) == std::string_view::npos) lines.pop_back();
+  while (!lines.empty() && lines.back().find_first_not_of(white_space) == std::string_view::npos) lines.pop_back();
   return lines;
 }
 
-bool is_blank(std::string_view line) {
-  return line.find_first_not_of(blanks) == line.npos;
+bool is_blank_line(std::string_view line) {
+  return line.find_first_not_of(white_space) == line.npos;
 }
 
 // {'a': (1, None)} as {"a": [1, null]}.
@@ -124,7 +124,7 @@ Records read_lines(const std::vector<std::string_view>& lines, const std::string
     const std::size_t begin = lines[i].find('{');
     const bool is_pythons = begin != std::string_view::npos && lines[i].substr(begin).starts_with("{'");
     if (begin == std::string_view::npos) {
-      out.passed_over += is_blank(lines[i]) ? 0 : 1;
+      out.passed_over += is_blank_line(lines[i]) ? 0 : 1;
       continue;
     }
     if (is_pythons) out.format = "Python";
@@ -157,8 +157,8 @@ std::vector<std::string> cells_of(std::string_view line, char separator) {
     }
   }
   for (std::string& cell : cells) {
-    cell.erase(0, std::min(cell.find_first_not_of(blanks), cell.size()));
-    cell.erase(cell.find_last_not_of(blanks) + 1);
+    cell.erase(0, std::min(cell.find_first_not_of(white_space), cell.size()));
+    cell.erase(cell.find_last_not_of(white_space) + 1);
   }
   return cells;
 }
@@ -193,7 +193,7 @@ bool names_columns(std::vector<std::string> cells) {
 
 // `may_be_cut`: the last line has no end.
 Records read_table(const std::vector<std::string_view>& lines, const std::string& file_name, bool may_be_cut) {
-  const auto first = std::find_if_not(lines.begin(), lines.end(), is_blank);
+  const auto first = std::find_if_not(lines.begin(), lines.end(), is_blank_line);
   if (first == lines.end() || first->find('{') != first->npos) return {};
   char separator = '\0';
   std::ptrdiff_t most = 1;
@@ -217,7 +217,7 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
   drop_empty_end(names, 0);
   Records out{.all = {}, .format = "a table"};
   for (auto line = names_at + 1; line != lines.end(); ++line) {
-    if (is_blank(*line)) continue;
+    if (is_blank_line(*line)) continue;
     std::vector<std::string> cells = cells_of(*line, separator);
     drop_empty_end(cells, names.size());
     Record record{.fields = {}, .line = static_cast<std::size_t>(line - lines.begin()) + 1};
@@ -243,9 +243,9 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
 Records records_in(std::string_view text, const std::string& file_name) {
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   const std::string_view head = text.substr(0, judged_bytes);
-  const bool is_text = std::none_of(head.begin(), head.end(),
-                                    [](char c) { return c >= 0 && c < 0x20 && blanks.find(c) == blanks.npos; });
-  if (!is_text || text.substr(std::min(text.find_first_not_of(blanks), text.size())).starts_with('<')) return {};
+  const bool is_text = std::none_of(
+      head.begin(), head.end(), [](char c) { return c >= 0 && c < 0x20 && white_space.find(c) == white_space.npos; });
+  if (!is_text || text.substr(std::min(text.find_first_not_of(white_space), text.size())).starts_with('<')) return {};
   const bool is_pythons = text.find("{'") != text.npos;
   if (!is_pythons) {
     if (auto all = read_document(text, file_name, parse_json)) return {.all = std::move(*all), .format = "JSON"};

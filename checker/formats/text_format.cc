@@ -19,24 +19,24 @@ constexpr std::string_view histories =
     "...)";
 
 // Common files that are no text, recognised by their first bytes.
-struct Kind {
+struct FileKind {
   std::string_view begin, found, expected;
 };
 constexpr std::string_view as_utf8 = "UTF-8: iconv -f UTF-16 -t UTF-8 FILE > NEW-FILE";
 constexpr std::array kinds = {
-    Kind{"\xff\xfe", "a text in UTF-16", as_utf8},
-    Kind{"\xfe\xff", "a text in UTF-16", as_utf8},
-    Kind{"PK\x03\x04", "a zip archive or a spreadsheet", "the history that is in it: unpack it first"},
-    Kind{"\xfd"
-         "7zXZ",
-         "data compressed by xz", "a history, plain or in gzip or zstd: unxz FILE"},
-    Kind{"BZh", "data compressed by bzip2", "a history, plain or in gzip or zstd: bunzip2 FILE"},
-    Kind{"JEPSEN", "Jepsen's own binary form", "the history.edn that Jepsen writes beside it"},
+    FileKind{"\xff\xfe", "a text in UTF-16", as_utf8},
+    FileKind{"\xfe\xff", "a text in UTF-16", as_utf8},
+    FileKind{"PK\x03\x04", "a zip archive or a spreadsheet", "the history that is in it: unpack it first"},
+    FileKind{"\xfd"
+             "7zXZ",
+             "data compressed by xz", "a history, plain or in gzip or zstd: unxz FILE"},
+    FileKind{"BZh", "data compressed by bzip2", "a history, plain or in gzip or zstd: bunzip2 FILE"},
+    FileKind{"JEPSEN", "Jepsen's own binary form", "the history.edn that Jepsen writes beside it"},
 };
 
 void refuse_what_is_no_text(const Cursor& cursor) {
   const std::string_view head = cursor.text();
-  for (const Kind& kind : kinds) {
+  for (const FileKind& kind : kinds) {
     if (head.starts_with(kind.begin)) cursor.fail_at(0, std::string(kind.found), kind.expected);
   }
   const std::size_t zero = head.find('\0');

@@ -20,7 +20,7 @@ bool fills_in(const Value& called, const Value& answer) {
   return asked != nullptr && told != nullptr && std::ranges::equal(*asked, *told, fills_in);
 }
 
-[[noreturn]] void refuse(const std::string& file_name, const Event& event, const std::string& found) {
+[[noreturn]] void refuse_unnamed(const std::string& file_name, const Event& event, const std::string& found) {
   throw FormatError(fmt::format("{}: event {}: found {}; expected each event to have its process, a number", file_name,
                                 event.index, found));
 }
@@ -41,11 +41,13 @@ class OpenCalls {
              (event.value.is_nil() || fills_in(call->value, event.value));
     };
     const auto found = std::find_if(open_.begin(), open_.end(), fits);
-    if (found == open_.end()) refuse(file_name_, event, fmt::format("a completed {} that nobody called", event.f));
+    if (found == open_.end())
+      refuse_unnamed(file_name_, event, fmt::format("a completed {} that nobody called", event.f));
     const auto other = std::find_if(found + 1, open_.end(), fits);
     if (other != open_.end()) {
-      refuse(file_name_, event,
-             fmt::format("a completed {} that may answer event {} or {}", event.f, (*found)->index, (*other)->index));
+      refuse_unnamed(
+          file_name_, event,
+          fmt::format("a completed {} that may answer event {} or {}", event.f, (*found)->index, (*other)->index));
     }
     event.process = (*found)->process;
     if (event.type != EventType::info) free_.insert(event.process);
@@ -67,7 +69,7 @@ void name_processes(History& events, const std::string& file_name) {
   if (first == events.end()) return;
   const auto named = std::ranges::find_if(
       events, [&](const Event& event) { return !is_unnamed(event) && event.process != nemesis_process; });
-  if (named != events.end()) refuse(file_name, *first, "an event without process");
+  if (named != events.end()) refuse_unnamed(file_name, *first, "an event without process");
   OpenCalls calls(file_name);
   for (Event& event : events) {
     if (!is_unnamed(event)) continue;

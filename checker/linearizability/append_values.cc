@@ -6,8 +6,6 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::uint32_t nothing = AppendValues::nothing;
-
 class StringValues final : public AppendValues {
  public:
   StringValues(const Vocabulary& vocabulary, std::span<const Atom> appended, std::span<const Atom> puts,

@@ -26,14 +26,14 @@ namespace {
 
 constexpr std::uint32_t no_writer = PreparedOperation::forever;
 
-struct Stage {  // everything that concerns one value
+struct OfOneValue {  // everything that concerns one value
   std::uint32_t writer = no_writer;
   std::uint32_t next = no_writer;  // the value that a cas turns this one into
   bool follows = false;            // a cas made this value
   std::uint32_t first_return = PreparedOperation::forever, last_call = 0;
 };
 
-void note(Stage& stage, const PreparedOperation& operation) {
+void note(OfOneValue& stage, const PreparedOperation& operation) {
   stage.first_return = std::min(stage.first_return, operation.returned);
   stage.last_call = std::max(stage.last_call, operation.called);
 }
@@ -75,7 +75,7 @@ Order with_forbidding(const Problem& problem, const Order& order) {
 }  // namespace
 
 std::vector<std::uint32_t> order_by_blocks(const Problem& problem) {
-  std::vector<Stage> stages(problem.state_count);
+  std::vector<OfOneValue> stages(problem.state_count);
   const std::vector<bool> useless = useless_optional(problem.operations, problem.state_count, false);
   std::vector<std::pair<StateId, std::uint32_t>> reads;
   for (std::uint32_t i = 0; i < problem.operations.size(); ++i) {

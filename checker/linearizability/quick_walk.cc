@@ -9,31 +9,30 @@
 namespace ordeal::checker {
 namespace {
 
-using Mask = QuickOpen::Mask;
-using Answer = SearchResult::Answer;
+using Slots = QuickOpen::Mask;
 
-constexpr std::uint32_t must_look = 1;  // the next step must look at the present state
-constexpr std::uint32_t in_block = 2;   // a step was taken since the last return
+constexpr std::uint32_t look_next = 1;  // the next step must look at the present state
+constexpr std::uint32_t stepped = 2;    // a step was taken since the last return
 constexpr std::size_t shelf_size = 4 * quick_walk_most_width;
 
-constexpr Mask bit_of(std::uint32_t i) {
-  return Mask{1} << i;
+constexpr Slots bit_of(std::uint32_t i) {
+  return Slots{1} << i;
 }
 
 // The number of the lowest bit that is set.
-std::uint32_t first_of(Mask mask) {
+std::uint32_t first_of(Slots mask) {
   return static_cast<std::uint32_t>(std::countr_zero(mask));
 }
 
 struct Configuration {
-  Mask linearized;  // one bit for each open operation, at its slot
-  Mask hideable;
-  Mask used;  // one bit for each optional operation
+  Slots linearized;  // one bit for each open operation, at its slot
+  Slots hideable;
+  Slots used;  // one bit for each optional operation
   std::uint32_t state;
   std::uint32_t duties;
 };
 
-struct Shelf {
+struct QuickShelf {
   std::size_t size;
   Configuration items[shelf_size + 1];  // plus one, in which the next one is built
 };
@@ -60,12 +59,12 @@ class QuickWalk {
   void expand_by_required(const Configuration& c);
   void expand_by_optional(const Configuration& c);
   void arrive(const Configuration& c);
-  void step(const Configuration& c, std::uint32_t state, Mask linearized, Mask used, Mask hideable,
+  void step(const Configuration& c, std::uint32_t state, Slots linearized, Slots used, Slots hideable,
             bool needs_follower);
   void keep_the_best();
   int score(const Configuration& c) const;
   bool covers(const Configuration& x, const Configuration& y) const;
-  void add_made(Shelf& shelf);
+  void add_made(QuickShelf& shelf);
 
   void observe(Configuration& c) const {
     const QuickOpen::State& state = open_.state(c.state);
@@ -81,25 +80,25 @@ class QuickWalk {
   const std::uint64_t steps_;
   bool dropped_ = false;
 
-  Mask o_bit_ = 0;  // the bit of o, the operation that returns
+  Slots o_bit_ = 0;  // the bit of o, the operation that returns
   std::uint32_t o_ = 0;
-  Shelf* now_ = &shelves_[0];
-  Shelf* then_ = &shelves_[1];
+  QuickShelf* now_ = &shelves_[0];
+  QuickShelf* then_ = &shelves_[1];
   QuickOpen open_;
-  Shelf shelves_[2];  // uninitialized until they are used
+  QuickShelf shelves_[2];  // uninitialized until they are used
 };
 
 // Rule 8 of frontier.cc. Equal optional operations are always used from the first one on, so fewer are a subset.
 inline bool QuickWalk::covers(const Configuration& x, const Configuration& y) const {
   if (x.state != y.state) return false;
-  const Mask observers = open_.observers();
-  const Mask more_in_x = x.linearized & ~y.linearized, more_in_y = y.linearized & ~x.linearized;
+  const Slots observers = open_.observers();
+  const Slots more_in_x = x.linearized & ~y.linearized, more_in_y = y.linearized & ~x.linearized;
   return ((x.duties & ~y.duties) | (more_in_x & ~observers) | (more_in_y & (observers | open_.all(QuickOpen::swaps))) |
           ((more_in_y | y.hideable) & ~x.hideable) | (x.used & ~y.used)) == 0;
 }
 
 // Keeps the configuration that was built after the last one, unless another one covers it.
-inline void QuickWalk::add_made(Shelf& shelf) {
+inline void QuickWalk::add_made(QuickShelf& shelf) {
   ++result_.configurations;
   const Configuration& made = shelf.items[shelf.size];
   for (std::size_t i = 0; i < shelf.size; ++i) {
@@ -124,14 +123,14 @@ inline void QuickWalk::arrive(const Configuration& c) {
 
 // Takes a step from `c` to `state`, and applies rules 2 to 4, which follow every step. `linearized` and `used` include
 // the operation that takes the step; `hideable` are those that it makes hideable.
-inline void QuickWalk::step(const Configuration& c, std::uint32_t state, Mask linearized, Mask used, Mask hideable,
+inline void QuickWalk::step(const Configuration& c, std::uint32_t state, Slots linearized, Slots used, Slots hideable,
                             bool needs_follower) {
   const QuickOpen::State& next = open_.state(state);
-  const Mask observers = open_.observers(next) & ~linearized;
-  std::uint32_t duties = in_block;
+  const Slots observers = open_.observers(next) & ~linearized;
+  std::uint32_t duties = stepped;
   if (needs_follower && observers == 0) {
     if (((next.of[QuickOpen::swaps] & ~linearized) | (next.optional_swaps & ~used)) == 0) return;
-    duties |= must_look;
+    duties |= look_next;
   }
   linearized |= observers;
   hideable = (c.hideable | hideable | next.of[QuickOpen::writes]) & ~linearized;
@@ -147,9 +146,9 @@ inline void QuickWalk::step(const Configuration& c, std::uint32_t state, Mask li
 // Tries the steps of required operations: each cas that suits the state, and, unless the next step must look at the
 // state, each write. Of the writes only o needs nothing to follow it (rule 4).
 inline void QuickWalk::expand_by_required(const Configuration& c) {
-  const Mask writes = open_.all(QuickOpen::writes);
-  Mask left = open_.state(c.state).of[QuickOpen::swaps];
-  if ((c.duties & must_look) == 0) left |= writes;
+  const Slots writes = open_.all(QuickOpen::writes);
+  Slots left = open_.state(c.state).of[QuickOpen::swaps];
+  if ((c.duties & look_next) == 0) left |= writes;
   for (left &= ~c.linearized; left != 0; left &= left - 1) {
     const std::uint32_t slot = first_of(left);
     const bool is_write = (writes & bit_of(slot)) != 0;
@@ -159,15 +158,15 @@ inline void QuickWalk::expand_by_required(const Configuration& c) {
 
 // Tries the steps of indeterminate operations; of equal ones only the first (rule 7).
 inline void QuickWalk::expand_by_optional(const Configuration& c) {
-  for (Mask left = open_.state(c.state).optional_swaps & ~c.used; left != 0;) {
+  for (Slots left = open_.state(c.state).optional_swaps & ~c.used; left != 0;) {
     const std::uint32_t number = first_of(left);
     step(c, open_.made_by_optional(number), c.linearized, c.used | bit_of(number), 0, true);
     left &= ~open_.equal_to(number);
   }
-  if ((c.duties & must_look) != 0) return;
-  for (Mask states = open_.optionally_written(); states != 0; states &= states - 1) {
+  if ((c.duties & look_next) != 0) return;
+  for (Slots states = open_.optionally_written(); states != 0; states &= states - 1) {
     const std::uint32_t number = first_of(states);
-    const Mask left = open_.state(number).optional_writes & ~c.used;
+    const Slots left = open_.state(number).optional_writes & ~c.used;
     if (left == 0) continue;
     step(c, number, c.linearized, c.used | (left & -left), open_.all(QuickOpen::writes), true);
   }
@@ -182,7 +181,7 @@ inline void QuickWalk::expand(const Configuration& c) {
 
 // Low is good: few optional operations were used, and few choices were forced.
 int QuickWalk::score(const Configuration& c) const {
-  const Mask observers = open_.observers();
+  const Slots observers = open_.observers();
   return 3 * std::popcount(c.linearized & ~observers) - 2 * std::popcount(c.linearized & observers) -
          std::popcount(c.hideable) + 4 * std::popcount(c.used);
 }
@@ -255,7 +254,7 @@ inline bool QuickWalk::pass_returns_before(std::uint32_t position) {
     const std::uint32_t slot = open_.next_slot();
     if (!pass(slot)) return false;
     if (now_->size == 0) {
-      if (!dropped_) result_.answer = Answer::not_linearizable;
+      if (!dropped_) result_.answer = SearchResult::Answer::not_linearizable;
       return false;
     }
     open_.forget(slot);
@@ -271,7 +270,7 @@ QuickWalkResult QuickWalk::run() {
     result_.fits = open_.call(key_, operation);
     if (!result_.fits) return result_;
   }
-  if (pass_returns_before(KeyOperation::forever)) result_.answer = Answer::linearizable;
+  if (pass_returns_before(KeyOperation::forever)) result_.answer = SearchResult::Answer::linearizable;
   return result_;
 }
 
@@ -286,7 +285,8 @@ QuickWalkResult walk_quickly(const KeyOperations& key, Atom initial, Budget& bud
 
 QuickWalkResult walk_quickly(const KeyOperations& key, Atom initial, Budget& budget) {
   const QuickWalkResult first = walk_quickly(key, initial, budget, first_walk);
-  if (first.answer != Answer::unknown || !first.fits || first.exceeded != Budget::Exceeded::nothing) return first;
+  if (first.answer != SearchResult::Answer::unknown || !first.fits || first.exceeded != Budget::Exceeded::nothing)
+    return first;
   QuickWalkResult second = walk_quickly(key, initial, budget, second_walk);
   second.configurations += first.configurations;
   return second;

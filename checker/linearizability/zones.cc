@@ -47,11 +47,9 @@
 namespace ordeal::checker::zones {
 namespace {
 
-using Answer = ZonesResult::Answer;
-
 constexpr std::string_view ambiguous = "a read may have seen several writes";
 
-struct Contradiction {};
+struct Contradicted {};
 
 class Zones {
  public:
@@ -67,9 +65,9 @@ class Zones {
       sum_up_blocks();
       compare_blocks();
       if (forbids_) return place_failed_cas();
-      result.answer = Answer::linearizable;
-    } catch (const Contradiction&) {
-      result.answer = Answer::not_linearizable;
+      result.answer = ZonesResult::Answer::linearizable;
+    } catch (const Contradicted&) {
+      result.answer = ZonesResult::Answer::not_linearizable;
       result.contradiction = std::move(contradiction_);
     } catch (const NotApplicable& why) {
       result.reason = why.reason;
@@ -98,7 +96,7 @@ class Zones {
     std::sort(operations.begin(), operations.end());
     operations.erase(std::unique(operations.begin(), operations.end()), operations.end());
     contradiction_ = std::move(operations);
-    throw Contradiction{};
+    throw Contradicted{};
   }
 
   ZonesResult place_failed_cas() {
@@ -381,18 +379,17 @@ ZonesResult judge_by_zones(const Problem& problem, Budget& budget, std::uint32_t
 }
 
 FirstFailing first_failing_by_zones(const Problem& problem, Budget& budget, std::uint32_t below) {
-  using Answer = ZonesResult::Answer;
   const std::vector<std::uint32_t> returns = sorted_returns(problem.operations, below);
   // Counts returns: the prefix that ends with the good-th is linearizable, the one with the bad-th is not.
   std::size_t good = 0, bad = returns.size() + 1;
   while (bad - good > 1) {
     const std::size_t middle = bad > returns.size() ? returns.size() : good + (bad - good) / 2;
-    const Answer answer = judge_by_zones(problem, budget, returns[middle - 1] + 1).answer;
-    if (answer == Answer::not_applicable) return {};
-    (answer == Answer::linearizable ? good : bad) = middle;
+    const ZonesResult::Answer answer = judge_by_zones(problem, budget, returns[middle - 1] + 1).answer;
+    if (answer == ZonesResult::Answer::not_applicable) return {};
+    (answer == ZonesResult::Answer::linearizable ? good : bad) = middle;
   }
-  if (bad > returns.size()) return {.answer = Answer::linearizable};
-  return {.answer = Answer::not_linearizable, .position = returns[bad - 1]};
+  if (bad > returns.size()) return {.answer = ZonesResult::Answer::linearizable};
+  return {.answer = ZonesResult::Answer::not_linearizable, .position = returns[bad - 1]};
 }
 
 }  // namespace ordeal::checker

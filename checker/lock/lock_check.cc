@@ -17,8 +17,6 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t most_details = 20;
-
 using Key = std::optional<std::string>;
 
 enum class Action : std::uint8_t { acquire, release, read };
@@ -39,7 +37,7 @@ std::optional<std::int64_t> token_in(const Value& value) {
   return token == nullptr ? std::nullopt : std::optional(*token);
 }
 
-std::string name_of(const Key& key) {
+std::string lock_name(const Key& key) {
   return key && !key->empty() ? "lock " + *key : "the lock";
 }
 
@@ -61,7 +59,7 @@ struct Lock {
   bool is_broken = false;   // judged only up to its first violation, after which nobody knows who holds it
 };
 
-struct Open {
+struct LockCall {
   Action action = Action::read;
   Key key;
   std::uint64_t call = 0;
@@ -79,14 +77,14 @@ struct Violation {
 };
 
 std::string said_of(const Violation& violation) {
-  return name_of(violation.key) + " " + violation.sentence;
+  return lock_name(violation.key) + " " + violation.sentence;
 }
 
 }  // namespace
 
 struct LockCheck::State {
   std::map<Key, Lock> locks;
-  std::unordered_map<Process, Open> open;
+  std::unordered_map<Process, LockCall> open;
   std::vector<Violation> violations;  // at most one for each lock
   std::optional<std::string> first;
   std::uint64_t acquires = 0, overlaps = 0;
@@ -108,7 +106,7 @@ struct LockCheck::State {
     if (action == Action::release && holds) lock.is_held = false;
   }
 
-  void returned(const Open& call, const Event& completion) {
+  void returned(const LockCall& call, const Event& completion) {
     Lock& lock = locks[call.key];
     const OperationPlace place{.call = call.call, .completion = completion.index};
     if (call.action == Action::release && completion.type == EventType::fail)
@@ -139,7 +137,7 @@ struct LockCheck::State {
                                                    in_words(read.value)));
   }
 
-  void acquired(Lock& lock, const Open& call, const Grant& grant) {
+  void acquired(Lock& lock, const LockCall& call, const Grant& grant) {
     if (lock.is_broken) return;
     if (lock.is_leased) return acquired_for_a_lease(lock, call, grant);
     if (lock.is_held) {
@@ -152,7 +150,7 @@ struct LockCheck::State {
     lock.failed_release.reset();
   }
 
-  void acquired_for_a_lease(Lock& lock, const Open& call, const Grant& grant) {
+  void acquired_for_a_lease(Lock& lock, const LockCall& call, const Grant& grant) {
     const auto [same, is_new] = lock.leased.emplace(grant.token, grant);
     if (is_new) ++tokens;
     if (call.last && grant.token <= call.last->token) {
@@ -199,7 +197,7 @@ struct LockCheck::State {
 
   // A release failed, so the process held the lock all the time, and nobody else may have got it. After a lease it may
   // instead learn that it was replaced ("mismatch").
-  void not_released(Lock& lock, const Open& call, OperationPlace place, const Event& release) {
+  void not_released(Lock& lock, const LockCall& call, OperationPlace place, const Event& release) {
     if (!call.held || lock.is_broken) return;
     if (lock.last->acquire == call.last->acquire) {
       lock.is_held = !lock.is_leased || release.error != "mismatch";
@@ -209,7 +207,7 @@ struct LockCheck::State {
     }
   }
 
-  void released(Lock& lock, const Open& call, OperationPlace place, const Event& release) {
+  void released(Lock& lock, const LockCall& call, OperationPlace place, const Event& release) {
     if (call.held || lock.is_broken || lock.is_leased) return;
     if (!call.last && !lock.had_holder && !began_free) {
       lock.had_holder = true;
@@ -230,7 +228,7 @@ struct LockCheck::State {
     complain(lock, std::move(violation));
   }
 
-  void was_read(Lock& lock, const Open& call, OperationPlace place, const Event& read) {
+  void was_read(Lock& lock, const LockCall& call, OperationPlace place, const Event& read) {
     if (lock.is_broken || !call.last) return;
     const std::optional<std::int64_t> token = token_in(read.value);
     if (token && *token >= call.last->token) return;
@@ -300,7 +298,7 @@ void LockCheck::observe(const Event& event) {
   if (event.type == EventType::invoke) return state_->called(event, *action);
   const auto found = state_->open.find(event.process);
   if (found == state_->open.end() || found->second.action != *action) return;
-  const Open call = std::move(found->second);
+  const LockCall call = std::move(found->second);
   state_->open.erase(found);
   state_->returned(call, event);
 }

@@ -12,7 +12,7 @@ namespace ordeal::checker {
 namespace {
 
 constexpr std::size_t enough_events = 100'000;
-constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
+constexpr std::uint64_t no_event = std::numeric_limits<std::uint64_t>::max();
 
 // Calls called(call) for each call, and returned(call, completion) for each operation that returned ok.
 template <typename Called, typename Returned>
@@ -75,9 +75,9 @@ struct Object {
   // After more writes than this, nothing more can be learnt from an object.
   static constexpr std::size_t most_carried = 256;
 
-  std::vector<Atom> carried;           // the arguments of all operations that were called on it
-  std::uint64_t seen_changed = never;  // the event that showed that it had changed since the start
-  bool is_settled = false;             // it has voted, or never will
+  std::vector<Atom> carried;              // the arguments of all operations that were called on it
+  std::uint64_t seen_changed = no_event;  // the event that showed that it had changed since the start
+  bool is_settled = false;                // it has voted, or never will
 
   void carry(Atom value) {
     if (is_settled) return;

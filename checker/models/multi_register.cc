@@ -7,23 +7,21 @@
 namespace ordeal::checker {
 namespace {
 
-using Access = RegisterAccess;
-
 // Parses ["read", "x", 1]; nullopt if the value has another shape.
-std::optional<Access> access_of(const Value& value) {
+std::optional<RegisterAccess> access_of(const Value& value) {
   const List* triple = value.get_if<List>();
   if (triple == nullptr || triple->size() != 3) return std::nullopt;
   const std::string* f = (*triple)[0].get_if<std::string>();
   if (f == nullptr) return std::nullopt;
   const bool reads = *f == "read" || *f == "r", writes = *f == "write" || *f == "w";
   if (!reads && !writes) return std::nullopt;
-  return Access{.writes = writes, .name = unquoted((*triple)[1]), .value = (*triple)[2]};
+  return RegisterAccess{.writes = writes, .name = unquoted((*triple)[1]), .value = (*triple)[2]};
 }
 
-std::vector<Access> checked(Atom atom, std::uint64_t event, const CompactOperation& operation,
-                            const Vocabulary& vocabulary) {
+std::vector<RegisterAccess> checked(Atom atom, std::uint64_t event, const CompactOperation& operation,
+                                    const Vocabulary& vocabulary) {
   const Value value = vocabulary.value(atom);
-  std::optional<std::vector<Access>> accesses = register_accesses(operation.f, value);
+  std::optional<std::vector<RegisterAccess>> accesses = register_accesses(operation.f, value);
   if (accesses) return std::move(*accesses);
   throw MalformedHistory(event, fmt::format("the value of {} is {}; with multi-register it must be {}",
                                             vocabulary.verb_name(operation.f), to_string(value),
@@ -33,10 +31,11 @@ std::vector<Access> checked(Atom atom, std::uint64_t event, const CompactOperati
 }
 
 // Whether this can be the answer to this call: the same registers in the same order, and the same written values.
-bool answers(const std::vector<Access>& call, const std::vector<Access>& answer) {
-  return std::equal(call.begin(), call.end(), answer.begin(), answer.end(), [](const Access& a, const Access& b) {
-    return a.writes == b.writes && a.name == b.name && (!a.writes || a.value == b.value);
-  });
+bool answers(const std::vector<RegisterAccess>& call, const std::vector<RegisterAccess>& answer) {
+  return std::equal(call.begin(), call.end(), answer.begin(), answer.end(),
+                    [](const RegisterAccess& a, const RegisterAccess& b) {
+                      return a.writes == b.writes && a.name == b.name && (!a.writes || a.value == b.value);
+                    });
 }
 
 const Value& held(const List& state, const std::string& name) {
@@ -47,10 +46,10 @@ const Value& held(const List& state, const std::string& name) {
 }  // namespace
 
 std::optional<std::vector<RegisterAccess>> register_accesses(Verb f, const Value& value) {
-  std::vector<Access> out;
+  std::vector<RegisterAccess> out;
   if (const List* list = value.get_if<List>()) {
     for (const Value& item : *list) {
-      std::optional<Access> access = access_of(item);
+      std::optional<RegisterAccess> access = access_of(item);
       if (!access) return std::nullopt;
       out.push_back(std::move(*access));
     }
@@ -61,7 +60,7 @@ std::optional<std::vector<RegisterAccess>> register_accesses(Verb f, const Value
   for (const Field& field : *map) {
     out.push_back({.writes = f == verb::write, .name = field.first, .value = field.second});
   }
-  std::sort(out.begin(), out.end(), [](const Access& a, const Access& b) { return a.name < b.name; });
+  std::sort(out.begin(), out.end(), [](const RegisterAccess& a, const RegisterAccess& b) { return a.name < b.name; });
   return out;
 }
 
@@ -76,8 +75,8 @@ Effect multi_register_effect(const CompactOperation& operation, const Vocabulary
   if (operation.f != verb::txn && operation.f != verb::read && operation.f != verb::write) {
     refuse_unknown(operation, "multi-register", "txn, read and write", vocabulary);
   }
-  const std::vector<Access> call = checked(operation.argument, operation.event, operation, vocabulary);
-  const auto writes = [](const Access& access) { return access.writes; };
+  const std::vector<RegisterAccess> call = checked(operation.argument, operation.event, operation, vocabulary);
+  const auto writes = [](const RegisterAccess& access) { return access.writes; };
   const bool reads_only = std::none_of(call.begin(), call.end(), writes);
   Effect effect{.steps = true, .reads_only = reads_only, .f = operation.f, .argument = operation.argument};
   if (operation.outcome != EventType::ok || std::all_of(call.begin(), call.end(), writes)) return effect;
@@ -96,9 +95,9 @@ Effect multi_register_effect(const CompactOperation& operation, const Vocabulary
 std::optional<Value> multi_register_step(const Value& state, const FullEffect& effect) {
   List next = *state.get_if<List>();
   Map registers = *next[1].get_if<Map>();
-  const std::vector<Access> accesses =
+  const std::vector<RegisterAccess> accesses =
       register_accesses(effect.f, effect.result ? *effect.result : effect.argument).value();
-  for (const Access& access : accesses) {
+  for (const RegisterAccess& access : accesses) {
     if (!access.writes) {
       const bool known = effect.result && !(effect.nil_says_nothing && access.value.is_nil());
       if (known && held(next, access.name) != access.value) return std::nullopt;

@@ -15,7 +15,6 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t most_details = 20;
 constexpr std::size_t small_queue = 1000;  // values; judging a queue of this size costs next to nothing
 
 enum class Does : std::uint8_t { enqueue, dequeue, drain };
@@ -35,7 +34,7 @@ struct Queue {
   std::size_t judge_at = 16;       // number of items at which the whole queue is judged next
 };
 
-struct Open {
+struct QueueCall {
   Does does = Does::enqueue;
   QueueKey key;
   std::size_t item = 0;  // index of the item, for an enqueue
@@ -55,7 +54,7 @@ struct QueueCheck::State {
 
   const QueuePromise promise;
   std::map<QueueKey, Queue> queues;
-  std::unordered_map<Process, Open> open;
+  std::unordered_map<Process, QueueCall> open;
   std::optional<std::string> first;
   std::size_t bytes = 0;
 
@@ -76,7 +75,7 @@ struct QueueCheck::State {
 
   void called(const Event& event, Does does) {
     Queue& queue = queues[event.key];
-    Open& call = open[event.process];
+    QueueCall& call = open[event.process];
     call = {.does = does, .key = event.key, .item = 0, .call = event.index};
     if (does != Does::enqueue) {
       queue.record.unanswered[event.index] = {.place = {.call = event.index}, .drains = does == Does::drain};
@@ -94,7 +93,7 @@ struct QueueCheck::State {
     item.failed = false;
   }
 
-  void enqueue_returned(const Open& call, const Event& completion) {
+  void enqueue_returned(const QueueCall& call, const Event& completion) {
     Queue& queue = queues[call.key];
     QueueItem& item = queue.record.items[call.item];
     if (item.enqueue.call != call.call) return;  // another enqueue of the same value
@@ -104,7 +103,7 @@ struct QueueCheck::State {
     if (item.failed) see(call.key, queue, fault_of_item(queue.record, call.item, promise));
   }
 
-  void dequeue_returned(const Open& call, const Event& completion) {
+  void dequeue_returned(const QueueCall& call, const Event& completion) {
     Queue& queue = queues[call.key];
     if (completion.type == EventType::info) {
       queue.record.unanswered[call.call].place.completion = completion.index;
@@ -250,7 +249,7 @@ void QueueCheck::observe(const Event& event) {
   if (event.type == EventType::invoke) return state_->called(event, *does);
   const auto found = state_->open.find(event.process);
   if (found == state_->open.end() || found->second.does != *does) return;
-  const Open call = std::move(found->second);
+  const QueueCall call = std::move(found->second);
   state_->open.erase(found);
   *does == Does::enqueue ? state_->enqueue_returned(call, event) : state_->dequeue_returned(call, event);
 }

@@ -6,17 +6,17 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::uint64_t never = OperationPlace::nowhere;
+constexpr std::uint64_t not_returned = OperationPlace::nowhere;
 
 // When an item was in the queue. It was there for certain between `in` and `until`.
 struct Stay {
   std::size_t item = 0;
-  std::uint64_t called = 0;     // the call of its enqueue ...
-  std::uint64_t in = never;     // ... and its return
-  std::uint64_t until = never;  // the call of the dequeue that took it, or that may have taken it ...
-  std::uint64_t out = never;    // ... and its return
-  bool missing = false;         // no answered dequeue returned it
-  std::size_t earlier = 0;      // for a missing one: how many unanswered dequeues were assigned to earlier items
+  std::uint64_t called = 0;            // the call of its enqueue ...
+  std::uint64_t in = not_returned;     // ... and its return
+  std::uint64_t until = not_returned;  // the call of the dequeue that took it, or that may have taken it ...
+  std::uint64_t out = not_returned;    // ... and its return
+  bool missing = false;                // no answered dequeue returned it
+  std::size_t earlier = 0;             // for a missing one: how many unanswered dequeues were assigned to earlier items
 };
 
 // Sorted by the return of the enqueues.
@@ -24,11 +24,11 @@ std::vector<Stay> stays_in(const QueueRecord& queue) {
   std::vector<Stay> stays;
   for (std::size_t i = 0; i < queue.items.size(); ++i) {
     const QueueItem& item = queue.items[i];
-    const bool was_there = item.enqueue.call != never && !item.failed && (item.acknowledged || item.came_out());
+    const bool was_there = item.enqueue.call != not_returned && !item.failed && (item.acknowledged || item.came_out());
     if (!was_there) continue;
     stays.push_back({.item = i,
                      .called = item.enqueue.call,
-                     .in = item.acknowledged ? item.enqueue.completion : never,
+                     .in = item.acknowledged ? item.enqueue.completion : not_returned,
                      .until = item.dequeue.call,
                      .out = item.dequeue.completion,
                      .missing = !item.came_out()});
@@ -56,7 +56,7 @@ QueueFault fault_with(const std::vector<const Stay*>& shown, const std::vector<S
   for (const Stay* stay : shown) {
     fault.items.push_back(stay->item);
     fault.missing = fault.missing || stay->missing;
-    fault.lost = fault.lost || (stay->missing && stay->until == never);
+    fault.lost = fault.lost || (stay->missing && stay->until == not_returned);
     earlier = std::max(earlier, stay->earlier);
   }
   auto taker = queue.unanswered.begin();
@@ -76,10 +76,10 @@ void keep_first(std::optional<QueueFault>& first, std::optional<QueueFault> othe
 
 // Goes through the items by the call of their enqueues, and compares each with those that were certainly enqueued
 // before it: the one of these that stayed longest must not have been there when the item came out.
-std::optional<QueueFault> order_fault(const QueueRecord& queue, const std::vector<Stay>& stays) {
+std::optional<QueueFault> fault_of_order(const QueueRecord& queue, const std::vector<Stay>& stays) {
   std::vector<const Stay*> by_call;
   for (const Stay& stay : stays) {
-    if (stay.out != never) by_call.push_back(&stay);
+    if (stay.out != not_returned) by_call.push_back(&stay);
   }
   std::sort(by_call.begin(), by_call.end(), [](const Stay* a, const Stay* b) { return a->called < b->called; });
   const Stay *longest = nullptr, *passed_over = nullptr, *instead = nullptr;
@@ -124,7 +124,7 @@ std::optional<QueueFault> empty_fault(const QueueRecord& queue, const std::vecto
   }
   const OperationPlace* first = nullptr;
   for (const OperationPlace& empty : queue.empties) {
-    const auto after = std::upper_bound(filled.begin(), filled.end(), std::pair(empty.call, never));
+    const auto after = std::upper_bound(filled.begin(), filled.end(), std::pair(empty.call, not_returned));
     const bool was_full = after != filled.begin() && std::prev(after)->second >= empty.completion;
     if (was_full && (first == nullptr || empty.completion < first->completion)) first = &empty;
   }
@@ -138,7 +138,7 @@ std::optional<QueueFault> loss_at_the_end(const QueueRecord& queue, const std::v
                                      [](OperationPlace a, OperationPlace b) { return a.call < b.call; });
   if (last == queue.empties.end()) return std::nullopt;
   const auto lost = std::find_if(stays.begin(), stays.end(), [&](const Stay& stay) {
-    return stay.missing && stay.in < last->call && stay.until == never;
+    return stay.missing && stay.in < last->call && stay.until == not_returned;
   });
   if (lost == stays.end()) return std::nullopt;
   return fault_with({&*lost}, stays, queue, {.kind = QueueFault::Kind::not_empty, .culprit = *last});
@@ -152,7 +152,7 @@ std::optional<QueueFault> fault_of_item(const QueueRecord& queue, std::size_t it
   if (one.failed || one.enqueue.call > one.dequeue.completion) {
     return QueueFault{.kind = QueueFault::Kind::phantom, .culprit = one.dequeue, .items = {item}};
   }
-  if (one.again.call != never && promise == QueuePromise::fifo) {
+  if (one.again.call != not_returned && promise == QueuePromise::fifo) {
     return QueueFault{.kind = QueueFault::Kind::duplicate, .culprit = one.again, .items = {item}};
   }
   return std::nullopt;
@@ -165,7 +165,7 @@ std::optional<QueueFault> fault_of(const QueueRecord& queue, QueuePromise promis
   if (promise == QueuePromise::total) {
     keep_first(first, loss_at_the_end(queue, stays));
   } else {
-    keep_first(first, order_fault(queue, stays));
+    keep_first(first, fault_of_order(queue, stays));
     keep_first(first, empty_fault(queue, stays));
   }
   return first;

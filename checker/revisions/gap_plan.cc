@@ -8,11 +8,10 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::uint32_t nobody = RevisionFacts::nobody;
 constexpr Revision unsaid = StoreObservation::unsaid;
 
 // Thrown if nothing can have made the gaps. `calls`: when the operations were called that prove it.
-struct Impossible {
+struct NoPlan {
   std::vector<std::uint32_t> calls = {};
 };
 // Stands for the initial state instead of a call.
@@ -25,8 +24,8 @@ struct Content {
   Revision at = 0;
   bool is_other = false;  // the key held anything but `value`
   bool certain = true;
-  std::uint32_t called = at_the_begin;  // the operation that tells so
-  std::uint32_t removal = nobody;       // an answered delete at that revision, which may have removed the key
+  std::uint32_t called = at_the_begin;            // the operation that tells so
+  std::uint32_t removal = RevisionFacts::nobody;  // an answered delete at that revision, which may have removed the key
 };
 
 struct Point {
@@ -53,13 +52,13 @@ class Planner {
  public:
   explicit Planner(const RevisionFacts& facts)
       : facts_(facts), open_(facts), free_(facts.makers.size()), sights_(facts.makers.size()) {
-    plan_.makers.assign(facts.makers.size(), nobody);
+    plan_.makers.assign(facts.makers.size(), RevisionFacts::nobody);
     unseen_until_.assign(facts.makers.size(), 0);
   }
 
   GapPlan run() {
     try {
-      if (!enough_changes()) throw Impossible();
+      if (!enough_changes()) throw NoPlan();
       place_sights();
       for (Revision revision = 1; revision <= facts_.last(); ++revision) {
         if (!facts_.is_gap(revision)) free_.take(revision);
@@ -68,7 +67,7 @@ class Planner {
       }
       go_along_keys();
       fill_gaps(facts_, blocked_, plan_.makers);
-    } catch (Impossible& impossible) {
+    } catch (NoPlan& impossible) {
       plan_.impossible = true;
       plan_.contradiction = std::move(impossible.calls);
     }
@@ -128,12 +127,12 @@ void Planner::see(const StoreObservation& seen) {
   if (seen.f != verb::get || seen.modified == unsaid || seen.modified == 0 || seen.value.is_absent()) return;
   if (!facts_.is_gap(seen.modified)) {
     const StoreChange& maker = facts_.certain[facts_.makers[seen.modified]];
-    if (maker.key != seen.key || maker.makes != seen.value) throw Impossible{{maker.called, seen.called}};
+    if (maker.key != seen.key || maker.makes != seen.value) throw NoPlan{{maker.called, seen.called}};
     return;
   }
   Sight& sight = sights_[seen.modified];
   if (sight.key != no_sight && (sight.key != seen.key || sight.value != seen.value)) {
-    throw Impossible{{sight.called, seen.called}};
+    throw NoPlan{{sight.called, seen.called}};
   }
   sight = {.key = seen.key, .value = seen.value, .called = seen.called};
 }
@@ -148,14 +147,14 @@ void Planner::place_sights() {
     const Sight& sight = sights_[change.claim];
     const bool fits =
         sight.key == no_sight || (sight.key == change.key && sight.value == change.makes && change.f != verb::remove);
-    if (fits && plan_.makers[change.claim] == nobody && facts_.in_time(change.called, change.claim)) {
+    if (fits && plan_.makers[change.claim] == RevisionFacts::nobody && facts_.in_time(change.called, change.claim)) {
       plan(change.claim, i);
     }
   }
   for (Revision revision = 1; revision <= facts_.last(); ++revision) {
-    if (sights_[revision].key == no_sight || plan_.makers[revision] != nobody) continue;
+    if (sights_[revision].key == no_sight || plan_.makers[revision] != RevisionFacts::nobody) continue;
     const std::uint32_t maker = open_.take(sights_[revision].key, sights_[revision].value, revision);
-    if (maker == nobody) throw Impossible{{sights_[revision].called}};
+    if (maker == RevisionFacts::nobody) throw NoPlan{{sights_[revision].called}};
     plan(revision, maker);
   }
 }
@@ -166,9 +165,9 @@ std::vector<Point> Planner::points() const {
   all.reserve(facts_.makers.size() + facts_.observations.size());
   for (Revision revision = 1; revision <= facts_.last(); ++revision) {
     const std::uint32_t certain = facts_.makers[revision], planned = plan_.makers[revision];
-    if (certain != nobody) {
+    if (certain != RevisionFacts::nobody) {
       all.push_back({facts_.certain[certain].key, revision, certain, Point::Kind::certain});
-    } else if (planned != nobody) {
+    } else if (planned != RevisionFacts::nobody) {
       all.push_back({facts_.open[planned].key, revision, planned, Point::Kind::open});
     }
   }
@@ -229,7 +228,7 @@ void Planner::pass(const Point& point, Content& need) {
     return;
   }
   if (need.at != unsaid && !now.certain && !suits(need, now)) {
-    plan_.makers[point.revision] = nobody;  // so another change made this revision
+    plan_.makers[point.revision] = RevisionFacts::nobody;  // so another change made this revision
     return;
   }
   if (need.at != unsaid) settle(point.key, need, now);
@@ -269,13 +268,14 @@ void Planner::contradict(const Content& need, const Content& before) const {
     const bool made = content->modified != unsaid && content->modified > 0 && !facts_.is_gap(content->modified);
     if (made) calls.push_back(facts_.certain[facts_.makers[content->modified]].called);
   }
-  throw Impossible{std::move(calls)};
+  throw NoPlan{std::move(calls)};
 }
 
 // Finds an open change that makes what is needed, and assigns it to the last possible gap. Then `need` becomes what
 // that change itself requires.
 bool Planner::place(KeyId key, Content& need, const Content& before) {
-  const bool removed = need.removal != nobody && facts_.in_time(facts_.observations[need.removal].called, need.at);
+  const bool removed =
+      need.removal != RevisionFacts::nobody && facts_.in_time(facts_.observations[need.removal].called, need.at);
   if (removed && free_.last_up_to(need.at) == need.at) {
     plan(need.at, static_cast<std::uint32_t>(facts_.open.size()) + need.removal);
     need.at = unsaid;
@@ -284,7 +284,7 @@ bool Planner::place(KeyId key, Content& need, const Content& before) {
   const Revision gap = free_.last_up_to(need.at);
   if (gap <= before.at || need.is_other) return false;
   const std::uint32_t maker = open_.take(key, need.value, gap);
-  if (maker == nobody) return false;
+  if (maker == RevisionFacts::nobody) return false;
   plan(gap, maker);
   block(key, gap, need.at);
   const StoreChange& change = facts_.open[maker];

@@ -9,20 +9,20 @@ namespace {
 
 constexpr std::int64_t unsaid = AnsweredRevisions::unsaid;
 
-struct Entry {
+struct StoredValue {
   Value value = {};
   std::int64_t modified = 0;  // 0: the key does not exist
   bool exactly = true;        // false: it was modified at that revision or later
 };
 
-Entry entry_of(const Value& keys, const std::string& key) {
+StoredValue entry_of(const Value& keys, const std::string& key) {
   const Value* found = keys.find(key);
   if (found == nullptr) return {};
   const List& parts = *found->get_if<List>();
   return {.value = parts[0], .modified = *parts[1].get_if<std::int64_t>(), .exactly = *parts[2].get_if<bool>()};
 }
 
-Map with(Map keys, const std::string& key, const Entry& entry) {
+Map with(Map keys, const std::string& key, const StoredValue& entry) {
   std::erase_if(keys, [&](const Field& field) { return field.first == key; });
   if (entry.modified == 0) return keys;
   const auto at = std::find_if(keys.begin(), keys.end(), [&](const Field& field) { return field.first > key; });
@@ -31,7 +31,7 @@ Map with(Map keys, const std::string& key, const Entry& entry) {
 }
 
 // Whether the entry may have been made by the revision that a read names. If so, it remembers that revision.
-bool fits(Entry& entry, std::int64_t said) {
+bool fits(StoredValue& entry, std::int64_t said) {
   if (said == unsaid) return true;
   const bool is_later = !entry.exactly && said > entry.modified;
   if (said != entry.modified && !is_later) return false;
@@ -59,7 +59,7 @@ StateId PartialStore::step(StateId state, std::uint32_t source) {
   const Map& keys = *parts[1].get_if<Map>();
   const std::string key = effect.key.value_or("");
   const AnsweredRevisions answer = effect.result ? answered_revisions(*effect.result) : AnsweredRevisions();
-  Entry entry = entry_of(parts[1], key);
+  StoredValue entry = entry_of(parts[1], key);
   if (effect.f == verb::cas && (entry.value == effect.argument) == effect.reads_only) return no_state;
   const bool changes = !effect.reads_only && (effect.f != verb::remove || entry.modified != 0);
   const std::int64_t earliest = before + (changes ? 1 : 0);
@@ -68,7 +68,8 @@ StateId PartialStore::step(StateId state, std::uint32_t source) {
   if (changes) {
     const bool removes = effect.f == verb::remove;
     const Value made = effect.f == verb::cas ? effect.second.value() : effect.argument;
-    entry = removes ? Entry() : Entry{.value = made, .modified = revision, .exactly = answer.revision != unsaid};
+    entry = removes ? StoredValue()
+                    : StoredValue{.value = made, .modified = revision, .exactly = answer.revision != unsaid};
   } else if (effect.f == verb::get) {
     if (answer.value != nullptr && *answer.value != entry.value) return no_state;
     if (!fits(entry, answer.mod_revision)) return no_state;

@@ -8,7 +8,6 @@ namespace ordeal::checker {
 namespace {
 
 using Answer = OrderResult::Answer;
-constexpr std::uint32_t nobody = RevisionFacts::nobody;
 
 struct Held {
   Atom value = {};
@@ -23,10 +22,11 @@ class Play {
   }
 
   Answer run() {
-    if (!observe(0, nobody)) return Answer::not_linearizable;
+    if (!observe(0, RevisionFacts::nobody)) return Answer::not_linearizable;
     for (Revision revision = 1; revision <= facts_.last(); ++revision) {
       if (!facts_.is_gap(revision)) {
-        if (make(facts_.certain[facts_.makers[revision]], revision) && observe(revision, nobody)) continue;
+        if (make(facts_.certain[facts_.makers[revision]], revision) && observe(revision, RevisionFacts::nobody))
+          continue;
       } else {
         choices_.push_back({.gap = revision, .changes = changes_.size()});
       }
@@ -47,7 +47,7 @@ class Play {
     Revision gap = 0;
     std::size_t changes = 0;  // the size of changes_ before it
     std::uint32_t tried = 0;
-    std::uint32_t maker = nobody;
+    std::uint32_t maker = RevisionFacts::nobody;
     bool uses_kind = false;  // the maker is a kind, and one of its members is in use
   };
   struct Change {
@@ -65,7 +65,7 @@ class Play {
   bool holds(const StoreObservation& seen) const;
   std::uint32_t planned(Revision gap) const {
     const std::uint32_t maker = plan_.makers[gap];
-    if (maker == nobody) return nobody;
+    if (maker == RevisionFacts::nobody) return RevisionFacts::nobody;
     const auto open = static_cast<std::uint32_t>(facts_.open.size());
     return maker < open ? kind_of_[maker] : maker - open + static_cast<std::uint32_t>(kinds_.size());
   }
@@ -118,7 +118,7 @@ std::optional<std::uint32_t> Play::next_maker(Choice& choice) const {
   const auto kinds = static_cast<std::uint32_t>(kinds_.size());
   const std::uint32_t begin = facts_.observations_from[choice.gap];
   const std::uint32_t seen = facts_.observations_from[choice.gap + 1] - begin;
-  if (choice.tried++ == 0 && first != nobody) return first;
+  if (choice.tried++ == 0 && first != RevisionFacts::nobody) return first;
   for (; choice.tried <= seen + kinds + 1; ++choice.tried) {
     const std::uint32_t other = choice.tried - 2;
     const std::uint32_t maker = other < seen ? kinds + begin + other : other - seen;
@@ -143,7 +143,7 @@ bool Play::take(std::uint32_t maker, Revision gap) {
   if (!facts_.in_time(change.called, gap) || (change.claim != StoreChange::any && change.claim != gap)) return false;
   ++kind.used;
   choices_.back().uses_kind = true;
-  return make(change, gap) && observe(gap, nobody);
+  return make(change, gap) && observe(gap, RevisionFacts::nobody);
 }
 
 void Play::take_back(Choice& choice) {

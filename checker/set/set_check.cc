@@ -16,7 +16,6 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t most_details = 20;
 constexpr std::size_t most_kept = 100'000;  // phantoms and duplicates
 
 struct Set {

@@ -16,7 +16,7 @@ namespace {
 constexpr std::chrono::seconds durable_after{2};
 constexpr std::size_t most_violations = 20;
 
-struct Answer {
+struct NodeStatus {
   std::string node;
   std::chrono::nanoseconds time{0};
   std::uint64_t event = 0;
@@ -28,27 +28,27 @@ struct Answer {
 };
 
 struct Node {
-  Answer last;                    // since the node was last started
-  Answer term_began;              // the first answer with the present term since then
-  std::optional<Answer> durable;  // the one with the largest term that must survive a restart
+  NodeStatus last;                    // since the node was last started
+  NodeStatus term_began;              // the first answer with the present term since then
+  std::optional<NodeStatus> durable;  // the one with the largest term that must survive a restart
 };
 
-std::optional<Answer> answer_of(const Event& event) {
+std::optional<NodeStatus> answer_of(const Event& event) {
   if (event.process != nemesis_process || event.f != status_observation) return std::nullopt;
-  return Answer{.node = event.value.text_at("node"),
-                .time = event.time,
-                .event = event.index,
-                .life = event.value.integer_at("life").value_or(0),
-                .role = event.value.text_at("role"),
-                .hash = event.value.text_at("hash"),
-                .server = event.value.integer_at("server"),
-                .term = event.value.integer_at("term"),
-                .commit = event.value.integer_at("commit"),
-                .applied = event.value.integer_at("applied")};
+  return NodeStatus{.node = event.value.text_at("node"),
+                    .time = event.time,
+                    .event = event.index,
+                    .life = event.value.integer_at("life").value_or(0),
+                    .role = event.value.text_at("role"),
+                    .hash = event.value.text_at("hash"),
+                    .server = event.value.integer_at("server"),
+                    .term = event.value.integer_at("term"),
+                    .commit = event.value.integer_at("commit"),
+                    .applied = event.value.integer_at("applied")};
 }
 
 // "n2 at 3.125 s: leader in term 7, commit index 210, state 91ab at 209 (event 88)"
-std::string evidence(const Answer& answer) {
+std::string evidence(const NodeStatus& answer) {
   std::string text = fmt::format("{} at {:.3f} s:", answer.node, std::chrono::duration<double>(answer.time).count());
   if (!answer.role.empty()) text += " " + answer.role;
   if (answer.term) text += fmt::format(" in term {}", *answer.term);
@@ -80,7 +80,7 @@ struct Violation {
   Kind kind = Kind::fell;
   std::string anomaly;
   std::string sentence;
-  Answer before, now;
+  NodeStatus before, now;
   std::chrono::nanoseconds since{0};
 };
 
@@ -88,11 +88,11 @@ struct Violation {
 
 struct StatusCheck::State {
   std::map<std::string, Node> nodes;
-  std::set<std::string> emptied;           // nodes that will have forgotten everything when they start again
-  std::map<std::int64_t, Answer> leaders;  // by term: the first who claimed to lead in it
+  std::set<std::string> emptied;               // nodes that will have forgotten everything when they start again
+  std::map<std::int64_t, NodeStatus> leaders;  // by term: the first who claimed to lead in it
   // By term, without those that were told of after later ones: until when nobody had told of it.
   std::map<std::int64_t, std::chrono::nanoseconds> untold;
-  std::unordered_map<std::int64_t, Answer> states;         // by applied index: the first answer with a hash for it
+  std::unordered_map<std::int64_t, NodeStatus> states;     // by applied index: the first answer with a hash for it
   std::map<std::string, std::chrono::nanoseconds> agreed;  // when a node last had the state of another one
   std::vector<Violation> violations;
   std::uint64_t violated = 0;
@@ -111,7 +111,7 @@ struct StatusCheck::State {
     return found == nodes.end() ? std::chrono::nanoseconds(0) : found->second.last.time;
   }
 
-  void observe(const Answer& answer) {
+  void observe(const NodeStatus& answer) {
     ++answers;
     if (answer.term && (untold.empty() || untold.rbegin()->first < *answer.term)) {
       untold[*answer.term] = heard_of(answer.node);
@@ -137,10 +137,10 @@ struct StatusCheck::State {
     if (answer.role == "leader" && nodes.size() > 1 && answer.term) must_survive(node, answer);
   }
 
-  void check_leader(const Answer& answer) {
+  void check_leader(const NodeStatus& answer) {
     if (answer.role != "leader" || !answer.term) return;
     const auto [found, is_new] = leaders.emplace(*answer.term, answer);
-    const Answer& leader = found->second;
+    const NodeStatus& leader = found->second;
     if (is_new || leader.node == answer.node) return;
     complain({.kind = Kind::two_leaders,
               .anomaly = "two leaders",
@@ -150,10 +150,10 @@ struct StatusCheck::State {
               .since = untold.lower_bound(*answer.term)->second});
   }
 
-  void check_state(const Answer& answer) {
+  void check_state(const NodeStatus& answer) {
     if (!answer.applied || answer.hash.empty()) return;
     const auto [state, is_new] = states.emplace(*answer.applied, answer);
-    const Answer& other = state->second;
+    const NodeStatus& other = state->second;
     if (is_new) return;
     const bool same = other.node == answer.node;
     if (other.hash == answer.hash) {
@@ -169,8 +169,8 @@ struct StatusCheck::State {
               .since = std::min({agreed[other.node], agreed[answer.node], other.time})});
   }
 
-  void check_in_same_life(Node& node, const Answer& answer) {
-    const Answer& last = node.last;
+  void check_in_same_life(Node& node, const NodeStatus& answer) {
+    const NodeStatus& last = node.last;
     check_growth("commit index", last.commit, answer.commit, last, answer);
     check_growth("applied index", last.applied, answer.applied, last, answer);
     check_growth("term", last.term, answer.term, last, answer);
@@ -184,7 +184,7 @@ struct StatusCheck::State {
   }
 
   void check_growth(const char* name, const std::optional<std::int64_t>& before, const std::optional<std::int64_t>& now,
-                    const Answer& last, const Answer& answer) {
+                    const NodeStatus& last, const NodeStatus& answer) {
     if (!before || !now || *now >= *before) return;
     complain({.kind = Kind::fell,
               .anomaly = fmt::format("{} fell", name),
@@ -194,7 +194,7 @@ struct StatusCheck::State {
               .since = last.time});
   }
 
-  void begin_life(Node& node, const Answer& answer) {
+  void begin_life(Node& node, const NodeStatus& answer) {
     if (node.durable && answer.term && *answer.term < *node.durable->term) {
       complain({.kind = Kind::term_forgotten,
                 .anomaly = "term forgotten",
@@ -208,7 +208,7 @@ struct StatusCheck::State {
     node.term_began = answer;
   }
 
-  static void must_survive(Node& node, const Answer& answer) {
+  static void must_survive(Node& node, const NodeStatus& answer) {
     if (!node.durable || *node.durable->term < *answer.term) node.durable = answer;
   }
 
@@ -255,7 +255,7 @@ std::string StatusCheck::anomaly() const {
 std::optional<StatusConflict> StatusCheck::conflict() const {
   if (state_->violations.empty()) return std::nullopt;
   const Violation& first = state_->violations.front();
-  const auto side = [](const Answer& answer) {
+  const auto side = [](const NodeStatus& answer) {
     return StatusConflict::Answer{.node = answer.node, .time = answer.time, .term = answer.term.value_or(0)};
   };
   return StatusConflict{.kind = first.kind, .before = side(first.before), .now = side(first.now), .since = first.since};

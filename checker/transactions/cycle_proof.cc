@@ -12,14 +12,14 @@ struct Transaction {
   bool failed = false;
 };
 
-struct Reported {  // one access with its value
+struct ValuedAccess {  // one access with its value
   bool reads = false, appends = false;
   const Value* object = nullptr;
   const Value* value = nullptr;
 };
 
-std::vector<Reported> accesses(const Transaction& transaction) {
-  std::vector<Reported> all;
+std::vector<ValuedAccess> accesses(const Transaction& transaction) {
+  std::vector<ValuedAccess> all;
   const Event& event = transaction.answer != nullptr ? *transaction.answer : *transaction.call;
   const List* list = event.value.get_if<List>();
   if (list == nullptr) return all;
@@ -70,8 +70,8 @@ class Proof {
     if (step.why == Dependency::process) return in_time && a.call->process == b.call->process;
     if (a.failed || b.failed) return false;
     if (step.why == Dependency::seen) return was_read_over(step.from, a, b);
-    for (const Reported& x : accesses(a)) {
-      for (const Reported& y : accesses(b)) {
+    for (const ValuedAccess& x : accesses(a)) {
+      for (const ValuedAccess& y : accesses(b)) {
         if (*x.object != *y.object) continue;
         if (step.why == Dependency::wr && !x.reads && y.reads && saw(*y.value, *x.value)) return true;
         if (step.why == Dependency::ww && !x.reads && !y.reads && came_before(x, *x.value, y, b)) return true;
@@ -93,8 +93,8 @@ class Proof {
             holds({reached[at], index, Dependency::wr}) || holds({reached[at], index, Dependency::process});
         if (!sees || std::ranges::find(reached, index) != reached.end()) continue;
         reached.push_back(index);
-        for (const Reported& x : accesses(a)) {
-          for (const Reported& y : accesses(b)) {
+        for (const ValuedAccess& x : accesses(a)) {
+          for (const ValuedAccess& y : accesses(b)) {
             if (!x.reads && !y.reads && *x.object == *y.object && read_by(reader, *y.object, *y.value)) return true;
           }
         }
@@ -106,9 +106,9 @@ class Proof {
   // An unanswered transaction took effect only if somebody saw what it wrote.
   bool took_effect(const Transaction& one) const {
     if (one.answer != nullptr) return true;
-    const std::vector<Reported> written = accesses(one);
-    return any_read([&](const Reported& read, const Transaction&) {
-      return std::any_of(written.begin(), written.end(), [&](const Reported& reported) {
+    const std::vector<ValuedAccess> written = accesses(one);
+    return any_read([&](const ValuedAccess& read, const Transaction&) {
+      return std::any_of(written.begin(), written.end(), [&](const ValuedAccess& reported) {
         return *reported.object == *read.object && saw(*read.value, *reported.value);
       });
     });
@@ -117,23 +117,23 @@ class Proof {
   template <typename Test>
   bool any_read(const Test& test) const {
     for (const auto& [index, transaction] : transactions_) {
-      for (const Reported& reported : accesses(transaction)) {
+      for (const ValuedAccess& reported : accesses(transaction)) {
         if (reported.reads && test(reported, transaction)) return true;
       }
     }
     return false;
   }
 
-  bool missed(const Reported& read, const Reported& written, const Transaction& writer) const {
+  bool missed(const ValuedAccess& read, const ValuedAccess& written, const Transaction& writer) const {
     if (!written.appends) return came_before(read, *read.value, written, writer);
     return position(*read.value, *written.value) < 0 && took_effect(writer);
   }
 
   // Whether the object of x held `value` before y was written to it.
-  bool came_before(const Reported& x, const Value& value, const Reported& y, const Transaction& writer) const {
+  bool came_before(const ValuedAccess& x, const Value& value, const ValuedAccess& y, const Transaction& writer) const {
     if (value == *y.value) return false;
     if (y.appends) {
-      return any_read([&](const Reported& read, const Transaction&) {
+      return any_read([&](const ValuedAccess& read, const Transaction&) {
         if (*read.object != *x.object) return false;
         const std::ptrdiff_t first = position(*read.value, value), second = position(*read.value, *y.value);
         return first >= 0 && (second > first || (second < 0 && took_effect(writer)));
@@ -145,16 +145,16 @@ class Proof {
 
   bool is_written(const Value& object, const Value& value) const {
     return std::any_of(transactions_.begin(), transactions_.end(), [&](const auto& one) {
-      const std::vector<Reported> all = accesses(one.second);
-      return std::any_of(all.begin(), all.end(), [&](const Reported& reported) {
+      const std::vector<ValuedAccess> all = accesses(one.second);
+      return std::any_of(all.begin(), all.end(), [&](const ValuedAccess& reported) {
         return !reported.reads && *reported.object == object && *reported.value == value;
       });
     });
   }
 
   static bool read_by(const Transaction& transaction, const Value& object, const Value& value) {
-    const std::vector<Reported> all = accesses(transaction);
-    return std::any_of(all.begin(), all.end(), [&](const Reported& reported) {
+    const std::vector<ValuedAccess> all = accesses(transaction);
+    return std::any_of(all.begin(), all.end(), [&](const ValuedAccess& reported) {
       return reported.reads && *reported.object == object && *reported.value == value;
     });
   }
@@ -162,7 +162,7 @@ class Proof {
   // What a transaction first found in an object, or last left in it; nullptr: it did not access the object.
   static const Value* touched(const Transaction& transaction, const Value& object, bool first) {
     const Value* value = nullptr;
-    for (const Reported& reported : accesses(transaction)) {
+    for (const ValuedAccess& reported : accesses(transaction)) {
       if (*reported.object == object && (value == nullptr || !first)) value = reported.value;
     }
     return value;

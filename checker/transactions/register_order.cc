@@ -8,7 +8,6 @@ namespace ordeal::checker {
 namespace {
 
 using Entry = TransactionLog::Entry;
-using Contradiction = RegisterOrder::Contradiction;
 using Pair = VersionPair;
 
 constexpr std::uint64_t never = TransactionTimes::never;
@@ -65,7 +64,8 @@ class ObjectOrder {
   ObjectOrder(const TransactionLog& log, const Versions& versions, const OrderSources& sources)
       : log_(log), versions_(versions), sources_(sources) {}
 
-  std::optional<Contradiction> find(ObjectId id, std::span<const Touch> touches, std::vector<Pair>& pairs) {
+  std::optional<RegisterOrder::Contradiction> find(ObjectId id, std::span<const Touch> touches,
+                                                   std::vector<Pair>& pairs) {
     const Versions::Object& object = versions_.objects()[id];
     first_ = object.first;
     initial_ = object.initial;
@@ -84,7 +84,7 @@ class ObjectOrder {
     if (!wrong && claims) wrong = cycle(pairs, object.count);
     if (!wrong) return std::nullopt;
     pairs.resize(certain);
-    return Contradiction{.object = id, .one = wrong->first, .other = wrong->second};
+    return RegisterOrder::Contradiction{.object = id, .one = wrong->first, .other = wrong->second};
   }
 
  private:

@@ -12,14 +12,14 @@ namespace ordeal::checker {
 namespace {
 
 using Entry = TransactionLog::Entry;
-using Steps = std::vector<CycleStep>;
+using CycleSteps = std::vector<CycleStep>;
 
 constexpr std::size_t least_steps = 100'000'000, steps_for_each = 500;
 
 // The steps from `id` on, where each transaction has at most one that leads away from it.
 template <typename Onward>
-Steps follow(const Onward& onward, TransactionId id, TransactionId end) {
-  Steps steps;
+CycleSteps follow(const Onward& onward, TransactionId id, TransactionId end) {
+  CycleSteps steps;
   do {
     steps.push_back(onward[id]);
     id = steps.back().to;
@@ -37,7 +37,7 @@ class CommitOrder {
   std::uint32_t place(TransactionId id) const { return place_[id]; }
 
   // Each transaction stands as late as its number and the edges allow. Returns a cycle if there is no such order.
-  std::optional<Steps> sort() {
+  std::optional<CycleSteps> sort() {
     constexpr std::uint32_t unseen = nobody, open = nobody - 1;
     order_.clear();
     place_.assign(before_.size(), unseen);
@@ -63,7 +63,7 @@ class CommitOrder {
   }
 
  private:
-  Steps shortest_cycle_through(TransactionId id) const {
+  CycleSteps shortest_cycle_through(TransactionId id) const {
     std::vector<CycleStep> onward(before_.size(), {.from = nobody, .to = nobody, .why = {}});
     std::vector<TransactionId> queue{id};
     for (std::size_t at = 0; onward[id].to == nobody; ++at) {
@@ -76,7 +76,7 @@ class CommitOrder {
     return follow(onward, id, id);
   }
 
-  std::vector<Steps> before_;
+  std::vector<CycleSteps> before_;
   std::vector<TransactionId> order_;
   std::vector<std::uint32_t> place_;
 };
@@ -103,10 +103,10 @@ class VisibilityJudge {
 
   Visibility judge() {
     for (std::size_t known = 0;; known = sights_.size()) {
-      if (std::optional<Steps> steps = commits_.sort()) return {.cycle = with_sights(std::move(*steps))};
+      if (std::optional<CycleSteps> steps = commits_.sort()) return {.cycle = with_sights(std::move(*steps))};
       list_writers();
       for (const TransactionId id : commits_.order()) {
-        if (std::optional<Steps> steps = look_at(id)) return {.cycle = with_sights(std::move(*steps))};
+        if (std::optional<CycleSteps> steps = look_at(id)) return {.cycle = with_sights(std::move(*steps))};
         if (++steps_ > least_steps + steps_for_each * log_.size()) return {.cycle = {}, .is_decided = false};
       }
       if (sights_.size() == known) return {};
@@ -153,7 +153,7 @@ class VisibilityJudge {
 
   // Adds the edges that this reader demands and the order does not keep. Returns a cycle if the writer that it missed
   // is known to have come later.
-  std::optional<Steps> look_at(TransactionId reader) {
+  std::optional<CycleSteps> look_at(TransactionId reader) {
     std::vector<Read> reads;
     std::uint32_t earliest = commits_.place(reader);  // of the writers that it may have missed
     for (const Entry& entry : log_.entries(reader)) {
@@ -169,7 +169,7 @@ class VisibilityJudge {
       for (const Read& read : reads) {
         const std::uint32_t place = commits_.place(seen);
         if (place < read.after || !std::ranges::binary_search(writers_[read.object], place)) continue;
-        Steps sight = follow(onward_, seen, reader);
+        CycleSteps sight = follow(onward_, seen, reader);
         steps_ += sight.size();
         if (read.source == nobody || log_.is_list(read.object)) {
           sight.push_back({.from = reader, .to = seen, .why = Dependency::rw});
@@ -210,7 +210,7 @@ class VisibilityJudge {
     return past;
   }
 
-  Cycle with_sights(Steps steps) const {
+  Cycle with_sights(CycleSteps steps) const {
     Cycle cycle{.anomaly = {}, .steps = std::move(steps)};
     for (const CycleStep& step : cycle.steps) {
       if (step.why == Dependency::seen) cycle.sights.push_back(sights_.at({step.from, step.to}));
@@ -222,11 +222,11 @@ class VisibilityJudge {
   const Versions& versions_;
   const VisibilityQuestion question_;
   CommitOrder commits_;
-  std::vector<TransactionId> previous_;                              // in the session
-  std::vector<std::vector<std::uint32_t>> writers_;                  // by object: their places, in order
-  std::map<std::pair<TransactionId, TransactionId>, Steps> sights_;  // for each edge that was added
-  Steps onward_;                                                     // by transaction
-  std::vector<std::uint64_t> reached_;                               // by which search it was last
+  std::vector<TransactionId> previous_;                                   // in the session
+  std::vector<std::vector<std::uint32_t>> writers_;                       // by object: their places, in order
+  std::map<std::pair<TransactionId, TransactionId>, CycleSteps> sights_;  // for each edge that was added
+  CycleSteps onward_;                                                     // by transaction
+  std::vector<std::uint64_t> reached_;                                    // by which search it was last
   std::uint64_t search_ = 0;
   std::size_t steps_ = 0;
 };

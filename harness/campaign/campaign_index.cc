@@ -91,7 +91,7 @@ std::filesystem::path file_in(const std::filesystem::path& store) {
   return store / file_name;
 }
 
-std::int64_t version_of(Database& database) {
+std::int64_t schema_version(Database& database) {
   Statement version = database.prepare("PRAGMA user_version");
   version.step();
   return version.number(0);
@@ -125,9 +125,9 @@ bool matches(const RunFilter& filter, const RunRow& run) {
 
 CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(file_in(store)) {
   database_.run_all("PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL");
-  if (version_of(database_) == newest_version) return;  // many open it, and few have to write
+  if (schema_version(database_) == newest_version) return;  // many open it, and few have to write
   Transaction transaction(database_);
-  const std::int64_t found = version_of(database_);  // another process may have been quicker
+  const std::int64_t found = schema_version(database_);  // another process may have been quicker
   if (found > newest_version) {
     throw ConfigError(fmt::format("{}: was written by a newer ordeal (version {}, this one knows {}); use that one",
                                   database_.file(), found, newest_version));

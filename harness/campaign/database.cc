@@ -7,7 +7,7 @@
 namespace ordeal::harness {
 namespace {
 
-[[noreturn]] void refuse(sqlite3* database, const std::string& file) {
+[[noreturn]] void refuse_database(sqlite3* database, const std::string& file) {
   throw std::runtime_error(fmt::format("{}: {}", file, sqlite3_errmsg(database)));
 }
 
@@ -21,7 +21,7 @@ Statement::Statement(sqlite3* database, const std::string& file, const std::stri
 }
 
 void Statement::require(int code) {
-  if (code != SQLITE_OK) refuse(database_, file_);
+  if (code != SQLITE_OK) refuse_database(database_, file_);
 }
 
 void Statement::bind(int at, std::int64_t value) {
@@ -36,7 +36,7 @@ void Statement::bind(int at, const std::string& value) {
 
 bool Statement::step() {
   const int code = sqlite3_step(statement_.get());
-  if (code != SQLITE_ROW && code != SQLITE_DONE) refuse(database_, file_);
+  if (code != SQLITE_ROW && code != SQLITE_DONE) refuse_database(database_, file_);
   return code == SQLITE_ROW;
 }
 
@@ -56,14 +56,14 @@ Database::Database(const std::filesystem::path& file) : file_(file.string()), da
   sqlite3* database = nullptr;
   const int code = sqlite3_open(file_.c_str(), &database);
   database_.reset(database);
-  if (code != SQLITE_OK) refuse(database, file_);
+  if (code != SQLITE_OK) refuse_database(database, file_);
   constexpr int patience_ms = 60'000;  // how long to wait while another process writes
   sqlite3_busy_timeout(database, patience_ms);
 }
 
 void Database::run_all(const std::string& sql) {
   if (sqlite3_exec(database_.get(), sql.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
-    refuse(database_.get(), file_);
+    refuse_database(database_.get(), file_);
 }
 
 std::int64_t Database::last_id() const {

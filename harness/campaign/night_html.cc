@@ -75,8 +75,8 @@ std::string table(const std::string& head, const std::string& rows) {
   return rows.empty() ? "" : fmt::format("<div class=\"scroll\"><table>\n<tr>{}</tr>\n{}</table></div>\n", head, rows);
 }
 
-std::string coverage_table(const std::vector<CoverageRow>& counts, const char* what, const char* times,
-                           const char* with_effect) {
+std::string situations_table(const std::vector<CoverageRow>& counts, const char* what, const char* times,
+                             const char* with_effect) {
   std::string rows;
   for (const CoverageRow& row : counts) {
     rows += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
@@ -91,9 +91,9 @@ std::string coverage_table(const std::vector<CoverageRow>& counts, const char* w
 std::string coverage(const Night& night) {
   return fmt::format("<p>Workloads: {}. {}</p>\n<div class=\"columns\"><div>{}{}</div><div>{}</div></div>\n",
                      shown(fmt::format("{}", fmt::join(night.workloads, ", "))), shown(thoroughness(night), 1000),
-                     coverage_table(night.situations, "situation", "came up", "in runs"),
-                     coverage_table(night.operations, "operation", "called", "ok"),
-                     coverage_table(night.faults, "fault", "injected", "with effect"));
+                     situations_table(night.situations, "situation", "came up", "in runs"),
+                     situations_table(night.operations, "operation", "called", "ok"),
+                     situations_table(night.faults, "fault", "injected", "with effect"));
 }
 
 std::string trend(const Night& night) {

@@ -24,7 +24,7 @@ void print_trial(const AdapterTrial& trial) {
   std::fflush(stdout);
 }
 
-int try_adapter(const std::vector<std::string>& command) {
+int check_and_tell(const std::vector<std::string>& command) {
   std::vector<AdapterTrial> trials;
   try {
     trials = check_adapter(command, print_trial);
@@ -56,7 +56,7 @@ Action declare_adapter(CLI::App& app) {
   // It runs in a sandbox, so that everything that the adapter starts ends with it.
   return [command, check_app] {
     for (const std::string& word : check_app->remaining()) command->push_back(word);
-    return run_in_sandbox([&] { return report_failure([&] { return try_adapter(*command); }); });
+    return run_in_sandbox([&] { return report_failure([&] { return check_and_tell(*command); }); });
   };
 }
 

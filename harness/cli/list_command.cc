@@ -47,7 +47,7 @@ std::string purpose_of(const std::string& plan) {
   return end == std::string::npos ? comment : comment.substr(0, end + 1);
 }
 
-std::vector<ListRow> plans() {
+std::vector<ListRow> shipped_plan_rows() {
   std::map<std::string, ListRow> rows;  // those of the working directory come first, as in find_plan()
   for (const std::filesystem::path& folder : {std::filesystem::path("configs"), config_folder()}) {
     for (const std::string& name : yaml_files(folder)) {
@@ -59,7 +59,7 @@ std::vector<ListRow> plans() {
   return in_order;
 }
 
-std::vector<ListRow> targets() {
+std::vector<ListRow> target_rows() {
   std::vector<ListRow> rows;
   const std::filesystem::path folders[] = {"configs/targets", config_folder() / "targets"};
   std::map<std::string, std::string> found;  // those of the working directory come first, as in load_target()
@@ -94,7 +94,7 @@ std::vector<ListRow> models() {
   return rows;
 }
 
-std::vector<ListRow> scenarios() {
+std::vector<ListRow> scenario_rows() {
   std::vector<ListRow> rows;
   const std::filesystem::path folder = config_folder() / "scenarios";
   for (const std::string& name : yaml_files(folder)) {
@@ -169,8 +169,8 @@ int list_mutants(bool json) {
 
 Action declare_list(CLI::App& app) {
   static const std::map<std::string, std::vector<ListRow> (*)()> lists{
-      {"plan", plan_rows},    {"plans", plans},         {"targets", targets}, {"workloads", workloads},
-      {"faults", fault_rows}, {"scenarios", scenarios}, {"models", models}};
+      {"plan", shipped_plan_rows}, {"plans", shipped_plan_rows}, {"targets", target_rows}, {"workloads", workloads},
+      {"faults", fault_rows},      {"scenarios", scenario_rows}, {"models", models}};
   auto what = std::make_shared<std::string>();
   auto json = std::make_shared<bool>(false);
   auto markdown = std::make_shared<bool>(false);

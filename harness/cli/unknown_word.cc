@@ -50,7 +50,7 @@ std::vector<std::string> flags_of(const CLI::App& app) {
   return names;
 }
 
-bool contains(const std::vector<std::string>& names, const std::string& name) {
+bool is_among(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
@@ -67,11 +67,11 @@ std::string flag_in(const std::string& word) {
 std::string about_flag(const CLI::App& app, const std::string& flag, const std::string& called) {
   const std::vector<std::string> known = flags_of(app);
   for (const CLI::App* chosen : app.get_subcommands()) {
-    if (contains(flags_of(*chosen), flag)) return fmt::format("write it behind `{}`", chosen->get_name());
+    if (is_among(flags_of(*chosen), flag)) return fmt::format("write it behind `{}`", chosen->get_name());
   }
-  if (contains(known, flag)) return fmt::format("write {}", flag);
+  if (is_among(known, flag)) return fmt::format("write {}", flag);
   const bool of_plan = std::ranges::any_of(plan_rows(), [&](const ListRow& row) { return "--" + row.name == flag; });
-  if (of_plan && contains(known, "--set")) return fmt::format("write --set {}=...", flag.substr(2));
+  if (of_plan && is_among(known, "--set")) return fmt::format("write --set {}=...", flag.substr(2));
   const std::string near = nearest(flag, known);
   return near.starts_with("did you mean") ? near : fmt::format("`{} --help` says which there are", called);
 }
@@ -88,9 +88,9 @@ std::string about(const CLI::App& app, const std::string& word, const std::strin
   return fmt::format("{}: {} has no such {}; {}", word, called, is_flag ? "flag" : "command", cure);
 }
 
-std::optional<std::string> unknown_word(const CLI::App& app, const std::string& called) {
+std::optional<std::string> unknown_word_after(const CLI::App& app, const std::string& called) {
   for (const CLI::App* chosen : app.get_subcommands()) {
-    if (auto found = unknown_word(*chosen, called + " " + chosen->get_name())) return found;
+    if (auto found = unknown_word_after(*chosen, called + " " + chosen->get_name())) return found;
   }
   for (const std::string& word : app.remaining()) {
     if (word != "--") return about(app, word, called);
@@ -101,7 +101,7 @@ std::optional<std::string> unknown_word(const CLI::App& app, const std::string& 
 }  // namespace
 
 std::optional<std::string> unknown_word(const CLI::App& app) {
-  return unknown_word(app, app.get_name());
+  return unknown_word_after(app, app.get_name());
 }
 
 }  // namespace ordeal::harness

@@ -13,7 +13,7 @@ using checker::Value;
 using workloads::Operation;
 
 // For failures after which the operation may still take effect. That matters only for changes.
-Outcome indeterminate(const Operation& operation, std::string error) {
+Outcome unknown_outcome(const Operation& operation, std::string error) {
   const bool read = operation_kind(operation.f) == OperationKind::read;
   return {read ? EventType::fail : EventType::info, operation.value, std::move(error)};
 }
@@ -48,26 +48,26 @@ std::optional<List> changes_told(const AdapterAnswer& answer) {
 
 Outcome outcome_of_ok(const Operation& operation, const AdapterAnswer& answer) {
   if (operation.f == "txn") {
-    if (!answers(answer, operation)) return indeterminate(operation, "bad-answer");
+    if (!answers(answer, operation)) return unknown_outcome(operation, "bad-answer");
     return {EventType::ok, *answer.accesses, ""};
   }
   if (operation.f == "drain") {
-    return answer.list ? Outcome{EventType::ok, *answer.list, ""} : indeterminate(operation, "bad-answer");
+    return answer.list ? Outcome{EventType::ok, *answer.list, ""} : unknown_outcome(operation, "bad-answer");
   }
   if (operation.f == "watch") {
     std::optional<List> changes = changes_told(answer);
-    return changes ? watch_outcome(operation, *std::move(changes)) : indeterminate(operation, "bad-answer");
+    return changes ? watch_outcome(operation, *std::move(changes)) : unknown_outcome(operation, "bad-answer");
   }
   if (operation.f == "change") {
     const bool is_revision = answer.value && answer.value->get_if<std::int64_t>() != nullptr;
-    return is_revision ? Outcome{EventType::ok, *answer.value, ""} : indeterminate(operation, "bad-answer");
+    return is_revision ? Outcome{EventType::ok, *answer.value, ""} : unknown_outcome(operation, "bad-answer");
   }
   if (operation.f == "read" || operation.f == "dequeue") {
-    if (!answer.value) return indeterminate(operation, "bad-answer");
+    if (!answer.value) return unknown_outcome(operation, "bad-answer");
     return {EventType::ok, *answer.value, ""};
   }
   if (operation.f != "increment") return {EventType::ok, operation.value, ""};
-  if (!answer.value || answer.value->get_if<std::int64_t>() == nullptr) return indeterminate(operation, "bad-answer");
+  if (!answer.value || answer.value->get_if<std::int64_t>() == nullptr) return unknown_outcome(operation, "bad-answer");
   if (!answer.index) return {EventType::ok, *answer.value, ""};
   return {EventType::ok, Map{{"value", *answer.value}, {"index", *answer.index}}, ""};
 }
@@ -79,9 +79,9 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
     case AdapterReply::Reach::unsent:
       return {EventType::fail, operation.value, "adapter-busy"};
     case AdapterReply::Reach::silent:
-      return indeterminate(operation, "timeout");
+      return unknown_outcome(operation, "timeout");
     case AdapterReply::Reach::lost:
-      return indeterminate(operation, "adapter-ended");
+      return unknown_outcome(operation, "adapter-ended");
     case AdapterReply::Reach::answered:
       break;
   }
@@ -89,10 +89,10 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
   if (answer.type == EventType::ok) return outcome_of_ok(operation, answer);
   const bool compares = operation_kind(operation.f) == OperationKind::cas;
   if (answer.error == "mismatch" && (!compares || answer.type != EventType::fail)) {
-    return indeterminate(operation, "bad-answer");
+    return unknown_outcome(operation, "bad-answer");
   }
   if (answer.type == EventType::fail) return {EventType::fail, operation.value, answer.error};
-  return indeterminate(operation, answer.error);
+  return unknown_outcome(operation, answer.error);
 }
 
 boost::asio::awaitable<Outcome> AdapterClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {

@@ -50,15 +50,15 @@ constexpr std::array<Known, 16> known_errors{{
 }};
 
 // The parts of an answer's body that affect the outcome.
-struct Body {
+struct EtcdBody {
   std::optional<std::int64_t> revision = {};
   bool succeeded = false;
   std::string message = {};
   const json::value* items = nullptr;  // the keys that a range request found
 };
 
-Body read_body(const json::value& parsed) {
-  Body body;
+EtcdBody read_body(const json::value& parsed) {
+  EtcdBody body;
   const json::value* revision = field_of(parsed, "/header/revision");
   const json::value* succeeded = field_of(parsed, "succeeded");
   const json::value* message = field_of(parsed, "message");
@@ -76,7 +76,7 @@ std::optional<std::string> bytes_of(const json::object& item, std::string_view f
 }
 
 // nil if the key does not exist; nullopt: the answer is invalid, or about another key.
-std::optional<Value> value_read(const Body& body, const std::string& key) {
+std::optional<Value> value_read(const EtcdBody& body, const std::string& key) {
   if (!body.revision) return std::nullopt;
   if (body.items == nullptr) return Nil{};
   if (!body.items->is_array() || body.items->get_array().size() != 1) return std::nullopt;
@@ -94,7 +94,7 @@ std::optional<Value> value_in_range(const json::value& response, const std::stri
 }
 
 // Uses the terms of classify.h, which are raftd's: a comparison that failed is a definite 409 "mismatch".
-Attempt from_answer(OperationKind kind, const HttpAnswer& answer, const Body& body, bool understood) {
+Attempt from_answer(OperationKind kind, const HttpAnswer& answer, const EtcdBody& body, bool understood) {
   Attempt attempt{.kind = kind,
                   .reach = answer.reach,
                   .transport_error = answer.transport_error,
@@ -131,7 +131,7 @@ Outcome etcd_outcome(const Operation& operation, const HttpAnswer& answer) {
   json::error_code error;
   json::value parsed(&resource);
   if (answer.reach == Reach::answered) parsed = json::parse(answer.body, error, &resource);
-  const Body body = error ? Body{} : read_body(parsed);
+  const EtcdBody body = error ? EtcdBody{} : read_body(parsed);
   const OperationKind kind = operation_kind(operation.f);
   std::optional<Value> read;
   if (kind == OperationKind::read) read = value_read(body, operation.key);

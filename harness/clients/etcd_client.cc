@@ -34,7 +34,7 @@ std::string put_request(const std::string& key, const Value& value, std::uint64_
 }
 
 // Sets all keys if each holds the expected value.
-std::string cas_body(const List& changes, std::uint64_t bytes) {
+std::string etcd_cas(const List& changes, std::uint64_t bytes) {
   std::vector<std::string> compares, puts;
   for (const Value& item : changes) {
     const List& change = *item.get_if<List>();
@@ -45,7 +45,7 @@ std::string cas_body(const List& changes, std::uint64_t bytes) {
   return fmt::format(R"({{"compare":[{}],"success":[{}]}})", fmt::join(compares, ","), fmt::join(puts, ","));
 }
 
-std::string change_body(const checker::Map& change, std::uint64_t bytes) {
+std::string etcd_change(const checker::Map& change, std::uint64_t bytes) {
   std::vector<std::string> operations;
   for (const auto& [key, value] : change) {
     operations.push_back(value.is_nil() ? fmt::format(R"({{"request_delete_range":{{"key":"{}"}}}})", to_base64(key))
@@ -61,7 +61,7 @@ std::string watch_body(const Value& asked) {
 }
 
 // One request with all accesses in their order, without conditions.
-std::string transaction_body(const List& accesses, std::uint64_t bytes) {
+std::string etcd_transaction(const List& accesses, std::uint64_t bytes) {
   std::vector<std::string> operations;
   for (const Value& item : accesses) {
     const List& access = *item.get_if<List>();
@@ -95,14 +95,14 @@ void EtcdClient::write_request(const Operation& operation) {
   if (operation.f == "txn" || operation.f == "cas-all") {
     request_.target = "/v3/kv/txn";
     const List& items = *operation.value.get_if<List>();
-    request_.body = operation.f == "txn" ? transaction_body(items, value_bytes_) : cas_body(items, value_bytes_);
+    request_.body = operation.f == "txn" ? etcd_transaction(items, value_bytes_) : etcd_cas(items, value_bytes_);
     return;
   }
   if (operation.f == "change" || operation.f == "watch") {
     const bool watches = operation.f == "watch";
     request_.target = watches ? "/v3/watch" : "/v3/kv/txn";
     request_.body =
-        watches ? watch_body(operation.value) : change_body(*operation.value.get_if<checker::Map>(), value_bytes_);
+        watches ? watch_body(operation.value) : etcd_change(*operation.value.get_if<checker::Map>(), value_bytes_);
     return;
   }
   const std::string key = to_base64(operation.key);
@@ -120,7 +120,7 @@ void EtcdClient::write_request(const Operation& operation) {
       const List* pair = operation.value.get_if<List>();
       assert(pair != nullptr && pair->size() == 2);
       request_.target = "/v3/kv/txn";
-      request_.body = cas_body(List{Value(List{operation.key, (*pair)[0], (*pair)[1]})}, value_bytes_);
+      request_.body = etcd_cas(List{Value(List{operation.key, (*pair)[0], (*pair)[1]})}, value_bytes_);
       return;
   }
 }

@@ -31,7 +31,7 @@ json::value parsed(const std::string& body) {
 }
 
 // nullptr: the field does not exist or is null.
-const json::value* find(const json::value& body, const std::string& pointer) {
+const json::value* at_pointer(const json::value& body, const std::string& pointer) {
   json::error_code missing;
   const json::value* found = body.find_pointer(pointer, missing);
   return found == nullptr || found->is_null() ? nullptr : found;
@@ -43,7 +43,7 @@ bool fits(const AnswerPattern& pattern, const HttpAnswer& answer, const json::va
   if (pattern.field.empty()) return true;
   // The body is no JSON, so nothing is known about its fields, not even that they are missing.
   if (body.is_null()) return false;
-  const json::value* field = find(body, pattern.field);
+  const json::value* field = at_pointer(body, pattern.field);
   if (!pattern.equals) return (field != nullptr) == pattern.there;
   return field != nullptr && as_text(field) == *pattern.equals;
 }
@@ -68,7 +68,7 @@ std::optional<Value> value_in(const std::string& answer, const json::value& body
     const std::string_view text = without_blanks_around(found);
     return text.empty() ? std::nullopt : value_of(text, request.base64);
   }
-  const json::value* value = find(body, request.value);
+  const json::value* value = at_pointer(body, request.value);
   if (value == nullptr) return std::nullopt;
   if (value->is_string()) return value_of(std::string_view(value->get_string()), request.base64);
   if (value->is_int64() && !request.base64) return value->get_int64();
@@ -156,7 +156,7 @@ Outcome http_outcome(const Operation& operation, const HttpTemplate& request, co
 
 std::optional<std::string> text_at(const std::string& body, const std::string& pointer) {
   const json::value all = parsed(body);
-  const json::value* found = find(all, pointer);
+  const json::value* found = at_pointer(all, pointer);
   return found == nullptr ? std::nullopt : std::optional(as_text(found));
 }
 

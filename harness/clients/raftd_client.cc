@@ -54,7 +54,7 @@ std::int64_t number_in(const Value& map, const std::string& name) {
   return *number;
 }
 
-boost::asio::awaitable<void> pause(std::chrono::nanoseconds length) {
+boost::asio::awaitable<void> wait_for(std::chrono::nanoseconds length) {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   timer.expires_after(length);
   co_await timer.async_wait(boost::asio::as_tuple(boost::asio::use_awaitable));
@@ -155,7 +155,7 @@ std::string transaction_body(const Value& accesses, std::uint64_t bytes) {
   return fmt::format(R"({{"then":[{}]}})", fmt::join(operations, ","));
 }
 
-Outcome outcome_of(const Operation& operation, const HttpAnswer& answer) {
+Outcome raftd_outcome(const Operation& operation, const HttpAnswer& answer) {
   Body body;
   if (answer.reach == Reach::answered) body = parse_body(answer.body);
   OperationKind kind = operation_kind(operation.f);
@@ -214,7 +214,7 @@ boost::asio::awaitable<Outcome> RaftdClient::request(const Operation& operation,
   if (!session_.empty() && operation.f != "read") co_return co_await change_in_session(operation, timeout);
   write_request(operation);
   HttpAnswer answer = co_await connections_.front()->exchange(request_, timeout);
-  co_return outcome_of(operation, answer);
+  co_return raftd_outcome(operation, answer);
 }
 
 boost::asio::awaitable<Outcome> RaftdClient::watch(const Operation& operation, std::chrono::nanoseconds timeout) {
@@ -255,7 +255,7 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
   at_ = 0;
   while (true) {
     HttpAnswer answer = co_await connections_[at_]->exchange(request_, deadline.of_one_request());
-    Outcome outcome = outcome_of(operation, answer);
+    Outcome outcome = raftd_outcome(operation, answer);
     // Whether a compare-and-set matches is decided only once, when it is applied. So a mismatch is a final answer, too.
     const bool is_applied = outcome.type == EventType::ok || outcome.error == "mismatch";
     const bool is_lost = is_applied && std::exchange(loses_first_answer, false) && connections_.size() > 1;
@@ -264,7 +264,7 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
     may_have_happened = true;
     outcome.type = EventType::info;
     if ((is_final(outcome, answer) && !is_lost) || deadline.passed()) co_return outcome;
-    if (!is_lost) co_await pause(pause_before_retry);
+    if (!is_lost) co_await wait_for(pause_before_retry);
     if (deadline.passed()) co_return outcome;
     next_connection();
   }
@@ -275,9 +275,9 @@ boost::asio::awaitable<void> RaftdClient::send_again(const Operation& operation,
   const Value* again = operation.value.find("again");
   if (again == nullptr) co_return;
   const auto after = std::chrono::milliseconds(number_in(operation.value, "again"));
-  if (after.count() > 0) co_await pause(after);
+  if (after.count() > 0) co_await wait_for(after);
   HttpAnswer answer = co_await next_connection().exchange(request_, timeout);
-  Outcome second = outcome_of(operation, answer);
+  Outcome second = raftd_outcome(operation, answer);
   if (second.type != EventType::ok) co_return;
   Map both = *outcome.value.get_if<Map>();
   both.emplace_back("again", std::move(second.value));

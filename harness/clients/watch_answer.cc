@@ -31,12 +31,12 @@ struct Heard {
   std::string error = {};     // the error that ended the stream
 };
 
-std::string_view text_at(const json::value& value, std::string_view name) {
+std::string_view text_in_line(const json::value& value, std::string_view name) {
   const json::value* field = field_of(value, name);
   return field == nullptr || !field->is_string() ? std::string_view() : std::string_view(field->get_string());
 }
 
-void hear(std::int64_t revision, std::string key, Value value, Value previous, bool more, Heard& heard) {
+void hear_change(std::int64_t revision, std::string key, Value value, Value previous, bool more, Heard& heard) {
   heard.changes.push_back(List{revision, std::move(key), std::move(value), std::move(previous)});
   if (more) return;
   heard.whole = heard.changes.size();
@@ -47,20 +47,20 @@ void hear(std::int64_t revision, std::string key, Value value, Value previous, b
 void hear_raftd(const json::value& line, Heard& heard) {
   const auto value_at = [&](const char* name) -> Value {
     const json::value* field = field_of(line, name);
-    return field == nullptr || !field->is_string() ? Value() : history_value(text_at(line, name));
+    return field == nullptr || !field->is_string() ? Value() : history_value(text_in_line(line, name));
   };
   const json::value* revision = field_of(line, "revision");
   if (field_of(line, "key") == nullptr || revision == nullptr || !revision->is_int64()) {
-    heard.error = text_at(line, "code");
+    heard.error = text_in_line(line, "code");
     return;
   }
-  hear(revision->get_int64(), std::string(text_at(line, "key")), value_at("value"), value_at("previous"),
-       field_of(line, "more") != nullptr, heard);
+  hear_change(revision->get_int64(), std::string(text_in_line(line, "key")), value_at("value"), value_at("previous"),
+              field_of(line, "more") != nullptr, heard);
 }
 
 Value decoded(const json::value* pair) {
   if (pair == nullptr) return {};
-  return history_value(from_base64(text_at(*pair, "value")).value_or("no base64"));
+  return history_value(from_base64(text_in_line(*pair, "value")).value_or("no base64"));
 }
 
 void hear_etcd(const json::value& line, Heard& heard) {
@@ -74,12 +74,12 @@ void hear_etcd(const json::value& line, Heard& heard) {
   if (events == nullptr || !events->is_array()) return;
   for (const json::value& event : events->get_array()) {
     const json::value* pair = field_of(event, "kv");
-    const std::string_view digits = pair == nullptr ? std::string_view() : text_at(*pair, "mod_revision");
+    const std::string_view digits = pair == nullptr ? std::string_view() : text_in_line(*pair, "mod_revision");
     std::int64_t revision = 0;
     std::from_chars(digits.data(), digits.data() + digits.size(), revision);
-    const bool is_deleted = text_at(event, "type") == "DELETE";
-    hear(revision, pair == nullptr ? "" : from_base64(text_at(*pair, "key")).value_or("no base64"),
-         is_deleted ? Value() : decoded(pair), decoded(field_of(event, "prev_kv")), /*more=*/false, heard);
+    const bool is_deleted = text_in_line(event, "type") == "DELETE";
+    hear_change(revision, pair == nullptr ? "" : from_base64(text_in_line(*pair, "key")).value_or("no base64"),
+                is_deleted ? Value() : decoded(pair), decoded(field_of(event, "prev_kv")), /*more=*/false, heard);
   }
 }
 

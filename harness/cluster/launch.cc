@@ -20,25 +20,25 @@ namespace ordeal::harness {
 
 namespace {
 
-enum class Step { execute, connect_output, enter_namespaces, enter_folder, watch_disk, be_traced };
+enum class LaunchStep { execute, connect_output, enter_namespaces, enter_folder, watch_disk, be_traced };
 
 // What a child that could not become the program tells its parent.
 struct FailedStep {
-  Step step = Step::execute;
+  LaunchStep step = LaunchStep::execute;
   int error = 0;
 };
 
-const char* describe(Step step) {
+const char* describe(LaunchStep step) {
   switch (step) {
-    case Step::connect_output:
+    case LaunchStep::connect_output:
       return "cannot redirect its input and output";
-    case Step::enter_namespaces:
+    case LaunchStep::enter_namespaces:
       return "cannot enter the node's namespaces";
-    case Step::enter_folder:
+    case LaunchStep::enter_folder:
       return "cannot enter its folder";
-    case Step::watch_disk:
+    case LaunchStep::watch_disk:
       return "its system calls cannot be watched, as faults of disks need (see `ordeal doctor`)";
-    case Step::be_traced:
+    case LaunchStep::be_traced:
       return "cannot be traced";
     default:
       return "cannot be executed";
@@ -72,18 +72,18 @@ void close_others_on_exec() {
 FailedStep become_node(const Launch& launch, char* const* arguments, char* const* environment) {
   ::setsid();  // cannot fail: a forked child leads no process group
   restore_signals();
-  if (!connect_output(launch)) return {Step::connect_output, errno};
+  if (!connect_output(launch)) return {LaunchStep::connect_output, errno};
   if (launch.node.network_namespace >= 0)
-    if (const int error = enter_node(launch.node); error != 0) return {Step::enter_namespaces, error};
-  if (::chdir(launch.working_folder.c_str()) != 0) return {Step::enter_folder, errno};
+    if (const int error = enter_node(launch.node); error != 0) return {LaunchStep::enter_namespaces, error};
+  if (::chdir(launch.working_folder.c_str()) != 0) return {LaunchStep::enter_folder, errno};
   close_others_on_exec();
   if (launch.disk_socket >= 0)
     if (const int error = nemesis::install_disk_filter(launch.disk_socket); error != 0)
-      return {Step::watch_disk, error};
+      return {LaunchStep::watch_disk, error};
   if (launch.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
-    return {Step::be_traced, errno};
+    return {LaunchStep::be_traced, errno};
   ::execve(launch.executable.c_str(), arguments, environment);
-  return {Step::execute, errno};
+  return {LaunchStep::execute, errno};
 }
 
 // The environment as NAME=VALUE: that of the harness, with the program's own additions.

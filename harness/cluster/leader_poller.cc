@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::chrono::milliseconds interval{150};
 constexpr std::chrono::milliseconds hurried_interval{10};
-constexpr std::chrono::milliseconds answer_within{300};
+constexpr std::chrono::milliseconds role_within{300};
 
 // A command starts a process for each question, which may take a while.
 constexpr std::chrono::milliseconds command_within{800};
@@ -90,7 +90,7 @@ void LeaderPoller::forget(const nemesis::Node& node) {
 }
 
 boost::asio::awaitable<void> LeaderPoller::ask_forever(nemesis::Node node, NodeQuestion question, LeaderProbe probe) {
-  const auto within = question.question.way == Question::Way::command ? command_within : answer_within;
+  const auto within = question.question.way == Question::Way::command ? command_within : role_within;
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   while (true) {
     timer.expires_after(hurried_ > 0 ? hurried_interval : interval);

@@ -172,7 +172,7 @@ bool in_order_of_number(const std::string& a, const std::string& b) {
   return a.size() != b.size() ? a.size() < b.size() : a < b;
 }
 
-std::vector<std::string> node_names(const std::filesystem::path& nodes) {
+std::vector<std::string> node_folders(const std::filesystem::path& nodes) {
   std::vector<std::string> names;
   if (std::filesystem::is_directory(nodes))
     for (const auto& entry : std::filesystem::directory_iterator(nodes)) names.push_back(entry.path().filename());
@@ -185,7 +185,7 @@ std::vector<std::string> node_names(const std::filesystem::path& nodes) {
 std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const std::vector<std::string>& alarms,
                                 std::size_t per_node, const std::vector<std::string>& patterns) {
   std::vector<LogAlarm> all;
-  for (const std::string& node : node_names(run_folder / "nodes")) {
+  for (const std::string& node : node_folders(run_folder / "nodes")) {
     std::size_t left = per_node;
     for (const char* name : {standard_error, standard_output}) {
       const std::filesystem::path file = std::filesystem::path("nodes") / node / name;

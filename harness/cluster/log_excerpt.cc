@@ -22,7 +22,7 @@ namespace {
 
 using std::chrono::nanoseconds;
 
-constexpr std::size_t last_words = 1;  // lines of a log from before the chosen time
+constexpr std::size_t lines_before = 1;  // lines of a log from before the chosen time
 constexpr std::size_t longest_line = 4096;
 
 // Calls `visit` with each line, cut to longest_line.
@@ -91,7 +91,7 @@ class Choice {
     if (line.time > last + options_.after) return;
     if (line.time < first - options_.before) {
       before_.push_back(std::move(line));
-      if (before_.size() > last_words) before_.erase(before_.begin());
+      if (before_.size() > lines_before) before_.erase(before_.begin());
       return;
     }
     chosen_.push_back(std::move(line));

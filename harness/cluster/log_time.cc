@@ -13,9 +13,9 @@ using std::chrono::nanoseconds;
 constexpr std::size_t searched = 160;  // a time that comes later in a line is part of its message
 
 // Reads expected parts from the beginning of a text, and remembers whether all of them were there.
-class Reader {
+class TimeReader {
  public:
-  explicit Reader(std::string_view text) : text_(text) {}
+  explicit TimeReader(std::string_view text) : text_(text) {}
 
   int number(std::size_t digits) {
     int value = 0;
@@ -70,7 +70,7 @@ class Reader {
 };
 
 // The result, if `reader` found all that it expected; `begin` is where it started in the line.
-std::optional<DatedLine> dated(const Reader& reader, std::string_view line, std::size_t begin,
+std::optional<DatedLine> dated(const TimeReader& reader, std::string_view line, std::size_t begin,
                                std::chrono::year_month_day date, nanoseconds time) {
   if (!reader.good() || !date.ok()) return std::nullopt;
   DatedLine found{.time = std::chrono::sys_days(date).time_since_epoch() + time, .words = line};
@@ -82,7 +82,7 @@ std::optional<DatedLine> dated(const Reader& reader, std::string_view line, std:
 }
 
 std::optional<DatedLine> year_first(std::string_view line, std::size_t begin) {
-  Reader reader(line.substr(begin));
+  TimeReader reader(line.substr(begin));
   const std::chrono::year year(reader.number(4));
   reader.one_of("-/");
   const std::chrono::month month(static_cast<unsigned>(reader.number(2)));
@@ -94,7 +94,7 @@ std::optional<DatedLine> year_first(std::string_view line, std::size_t begin) {
 }
 
 std::optional<DatedLine> day_first(std::string_view line, std::size_t begin) {
-  Reader reader(line.substr(begin));
+  TimeReader reader(line.substr(begin));
   const std::chrono::day day(static_cast<unsigned>(reader.number(2)));
   reader.one_of(" ");
   const std::chrono::month month(reader.month_by_name());

@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::array<const char*, 2> log_files = {standard_output, standard_error};
 
-off_t size_of(int file) {
+off_t length_of_file(int file) {
   struct stat status {};
   return ::fstat(file, &status) == 0 ? status.st_size : 0;
 }
@@ -27,7 +27,7 @@ off_t size_of(int file) {
 // Writes a separate line, even after one that the node left unfinished. One write, since the node may write as well.
 void append_mark(int file, std::string_view text) {
   char last = '\n';
-  if (const off_t size = size_of(file); size > 0 && ::pread(file, &last, 1, size - 1) != 1) last = '\n';
+  if (const off_t size = length_of_file(file); size > 0 && ::pread(file, &last, 1, size - 1) != 1) last = '\n';
   const std::string line = fmt::format("{}{}{}\n", last == '\n' ? "" : "\n", harness_mark, text);
   [[maybe_unused]] const ssize_t written = ::write(file, line.data(), line.size());
 }
@@ -46,7 +46,7 @@ std::vector<std::string> tail(const std::filesystem::path& path, off_t begin, st
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return lines;
   constexpr off_t farthest = 64 * 1024;  // so that the stacks of a hundred goroutines don't hide why they are there
-  const off_t size = size_of(file);
+  const off_t size = length_of_file(file);
   const off_t from = std::max(begin, size - farthest);
   std::string bytes(static_cast<std::size_t>(std::max<off_t>(size - from, 0)), '\0');
   const ssize_t got = ::pread(file, bytes.data(), bytes.size(), from);
@@ -80,7 +80,7 @@ std::array<int, 2> NodeLog::open_for_start(std::string_view mark) {
           fmt::format("{}: cannot be opened: {}", (folder_ / log_files[i]).native(), std::strerror(error)));
     }
     append_mark(files[i], mark);
-    begin_[i] = size_of(files[i]);
+    begin_[i] = length_of_file(files[i]);
   }
   return files;
 }

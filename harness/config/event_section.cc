@@ -10,9 +10,7 @@
 namespace ordeal::harness {
 namespace {
 
-using nemesis::Event;
 using nemesis::EventKind;
-using nemesis::Place;
 
 constexpr std::int64_t most_events = 1'000'000;
 constexpr std::size_t longest_chain = 8;
@@ -27,15 +25,15 @@ bool has_place(EventKind kind) {
   return kind == EventKind::line || kind == EventKind::behind || has_file(kind);
 }
 
-void read_place(const Setting& at, const nemesis::RunSize& size, Event& event) {
+void read_place(const Setting& at, const nemesis::RunSize& size, nemesis::Event& event) {
   if (!has_place(event.kind)) {
     refuse(at, fmt::format("means nothing to {}; leave it out", nemesis::name_of(event.kind)));
   }
-  if (const auto place = nemesis::value_named<Place>(at.node.text)) {
+  if (const auto place = nemesis::value_named<nemesis::Place>(at.node.text)) {
     event.at = *place;
     return;
   }
-  event.at = Place::named;
+  event.at = nemesis::Place::named;
   event.node = node_of(at, size.nodes);
 }
 
@@ -48,16 +46,16 @@ std::string plain_text_of(const Setting& setting) {
   return text;
 }
 
-Event event_of(const Setting& setting, const nemesis::RunSize& size) {
+nemesis::Event event_of(const Setting& setting, const nemesis::RunSize& size) {
   std::vector<std::string_view> keys{"at", "file"};
   for (const auto& kind : words(EventKind{})) keys.push_back(kind.name);
   const Section section(setting, keys);
-  std::optional<Event> event;
+  std::optional<nemesis::Event> event;
   for (const auto& kind : words(EventKind{})) {
     const auto given = section.find(kind.name);
     if (!given) continue;
     if (event) refuse(*given, "is a second event; write a list of events that come one after the other");
-    event = Event{.kind = kind.value};
+    event = nemesis::Event{.kind = kind.value};
     if (kind.value == EventKind::line) {
       event->text = plain_text_of(*given);
     } else {
@@ -82,10 +80,10 @@ std::string in_quotes(const std::string& text) {
   return result + '"';
 }
 
-std::string event_yaml(const Event& event) {
+std::string event_yaml(const nemesis::Event& event) {
   std::string text = event.kind == EventKind::line ? fmt::format("line: {}", in_quotes(event.text))
                                                    : fmt::format("{}: {}", nemesis::name_of(event.kind), event.count);
-  if (event.at != Place::any) text += ", at: " + nemesis::place_of(event);
+  if (event.at != nemesis::Place::any) text += ", at: " + nemesis::place_of(event);
   if (has_file(event.kind) && !event.text.empty()) text += ", file: " + in_quotes(event.text);
   return "{" + text + "}";
 }
@@ -123,7 +121,7 @@ std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemes
 
 std::string trigger_yaml(const nemesis::Trigger& trigger) {
   std::string events;
-  for (const Event& event : trigger.events) events += (events.empty() ? "" : ", ") + event_yaml(event);
+  for (const nemesis::Event& event : trigger.events) events += (events.empty() ? "" : ", ") + event_yaml(event);
   std::string text = fmt::format("when: [{}]", events);
   if (trigger.hold.count() > 0) text += fmt::format(", hold: {}", plan_duration(trigger.hold));
   return text + fmt::format(", within: {}", plan_duration(trigger.within));

@@ -15,7 +15,7 @@ namespace ordeal::harness {
 namespace {
 
 using Meaning = AnswerPattern::Meaning;
-using Names = std::vector<std::string_view>;
+using VariableNames = std::vector<std::string_view>;
 
 constexpr std::string_view encoded = ":base64";
 
@@ -32,9 +32,9 @@ constexpr std::array<MeaningName, 6> meanings{{{"ok", Meaning::ok},
 
 // What is special about one kind of request.
 struct Kind {
-  Names keys;       // in addition to method, url, body, headers and answers
-  Names variables;  // that its templates may use
-  Names meanings;   // that its answers may have
+  VariableNames keys;       // in addition to method, url, body, headers and answers
+  VariableNames variables;  // that its templates may use
+  VariableNames meanings;   // that its answers may have
 };
 const Kind read_kind{{"value", "encoding"}, {"key"}, {"ok", "absent", "fail", "info", "not-leader"}};
 const Kind write_kind{{}, {"key", "value"}, {"ok", "fail", "info", "not-leader"}};
@@ -43,7 +43,7 @@ const Kind cas_kind{
 const Kind cas_absent_kind{{}, {"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader"}};
 
 // Checks that the text uses only variables in `allowed`, and adds those that it uses to `used`.
-std::string template_of(const Setting& setting, const Names& allowed, std::set<std::string>& used) {
+std::string text_template(const Setting& setting, const VariableNames& allowed, std::set<std::string>& used) {
   const std::string text = text_of(setting);
   for (std::size_t begin = text.find("${"); begin != std::string::npos; begin = text.find("${", begin + 2)) {
     const std::size_t end = text.find('}', begin);
@@ -68,7 +68,7 @@ std::string pointer_of(const Setting& setting) {
   return pointer;
 }
 
-AnswerPattern pattern_of(const Setting& setting, const Names& allowed) {
+AnswerPattern pattern_of(const Setting& setting, const VariableNames& allowed) {
   const Section section(setting, {"is", "status", "text", "field", "equals", "there", "error"});
   AnswerPattern pattern;
   const std::string is = one_of(section.require("is", "write what the answer means, such as fail"), "meaning", allowed);
@@ -101,7 +101,7 @@ AnswerPattern pattern_of(const Setting& setting, const Names& allowed) {
   return pattern;
 }
 
-std::vector<AnswerPattern> patterns_of(const Setting& setting, const Names& allowed) {
+std::vector<AnswerPattern> patterns_of(const Setting& setting, const VariableNames& allowed) {
   std::vector<AnswerPattern> patterns;
   for (const Setting& item : items_of(setting, "[{is: fail, status: 503}]")) {
     patterns.push_back(pattern_of(item, allowed));
@@ -109,11 +109,11 @@ std::vector<AnswerPattern> patterns_of(const Setting& setting, const Names& allo
   return patterns;
 }
 
-std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setting, const Names& allowed,
+std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setting, const VariableNames& allowed,
                                                             std::set<std::string>& used) {
   std::vector<std::pair<std::string, std::string>> headers;
   for (const Entry& entry : entries_of(setting, "write names and values, such as Content-Type: text/plain")) {
-    headers.emplace_back(entry.key, template_of(setting_of(setting, entry), allowed, used));
+    headers.emplace_back(entry.key, text_template(setting_of(setting, entry), allowed, used));
   }
   return headers;
 }
@@ -135,22 +135,22 @@ struct Common {
   std::vector<AnswerPattern> answers;
 };
 
-HttpTemplate template_of(const Setting& setting, const Kind& kind, const Common& common) {
-  Names keys{"method", "url", "body", "headers", "answers"};
+HttpTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
+  VariableNames keys{"method", "url", "body", "headers", "answers"};
   keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
   const Section section(setting, keys);
   HttpTemplate request;
   std::set<std::string> used;
-  Names variables = kind.variables;
+  VariableNames variables = kind.variables;
   if (const auto version = section.find("version")) request.version = pointer_of(*version);
   if (request.version.empty()) std::erase(variables, "version");
   if (const auto method = section.find("method")) {
     request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
   }
   const Setting url = section.require("url", "write the path below the endpoint, such as /kv/${key}");
-  request.url = template_of(url, variables, used);
+  request.url = text_template(url, variables, used);
   if (!request.url.starts_with('/')) refuse(url, "is no path below the endpoint; write one such as /kv/${key}");
-  if (const auto body = section.find("body")) request.body = template_of(*body, variables, used);
+  if (const auto body = section.find("body")) request.body = text_template(*body, variables, used);
   request.headers = common.headers;
   if (const auto own = section.find("headers")) {
     for (auto& header : headers_of(*own, variables, used)) request.headers.push_back(std::move(header));
@@ -173,7 +173,7 @@ HttpTemplate template_of(const Setting& setting, const Kind& kind, const Common&
 }
 
 HttpTemplate read_of(const Setting& setting, const Common& common) {
-  HttpTemplate read = template_of(setting, read_kind, common);
+  HttpTemplate read = request_template(setting, read_kind, common);
   if (find(setting.node, "value") == nullptr) {
     refuse(setting,
            "does not say where the value is; write value: and a JSON pointer into the answer, or value: text where the "
@@ -183,7 +183,7 @@ HttpTemplate read_of(const Setting& setting, const Common& common) {
 }
 
 HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& common) {
-  HttpTemplate cas = template_of(setting, kind, common);
+  HttpTemplate cas = request_template(setting, kind, common);
   const auto is_mismatch = [](const AnswerPattern& pattern) { return pattern.is == Meaning::mismatch; };
   if (std::ranges::none_of(cas.answers, is_mismatch)) {
     refuse(setting, "does not say which answer is a mismatch; write answers: [{is: mismatch, status: 412}]");
@@ -194,7 +194,7 @@ HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& comm
 }  // namespace
 
 HttpTemplates http_templates_of(const Setting& setting) {
-  Names keys{"headers", "answers", "read", "write", "cas", "cas-absent"};
+  VariableNames keys{"headers", "answers", "read", "write", "cas", "cas-absent"};
   std::vector<std::string> of_modes;
   for (const std::string& mode : workloads::read_modes()) {
     if (mode != "linearizable") of_modes.push_back("read-" + mode);
@@ -211,8 +211,8 @@ HttpTemplates http_templates_of(const Setting& setting) {
   for (const std::string& key : of_modes) {
     if (const auto read = section.find(key)) templates.reads[key.substr(5)] = read_of(*read, common);
   }
-  templates.write =
-      template_of(section.require("write", "write the request that sets a key, whatever it held"), write_kind, common);
+  templates.write = request_template(section.require("write", "write the request that sets a key, whatever it held"),
+                                     write_kind, common);
   if (const auto cas = section.find("cas")) {
     templates.cas = cas_of(*cas, cas_kind, common);
     templates.cas_absent = cas_of(section.require("cas-absent",

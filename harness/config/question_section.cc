@@ -98,7 +98,7 @@ std::string matches_of(const Section& section) {
   return matches ? pattern_of(*matches) : "";
 }
 
-SetupStep step_of(const Setting& setting) {
+SetupStep setup_step_of(const Setting& setting) {
   const Section section(setting, with_question_keys({"when", "at", "status", "matches", "within"}));
   SetupStep step;
   if (const auto when = section.find("when")) {
@@ -210,7 +210,8 @@ LeaderProbe leader_of(const Setting& setting) {
 
 std::vector<SetupStep> setup_of(const Setting& setting) {
   std::vector<SetupStep> steps;
-  for (const Setting& item : items_of(setting, "[{command: [\"${binary}\", init]}]")) steps.push_back(step_of(item));
+  for (const Setting& item : items_of(setting, "[{command: [\"${binary}\", init]}]"))
+    steps.push_back(setup_step_of(item));
   return steps;
 }
 

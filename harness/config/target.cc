@@ -29,7 +29,7 @@ void read_alarms(const Setting& setting, Target& target) {
   }
 }
 
-std::map<std::string, std::string> environment_of(const Setting& setting) {
+std::map<std::string, std::string> read_environment(const Setting& setting) {
   std::map<std::string, std::string> environment;
   for (const Entry& entry : entries_of(setting, "write names and values, such as GOMAXPROCS: \"2\"")) {
     if (entry.key.empty() || entry.key.find('=') != std::string::npos) {
@@ -159,13 +159,13 @@ void read_disk(const Setting& setting, Target& target) {
   }
 }
 
-OtherVersion other_version_of(const Setting& setting) {
+OtherVersion read_other_version(const Setting& setting) {
   const Section section(setting, {"binary", "command", "words", "environment"});
   OtherVersion other;
   if (const auto binary = section.find("binary")) other.binary = template_of(*binary, of_no_node);
   if (const auto command = section.find("command")) other.command = words_of(*command, "[\"${binary}\", --new]");
   if (const auto words = section.find("words")) other.words = words_of(*words, "[--new]");
-  if (const auto environment = section.find("environment")) other.environment = environment_of(*environment);
+  if (const auto environment = section.find("environment")) other.environment = read_environment(*environment);
   if (other == OtherVersion()) refuse(setting, "differs in nothing; write binary, command, words or environment");
   return other;
 }
@@ -219,7 +219,7 @@ void read_start(const Section& section, Target& target) {
   if (const auto others = section.find("words_of_others")) {
     target.words_of_others = words_of(*others, "[\"--join=${first.ip}:80\"]");
   }
-  if (const auto environment = section.find("environment")) target.environment = environment_of(*environment);
+  if (const auto environment = section.find("environment")) target.environment = read_environment(*environment);
   if (const auto programs = section.find("programs")) target.programs = programs_of(*programs);
   if (const auto files = section.find("files")) target.files = files_of(*files);
   if (const auto setup = section.find("setup")) target.setup = setup_of(*setup);
@@ -272,7 +272,7 @@ Target read_target(const Setting& setting) {
   }
   if (const auto transfer = section.find("transfer")) target.transfer = change_request_of(*transfer);
   if (const auto members = section.find("members")) target.members = members_of(*members);
-  if (const auto upgrade = section.find("upgrade")) target.upgrade = other_version_of(*upgrade);
+  if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade);
   if (const auto knobs = section.find("knobs")) target.knobs = knobs_of(*knobs);
   if (const auto promises = section.find("promises")) target.promises = promises_by_read_of(*promises);
   if (const auto alarms = section.find("log_alarms")) read_alarms(*alarms, target);

@@ -8,17 +8,16 @@
 namespace ordeal::harness {
 namespace {
 
-using workloads::About;
 using workloads::Shares;
 using workloads::Workloads;
 
 constexpr std::int64_t most_share = 1'000'000;
 
 // The keys that are allowed below `workload`.
-struct Keys {
+struct OptionKeys {
   std::vector<std::string_view> names{"name"};
 
-  void number(const About& about, auto) { names.push_back(about.name); }
+  void number(const workloads::About& about, auto) { names.push_back(about.name); }
   void read_mode(auto) { names.push_back("read"); }
   void mix(const auto&) { names.push_back("mix"); }
 };
@@ -42,11 +41,11 @@ void read_mix(const Setting& setting, const Shares<Spec>& shares, Spec& spec) {
 }
 
 template <typename Spec>
-struct Reader {
+struct OptionReader {
   const Section& section;
   Spec& spec;
 
-  void number(const About& about, auto value) {
+  void number(const workloads::About& about, auto value) {
     const auto given = section.find(about.name);
     if (given) std::invoke(value, spec) = static_cast<int>(whole_number_of(*given, about.least, about.most));
   }
@@ -62,11 +61,13 @@ struct Reader {
 
 // Writes each option with its value as in a plan.
 template <typename Spec>
-struct Writer {
+struct OptionWriter {
   const Spec& spec;
   std::vector<WorkloadOption> options{};
 
-  void number(const About& about, auto value) { add(about.name, std::to_string(std::invoke(value, spec)), about.help); }
+  void number(const workloads::About& about, auto value) {
+    add(about.name, std::to_string(std::invoke(value, spec)), about.help);
+  }
   void read_mode(auto value) {
     add("read", std::invoke(value, spec),
         "how linearizable reads are asked to be; any: by the clients of a node in different ways");
@@ -85,18 +86,18 @@ struct Writer {
 
 template <typename Spec>
 std::vector<WorkloadOption> options_of(const Spec& spec) {
-  Writer<Spec> writer{spec};
+  OptionWriter<Spec> writer{spec};
   Spec::describe(writer);
   return std::move(writer.options);
 }
 
 template <typename Spec>
 Spec read_spec(const Setting& setting, int clients) {
-  Keys keys;
+  OptionKeys keys;
   Spec::describe(keys);
   const Section section(setting, keys.names);
   Spec spec;
-  Reader<Spec> reader{section, spec};
+  OptionReader<Spec> reader{section, spec};
   Spec::describe(reader);
   if constexpr (requires { spec.mistake(clients); }) {
     if (const auto mistake = spec.mistake(clients)) refuse(setting, *mistake);

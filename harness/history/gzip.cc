@@ -9,17 +9,17 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::size_t piece = std::size_t{64} << 10;
+constexpr std::size_t gzip_piece = std::size_t{64} << 10;
 constexpr int gzip_window = 15 + 16;  // for zlib this means the largest window, with gzip's header
 
-Bytef* bytes_of(char* text) {
+Bytef* as_zlib_bytes(char* text) {
   return reinterpret_cast<Bytef*>(text);
 }
 
 class Gunzipped final : public checker::ByteSource {
  public:
   Gunzipped(std::unique_ptr<checker::ByteSource> compressed, std::string name)
-      : compressed_(std::move(compressed)), name_(std::move(name)), input_(piece) {
+      : compressed_(std::move(compressed)), name_(std::move(name)), input_(gzip_piece) {
     if (inflateInit2(&stream_, gzip_window) != Z_OK) throw std::bad_alloc();
   }
   ~Gunzipped() override { inflateEnd(&stream_); }
@@ -27,7 +27,7 @@ class Gunzipped final : public checker::ByteSource {
   Gunzipped& operator=(const Gunzipped&) = delete;
 
   std::size_t read(std::span<char> into) override {
-    stream_.next_out = bytes_of(into.data());
+    stream_.next_out = as_zlib_bytes(into.data());
     stream_.avail_out = static_cast<uInt>(std::min(into.size(), std::size_t{1} << 30));
     const uInt room = stream_.avail_out;
     while (stream_.avail_out == room) {
@@ -58,7 +58,7 @@ class Gunzipped final : public checker::ByteSource {
   bool refill() {
     before_ += filled_;
     filled_ = compressed_->read(input_);
-    stream_.next_in = bytes_of(input_.data());
+    stream_.next_in = as_zlib_bytes(input_.data());
     stream_.avail_in = static_cast<uInt>(filled_);
     return filled_ > 0;
   }
@@ -78,7 +78,7 @@ class Gunzipped final : public checker::ByteSource {
 
 class Gzipped final : public checker::ByteSink {
  public:
-  explicit Gzipped(std::unique_ptr<checker::ByteSink> out) : out_(std::move(out)), output_(piece) {
+  explicit Gzipped(std::unique_ptr<checker::ByteSink> out) : out_(std::move(out)), output_(gzip_piece) {
     if (deflateInit2(&stream_, Z_DEFAULT_COMPRESSION, Z_DEFLATED, gzip_window, 8, Z_DEFAULT_STRATEGY) != Z_OK) {
       throw std::bad_alloc();
     }
@@ -96,10 +96,10 @@ class Gzipped final : public checker::ByteSink {
  private:
   void put(std::string_view bytes, int flush) {
     std::string input(bytes);  // zlib's interface lacks a const
-    stream_.next_in = bytes_of(input.data());
+    stream_.next_in = as_zlib_bytes(input.data());
     stream_.avail_in = static_cast<uInt>(input.size());
     do {
-      stream_.next_out = bytes_of(output_.data());
+      stream_.next_out = as_zlib_bytes(output_.data());
       stream_.avail_out = static_cast<uInt>(output_.size());
       deflate(&stream_, flush);
       out_->write({output_.data(), output_.size() - stream_.avail_out});

@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-[[noreturn]] void refuse(const std::string& name, const std::string& what) {
+[[noreturn]] void refuse_input(const std::string& name, const std::string& what) {
   const int error = errno;
   throw std::system_error(error, std::generic_category(), fmt::format("{}: {}", name, what));
 }
@@ -20,7 +20,7 @@ std::size_t read_at(int file, std::span<char> into, std::uint64_t at, const std:
   while (true) {
     const ssize_t size = ::pread(file, into.data(), into.size(), static_cast<off_t>(at));
     if (size >= 0) return static_cast<std::size_t>(size);
-    if (errno != EINTR) refuse(name, "cannot be read");
+    if (errno != EINTR) refuse_input(name, "cannot be read");
   }
 }
 
@@ -28,7 +28,7 @@ std::size_t read_at(int file, std::span<char> into, std::uint64_t at, const std:
 OwnedDescriptor unnamed_file() {
   std::string path = (std::filesystem::temp_directory_path() / "ordeal-input-XXXXXX").string();
   const int file = ::mkostemp(path.data(), O_CLOEXEC);
-  if (file < 0) refuse(path, "no temporary file can be created; set TMPDIR to a folder that may be written");
+  if (file < 0) refuse_input(path, "no temporary file can be created; set TMPDIR to a folder that may be written");
   ::unlink(path.c_str());
   return OwnedDescriptor(file);
 }
@@ -64,7 +64,7 @@ void SpooledBytes::keep(std::string_view bytes) {
       rest = kept_;
     }
     if (!spool_.write_all(rest)) {
-      refuse(name_, "cannot be kept in the folder for temporary files; set TMPDIR to one with space");
+      refuse_input(name_, "cannot be kept in the folder for temporary files; set TMPDIR to one with space");
     }
     kept_ = std::string();
   }
@@ -83,7 +83,7 @@ std::size_t SpooledBytes::read(std::span<char> into) {
     return size;
   }
   const ssize_t got = pipe_.read_some(into);
-  if (got < 0) refuse(name_, "cannot be read");
+  if (got < 0) refuse_input(name_, "cannot be read");
   const auto size = static_cast<std::size_t>(got);
   keep({into.data(), size});
   at_ += size;

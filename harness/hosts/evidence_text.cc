@@ -14,7 +14,7 @@ namespace ordeal::harness {
 namespace {
 
 // The same field that the history gets.
-boost::json::value to_json(const std::vector<nemesis::Loss>& losses) {
+boost::json::value json_of_losses(const std::vector<nemesis::Loss>& losses) {
   std::string text;
   checker::write_json_value(text, value_of(losses));
   return boost::json::parse(text);
@@ -33,7 +33,7 @@ boost::json::object to_fields(const nemesis::Evidence& evidence) {
   for (const auto& [name, count] : evidence.counts) counts[name] = count;
   return {{"effect", evidence.effect ? 1 : 0},
           {"counts", std::move(counts)},
-          {"lost", to_json(evidence.losses)},
+          {"lost", json_of_losses(evidence.losses)},
           {"note", evidence.note}};
 }
 

@@ -20,9 +20,9 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 using std::chrono::steady_clock;
 
-constexpr seconds answer_within{60};  // for each answer; if there is no connection, ssh gives up earlier
-constexpr seconds undone_within{10};  // after the connection has ended
-constexpr seconds sign_of_life{1};    // the agent ends when it hears nothing for much longer (agent_work.cc)
+constexpr seconds agent_answers_within{60};  // for each answer; if there is no connection, ssh gives up earlier
+constexpr seconds undone_within{10};         // after the connection has ended
+constexpr seconds sign_of_life{1};           // the agent ends when it hears nothing for much longer (agent_work.cc)
 
 std::vector<std::string> ssh_command(const std::string& host) {
   std::vector<std::string> words{"ssh"};
@@ -75,7 +75,7 @@ void HostConnection::refuse(const std::string& what) const {
 }
 
 std::string HostConnection::next_line() {
-  const std::optional<std::string> line = reader_.next_line(answer_within);
+  const std::optional<std::string> line = reader_.next_line(agent_answers_within);
   if (!line) refuse(reader_.closed() ? "ssh does not get there" : "it does not answer");
   return *line;
 }
@@ -109,7 +109,7 @@ Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const 
     }
     write_bytes(to_agent_.get(), "run\n");
     write_frame(to_agent_.get(), {hello});
-    const std::optional<Frame> answer = reader_.next(answer_within);
+    const std::optional<Frame> answer = reader_.next(agent_answers_within);
     if (!answer) refuse("ordeal does not run there");
     if (answer->has("error")) throw ClusterError(fmt::format("host {}: {}", host_, answer->text("error")));
     return *answer;

@@ -19,7 +19,7 @@ using boost::beast::flat_buffer;
 using boost::beast::tcp_stream;
 using boost::system::error_code;
 
-constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
+constexpr auto no_throw = asio::as_tuple(asio::use_awaitable);
 constexpr std::size_t most_at_once = 64 * 1024;  // bytes that one read may take
 
 std::string_view view(const boost::beast::string_view& text) {
@@ -48,7 +48,7 @@ std::string text_of(const http::header<is_request>& header) {
 }
 
 asio::awaitable<Sent> send_bytes(tcp_stream& stream, std::string_view bytes) {
-  const auto [error, sent] = co_await asio::async_write(stream, asio::buffer(bytes.data(), bytes.size()), as_result);
+  const auto [error, sent] = co_await asio::async_write(stream, asio::buffer(bytes.data(), bytes.size()), no_throw);
   co_return Sent{error, sent};
 }
 
@@ -68,7 +68,7 @@ asio::awaitable<error_code> read_some(tcp_stream& stream, flat_buffer& buffer, h
       if (error != http::error::need_more) co_return error;
     }
     const std::size_t room = boost::beast::read_size(buffer, most_at_once);
-    const auto [error, read] = co_await stream.async_read_some(buffer.prepare(room), as_result);
+    const auto [error, read] = co_await stream.async_read_some(buffer.prepare(room), no_throw);
     buffer.commit(read);
     if (error == asio::error::eof) {
       if (!parser.got_some()) co_return http::error::end_of_stream;

@@ -21,7 +21,7 @@ std::string text(const std::string& bytes) {
 }
 
 // One decimal is as exact as such a measurement can be. Boost.JSON would write 3.4E0.
-std::string seconds(std::optional<double> value) {
+std::string seconds_or_null(std::optional<double> value) {
   return value ? fmt::format("{:.1f}", *value) : "null";
 }
 
@@ -30,13 +30,14 @@ std::string object_of(const MutantScore& score) {
       R"({{"name":{},"tier":"{}","status":"{}","by":{},"median_s":{},"max_s":{},"kills_s":[{}],"runs":{},"seeds":{},)"
       R"("killed_seeds":{},"load_s":{},"plan":{},"detail":{}}})",
       text(score.name), to_string(score.tier), to_string(score.status), score.by.empty() ? "null" : text(score.by),
-      seconds(score.median_s), seconds(score.max_s), fmt::format("{:.1f}", fmt::join(score.kills_s, ",")), score.runs,
-      score.seeds, score.killed_seeds, seconds(score.load_s), text(score.plan), text(score.detail));
+      seconds_or_null(score.median_s), seconds_or_null(score.max_s),
+      fmt::format("{:.1f}", fmt::join(score.kills_s, ",")), score.runs, score.seeds, score.killed_seeds,
+      seconds_or_null(score.load_s), text(score.plan), text(score.detail));
 }
 
 std::string object_of(const ControlScore& score) {
   return fmt::format(R"({{"name":{},"status":{},"runs":{},"load_s":{},"detail":{}}})", text(score.name),
-                     text(score.status), score.runs, seconds(score.load_s), text(score.detail));
+                     text(score.status), score.runs, seconds_or_null(score.load_s), text(score.detail));
 }
 
 // One line for each score, so that two tables can be compared with `diff`.

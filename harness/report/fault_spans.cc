@@ -14,21 +14,21 @@ namespace {
 using checker::Event;
 using checker::Value;
 
-std::string text_of(const Value& value) {
+std::string printed(const Value& value) {
   const auto* text = value.get_if<std::string>();
   return text != nullptr ? printable(*text) : value_text(value);
 }
 
 std::string field_text(const Value& map, const std::string& field) {
   const Value* value = map.find(field);
-  return value == nullptr || value->is_nil() ? "" : text_of(*value);
+  return value == nullptr || value->is_nil() ? "" : printed(*value);
 }
 
 std::string joined(const Value& list, const std::string& separator) {
   const auto* elements = list.get_if<checker::List>();
-  if (elements == nullptr) return text_of(list);
+  if (elements == nullptr) return printed(list);
   std::string text;
-  for (const Value& element : *elements) text += (text.empty() ? "" : separator) + text_of(element);
+  for (const Value& element : *elements) text += (text.empty() ? "" : separator) + printed(element);
   return text;
 }
 
@@ -96,7 +96,7 @@ std::string evidence_text(const Value& value) {
   if (counts == nullptr) return "";
   std::string text;
   for (const checker::Field& count : *counts) {
-    text += (text.empty() ? "" : ", ") + printable(count.first) + " " + text_of(count.second);
+    text += (text.empty() ? "" : ", ") + printable(count.first) + " " + printed(count.second);
   }
   return text;
 }

@@ -108,7 +108,7 @@ std::string applied_twice(const checker::Witness& witness) {
   return "";
 }
 
-std::string words_of(const StatusConflict& conflict) {
+std::string conflict_words(const StatusConflict& conflict) {
   const std::string& one = conflict.before.node;
   const std::string& other = conflict.now.node;
   if (conflict.kind == StatusConflict::Kind::fell) return one + " took back what it had told";
@@ -141,13 +141,13 @@ std::string replaced_entries(const StatusConflict& conflict, const TimeInQuestio
         "{0}, and {1} was elected in between. It looks as if {1} lacked entries that had been committed: a node voted "
         "for a log that is behind its own, or entries of an older term were counted as committed. Or a node kept "
         "entries that {1} does not have.{2} To tell them apart, compare the nodes' logs since the election.",
-        words_of(conflict), elected->node,
+        conflict_words(conflict), elected->node,
         restarted == ended.end() ? "" : fmt::format(" Or {}, which restarted, {}.", *restarted, read_something_else));
   }
   if (restarted != ended.end()) {
     return fmt::format(
         "{}, and {} restarted in between. It looks as if it {}. To confirm it, play the same plan without snapshots.",
-        words_of(conflict), *restarted, read_something_else);
+        conflict_words(conflict), *restarted, read_something_else);
   }
   const auto snapshot = std::ranges::find_if(
       around.snapshots, [&](const SnapshotSeen& one) { return time.holds(one.time) && is_of_it(one.node); });
@@ -155,7 +155,7 @@ std::string replaced_entries(const StatusConflict& conflict, const TimeInQuestio
   return fmt::format(
       "{}, and {} {} in between. It looks as if the snapshot lacks some of them. To confirm it, play the same plan "
       "without snapshots.",
-      words_of(conflict), snapshot->node, words_of(*snapshot));
+      conflict_words(conflict), snapshot->node, words_of(*snapshot));
 }
 
 std::string acknowledged_alone(const checker::Event& change) {

@@ -27,7 +27,7 @@ constexpr std::size_t most_bytes = 150'000;
 constexpr std::size_t widest_text = 60;
 
 // Numbers the texts that many operations share, so that each is written only once.
-class Names {
+class NumberedNames {
  public:
   std::int64_t number(const std::string& name) {
     const std::int64_t number = std::ranges::find(names_, name) - names_.begin();
@@ -82,9 +82,9 @@ std::string answered(const PairedOperation& operation) {
 // Writes a row for each operation, which the script reads: [time from the call of the row before to this call, duration
 // or null (both in microseconds), number of events between these calls, events until the return, process, node, key,
 // kind, outcome, call, answer, whether it is impossible]; a text that says nothing new is 0.
-class Writer {
+class ExplorerWriter {
  public:
-  explicit Writer(const Results& results) : impossible_(impossible_returns(results)) {}
+  explicit ExplorerWriter(const Results& results) : impossible_(impossible_returns(results)) {}
 
   json::array row(const PairedOperation& operation) {
     const checker::Event& first = operation.first();
@@ -109,7 +109,7 @@ class Writer {
     return row;
   }
 
-  Names nodes, keys, kinds;
+  NumberedNames nodes, keys, kinds;
 
  private:
   std::set<std::uint64_t> impossible_;
@@ -141,7 +141,7 @@ std::string operation_explorer(const Results& results, const checker::History& e
   const std::vector<PairedOperation> paired = pair_operations(events);
   if (paired.empty() || !has_times(events)) return "";
   const std::span<const PairedOperation> operations = that_fit(paired);
-  Writer writer(results);
+  ExplorerWriter writer(results);
   json::array rows;
   for (const PairedOperation& operation : operations) rows.emplace_back(writer.row(operation));
   json::object data;

@@ -25,9 +25,9 @@ using std::chrono::nanoseconds;
 constexpr const char* cure = "judge the run again with `ordeal check`, or take the file as ordeal wrote it";
 
 // A value and the path that leads to it, so that every error can name the place.
-class Place {
+class JsonPlace {
  public:
-  Place(const json::value& value, std::string path, const std::string& file)
+  JsonPlace(const json::value& value, std::string path, const std::string& file)
       : value_(value), path_(std::move(path)), file_(file) {}
 
   // One function for each type that a field may have.
@@ -64,7 +64,7 @@ class Place {
     if (!value_.is_array()) refuse("is no array");
     for (const json::value& element : value_.get_array()) {
       const std::string path = fmt::format("{}[{}]", path_, into.size());
-      Place(element, path, file_).read(into.emplace_back());
+      JsonPlace(element, path, file_).read(into.emplace_back());
     }
   }
   template <typename T>
@@ -72,7 +72,7 @@ class Place {
     if (!value_.is_object()) refuse("is no object");
     for (const auto& member : value_.get_object()) {
       const std::string name(member.key());
-      Place(member.value(), path_ + "." + name, file_).read(into[name]);
+      JsonPlace(member.value(), path_ + "." + name, file_).read(into[name]);
     }
   }
   template <typename T>
@@ -102,7 +102,7 @@ class Place {
     if (!value_.is_object()) refuse("is no object");
     const json::value* member = value_.get_object().if_contains(name);
     if (member != nullptr) {
-      Place(*member, path_.empty() ? std::string(name) : fmt::format("{}.{}", path_, name), file_).read(into);
+      JsonPlace(*member, path_.empty() ? std::string(name) : fmt::format("{}.{}", path_, name), file_).read(into);
     } else if (std::is_enum_v<T>) {
       refuse(fmt::format("the field `{}` is missing", name));
     }
@@ -113,7 +113,7 @@ class Place {
   const std::string& file_;
 };
 
-void Place::read(Verdict& into) const {
+void JsonPlace::read(Verdict& into) const {
   const std::string name = text();
   for (const Verdict verdict :
        {Verdict::valid, Verdict::not_exercised, Verdict::unknown, Verdict::unavailable, Verdict::invalid}) {
@@ -122,13 +122,13 @@ void Place::read(Verdict& into) const {
   refuse(fmt::format("`{}` is no verdict", name));
 }
 
-void Place::read(EventType& into) const {
+void JsonPlace::read(EventType& into) const {
   const std::optional<EventType> type = checker::event_type_named(text());
   if (!type) refuse(fmt::format("`{}` is no type of an event", text()));
   into = *type;
 }
 
-void Place::read(Event& into) const {
+void JsonPlace::read(Event& into) const {
   read_field("index", into.index);
   read_field("time", into.time);
   read_field("process", into.process);
@@ -140,7 +140,7 @@ void Place::read(Event& into) const {
   read_field("error", into.error);
 }
 
-void Place::read(Value& into) const {
+void JsonPlace::read(Value& into) const {
   if (value_.is_null()) {
     into = checker::Nil{};
   } else if (value_.is_bool()) {
@@ -190,7 +190,7 @@ json::value parse(std::string_view text, const std::string& file) {
 Results results_from_json(std::string_view text, const std::string& file) {
   const json::value value = parse(text, file);
   Results results;
-  Place(value, "", file).read(results);
+  JsonPlace(value, "", file).read(results);
   return results;
 }
 

@@ -47,7 +47,7 @@ std::optional<TimeInQuestion> time_of(const checker::Witness& witness) {
   return time;
 }
 
-std::string text_of(const FaultSpan& fault, const TimeInQuestion& time) {
+std::string suspect_text(const FaultSpan& fault, const TimeInQuestion& time) {
   std::string when = (fault.injected < time.from ? "since " : "struck at ") + moment_text(fault.injected);
   if (fault.healed && time.holds(*fault.healed)) when += ", healed at " + moment_text(*fault.healed);
   const std::string struck = fault.struck.empty() ? "" : " (" + fault.struck + ")";
@@ -56,7 +56,7 @@ std::string text_of(const FaultSpan& fault, const TimeInQuestion& time) {
 }
 
 // What the violation is about.
-struct Question {
+struct Inquiry {
   TimeInQuestion time;
   std::set<std::string> nodes;  // that it names
   nanoseconds written{0};       // when the data was written that may be lost
@@ -69,8 +69,8 @@ nanoseconds distance(const FaultSpan& fault, const TimeInQuestion& time) {
   return time.to - (active ? fault.injected : *fault.healed);
 }
 
-Suspect suspect_of(const FaultSpan& fault, const Question& question) {
-  Suspect suspect{.before = distance(fault, question.time), .text = text_of(fault, question.time)};
+Suspect suspect_of(const FaultSpan& fault, const Inquiry& question) {
+  Suspect suspect{.before = distance(fault, question.time), .text = suspect_text(fault, question.time)};
   const bool near = std::ranges::any_of(question.nodes, [&](const auto& node) { return fault.nodes.contains(node); });
   if (near) suspect.rank = Rank::near;
   if (fault.kind == "corrupt-file" || can_have_taken(fault, question.written)) suspect.rank = Rank::took_data;
@@ -90,11 +90,11 @@ const FaultSpan* swallowed_error(const std::string& node, nanoseconds time, cons
   return last == around.faults.rend() ? nullptr : &*last;
 }
 
-std::string text_of(const SnapshotSeen& snapshot) {
+std::string suspect_text(const SnapshotSeen& snapshot) {
   return fmt::format("{} {}, seen at {}", snapshot.node, words_of(snapshot), moment_text(snapshot.time));
 }
 
-std::vector<std::string> lines_of(std::string known_bug, const Question& question, const Surroundings& around) {
+std::vector<std::string> lines_of(std::string known_bug, const Inquiry& question, const Surroundings& around) {
   const TimeInQuestion& time = question.time;
   std::vector<Suspect> suspects;
   const auto add = [&](const std::string& node, nanoseconds at, std::string text) {
@@ -120,7 +120,7 @@ std::vector<std::string> lines_of(std::string known_bug, const Question& questio
         fmt::format("{} ended by itself at {}: {}", exit.node, moment_text(exit.time), exit.status));
   }
   for (const SnapshotSeen& snapshot : around.snapshots) {
-    if (time.holds(snapshot.time)) add(snapshot.node, snapshot.time, text_of(snapshot));
+    if (time.holds(snapshot.time)) add(snapshot.node, snapshot.time, suspect_text(snapshot));
   }
   for (const Leadership& leader : around.leaders) {
     // The first leader of a run was elected before anything was heard of it.
@@ -144,7 +144,7 @@ std::vector<std::string> lines_of(std::string known_bug, const Question& questio
 std::vector<std::string> suspects(const checker::Witness& witness, const Surroundings& around) {
   const std::optional<TimeInQuestion> time = time_of(witness);
   if (!time) return {};
-  Question question{.time = *time, .nodes = {}, .written = acknowledged(witness)};
+  Inquiry question{.time = *time, .nodes = {}, .written = acknowledged(witness)};
   const std::string& asked = witness.completion.node.empty() ? witness.call.node : witness.completion.node;
   if (!asked.empty()) question.nodes.insert(asked);
   return lines_of(known_bug(witness, *time, around), question, around);
@@ -152,7 +152,7 @@ std::vector<std::string> suspects(const checker::Witness& witness, const Surroun
 
 std::vector<std::string> suspects(const StatusConflict& conflict, const Surroundings& around) {
   const TimeInQuestion time{.from = conflict.since, .to = conflict.now.time};
-  const Question question{.time = time, .nodes = {conflict.before.node, conflict.now.node}, .written = time.to};
+  const Inquiry question{.time = time, .nodes = {conflict.before.node, conflict.now.node}, .written = time.to};
   return lines_of(known_bug(conflict, time, around), question, around);
 }
 

@@ -10,7 +10,7 @@ struct Words {
   const char* meaning = "";
 };
 
-Words words_of(Verdict verdict) {
+Words wording(Verdict verdict) {
   switch (verdict) {
     case Verdict::valid:
       return {"VALID", "Everything that was asked was decided, and it holds."};
@@ -29,11 +29,11 @@ Words words_of(Verdict verdict) {
 }  // namespace
 
 std::string verdict_word(Verdict verdict) {
-  return words_of(verdict).word;
+  return wording(verdict).word;
 }
 
 std::string verdict_meaning(Verdict verdict) {
-  return words_of(verdict).meaning;
+  return wording(verdict).meaning;
 }
 
 }  // namespace ordeal::harness

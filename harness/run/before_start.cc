@@ -50,7 +50,7 @@ std::vector<std::filesystem::path> programs_for(const nemesis::NemesisSpec& faul
 namespace {
 
 // The nodes that the fault strikes, as far as that is decided before the run.
-std::set<std::string> nodes_of(const nemesis::ScheduledFault& fault) {
+std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
   if (!fault.aim) return {};
   std::set<std::string> nodes = fault.aim->nodes;
   for (const nemesis::Grudge* rows : {&fault.aim->grudge, &fault.aim->links}) {
@@ -83,7 +83,7 @@ void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, co
     };
     const std::string kind = nemesis::kind_of(fault.fault);
     if (!kinds.contains(kind)) refuse(fmt::format("f: is {}, of which the plan has none", kind));
-    for (const std::string& node : nodes_of(fault)) {
+    for (const std::string& node : nodes_named_by(fault)) {
       if (!nodes.contains(node)) refuse(fmt::format("strikes: {} is none of the plan's nodes", node));
     }
     for (const nemesis::Event& event : fault.when ? fault.when->events : std::vector<nemesis::Event>()) {

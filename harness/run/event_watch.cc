@@ -17,29 +17,28 @@
 namespace ordeal::harness {
 namespace {
 
-using nemesis::Event;
 using nemesis::EventKind;
 using nemesis::Node;
-using nemesis::Place;
 
 constexpr std::uint64_t longest_chain = 1000;  // of the events of one trigger
 
 // The nodes at which the event counts, as far as it is known which one leads.
-std::set<Node> places(const Event& event, const nemesis::Cluster& cluster) {
-  if (event.at == Place::named) return {event.node};
+std::set<Node> places(const nemesis::Event& event, const nemesis::Cluster& cluster) {
+  if (event.at == nemesis::Place::named) return {event.node};
   const std::vector<Node> nodes = cluster.nodes();
   std::set<Node> all(nodes.begin(), nodes.end());
-  if (event.at == Place::any) return all;
+  if (event.at == nemesis::Place::any) return all;
   const std::optional<Node> leader = cluster.leader();
   if (!leader) return {};
-  if (event.at == Place::leader) return {*leader};
+  if (event.at == nemesis::Place::leader) return {*leader};
   all.erase(*leader);
   return all;
 }
 
 class Elected final : public EventSource {
  public:
-  Elected(const Event& event, EventWorld world) : event_(event), world_(world), last_(world.cluster.leader()) {}
+  Elected(const nemesis::Event& event, EventWorld world)
+      : event_(event), world_(world), last_(world.cluster.leader()) {}
 
   std::optional<SeenEvent> look() override {
     const std::optional<Node> leader = world_.cluster.leader();
@@ -50,7 +49,7 @@ class Elected final : public EventSource {
   }
 
  private:
-  const Event event_;
+  const nemesis::Event event_;
   const EventWorld world_;
   std::optional<Node> last_;
   std::int64_t count_ = 0;
@@ -58,7 +57,7 @@ class Elected final : public EventSource {
 
 class Acknowledged final : public EventSource {
  public:
-  Acknowledged(const Event& event, EventWorld world, std::function<void()> wake) : world_(world) {
+  Acknowledged(const nemesis::Event& event, EventWorld world, std::function<void()> wake) : world_(world) {
     world.recorder.listen(this, [this, count = event.count, wake = std::move(wake)](const checker::Event& recorded) {
       if (recorded.process == checker::nemesis_process || recorded.type != checker::EventType::ok) return;
       if (recorded.f == "read" || seen_) return;
@@ -81,7 +80,7 @@ class Acknowledged final : public EventSource {
 
 class Line final : public EventSource {
  public:
-  Line(const Event& event, EventWorld world) : event_(event), world_(world) {
+  Line(const nemesis::Event& event, EventWorld world) : event_(event), world_(world) {
     for (const Node& node : world.cluster.nodes()) {
       for (const std::filesystem::path& file : world.cluster.outputs(node)) {
         std::error_code error;
@@ -102,7 +101,7 @@ class Line final : public EventSource {
   }
 
  private:
-  const Event event_;
+  const nemesis::Event event_;
   const EventWorld world_;
   std::vector<std::pair<Node, LogTail>> tails_;
 };
@@ -110,7 +109,7 @@ class Line final : public EventSource {
 // Judges by the nodes' latest answers. For a node that is cut off or stopped, that is the answer from before.
 class Behind final : public EventSource {
  public:
-  Behind(const Event& event, EventWorld world) : event_(event), world_(world) {}
+  Behind(const nemesis::Event& event, EventWorld world) : event_(event), world_(world) {}
 
   std::optional<SeenEvent> look() override {
     if (world_.statuses == nullptr) return std::nullopt;
@@ -133,14 +132,14 @@ class Behind final : public EventSource {
   }
 
  private:
-  const Event event_;
+  const nemesis::Event event_;
   const EventWorld world_;
 };
 
 // Watches the disks, which delay the sync. Which nodes are watched may change with the leader.
 class Synced final : public EventSource {
  public:
-  Synced(const Event& event, std::uint64_t id, EventWorld world, std::function<void()> wake)
+  Synced(const nemesis::Event& event, std::uint64_t id, EventWorld world, std::function<void()> wake)
       : event_(event), id_(id), world_(world), wake_(std::move(wake)) {
     follow();
   }
@@ -176,7 +175,7 @@ class Synced final : public EventSource {
     wake_();
   }
 
-  const Event event_;
+  const nemesis::Event event_;
   const std::uint64_t id_;
   const EventWorld world_;
   const std::function<void()> wake_;
@@ -187,7 +186,7 @@ class Synced final : public EventSource {
 
 class Appended final : public EventSource {
  public:
-  Appended(const Event& event, std::uint64_t id, EventWorld world, std::function<void()> wake)
+  Appended(const nemesis::Event& event, std::uint64_t id, EventWorld world, std::function<void()> wake)
       : id_(id), world_(world) {
     world_.packets.begin(id_, event.count, [this, wake = std::move(wake)] {
       at_ = world_.recorder.now();
@@ -215,7 +214,7 @@ class Appended final : public EventSource {
 };
 
 // `id` must be unique among all sources.
-std::unique_ptr<EventSource> watch_for(const Event& event, std::uint64_t id, EventWorld world,
+std::unique_ptr<EventSource> watch_for(const nemesis::Event& event, std::uint64_t id, EventWorld world,
                                        std::function<void()> wake) {
   switch (event.kind) {
     case EventKind::elected:

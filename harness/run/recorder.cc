@@ -26,16 +26,17 @@ using checker::Event;
 using checker::EventType;
 using checker::Process;
 
-[[noreturn]] void refuse(int error, const std::filesystem::path& file, const std::string& what) {
+[[noreturn]] void refuse_history(int error, const std::filesystem::path& file, const std::string& what) {
   throw std::system_error(error, std::generic_category(), fmt::format("history {}: {}", file.string(), what));
 }
 
 OwnedDescriptor open_history(const std::filesystem::path& file) {
   OwnedDescriptor descriptor(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-  if (!descriptor.is_open()) refuse(errno, file, "cannot be created; check that its folder exists and may be written");
+  if (!descriptor.is_open())
+    refuse_history(errno, file, "cannot be created; check that its folder exists and may be written");
   struct stat status {};
   if (fstat(descriptor.get(), &status) == 0 && status.st_size == 0) return descriptor;
-  refuse(EEXIST, file, "holds events of an earlier run; a recorder begins a new file and overwrites none");
+  refuse_history(EEXIST, file, "holds events of an earlier run; a recorder begins a new file and overwrites none");
 }
 
 }  // namespace
@@ -100,7 +101,7 @@ void Recorder::State::write_line(const std::string& line) {
     return;
   }
   drop_cut_line();
-  refuse(
+  refuse_history(
       write_error, file,
       "cannot be written; free space on its disk, or keep the store elsewhere (--store). Every earlier event is in it");
 }

@@ -20,11 +20,11 @@ bool is(const Event& event, std::string_view f) {
   return event.process == checker::nemesis_process && event.f == f;
 }
 
-std::chrono::nanoseconds duration_of(const Value& map, const std::string& field) {
+std::chrono::nanoseconds duration_at(const Value& map, const std::string& field) {
   return std::chrono::nanoseconds(map.field_or<std::int64_t>(field));
 }
 
-std::vector<std::string> lines_of(const Value& map, const std::string& field) {
+std::vector<std::string> lines_at(const Value& map, const std::string& field) {
   std::vector<std::string> lines;
   for (const Value& line : map.field_or<List>(field)) {
     if (const std::string* text = line.get_if<std::string>()) lines.push_back(*text);
@@ -32,16 +32,16 @@ std::vector<std::string> lines_of(const Value& map, const std::string& field) {
   return lines;
 }
 
-Value value_of(const std::string& text) {
+Value field_value(const std::string& text) {
   return text;
 }
-Value value_of(bool flag) {
+Value field_value(bool flag) {
   return flag;
 }
-Value value_of(std::uint64_t number) {
+Value field_value(std::uint64_t number) {
   return static_cast<std::int64_t>(number);
 }
-Value value_of(const std::vector<std::string>& lines) {
+Value field_value(const std::vector<std::string>& lines) {
   return List(lines.begin(), lines.end());
 }
 
@@ -53,7 +53,7 @@ void read(const Value& map, const char* name, std::uint64_t& into) {
   into = static_cast<std::uint64_t>(map.field_or<std::int64_t>(name));
 }
 void read(const Value& map, const char* name, std::vector<std::string>& into) {
-  into = lines_of(map, name);
+  into = lines_at(map, name);
 }
 
 // Uses the field names that the structs of results.h declare. Times are left out, since the event has one.
@@ -62,7 +62,7 @@ Map map_of(const T& noted) {
   Map map;
   auto add = [&](const char* name, auto member) {
     if constexpr (!std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
-      map.emplace_back(name, value_of(noted.*member));
+      map.emplace_back(name, field_value(noted.*member));
     }
   };
   T::describe(add);
@@ -183,7 +183,7 @@ std::optional<RunBegan> run_began_of(const Event& event) {
   began.started = event.value.text_at("started");
   began.command = event.value.text_at("command");
   if (const Value* build = event.value.find("build")) read_fields(*build, event.time, began.build);
-  began.zero_unix = duration_of(event.value, "zero_unix_ns");
+  began.zero_unix = duration_at(event.value, "zero_unix_ns");
   return began;
 }
 
@@ -217,7 +217,7 @@ std::optional<DamagedFiles> damaged_files_of(const Event& event) {
     return std::nullopt;
   }
   DamagedFiles damaged;
-  const std::vector<std::string> nodes = lines_of(event.value, "nodes");
+  const std::vector<std::string> nodes = lines_at(event.value, "nodes");
   damaged.nodes = {nodes.begin(), nodes.end()};
   const Value evidence = event.value.field_or<Map>("evidence");
   damaged.majority = evidence.field_or<std::int64_t>("majority_damaged") > 0;
@@ -230,7 +230,7 @@ std::optional<NodeRecovery> recovery_of(const Event& event) {
   if (!is(event, "recovery")) return std::nullopt;
   NodeRecovery recovery;
   recovery.node = event.value.text_at("node");
-  if (event.value.field_or<bool>("recovered")) recovery.after = duration_of(event.value, "after_ns");
+  if (event.value.field_or<bool>("recovered")) recovery.after = duration_at(event.value, "after_ns");
   recovery.attempts = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("attempts"));
   recovery.last_error = event.value.text_at("last_error");
   recovery.excused = event.value.text_at("excused");
@@ -239,10 +239,10 @@ std::optional<NodeRecovery> recovery_of(const Event& event) {
 
 std::optional<Strain> strain_of(const Event& event) {
   if (!is(event, "machine")) return std::nullopt;
-  return Strain{.wait = duration_of(event.value, "wait_ns"),
-                .late = duration_of(event.value, "late_ns"),
-                .queued = duration_of(event.value, "queued_ns"),
-                .sync = duration_of(event.value, "sync_ns")};
+  return Strain{.wait = duration_at(event.value, "wait_ns"),
+                .late = duration_at(event.value, "late_ns"),
+                .queued = duration_at(event.value, "queued_ns"),
+                .sync = duration_at(event.value, "sync_ns")};
 }
 
 }  // namespace ordeal::harness

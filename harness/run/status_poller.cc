@@ -29,7 +29,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr std::chrono::milliseconds interval{150};
-constexpr std::chrono::milliseconds answer_within{1000};
+constexpr std::chrono::milliseconds poll_within{1000};
 
 // A node with its connection. Used by one coroutine.
 struct Asked {
@@ -109,7 +109,7 @@ struct StatusPoller::State {
     while (!stopping) {
       node.timer.expires_after(interval);
       const std::int64_t life = life_of(node.endpoint.node);
-      const HttpAnswer answer = co_await exchange(node, request, answer_within);
+      const HttpAnswer answer = co_await exchange(node, request, poll_within);
       if (answer.reach == Reach::answered && answer.status == 200 && life == life_of(node.endpoint.node)) {
         const std::string reported = in_usual_words(reading, answer.body);
         if (auto event = status_event(node.endpoint.node, life, reported)) {

@@ -36,16 +36,16 @@ void check(bool done, SandboxStep step) {
   if (!done) throw StepFailed{step, errno};
 }
 
-bool write_file(const char* path, const std::string& text, int flags = 0) {
+bool write_text(const char* path, const std::string& text, int flags = 0) {
   const OwnedDescriptor file(open(path, O_WRONLY | O_CLOEXEC | flags, 0644));
   return file.is_open() && file.write_all(text);
 }
 
 void map_user(const InitStart& start) {
   // An unprivileged user may map its own group only after giving up setgroups(2).
-  check(write_file("/proc/self/setgroups", "deny"), SandboxStep::map_user);
-  check(write_file("/proc/self/uid_map", "0 " + std::to_string(start.uid) + " 1\n"), SandboxStep::map_user);
-  check(write_file("/proc/self/gid_map", "0 " + std::to_string(start.gid) + " 1\n"), SandboxStep::map_user);
+  check(write_text("/proc/self/setgroups", "deny"), SandboxStep::map_user);
+  check(write_text("/proc/self/uid_map", "0 " + std::to_string(start.uid) + " 1\n"), SandboxStep::map_user);
+  check(write_text("/proc/self/gid_map", "0 " + std::to_string(start.gid) + " 1\n"), SandboxStep::map_user);
 }
 
 void make_mounts() {
@@ -54,7 +54,7 @@ void make_mounts() {
   // A private /run: xtables can write its lock file there, and no name service daemon of the machine (nscd, resolved)
   // is asked before the hosts file.
   check(mount("tmpfs", "/run", "tmpfs", MS_NOSUID | MS_NODEV, "mode=755,size=16m") == 0, SandboxStep::mount_run);
-  check(write_file("/run/hosts", "127.0.0.1 localhost\n::1 ip6-localhost\n10.77.0.254 ordeal\n", O_CREAT | O_EXCL),
+  check(write_text("/run/hosts", "127.0.0.1 localhost\n::1 ip6-localhost\n10.77.0.254 ordeal\n", O_CREAT | O_EXCL),
         SandboxStep::write_hosts);
   check(chmod("/run/hosts", 0644) == 0, SandboxStep::write_hosts);  // independent of the umask
   check(mount("/run/hosts", "/etc/hosts", nullptr, MS_BIND, nullptr) == 0, SandboxStep::bind_hosts);

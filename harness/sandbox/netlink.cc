@@ -19,7 +19,7 @@
 namespace ordeal::harness {
 namespace {
 
-[[noreturn]] void refuse(const std::string& what, int error) {
+[[noreturn]] void refuse_request(const std::string& what, int error) {
   const bool no_such_kind = error == EOPNOTSUPP || error == ENODEV;
   throw SandboxError(fmt::format("network: cannot {}: {}", what, std::strerror(error)),
                      no_such_kind ? "load the kernel's modules: sudo modprobe -a bridge veth"
@@ -29,7 +29,7 @@ namespace {
 }  // namespace
 
 Netlink::Netlink() : socket_(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {
-  if (!socket_.is_open()) refuse("open a netlink socket", errno);
+  if (!socket_.is_open()) refuse_request("open a netlink socket", errno);
 }
 
 void Netlink::append(const void* data, std::size_t length) {
@@ -135,19 +135,19 @@ void Netlink::add_address(int index, const std::string& address, std::uint8_t pr
 }
 
 void Netlink::commit() {
-  if (send(socket_.get(), batch_.data(), batch_.size(), 0) < 0) refuse(asked_.front(), errno);
+  if (send(socket_.get(), batch_.data(), batch_.size(), 0) < 0) refuse_request(asked_.front(), errno);
   std::array<char, 32768> buffer;
   for (std::size_t awaited = asked_.size(); awaited > 0;) {
     const ssize_t received = recv(socket_.get(), buffer.data(), buffer.size(), 0);
     if (received < 0 && errno == EINTR) continue;
-    if (received < 0) refuse("read the kernel's answers", errno);
+    if (received < 0) refuse_request("read the kernel's answers", errno);
     for (std::size_t at = 0; at + NLMSG_HDRLEN <= static_cast<std::size_t>(received);) {
       nlmsghdr header;
       std::memcpy(&header, buffer.data() + at, sizeof header);
       if (header.nlmsg_type == NLMSG_ERROR) {
         int error = 0;  // the first field of nlmsgerr; 0 means success
         std::memcpy(&error, buffer.data() + at + NLMSG_HDRLEN, sizeof error);
-        if (error != 0) refuse(asked_.at(header.nlmsg_seq), -error);
+        if (error != 0) refuse_request(asked_.at(header.nlmsg_seq), -error);
         --awaited;
       }
       at += NLMSG_ALIGN(header.nlmsg_len);

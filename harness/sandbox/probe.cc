@@ -36,12 +36,12 @@ namespace {
 
 constexpr int patience_ms = 3000;  // for a packet between two namespaces of this machine
 
-using Attempt = std::function<std::string()>;  // returns how it works, or throws
+using ProbeAttempt = std::function<std::string()>;  // returns how it works, or throws
 
 // Sends the result of a child process to its parent.
-class Answer {
+class ChildsAnswer {
  public:
-  explicit Answer(const std::string& what) : what_(what) {
+  explicit ChildsAnswer(const std::string& what) : what_(what) {
     if (!pipe_.is_open()) throw std::system_error(errno, std::generic_category(), "doctor: pipe");
   }
 
@@ -50,7 +50,7 @@ class Answer {
     const std::string said = fmt::format("{}{}\n{}", works ? '+' : '-', detail, cure).substr(0, 4000);
     pipe_.write_end.write_all(said);
   }
-  void say_how(const Attempt& attempt) {
+  void say_how(const ProbeAttempt& attempt) {
     try {
       say(true, attempt());
     } catch (const SandboxError& error) {
@@ -79,8 +79,8 @@ class Answer {
 };
 
 // Runs the attempt in a child process, which may change its namespaces.
-Probe in_child(const std::string& what, const Attempt& attempt) {
-  Answer answer(what);
+Probe in_child(const std::string& what, const ProbeAttempt& attempt) {
+  ChildsAnswer answer(what);
   const pid_t child = fork();
   if (child == 0) {
     answer.say_how(attempt);
@@ -90,8 +90,8 @@ Probe in_child(const std::string& what, const Attempt& attempt) {
 }
 
 // Runs the attempt in the harness of a sandbox.
-Probe in_sandbox(const std::string& what, const Attempt& attempt) {
-  Answer answer(what);
+Probe in_sandbox(const std::string& what, const ProbeAttempt& attempt) {
+  ChildsAnswer answer(what);
   const pid_t child = fork();
   if (child == 0) {
     try {

@@ -16,7 +16,7 @@ constexpr std::pair<std::string_view, Relation> relations[] = {
     {"<=", Relation::at_most}, {">", Relation::greater},  {">=", Relation::at_least},
 };
 
-std::vector<std::string> words_of(std::string_view text) {
+std::vector<std::string> tokens_of(std::string_view text) {
   std::vector<std::string> words;
   std::string word;
   bool quoted = false;
@@ -124,7 +124,7 @@ std::optional<Quantity> look_up(const Operand& operand, const std::string& node,
   return Quantity(found->second);
 }
 
-std::optional<Quantity> value_of(const Operand& operand, const Known& known, Judged& judged) {
+std::optional<Quantity> quantity_of(const Operand& operand, const Known& known, Judged& judged) {
   switch (operand.kind) {
     case Kind::number:
       return operand.number;
@@ -187,11 +187,11 @@ bool is_name_letter(char c) {
 }
 
 std::variant<Expression, Mistake> parse_expression(std::string_view text) {
-  return parse_words(words_of(text));
+  return parse_words(tokens_of(text));
 }
 
 std::variant<Condition, Mistake> parse_condition(std::string_view text) {
-  const std::vector<std::string> words = words_of(text);
+  const std::vector<std::string> words = tokens_of(text);
   for (std::size_t i = 0; i < words.size(); ++i) {
     const auto* relation = std::ranges::find(relations, words[i], &std::pair<std::string_view, Relation>::first);
     if (relation == std::end(relations)) continue;
@@ -238,7 +238,7 @@ Judged evaluate(const Expression& expression, const Known& known) {
   Judged judged;
   std::int64_t sum = 0;
   for (const Term& term : expression) {
-    const std::optional<Quantity> value = value_of(term.operand, known, judged);
+    const std::optional<Quantity> value = quantity_of(term.operand, known, judged);
     if (!value) return judged;
     const bool literal = term.operand.kind == Kind::number || term.operand.kind == Kind::text;
     if (!literal) add_seen(judged, fmt::format("{} = {}", written(term.operand), to_string(*value)));

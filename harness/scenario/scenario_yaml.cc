@@ -104,7 +104,7 @@ std::map<std::string, std::string> knobs_of(const Setting& setting) {
   return knobs;
 }
 
-std::map<std::string, std::vector<std::string>> arguments_of(const Setting& setting) {
+std::map<std::string, std::vector<std::string>> read_arguments(const Setting& setting) {
   std::map<std::string, std::vector<std::string>> arguments;
   if (setting.node.kind != YamlNode::Kind::map) {
     refuse(setting, fmt::format("{} says no arguments; write {{raftd: [--no-pre-vote]}}", described(setting)));
@@ -166,10 +166,10 @@ Scenario parse_scenario(std::string_view yaml, const std::string& file) {
     const bool counter = one_of(*workload, "workload", {"register", "counter"}) == "counter";
     scenario.workload = counter ? ScenarioWorkload::counter : ScenarioWorkload::register_;
   }
-  if (const auto arguments = section.find("arguments")) scenario.arguments = arguments_of(*arguments);
+  if (const auto arguments = section.find("arguments")) scenario.arguments = read_arguments(*arguments);
   if (const auto knobs = section.find("knobs")) scenario.knobs = knobs_of(*knobs);
   if (const auto joining = section.find("joining")) {
-    scenario.joining = arguments_of(*joining);
+    scenario.joining = read_arguments(*joining);
     if (scenario.spares == 0) refuse(*joining, "is of nodes that are added, and there are none; write spares: 1");
   }
   if (const auto mutants = section.find("mutants")) {

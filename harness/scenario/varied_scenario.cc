@@ -173,7 +173,7 @@ std::string without_otherwise(const std::string& yaml) {
   return begin >= end ? yaml : yaml.substr(0, begin) + yaml.substr(end);
 }
 
-std::string name_in(const std::string& yaml) {
+std::string name_of_scenario(const std::string& yaml) {
   constexpr std::string_view key = "name: ";
   const std::size_t at = yaml.starts_with(key) ? 0 : yaml.find("\nname: ") + 1;
   return yaml.substr(at + key.size(), yaml.find('\n', at) - at - key.size());
@@ -187,11 +187,11 @@ std::string vary_scenario(std::uint64_t seed, const std::vector<std::string>& di
   for (const std::string& yaml : directed) bases.push_back(without_otherwise(yaml));
   draw.shuffle(bases);
   const auto base = std::ranges::find_if(bases, [&](const std::string& yaml) {
-    const std::optional<Scenario> scenario = parsed(yaml, name_in(yaml));
+    const std::optional<Scenario> scenario = parsed(yaml, name_of_scenario(yaml));
     return scenario && bears_changes(*scenario) && why_not_playable(for_target(*scenario, target), target).empty();
   });
   if (base == bases.end()) throw ConfigError(fmt::format("varied: no scenario can be played on {}", target.name));
-  const std::string name = name_in(*base);
+  const std::string name = name_of_scenario(*base);
   Variation variation(*base, draw);
   // Applies the changes one after the other, and keeps each only if the result is a scenario that this target can play.
   const auto change = [&](auto how) {

@@ -52,7 +52,7 @@ std::string on_one_line(std::string text) {
   return printable(text, 400);
 }
 
-const char* verdict_word(bool unsupported, const std::string& wrong) {
+const char* mark_of(bool unsupported, const std::string& wrong) {
   return unsupported ? "-" : wrong.empty() ? "ok" : "WRONG";
 }
 
@@ -186,7 +186,7 @@ class Check {
     for (const TriedOperation& one : tried) {
       works.emplace(one.workload, true);
       if (one.unsupported || !one.wrong.empty()) works[one.workload] = false;
-      say(verdict_word(one.unsupported, one.wrong), one.workload,
+      say(mark_of(one.unsupported, one.wrong), one.workload,
           fmt::format("{}: {}{}", one.what, one.came,
                       one.wrong.empty() ? "" : fmt::format(", and should be {}", one.wrong)));
     }
@@ -250,7 +250,7 @@ class Check {
                            .what_is_lost = [this] { return what_is_lost(); },
                            .no_power_failures = no_power_failures_};
     try_faults(trial, [this](const TriedFault& tried) {
-      say(verdict_word(tried.unsupported, tried.wrong), tried.fault,
+      say(mark_of(tried.unsupported, tried.wrong), tried.fault,
           tried.wrong.empty() ? tried.came : fmt::format("{}: {}", tried.came, tried.wrong));
     });
   }

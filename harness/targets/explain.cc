@@ -14,7 +14,7 @@ std::string line(std::string_view label, std::string_view text) {
   return fmt::format("  {:<12} {}\n", label, text);
 }
 
-std::string answer_text(const Question& question, int status, const std::string& matches) {
+std::string expected_answer(const Question& question, int status, const std::string& matches) {
   std::string text = as_said(question);
   if (question.way == Question::Way::http) {
     text += status == 0 ? " answers 2xx" : fmt::format(" answers {}", status);
@@ -40,7 +40,7 @@ std::string step_text(const SetupStep& step) {
                          ? "when the first node is ready, before the others start"
                      : step.at_each ? "when all are ready, at each node"
                                     : "when all are ready";
-  return fmt::format("{}, until {}, at most {:g} s", when, answer_text(step.question, step.status, step.matches),
+  return fmt::format("{}, until {}, at most {:g} s", when, expected_answer(step.question, step.status, step.matches),
                      std::chrono::duration<double>(step.within).count());
 }
 
@@ -109,7 +109,7 @@ std::string explain(const Target& target) {
   if (target.version) text += line("version", fmt::format("{} or newer", target.version->at_least));
   text += start_text(target);
   text += line("ready", fmt::format("when {}, within {:g} s",
-                                    answer_text(target.ready.question, target.ready.status, target.ready.matches),
+                                    expected_answer(target.ready.question, target.ready.status, target.ready.matches),
                                     std::chrono::duration<double>(target.ready_within).count()));
   text += line("leads", target.leader ? leader_text(*target.leader) : "not said, so nobody knows the leader");
   text += line("clients", fmt::format("talk to {}", target.endpoint));

@@ -22,7 +22,7 @@ std::optional<fs::path> link_target(const fs::path& link) {
   return target;
 }
 
-std::optional<fs::path> resolve(pid_t thread, int folder, std::uint64_t address) {
+std::optional<fs::path> path_of_argument(pid_t thread, int folder, std::uint64_t address) {
   const std::optional<std::string> text = read_text(thread, address);
   if (!text || text->empty()) return std::nullopt;
   fs::path path = *text;
@@ -43,7 +43,9 @@ std::optional<fs::path> resolve(pid_t thread, int folder, std::uint64_t address)
 }  // namespace
 
 std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call) {
-  const auto at = [&](int folder, std::size_t argument) { return resolve(thread, folder, call.args[argument]); };
+  const auto at = [&](int folder, std::size_t argument) {
+    return path_of_argument(thread, folder, call.args[argument]);
+  };
   const auto folder = [&](std::size_t argument) { return low_word(call.args[argument]); };
   std::optional<fs::path> path, from;
   Paths paths;

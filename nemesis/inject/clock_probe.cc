@@ -19,8 +19,8 @@
 namespace ordeal::nemesis {
 namespace {
 
-constexpr std::int64_t second = 1'000'000'000;
-constexpr std::int64_t a_week = 7 * 24 * 3600 * second;
+constexpr std::int64_t one_second = 1'000'000'000;
+constexpr std::int64_t a_week = 7 * 24 * 3600 * one_second;
 
 [[noreturn]] void become_date(int output) {
   dup2(output, STDOUT_FILENO);
@@ -29,7 +29,7 @@ constexpr std::int64_t a_week = 7 * 24 * 3600 * second;
 }
 
 // What `date` prints when its clock is a week late. Its output is read from `read_end`.
-std::string reported(pid_t date, int read_end) {
+std::string printed_by_date(pid_t date, int read_end) {
   int status = 0;
   if (date < 0) throw std::runtime_error("no process can be started; raise ulimit -u");
   if (waitpid(date, &status, 0) != date || !WIFSTOPPED(status))
@@ -57,8 +57,8 @@ std::string why_no_clock_control() {
   close(ends[1]);
   std::string why;
   try {
-    const std::int64_t off = std::atoll(reported(date, ends[0]).c_str()) * second - real_time().wall;
-    if (std::abs(off + a_week) > 3600 * second)
+    const std::int64_t off = std::atoll(printed_by_date(date, ends[0]).c_str()) * one_second - real_time().wall;
+    if (std::abs(off + a_week) > 3600 * one_second)
       why = "a program whose clock was changed did not notice; look for what else changes its vDSO";
   } catch (const std::exception& error) {
     why = error.what();

@@ -20,14 +20,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-[[noreturn]] void fail(std::string_view what, const fs::path& path) {
+[[noreturn]] void cannot(std::string_view what, const fs::path& path) {
   throw std::runtime_error(fmt::format("corrupt-file: cannot {} {}: {}; the node's files must belong to this user",
                                        what, path.native(), std::strerror(errno)));
 }
 
 Descriptor opened(const fs::path& path, int flags) {
   Descriptor file(open(path.c_str(), flags | O_CLOEXEC));
-  if (file.get() < 0) fail("open", path);
+  if (file.get() < 0) cannot("open", path);
   return file;
 }
 
@@ -39,7 +39,7 @@ std::uint64_t length_of_content(const fs::path& path) {
   while (end > 0) {
     const std::uint64_t begin = end - std::min<std::uint64_t>(end, piece.size());
     const ssize_t got = pread(file.get(), piece.data(), end - begin, static_cast<off_t>(begin));
-    if (got < 0) fail("read", path);
+    if (got < 0) cannot("read", path);
     for (auto at = static_cast<std::uint64_t>(got); at > 0; --at)
       if (piece[at - 1] != 0) return begin + at;
     end = begin;
@@ -74,9 +74,9 @@ std::vector<Candidate> candidates(const fs::path& folder, const std::vector<Corr
 void flip_bit(const fs::path& path, std::uint64_t offset, int bit) {
   const Descriptor file = opened(path, O_RDWR);
   char byte = 0;
-  if (pread(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) fail("read", path);
+  if (pread(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) cannot("read", path);
   byte = static_cast<char>(byte ^ (1 << bit));
-  if (pwrite(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) fail("write", path);
+  if (pwrite(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) cannot("write", path);
 }
 
 }  // namespace

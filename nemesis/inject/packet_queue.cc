@@ -28,7 +28,7 @@ constexpr int receive_bytes = 8 << 20;
 constexpr std::size_t message_bytes = 0xFFFF + 4096;
 constexpr std::size_t request_bytes = 4096;
 
-[[noreturn]] void refuse(const std::string& node, const char* what, int error) {
+[[noreturn]] void refuse_queue(const std::string& node, const char* what, int error) {
   throw std::runtime_error(
       fmt::format("{}: cannot {}: {}; load the kernel's modules: sudo modprobe -a nfnetlink_queue xt_NFQUEUE", node,
                   what, std::strerror(error)));
@@ -40,10 +40,11 @@ PacketQueue::PacketQueue(int network_namespace, const std::string& node, std::ui
     : node_(node), queue_(queue), socket_(nullptr, mnl_socket_close), buffer_(message_bytes) {
   const NamespaceVisit visit(network_namespace, node);
   socket_.reset(mnl_socket_open2(NETLINK_NETFILTER, SOCK_CLOEXEC));
-  if (socket_ == nullptr) refuse(node, "open a socket of netfilter", errno);
+  if (socket_ == nullptr) refuse_queue(node, "open a socket of netfilter", errno);
   raw_ = Descriptor(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW));
-  if (raw_.get() < 0) refuse(node, "open a raw socket", errno);
-  if (mnl_socket_bind(socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0) refuse(node, "bind a socket of netfilter", errno);
+  if (raw_.get() < 0) refuse_queue(node, "open a raw socket", errno);
+  if (mnl_socket_bind(socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0)
+    refuse_queue(node, "bind a socket of netfilter", errno);
   configure();
 }
 
@@ -74,12 +75,12 @@ void PacketQueue::configure() {
 void PacketQueue::ask(std::vector<char>& message, const char* what) {
   auto* header = reinterpret_cast<nlmsghdr*>(message.data());
   header->nlmsg_flags |= NLM_F_ACK;
-  if (mnl_socket_sendto(socket_.get(), header, header->nlmsg_len) < 0) refuse(node_, what, errno);
+  if (mnl_socket_sendto(socket_.get(), header, header->nlmsg_len) < 0) refuse_queue(node_, what, errno);
   const ssize_t length = mnl_socket_recvfrom(socket_.get(), buffer_.data(), buffer_.size());
-  if (length < 0) refuse(node_, what, errno);
+  if (length < 0) refuse_queue(node_, what, errno);
   const int answer = mnl_cb_run(buffer_.data(), static_cast<std::size_t>(length), 0,
                                 mnl_socket_get_portid(socket_.get()), nullptr, nullptr);
-  if (answer < 0) refuse(node_, what, errno);
+  if (answer < 0) refuse_queue(node_, what, errno);
 }
 
 void PacketQueue::receive(const std::function<void(std::uint32_t, Packet)>& take) {

@@ -7,7 +7,7 @@
 namespace ordeal::nemesis {
 namespace {
 
-std::string chain(std::uint64_t fault) {
+std::string queue_chain(std::uint64_t fault) {
   return fmt::format("ordeal-{}-queue", fault);
 }
 
@@ -15,18 +15,18 @@ std::string chain(std::uint64_t fault) {
 
 std::string rules_to_queue(std::uint64_t fault, const std::vector<std::string>& sources,
                            std::optional<std::uint16_t> port, const std::string& hook) {
-  std::string text = fmt::format("*mangle\n:{} - [0:0]\n", chain(fault));
+  std::string text = fmt::format("*mangle\n:{} - [0:0]\n", queue_chain(fault));
   for (const std::string& source : sources) {
     for (const std::string& one : port_conditions(port)) {
-      text += fmt::format("-A {} -s {}/32{} -j NFQUEUE --queue-num {} --queue-bypass\n", chain(fault), source, one,
-                          queue_number);
+      text += fmt::format("-A {} -s {}/32{} -j NFQUEUE --queue-num {} --queue-bypass\n", queue_chain(fault), source,
+                          one, queue_number);
     }
   }
-  return text + fmt::format("-A {} ! -i lo -j {}\nCOMMIT\n", hook, chain(fault));
+  return text + fmt::format("-A {} ! -i lo -j {}\nCOMMIT\n", hook, queue_chain(fault));
 }
 
 std::string rules_to_unqueue(std::uint64_t fault, const std::string& hook) {
-  return fmt::format("*mangle\n-D {0} ! -i lo -j {1}\n-F {1}\n-X {1}\nCOMMIT\n", hook, chain(fault));
+  return fmt::format("*mangle\n-D {0} ! -i lo -j {1}\n-F {1}\n-X {1}\nCOMMIT\n", hook, queue_chain(fault));
 }
 
 std::string rules_to_watch(std::uint16_t port) {

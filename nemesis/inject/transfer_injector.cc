@@ -19,9 +19,9 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr milliseconds answer_within{1000};
+constexpr milliseconds transfer_answer_within{1000};
 constexpr milliseconds seen_within{500};  // after the answer; the nodes are asked who leads several times a second
-constexpr milliseconds poll_interval{5};
+constexpr milliseconds leader_poll_interval{5};
 
 class TransferInjector final : public Injector {
  public:
@@ -33,9 +33,9 @@ class TransferInjector final : public Injector {
     if (asked.from.empty() || asked.from == asked.to) {
       asked.evidence.note = asked.from.empty() ? "nobody was known to lead" : asked.to + " leads already";
     } else {
-      asked.reply = control_.transfer(asked.from, asked.to, answer_within);
+      asked.reply = control_.transfer(asked.from, asked.to, transfer_answer_within);
       const auto deadline = steady_clock::now() + (asked.reply.accepted ? seen_within : milliseconds(0));
-      while (!look(asked) && steady_clock::now() < deadline) std::this_thread::sleep_for(poll_interval);
+      while (!look(asked) && steady_clock::now() < deadline) std::this_thread::sleep_for(leader_poll_interval);
     }
     return asked_.emplace(id, std::move(asked)).first->second.evidence;
   }

@@ -9,13 +9,13 @@ namespace {
 using Ranges = UnsyncedWrites::Ranges;
 
 constexpr std::uint64_t sector = 512;  // a disk writes a sector completely or not at all
-constexpr std::uint64_t no_end = std::numeric_limits<std::uint64_t>::max();
+constexpr std::uint64_t open_end = std::numeric_limits<std::uint64_t>::max();
 
 std::uint64_t begin_of_sector(std::uint64_t offset) {
   return offset / sector * sector;
 }
 std::uint64_t end_of_sector(std::uint64_t offset) {
-  return offset > no_end - sector ? no_end : (offset + sector - 1) / sector * sector;
+  return offset > open_end - sector ? open_end : (offset + sector - 1) / sector * sector;
 }
 
 // Used while going back from the newest write: what later durable writes have made safe.
@@ -26,7 +26,7 @@ struct Safe {
   bool whole_length = false;  // no older write changes the length
 
   void everything_from(std::uint64_t offset) {
-    ranges += Ranges::interval_type(offset, no_end);
+    ranges += Ranges::interval_type(offset, open_end);
     whole_length = true;
   }
 };
@@ -38,17 +38,17 @@ void UnsyncedWrites::add_durable(Mark reported, std::uint64_t offset, std::uint6
   if (durable_.empty() || durable_.back().reported < writes_.back().reported)
     durable_.push_back({.reported = reported});
   Durable& last = durable_.back();
-  const std::uint64_t end = offset > no_end - length ? no_end : offset + length;
+  const std::uint64_t end = offset > open_end - length ? open_end : offset + length;
   // If the write ends at the end of the file, everything after it belongs to it as well, wherever the end was when it
   // was executed: nobody else can have written there since.
-  last.ranges += Ranges::interval_type(begin_of_sector(offset), lengthens ? no_end : end_of_sector(end));
+  last.ranges += Ranges::interval_type(begin_of_sector(offset), lengthens ? open_end : end_of_sector(end));
   last.end = std::max(last.end, end);
   last.lengthens |= lengthens;
 }
 
 void UnsyncedWrites::synced(Mark mark, Ranges& where) {
   for (const Write& write : writes_) {
-    const Ranges::interval_type range(write.offset, write.resizes ? no_end : write.offset + write.length);
+    const Ranges::interval_type range(write.offset, write.resizes ? open_end : write.offset + write.length);
     if (write.resizes || write.punches) {
       where -= range;
     } else if (write.reported < mark) {

@@ -9,7 +9,7 @@
 namespace ordeal::nemesis {
 namespace {
 
-[[noreturn]] void refuse(const std::string& what) {
+[[noreturn]] void refuse_vdso(const std::string& what) {
   throw std::runtime_error(
       "the vDSO of the program " + what +
       "; clock faults need a 64-bit program on a kernel with a vDSO (no vdso=0 on its command line)");
@@ -22,7 +22,7 @@ class Image {
   template <typename T>
   T read(std::uint64_t at) const {
     T value;
-    if (at > bytes_.size() || bytes_.size() - at < sizeof value) refuse("ends early");
+    if (at > bytes_.size() || bytes_.size() - at < sizeof value) refuse_vdso("ends early");
     std::memcpy(&value, bytes_.data() + at, sizeof value);
     return value;
   }
@@ -65,13 +65,13 @@ std::optional<Tables> find_tables(const Image& image) {
 std::vector<VdsoSymbol> vdso_symbols(std::span<const std::byte> bytes) {
   const Image image(bytes);
   const auto header = image.read<Elf64_Ehdr>(0);
-  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) refuse("is no ELF image");
-  if (header.e_ident[EI_CLASS] != ELFCLASS64) refuse("is none of 64 bits");
+  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) refuse_vdso("is no ELF image");
+  if (header.e_ident[EI_CLASS] != ELFCLASS64) refuse_vdso("is none of 64 bits");
   const std::optional<Tables> tables = find_tables(image);
   // The names directly follow the symbols, because of the kernel's linker script. Nothing else tells how many symbols
   // there are.
   if (!tables || tables->symbols == 0 || tables->names <= tables->symbols)
-    refuse("lists its symbols in an unknown way");
+    refuse_vdso("lists its symbols in an unknown way");
   std::vector<VdsoSymbol> found;
   for (std::uint64_t at = tables->symbols; at + sizeof(Elf64_Sym) <= tables->names; at += sizeof(Elf64_Sym)) {
     const auto symbol = image.read<Elf64_Sym>(at);

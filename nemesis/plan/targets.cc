@@ -20,7 +20,7 @@ std::size_t minority_third(std::size_t n) {
   return n == 0 ? 0 : (n - 1) / 3;
 }
 
-std::vector<Node> shuffled(const ClusterView& view, Draw& draw) {
+std::vector<Node> shuffled_nodes(const ClusterView& view, Draw& draw) {
   std::vector<Node> nodes = view.nodes;
   draw.shuffle(nodes);
   return nodes;
@@ -114,7 +114,7 @@ Grudge random_graph(const ClusterView& view, Draw& draw) {
     }
   }
   if (grudge.empty()) {
-    const std::vector<Node> nodes = shuffled(view, draw);
+    const std::vector<Node> nodes = shuffled_nodes(view, draw);
     grudge[nodes[0]].insert(nodes[1]);
   }
   return grudge;
@@ -239,7 +239,7 @@ bool takes_the_leader(const Fault& fault) {
 
 Nodes resolve(const Selector& selector, const ClusterView& view, std::uint64_t draw) {
   Draw dice(draw);
-  const std::vector<Node> nodes = shuffled(view, dice);
+  const std::vector<Node> nodes = shuffled_nodes(view, dice);
   const std::optional<Node> leader = known_leader(view);
   switch (selector.target) {
     case NodeChoice::one:
@@ -273,7 +273,7 @@ Nodes resolve(const Selector& selector, const ClusterView& view, std::uint64_t d
 
 Nodes successor(const ClusterView& view, std::uint64_t draw) {
   Draw dice(draw);
-  std::vector<Node> nodes = shuffled(view, dice);
+  std::vector<Node> nodes = shuffled_nodes(view, dice);
   const std::optional<Node> leader = known_leader(view);
   if (!leader) return {};
   std::erase(nodes, *leader);
@@ -282,7 +282,7 @@ Nodes successor(const ClusterView& view, std::uint64_t draw) {
 
 Grudge grudge_of(PartitionKind kind, const ClusterView& view, std::uint64_t draw) {
   Draw dice(draw);
-  const std::vector<Node> nodes = shuffled(view, dice);
+  const std::vector<Node> nodes = shuffled_nodes(view, dice);
   if (nodes.size() < 2) return {};  // there is no link to cut
   switch (kind) {
     case PartitionKind::isolate_one:
@@ -322,7 +322,7 @@ Grudge grudge_of(const Partition& partition, const ClusterView& view, std::uint6
   if (cut.empty()) return grudge;
   Draw dice(draw);
   Node beside;
-  for (const Node& node : shuffled(view, dice)) {
+  for (const Node& node : shuffled_nodes(view, dice)) {
     if (cut.contains(node) && (beside.empty() || cut[node] < cut[beside])) beside = node;
   }
   const Node clients(clients_name);
@@ -340,7 +340,7 @@ Grudge grudge_of(const Partition& partition, const ClusterView& view, std::uint6
 // do not talk to themselves.
 Grudge links_of(const Packets& packets, const ClusterView& view, std::uint64_t draw) {
   Draw dice(draw);
-  const std::vector<Node> order = shuffled(view, dice);
+  const std::vector<Node> order = shuffled_nodes(view, dice);
   const Node clients(clients_name);
   std::vector<std::pair<Node, Node>> all;  // from, to
   std::vector<Node> ends = view.nodes;

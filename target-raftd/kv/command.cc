@@ -25,7 +25,7 @@
 namespace raftd::kv {
 namespace {
 
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t command_version = 1;
 constexpr std::uint8_t with_session = 0x80;
 
 enum What : std::uint8_t {
@@ -199,7 +199,7 @@ std::optional<Action> read_action(Reader& in, std::uint64_t kind) {
 std::string encode(const Command& command) {
   assert(!command.session || !std::holds_alternative<Identify>(command.action));
   Writer out;
-  out.u8(version);
+  out.u8(command_version);
   const std::uint8_t kind = std::visit([](const auto& action) { return what(action); }, command.action);
   out.u8(command.session ? kind | with_session : kind);
   if (command.session) {
@@ -212,7 +212,7 @@ std::string encode(const Command& command) {
 
 std::optional<Command> decode(std::string_view bytes) {
   Reader in(bytes);
-  in.require(in.u8() == version);
+  in.require(in.u8() == command_version);
   const std::uint64_t flags = in.u8();
   if (!in.ok()) {
     return std::nullopt;

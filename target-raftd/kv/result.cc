@@ -11,14 +11,14 @@
 namespace raftd::kv {
 namespace {
 
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t result_version = 1;
 
 constexpr unsigned with_actual = 1;
 constexpr unsigned with_sum = 2;
 constexpr unsigned with_txn = 4;
 constexpr unsigned txn_succeeded = 8;
 
-void write(Writer& out, const TxnResult& txn) {
+void write_result(Writer& out, const TxnResult& txn) {
   out.u32(txn.operations.size());
   for (const std::optional<Value>& value : txn.operations) {
     out.u8(value ? 1 : 0);
@@ -48,7 +48,7 @@ TxnResult read_txn(Reader& in, bool succeeded) {
 
 std::string encode(const Result& result) {
   Writer out;
-  out.u8(version);
+  out.u8(result_version);
   out.u8(static_cast<std::uint8_t>(result.code));
   out.u64(result.index);
   out.u8((result.actual ? with_actual : 0U) | (result.sum ? with_sum : 0U) | (result.txn ? with_txn : 0U) |
@@ -60,14 +60,14 @@ std::string encode(const Result& result) {
     out.u64(static_cast<std::uint64_t>(*result.sum));
   }
   if (result.txn) {
-    write(out, *result.txn);
+    write_result(out, *result.txn);
   }
   return out.take();
 }
 
 std::optional<Result> decode_result(std::string_view bytes) {
   Reader in(bytes);
-  in.require(in.u8() == version);
+  in.require(in.u8() == result_version);
   Result result;
   const std::uint64_t code = in.u8();
   in.require(code <= static_cast<std::uint64_t>(Code::forgotten_session));

@@ -14,28 +14,28 @@ constexpr std::string_view magic = "RAFTDNET";
 
 // One put per kind of frame; decode() below takes the fields in the same order.
 
-void put(Writer& out, const Hello& hello) {
+void put_body(Writer& out, const Hello& hello) {
   out.put(Type::hello);
   for (const char letter : magic) out.put(static_cast<std::uint8_t>(letter));
   out.put(hello.version, hello.cluster, hello.cluster_name, hello.incarnation, hello.from, hello.to);
 }
-void put(Writer& out, const Ping&) {
+void put_body(Writer& out, const Ping&) {
   out.put(Type::ping);
 }
-void put(Writer& out, const Pong&) {
+void put_body(Writer& out, const Pong&) {
   out.put(Type::pong);
 }
-void put(Writer& out, const Forward& forward) {
+void put_body(Writer& out, const Forward& forward) {
   out.put(Type::forward, forward.id, forward.command);
 }
 
-void put(Writer& out, const ForwardReply& reply) {
+void put_body(Writer& out, const ForwardReply& reply) {
   out.put(Type::forward_reply, reply.id);
   if (const auto* refusal = std::get_if<Refusal>(&reply.outcome)) return out.put(false, *refusal);
   out.put(true, std::get<std::string>(reply.outcome));
 }
 
-void put(Writer& out, const raft::Message& message) {
+void put_body(Writer& out, const raft::Message& message) {
   put_message(out, message);
 }
 
@@ -93,7 +93,7 @@ bool encode(const Frame& frame, std::string& out) {
   const std::size_t start = out.size();
   out.resize(start + frame_header_size);
   Writer writer(out);
-  std::visit([&](const auto& one) { put(writer, one); }, frame);
+  std::visit([&](const auto& one) { put_body(writer, one); }, frame);
   const std::string_view body = std::string_view(out).substr(start + frame_header_size);
   if (body.size() > max_body_size) {
     out.resize(start);

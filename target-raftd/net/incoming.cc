@@ -19,7 +19,7 @@ using asio::ip::tcp;
 
 namespace {
 
-constexpr auto no_throw = asio::as_tuple(asio::use_awaitable);
+constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
 }  // namespace
 
@@ -61,12 +61,12 @@ void Incoming::forgive_silence(Link::Clock::time_point now) {
 
 asio::awaitable<void> Incoming::accept_forever() {
   while (!local_->stopped) {
-    auto [error, socket] = co_await acceptor_.async_accept(no_throw);
+    auto [error, socket] = co_await acceptor_.async_accept(as_result);
     if (local_->stopped) co_return;
     if (error || links_.size() >= local_->config.max_incoming) {
       // Out of file descriptors, or too many connections: let some end first.
       asio::steady_timer timer(local_->loop, local_->config.shortest_back_off);
-      co_await timer.async_wait(no_throw);
+      co_await timer.async_wait(as_result);
       continue;
     }
     // If the side that dialled was merely paused, it should find its connection alive: so wait longer than it does.

@@ -7,7 +7,8 @@
 namespace raftd::net {
 namespace {
 
-using boost::asio::ip::tcp;
+namespace asio = boost::asio;
+using asio::ip::tcp;
 
 [[noreturn]] void fail(const Address& address, const boost::system::error_code& error) {
   namespace errors = boost::system::errc;

@@ -10,12 +10,12 @@
 namespace raftd::storage {
 namespace {
 
-constexpr std::string_view cure =
+constexpr std::string_view folder_cure =
     "restore the file from a copy, or, if the other servers are healthy, remove this server from the cluster and add "
     "it again with an empty folder";
 
-[[noreturn]] void refuse(const std::filesystem::path& path, std::string_view what) {
-  throw StorageError(fmt::format("{}: {}; {}", path.string(), what, cure));
+[[noreturn]] void refuse_folder(const std::filesystem::path& path, std::string_view what) {
+  throw StorageError(fmt::format("{}: {}; {}", path.string(), what, folder_cure));
 }
 
 std::filesystem::path created(const std::filesystem::path& folder) {
@@ -50,7 +50,8 @@ DataFolder::DataFolder(Options options) : options_(std::move(options)), lock_(cr
                                             .create = !old,
                                             .disk = options_.disk});
   if (!old) {
-    if (!log_->empty() || !snapshots_->find().empty()) refuse(options_.folder / "identity", "this file is missing");
+    if (!log_->empty() || !snapshots_->find().empty())
+      refuse_folder(options_.folder / "identity", "this file is missing");
     write_identity();
   }
   recover();
@@ -61,7 +62,7 @@ DataFolder::~DataFolder() = default;
 void DataFolder::check_identity() {
   const std::filesystem::path path = options_.folder / "identity";
   std::optional<Identity> found = decode_identity(read_file(path));
-  if (!found) refuse(path, "this file is damaged");
+  if (!found) refuse_folder(path, "this file is damaged");
   identity_ = std::move(*found);
   if (identity_.cluster_name != options_.cluster_name) {
     throw StorageError(fmt::format(
@@ -114,7 +115,7 @@ raft::Snapshot DataFolder::choose_snapshot(const LogState& log) {
       break;
     }
   }
-  if (!damaged.empty() && !fits(log, {})) refuse(damaged.front(), "this snapshot is damaged");
+  if (!damaged.empty() && !fits(log, {})) refuse_folder(damaged.front(), "this snapshot is damaged");
   if (!damaged.empty()) note_damaged(damaged, "the beginning");
   return {.meta = {.configuration = identity_.bootstrap}};
 }
@@ -132,9 +133,10 @@ void DataFolder::recover() {
   raft::Snapshot snapshot = choose_snapshot(log);
   const raft::LogPosition position = snapshot.meta.position;
   if (log.base.index > position.index) {
-    refuse(log_->first_segment(), fmt::format("the log begins after entry {}, but no snapshot goes beyond entry {}: a "
-                                              "file before this one is missing",
-                                              log.base.index, position.index));
+    refuse_folder(log_->first_segment(),
+                  fmt::format("the log begins after entry {}, but no snapshot goes beyond entry {}: a "
+                              "file before this one is missing",
+                              log.base.index, position.index));
   }
   if (log_->dropped_bytes() > 0) {
     notes_.push_back(fmt::format("Dropped {} bytes of a record at the end of the log that a crash had left incomplete.",

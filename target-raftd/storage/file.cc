@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t zeros_step = std::size_t{1} << 20;
 
-std::string cure(int error) {
+std::string cure_for(int error) {
   switch (error) {
     case ENOSPC:
     case EDQUOT:
@@ -35,7 +35,7 @@ std::string cure(int error) {
 }
 
 [[noreturn]] void fail(std::string_view what, const std::filesystem::path& path, int error) {
-  throw StorageError(fmt::format("cannot {} {}: {}; {}", what, path.string(), std::strerror(error), cure(error)));
+  throw StorageError(fmt::format("cannot {} {}: {}; {}", what, path.string(), std::strerror(error), cure_for(error)));
 }
 
 class Descriptor {

@@ -6,14 +6,14 @@
 namespace raftd::storage {
 namespace {
 
-constexpr std::string_view magic = "RAFTDIDY";
-constexpr std::uint32_t version = 1;
+constexpr std::string_view identity_magic = "RAFTDIDY";
+constexpr std::uint32_t identity_version = 1;
 
 }  // namespace
 
 std::string encode(const Identity& identity) {
-  std::string out(magic);
-  put(out, version);
+  std::string out(identity_magic);
+  put(out, identity_version);
   put(out, identity.node);
   put(out, identity.incarnation);
   put_text(out, identity.cluster_name);
@@ -25,8 +25,8 @@ std::string encode(const Identity& identity) {
 std::optional<Identity> decode_identity(std::string_view bytes) {
   Reader reader(bytes);
   Identity identity;
-  reader.require(reader.take_bytes(magic.size()) == magic);
-  reader.require(reader.take<std::uint32_t>() == version);
+  reader.require(reader.take_bytes(identity_magic.size()) == identity_magic);
+  reader.require(reader.take<std::uint32_t>() == identity_version);
   identity.node = reader.take<std::uint64_t>();
   identity.incarnation = reader.take<std::uint64_t>();
   identity.cluster_name = reader.take_text();

@@ -6,14 +6,14 @@
 namespace raftd::storage {
 namespace {
 
-constexpr std::string_view magic = "RAFTDMET";
-constexpr std::uint32_t version = 1;
+constexpr std::string_view met_magic = "RAFTDMET";
+constexpr std::uint32_t met_version = 1;
 
 }  // namespace
 
 std::string encode(const std::set<raft::NodeId>& met) {
-  std::string out(magic);
-  put(out, version);
+  std::string out(met_magic);
+  put(out, met_version);
   put(out, static_cast<std::uint32_t>(met.size()));
   for (const raft::NodeId server : met) put(out, server);
   put(out, checksum::crc32c(out));
@@ -22,8 +22,8 @@ std::string encode(const std::set<raft::NodeId>& met) {
 
 std::optional<std::set<raft::NodeId>> decode_met(std::string_view bytes) {
   Reader reader(bytes);
-  reader.require(reader.take_bytes(magic.size()) == magic);
-  reader.require(reader.take<std::uint32_t>() == version);
+  reader.require(reader.take_bytes(met_magic.size()) == met_magic);
+  reader.require(reader.take<std::uint32_t>() == met_version);
   std::set<raft::NodeId> met;
   for (auto left = reader.take<std::uint32_t>(); left > 0 && reader.ok(); --left) {
     const auto server = reader.take<raft::NodeId>();

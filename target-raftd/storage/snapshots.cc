@@ -12,8 +12,8 @@
 namespace raftd::storage {
 namespace {
 
-constexpr std::string_view magic = "RAFTDSNP";
-constexpr std::uint32_t version = 1;
+constexpr std::string_view snapshot_magic = "RAFTDSNP";
+constexpr std::uint32_t snapshot_version = 1;
 constexpr std::string_view prefix = "snapshot-";
 constexpr std::string_view suffix = ".snap";
 
@@ -37,8 +37,8 @@ std::optional<raft::LogPosition> position_of(const std::filesystem::path& path) 
 }  // namespace
 
 std::string encode_head(const raft::Snapshot& snapshot) {
-  std::string out(magic);
-  put(out, version);
+  std::string out(snapshot_magic);
+  put(out, snapshot_version);
   put(out, snapshot.meta.position.term);
   put(out, snapshot.meta.position.index);
   put(out, snapshot.meta.checksum);
@@ -56,8 +56,8 @@ std::string encode_tail(std::string_view head, std::string_view data) {
 std::optional<raft::Snapshot> decode_snapshot(std::string_view bytes) {
   Reader reader(bytes);
   raft::Snapshot snapshot;
-  reader.require(reader.take_bytes(magic.size()) == magic);
-  reader.require(reader.take<std::uint32_t>() == version);
+  reader.require(reader.take_bytes(snapshot_magic.size()) == snapshot_magic);
+  reader.require(reader.take<std::uint32_t>() == snapshot_version);
   snapshot.meta.position.term = reader.take<std::uint64_t>();
   snapshot.meta.position.index = reader.take<std::uint64_t>();
   snapshot.meta.checksum = reader.take<std::uint64_t>();

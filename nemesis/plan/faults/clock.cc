@@ -5,7 +5,7 @@
 namespace ordeal::nemesis {
 namespace {
 
-std::string seconds(std::chrono::nanoseconds time) {
+std::string seconds_text(std::chrono::nanoseconds time) {
   return fmt::format("{:g} s", std::chrono::duration<double>(time).count());
 }
 
@@ -37,11 +37,11 @@ std::string ClockChange::text() const {
 std::string amount_of(const ClockChange& change) {
   switch (change.kind) {
     case ClockKind::jump:
-      return fmt::format("by {}{}", change.by.count() < 0 ? "" : "+", seconds(change.by));
+      return fmt::format("by {}{}", change.by.count() < 0 ? "" : "+", seconds_text(change.by));
     case ClockKind::drift:
       return fmt::format("at {:g} times the rate", static_cast<double>(change.rate_ppm) / 1e6);
     case ClockKind::strobe:
-      return fmt::format("by {} every {}", seconds(change.by), seconds(change.period));
+      return fmt::format("by {} every {}", seconds_text(change.by), seconds_text(change.period));
     case ClockKind::freeze:
       break;
   }
