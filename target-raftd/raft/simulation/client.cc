@@ -64,8 +64,7 @@ void Client::attempt() {
     }
   });
   // Each attempt waits twice as long as the last: retries must not fill the log faster than a slow cluster applies it.
-  const Time patience = static_cast<Time>(world_.options.election_timeout_ticks) * tick_length
-                        << std::min(retries_, world_.options.patience_doublings);
+  const Time patience = world_.options.election_timeout() << std::min(retries_, world_.options.patience_doublings);
   world_.timeline.after(patience, [this, attempt = attempts_] {
     if (attempt == attempts_) {
       leader_.reset();  // whichever server that is, it did not answer
@@ -95,7 +94,7 @@ Machine& Client::choose_machine() {
   const std::vector<Machine*> serving = machines_.in_service();
   if (reader_) {
     Machine& own = machines_.at(number_);
-    return std::ranges::find(serving, &own) != serving.end() ? own : *serving[world_.dice.below(serving.size())];
+    return std::ranges::find(serving, &own) != serving.end() ? own : *world_.dice.one_of(serving);
   }
   if (leader_ && world_.dice.chance(700)) {
     return machines_.at(*leader_);
@@ -103,7 +102,7 @@ Machine& Client::choose_machine() {
   if (world_.dice.chance(50)) {
     return machines_.at(world_.dice.between(1, machines_.all().size()));  // perhaps one that was removed
   }
-  return *serving[world_.dice.below(serving.size())];
+  return *world_.dice.one_of(serving);
 }
 
 void Client::write(Machine& machine) {

@@ -63,12 +63,12 @@ void Cluster::run_until(Time end) {
 }
 
 void Cluster::run_for_election_timeouts(std::uint64_t count) {
-  run_until(world_.timeline.now() + count * static_cast<Time>(world_.options.election_timeout_ticks) * tick_length);
+  run_until(world_.timeline.now() + count * world_.options.election_timeout());
 }
 
 // The bound is long enough for a late election, a few split votes and a long log that travels in small batches.
 void Cluster::require_within_bound(const std::function<bool()>& reached, const char* what) {
-  const Time end = world_.timeline.now() + 60 * static_cast<Time>(world_.options.election_timeout_ticks) * tick_length;
+  const Time end = world_.timeline.now() + 60 * world_.options.election_timeout();
   while (!reached()) {
     require(world_.timeline.now() <= end, "Progress", "{}, within the bound", what);
     run_until(world_.timeline.now() + tick_length);
@@ -116,7 +116,7 @@ void Cluster::make_quiet_topology(const std::vector<Machine*>& majority) {
   const auto others = static_cast<Others>(world_.dice.below(3));
   Faults::Links links;
   for (Machine& from : machines_.all()) {
-    if (others == Others::down && !inside(from) && from.up()) {
+    if (others == Others::down && !inside(from)) {
       from.crash();
     }
     for (const Machine& to : machines_.all()) {
@@ -162,7 +162,7 @@ void Cluster::heal_and_require_progress() {
   // Without PreVote and CheckQuorum, a removed server that was not told would campaign for ever.
   if (!world_.options.pre_vote || !world_.options.check_quorum) {
     for (Machine& machine : machines_.all()) {
-      if (invariants_.committed_configuration().retired.contains(machine.id()) && machine.up()) {
+      if (invariants_.committed_configuration().retired.contains(machine.id())) {
         machine.crash();
       }
     }
@@ -202,7 +202,7 @@ void Cluster::require_calm_rejoining() {
   std::vector<Machine*> others = machines_.in_service();
   std::erase(others, leader);
   if (!others.empty()) {
-    Machine& other = *others[world_.dice.below(others.size())];
+    Machine& other = *world_.dice.one_of(others);
     if (machines_.survives(invariants_.committed_configuration(), other.id())) {
       ++world_.statistics.rejoins;
       const std::uint64_t direction = world_.dice.below(3);  // both, in, out

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <random>
+#include <vector>
 
 namespace raftd::simulation {
 
@@ -18,6 +19,11 @@ class Dice {
   std::uint64_t between(std::uint64_t low, std::uint64_t high) { return low + below(high - low + 1); }
 
   bool chance(std::uint64_t per_mille) { return below(1000) < per_mille; }
+
+  template <typename Value>
+  Value one_of(const std::vector<Value>& values) {
+    return values[below(values.size())];
+  }
 
  private:
   std::mt19937_64 engine_;

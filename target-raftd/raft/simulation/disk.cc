@@ -33,14 +33,14 @@ raft::Effects Disk::finish_first() {
     durable_.hard_state = *effects.hard_state;
   }
   if (effects.install) {
-    install(*effects.install);
+    save(*effects.install);
     drop_log();
   }
   write_entries(effects.entries, effects.entries.size());
   return effects;
 }
 
-void Disk::install(const raft::Snapshot& snapshot) {
+void Disk::save(const raft::Snapshot& snapshot) {
   if (snapshot.meta.position.index > durable_.snapshot.meta.position.index) {
     durable_.snapshot = snapshot;
   }
@@ -82,10 +82,6 @@ std::vector<raft::Envelope> Disk::take_messages_at_once() {
   return messages;
 }
 
-void Disk::save(const raft::Snapshot& snapshot) {
-  install(snapshot);
-}
-
 void Disk::compact(LogPosition base) {
   if (base.index > durable_.log_base.index && base.index <= snapshot().index && stores(base)) {
     const auto gone = static_cast<std::ptrdiff_t>(base.index - durable_.log_base.index);
@@ -106,7 +102,7 @@ bool Disk::crash(Dice& dice) {
       if (torn) {
         break;
       }
-      install(*effects.install);  // the snapshot is stored, but the old log is still there
+      save(*effects.install);  // the snapshot is stored, but the old log is still there
       torn = dice.chance(300);
       if (torn) {
         break;

@@ -41,7 +41,7 @@ class Disk {
   // The messages that may leave at once: those before which no hard state is still under way.
   std::vector<raft::Envelope> take_messages_at_once();
 
-  // Saves a snapshot that the server made itself, and drops the entries that it makes superfluous.
+  // save() keeps a snapshot unless a newer one is there; compact() drops the entries that it makes superfluous.
   void save(const raft::Snapshot& snapshot);
   void compact(raft::LogPosition base);
 
@@ -69,7 +69,6 @@ class Disk {
     raft::Configuration configuration;
   };
 
-  void install(const raft::Snapshot& snapshot);
   void drop_log();
   void write_entries(const std::vector<raft::Entry>& entries, std::size_t count);
   bool stores(raft::LogPosition position) const;

@@ -27,26 +27,14 @@ void Faults::start() {
       }
     });
   }
-  every(world_.options.crash_every, &Faults::crash_some);
-  every(world_.options.partition_every, &Faults::partition);
-  every(world_.options.pause_every, &Faults::pause_one);
-  every(world_.options.usurp_every, &Faults::usurp);
-  every(world_.options.disk_fault_every, &Faults::fail_disk);
-  every(world_.options.disk_loss_every, &Faults::lose_disk);
-  every(world_.options.mistype_every, &Faults::mistype_folder);
-  every(world_.options.old_copy_every, &Faults::restore_copy);
-}
-
-void Faults::every(Time mean, void (Faults::*fault)()) {
-  if (mean == 0) {
-    return;
-  }
-  world_.timeline.after(world_.dice.between(1, 2 * mean), [this, mean, fault] {
-    if (!stopped_) {
-      (this->*fault)();
-      every(mean, fault);
-    }
-  });
+  world_.every(world_.options.crash_every, stopped_, [this] { crash_some(); });
+  world_.every(world_.options.partition_every, stopped_, [this] { partition(); });
+  world_.every(world_.options.pause_every, stopped_, [this] { pause_one(); });
+  world_.every(world_.options.usurp_every, stopped_, [this] { usurp(); });
+  world_.every(world_.options.disk_fault_every, stopped_, [this] { fail_disk(); });
+  world_.every(world_.options.disk_loss_every, stopped_, [this] { lose_disk(); });
+  world_.every(world_.options.mistype_every, stopped_, [this] { mistype_folder(); });
+  world_.every(world_.options.old_copy_every, stopped_, [this] { restore_copy(); });
 }
 
 void Faults::stop() {
@@ -75,7 +63,7 @@ void Faults::stop() {
 Machine& Faults::victim() {
   const std::vector<Machine*> leaders = machines_.leaders();
   if (!leaders.empty() && world_.dice.chance(world_.options.aim_at_leader)) {
-    return *leaders[world_.dice.below(leaders.size())];
+    return *world_.dice.one_of(leaders);
   }
   return machines_.at(world_.dice.between(1, machines_.all().size()));
 }
@@ -83,7 +71,7 @@ Machine& Faults::victim() {
 // From nearly nothing to five election timeouts: long enough for a new leader to be elected and to commit something.
 Time Faults::some_election_timeouts() {
   const std::uint64_t at_most = world_.dice.chance(300) ? 1 : 10;  // halves
-  return world_.dice.between(1, at_most * static_cast<Time>(world_.options.election_timeout_ticks) * tick_length / 2);
+  return world_.dice.between(1, at_most * world_.options.election_timeout() / 2);
 }
 
 void Faults::crash_some() {
@@ -206,9 +194,9 @@ void Faults::usurp() {
   if (leaders.empty()) {
     return;
   }
-  Machine& leader = *leaders[world_.dice.below(leaders.size())];
+  Machine& leader = *world_.dice.one_of(leaders);
   const Machine& successor = machines_.at(world_.dice.between(1, machines_.all().size()));
-  const Time timeout = static_cast<Time>(world_.options.election_timeout_ticks) * tick_length;
+  const Time timeout = world_.options.election_timeout();
   ++world_.statistics.usurpations;
   network_.heal();
   const bool by_transfer = world_.dice.chance(500);

@@ -26,7 +26,6 @@ class Faults {
   void note(const std::string& line) const;
 
  private:
-  void every(Time mean, void (Faults::*fault)());
   Machine& victim();
   Time some_election_timeouts();
 

@@ -47,6 +47,9 @@ void Machine::start() {
 }
 
 void Machine::crash() {
+  if (!up()) {
+    return;
+  }
   raft_.reset();
   role_ = raft::Role::follower;
   ticks_handing_over_ = 0;
@@ -64,17 +67,13 @@ void Machine::crash() {
 }
 
 void Machine::mistype_folder() {
-  if (up()) {
-    crash();
-  }
+  crash();
   mistyped_ = std::make_unique<Mistyped>(bootstrap_, id_);
   start();
 }
 
 void Machine::correct_folder() {
-  if (up()) {
-    crash();
-  }
+  crash();
   mistyped_.reset();
   if (!lost_) {
     start();
@@ -106,9 +105,7 @@ void Machine::give_up() {
 }
 
 void Machine::lose_disk() {
-  if (up()) {
-    crash();
-  }
+  crash();
   lost_ = true;
 }
 

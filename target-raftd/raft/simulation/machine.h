@@ -28,7 +28,7 @@ class Machine {
   Machine(World& world, Network& network, Invariants& invariants, raft::NodeId id, raft::Configuration bootstrap);
 
   void start();
-  void crash();
+  void crash();  // does nothing if it is down
   void pause(Time duration) { paused_until_ = world_.timeline.now() + duration; }
   // The next write to the disk fails, and `stop` is called, which has to crash the machine.
   void fail_disk(std::function<void()> stop) { disk_fails_ = std::move(stop); }

@@ -52,8 +52,8 @@ void Network::remind(raft::NodeId to) {
     if (world_.dice.chance(500)) {
       ++world_.statistics.reminders;
       // Either at once, or late enough that the receiver may have forgotten what the message was about.
-      const Time within = world_.dice.chance(500) ? 1 : 4 * static_cast<Time>(world_.options.election_timeout_ticks);
-      world_.timeline.after(world_.dice.below(within * tick_length), [this, to, message, sent = reminders_forgotten_] {
+      const Time within = world_.dice.chance(500) ? tick_length : 4 * world_.options.election_timeout();
+      world_.timeline.after(world_.dice.below(within), [this, to, message, sent = reminders_forgotten_] {
         if (sent == reminders_forgotten_) {
           carry(message.peer, {to, message.message});
         }

@@ -25,27 +25,15 @@ std::string describe(const MembershipChange& change) {
 }  // namespace
 
 void Operator::start() {
-  every(world_.options.change_every, &Operator::change);
-  every(world_.options.transfer_every, &Operator::transfer);
-}
-
-void Operator::every(Time mean, void (Operator::*act)()) {
-  if (mean == 0) {
-    return;
-  }
-  world_.timeline.after(world_.dice.between(1, 2 * mean), [this, mean, act] {
-    if (!stopped_) {
-      (this->*act)();
-      every(mean, act);
-    }
-  });
+  world_.every(world_.options.change_every, stopped_, [this] { change(); });
+  world_.every(world_.options.transfer_every, stopped_, [this] { transfer(); });
 }
 
 // A server that leads, or believes so; sometimes any server.
 Machine* Operator::somebody_to_ask() {
   std::vector<Machine*> leaders = machines_.leaders();
   if (!leaders.empty() && world_.dice.chance(950)) {
-    return leaders[world_.dice.below(leaders.size())];
+    return world_.dice.one_of(leaders);
   }
   Machine& any = machines_.at(world_.dice.between(1, machines_.all().size()));
   return any.up() ? &any : nullptr;
@@ -91,21 +79,20 @@ std::optional<MembershipChange> Operator::draw_change(const Configuration& confi
     }
   }
   Dice& dice = world_.dice;
-  const auto one_of = [&dice](const std::vector<NodeId>& ids) { return ids[dice.below(ids.size())]; };
   std::optional<MembershipChange> change;
   if (dice.chance(30)) {
     // Perhaps one that was removed, or is a member already.
     change = raft::AddLearner{dice.between(1, machines_.all().size())};
   } else if (!lost.empty() && dice.chance(500)) {
-    change = raft::Remove{one_of(lost)};
+    change = raft::Remove{dice.one_of(lost)};
   } else if (!learners.empty() && dice.chance(600)) {
-    change = raft::Promote{one_of(learners)};
+    change = raft::Promote{dice.one_of(learners)};
   } else if (members.size() < most_members && dice.chance(members.size() < 3 ? 900 : 500)) {
     if (const NodeId id = newcomer(configuration); id != 0) {
       change = raft::AddLearner{id};
     }
   } else if (!members.empty()) {
-    change = raft::Remove{one_of(members)};
+    change = raft::Remove{dice.one_of(members)};
   }
   return change;
 }

@@ -18,7 +18,6 @@ class Operator {
   void stop() { stopped_ = true; }
 
  private:
-  void every(Time mean, void (Operator::*act)());
   Machine* somebody_to_ask();
   void change();
   std::optional<raft::MembershipChange> draw_change(const raft::Configuration& configuration);

@@ -66,6 +66,8 @@ struct Options {
   std::uint64_t lease_reads = 0;   // per mille of reads that a lease may confirm
   std::uint64_t answers_lost = 0;  // per mille of answers that never reach the client, which then retries
   int patience_doublings = 5;      // how often a client doubles its timeout when attempts fail
+
+  Time election_timeout() const { return static_cast<Time>(election_timeout_ticks) * tick_length; }
 };
 
 Options draw_options(std::uint64_t seed);

@@ -21,6 +21,19 @@ struct World {
   Timeline timeline;
   Statistics statistics;
   Trace trace;
+
+  // Lets `act` happen at random times, `mean` apart on average (0: never), until `stopped` is set.
+  void every(Time mean, const bool& stopped, const std::function<void()>& act) {
+    if (mean == 0) {
+      return;
+    }
+    timeline.after(dice.between(1, 2 * mean), [this, mean, &stopped, act] {
+      if (!stopped) {
+        act();
+        every(mean, stopped, act);
+      }
+    });
+  }
 };
 
 }  // namespace raftd::simulation
