@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <netinet/in.h>
 #include <sys/types.h>
 
 #include <chrono>
@@ -13,6 +14,8 @@
 namespace raftd::bench {
 
 using Port = std::uint16_t;
+
+sockaddr_in loopback(Port port);
 
 // A loopback port on which nobody listens. It is outside the range from which the kernel takes the clients' ends of
 // connections, and the same port is never returned twice.

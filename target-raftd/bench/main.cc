@@ -86,10 +86,7 @@ void raise_limit_of_files() {
 }
 
 bool has_errors(const Report& report) {
-  for (const Row& row : report.rows) {
-    if (!row.errors.empty()) return true;
-  }
-  return false;
+  return std::ranges::any_of(report.rows, [](const Row& row) { return !row.errors.empty(); });
 }
 
 int run(const Flags& flags) {
