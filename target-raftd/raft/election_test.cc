@@ -216,8 +216,7 @@ TEST(HigherTerm, InAnyMessageMakesAnyServerAFollowerOfThatTermWithoutAVote) {
 }
 
 TEST(HigherTerm, ADeposedLeaderHasAnElectionTimerAgain) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.step(2, RequestVote{.term = 9, .last_log = {}});
   server.tick(9);
   EXPECT_EQ(server.role(), Role::follower) << "a whole timeout, not what was left of the last one";

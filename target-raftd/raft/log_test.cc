@@ -7,28 +7,13 @@
 #include <random>
 #include <stdexcept>
 
+#include "target-raftd/raft/testing/one_server.h"
+
 namespace raftd::raft {
 namespace {
 
-// Entries from index 1 on, one for each term given.
-std::vector<Entry> entries(const std::vector<Term>& terms, Index first = 1) {
-  std::vector<Entry> made;
-  for (const Term term : terms) {
-    made.push_back({.term = term, .index = first++, .kind = EntryKind::command, .command = "c"});
-  }
-  return made;
-}
-
 Log log_of(std::vector<Entry> durable) {
   return {{}, std::move(durable), configuration_of({1, 2, 3}), 0};
-}
-
-std::vector<Term> terms(const Log& log) {
-  std::vector<Term> all;
-  for (const Entry& entry : log.entries()) {
-    all.push_back(entry.term);
-  }
-  return all;
 }
 
 TEST(Log, MergeRemovesOnlyWhatConflicts) {
@@ -54,7 +39,7 @@ TEST(Log, MergeRemovesOnlyWhatConflicts) {
     SCOPED_TRACE(c.name);
     Log log = log_of(entries(c.log));
     log.merge(entries(c.message, c.prev + 1), 0);
-    EXPECT_EQ(terms(log), c.merged);
+    EXPECT_EQ(terms_of(log.entries()), c.merged);
   }
 }
 

@@ -20,18 +20,8 @@ Entry entry_of(const Configuration& configuration, Term term, Index index) {
   return {.term = term, .index = index, .kind = EntryKind::configuration, .command = encode(configuration)};
 }
 
-// The leader of `servers` servers, whose no-op is committed.
-OneServer leader(NodeId servers) {
-  OneServer server(servers);
-  server.lead();
-  for (NodeId peer = 2; peer <= servers; ++peer) {
-    server.accept(peer, 1);
-  }
-  return server;
-}
-
 TEST(Change, IsInForceAsSoonAsItIsAppended) {
-  OneServer server = leader(3);
+  OneServer server = settled_leader(3);
   EXPECT_EQ(refusal(server.raft().change(AddLearner{.server = 4, .address = "there"})), std::nullopt);
   EXPECT_TRUE(server.raft().configuration().contains(4));
   EXPECT_EQ(server.raft().configuration_index(), 2U);
@@ -40,7 +30,7 @@ TEST(Change, IsInForceAsSoonAsItIsAppended) {
 }
 
 TEST(Change, OnlyOneAtATime) {
-  OneServer server = leader(3);
+  OneServer server = settled_leader(3);
   server.raft().change(Remove{3});
   EXPECT_EQ(refusal(server.raft().change(AddLearner{.server = 4})), ChangeRefusal::change_pending);
   server.tick();
@@ -51,8 +41,7 @@ TEST(Change, OnlyOneAtATime) {
 // Ongaro's correction of 2015: otherwise each of two successive leaders could change the configuration on which the
 // other one's change was based, and their majorities would share no server.
 TEST(Change, NotBeforeAnEntryOfTheLeadersOwnTermIsCommitted) {
-  OneServer server(3, {1});
-  server.lead();
+  OneServer server = new_leader(3, {1});
   EXPECT_EQ(refusal(server.raft().change(Remove{3})), ChangeRefusal::term_not_begun);
   server.accept(2, 2);
   EXPECT_EQ(refusal(server.raft().change(Remove{3})), std::nullopt);
@@ -74,7 +63,7 @@ TEST(Change, IsTakenBackWhenItsEntryIsTruncated) {
 }
 
 TEST(Learner, CountsForNothing) {
-  OneServer server = leader(2);
+  OneServer server = settled_leader(2);
   server.raft().change(AddLearner{.server = 3});
   server.tick();
   EXPECT_THAT(server.accept(3, 2).committed, IsEmpty()) << "the leader and a learner are no majority of two voters";
@@ -134,7 +123,7 @@ TEST(Promotion, WaitsUntilTheLearnerHasCaughtUp) {
 }
 
 TEST(Removal, OfAFollowerMakesTheMajoritySmaller) {
-  OneServer server = leader(4);
+  OneServer server = settled_leader(4);
   server.raft().change(Remove{4});
   server.tick();
   EXPECT_THAT(server.accept(2, 2).committed, SizeIs(1)) << "two of three";
@@ -142,7 +131,7 @@ TEST(Removal, OfAFollowerMakesTheMajoritySmaller) {
 }
 
 TEST(Removal, OfTheLeaderItselfTakesEffectWhenItIsCommittedByTheOthers) {
-  OneServer server = leader(3);
+  OneServer server = settled_leader(3);
   server.raft().change(Remove{1});
   server.tick();
   EXPECT_EQ(server.role(), Role::leader);
@@ -184,7 +173,7 @@ TEST(Newcomer, WithoutAConfigurationWaitsToBeAddedAndFollowsWhoeverLeads) {
 }
 
 TEST(Transfer, AsksTheSuccessorOnceItHasTheWholeLogAndProposesNothingMeanwhile) {
-  OneServer server = leader(3);
+  OneServer server = settled_leader(3);
   server.propose("x");
   EXPECT_EQ(server.raft().transfer(2), std::nullopt);
   EXPECT_EQ(server.status().handing_over_to, 2U);
@@ -196,7 +185,7 @@ TEST(Transfer, AsksTheSuccessorOnceItHasTheWholeLogAndProposesNothingMeanwhile) 
 }
 
 TEST(Transfer, IsGivenUpAfterAnElectionTimeoutAndWritesGoOn) {
-  OneServer server = leader(3);
+  OneServer server = settled_leader(3);
   server.raft().transfer(2);
   server.tick(10);
   EXPECT_EQ(server.status().handing_over_to, std::nullopt);
@@ -204,7 +193,7 @@ TEST(Transfer, IsGivenUpAfterAnElectionTimeoutAndWritesGoOn) {
 }
 
 TEST(Transfer, IsRefusedWithAReason) {
-  OneServer server = leader(3);
+  OneServer server = settled_leader(3);
   server.raft().change(AddLearner{.server = 4});
   EXPECT_EQ(server.raft().transfer(1), TransferRefusal::leads_already);
   EXPECT_EQ(server.raft().transfer(9), TransferRefusal::unknown_member);

@@ -12,21 +12,12 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-// The leader of three servers. Its no-op (index 1) is committed, and no message waits for an answer.
-OneServer settled_leader() {
-  OneServer server(3);
-  server.lead();
-  server.accept(2, 1);
-  server.accept(3, 1);
-  return server;
-}
-
 Round round_of(const Effects& effects) {
   return sent<AppendEntries>(effects, 2).at(0).round;
 }
 
 TEST(Read, IsReadyOnlyAfterAMajorityAnsweredARoundThatBeganAfterIt) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   const Effects asked = server.read(7);
   EXPECT_THAT(asked.ready_reads, IsEmpty());
   const Round round = round_of(asked);
@@ -35,7 +26,7 @@ TEST(Read, IsReadyOnlyAfterAMajorityAnsweredARoundThatBeganAfterIt) {
 }
 
 TEST(Read, ARefusedAppendEntriesConfirmsLeadershipAsWell) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   const Round round = round_of(server.read(7));
   const Effects effects = server.step(
       2, AppendEntriesReply{.term = 1, .success = false, .match_index = 1, .conflict_index = 1, .round = round});
@@ -43,8 +34,7 @@ TEST(Read, ARefusedAppendEntriesConfirmsLeadershipAsWell) {
 }
 
 TEST(Read, NeedsAMajorityAndNotOnlyOneAnswer) {
-  OneServer server(5);
-  server.lead();
+  OneServer server = new_leader(5);
   server.accept(2, 1);
   server.accept(3, 1);
   const Round round = round_of(server.read(7));
@@ -64,7 +54,7 @@ TEST(Read, WaitsUntilTheLeaderHasCommittedAnEntryOfItsOwnTerm) {
 }
 
 TEST(Read, SeesEverythingCommittedBeforeItBegan) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   server.propose("x");
   server.accept(2, 2);
   const Round round = round_of(server.read(7));
@@ -72,7 +62,7 @@ TEST(Read, SeesEverythingCommittedBeforeItBegan) {
 }
 
 TEST(Read, ManyShareARoundAndThoseThatComeMeanwhileShareTheNext) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   const Round first = round_of(server.read(1));
   EXPECT_THAT(server.read(2).messages_at_once, IsEmpty());
   EXPECT_THAT(server.read(3).messages_at_once, IsEmpty());
@@ -82,14 +72,14 @@ TEST(Read, ManyShareARoundAndThoseThatComeMeanwhileShareTheNext) {
 }
 
 TEST(Read, ALostRoundIsFollowedByTheNextHeartbeat) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   server.read(7);  // its round is lost
   const Round round = round_of(server.tick());
   EXPECT_THAT(server.accept(2, 1, round).ready_reads, SizeIs(1));
 }
 
 TEST(Read, IsRefusedWhenLeadershipIsLost) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   server.read(7);
   server.step(3, ReadIndexRequest{.term = 1, .read = 8});
   const Effects effects = server.step(2, RequestVote{.term = 2, .last_log = {}});
@@ -122,7 +112,7 @@ TEST(Read, ForwardedToAServerThatDoesNotLeadIsRefused) {
 }
 
 TEST(Read, ForwardedToTheLeaderTakesTheSameWayAsItsOwn) {
-  OneServer server = settled_leader();
+  OneServer server = settled_leader(3);
   const Round round = round_of(server.step(3, ReadIndexRequest{.term = 1, .read = 7}));
   EXPECT_THAT(sent<ReadIndexReply>(server.accept(2, 1, round), 3),
               ElementsAre(ReadIndexReply{.term = 1, .read = 7, .success = true, .read_index = 1}));

@@ -12,14 +12,6 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-std::vector<Term> terms(std::span<const Entry> log) {
-  std::vector<Term> all;
-  for (const Entry& entry : log) {
-    all.push_back(entry.term);
-  }
-  return all;
-}
-
 AppendEntriesReply reply_to(OneServer& server, const AppendEntries& request) {
   return sent<AppendEntriesReply>(server.step(2, request), 2).at(0);
 }
@@ -57,7 +49,7 @@ TEST(AppendEntries, IsRefusedUnlessTheLogHoldsTheEntryBefore) {
     EXPECT_EQ(reply.success, c.success);
     EXPECT_EQ(reply.match_index, c.prev.index);
     EXPECT_EQ((LogPosition{reply.conflict_term, reply.conflict_index}), c.conflict);
-    EXPECT_THAT(terms(server.raft().log()), ElementsAre(1, 1, 4, 4, 4));
+    EXPECT_THAT(terms_of(server.raft().log()), ElementsAre(1, 1, 4, 4, 4));
   }
 }
 
@@ -65,7 +57,7 @@ TEST(AppendEntries, AConflictingEntryGoesWithAllThatFollowIt) {
   OneServer server(3, {1, 2, 2, 2});
   const Effects effects =
       server.step(2, AppendEntries{.term = 3, .prev_log = {1, 1}, .entries = entries({2, 3}, 2), .leader_commit = 0});
-  EXPECT_THAT(terms(server.raft().log()), ElementsAre(1, 2, 3));
+  EXPECT_THAT(terms_of(server.raft().log()), ElementsAre(1, 2, 3));
   EXPECT_EQ(effects.entries, entries({3}, 3)) << "only what is new is stored";
 }
 
@@ -75,7 +67,7 @@ TEST(AppendEntries, ADelayedOneDoesNotRemoveWhatCameAfterIt) {
   server.step(2, first);
   server.step(2, AppendEntries{.term = 1, .prev_log = {1, 2}, .entries = entries({1}, 3)});
   const Effects effects = server.step(2, first);
-  EXPECT_THAT(terms(server.raft().log()), ElementsAre(1, 1, 1));
+  EXPECT_THAT(terms_of(server.raft().log()), ElementsAre(1, 1, 1));
   EXPECT_THAT(effects.entries, IsEmpty());
 }
 
@@ -135,7 +127,7 @@ TEST(AppendEntries, ThatIsMalformedIsIgnored) {
   for (const AppendEntries& message : malformed) {
     OneServer server(3, {1});
     EXPECT_THAT(server.step(2, message).messages, IsEmpty());
-    EXPECT_THAT(terms(server.raft().log()), ElementsAre(1));
+    EXPECT_THAT(terms_of(server.raft().log()), ElementsAre(1));
   }
 }
 
@@ -149,18 +141,14 @@ TEST(Leader, OpensItsTermWithANoOp) {
 }
 
 TEST(Leader, SendsHeartbeatsInEveryIdleInterval) {
-  OneServer server(3);
-  server.lead();
-  server.accept(2, 1);
-  server.accept(3, 1);
+  OneServer server = settled_leader(3);
   for (int interval = 0; interval < 3; ++interval) {
     EXPECT_THAT(sent<AppendEntries>(server.tick(), 2), SizeIs(1));
   }
 }
 
 TEST(Leader, SendsEntriesBeforeItsOwnDiskHasThem) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.accept(2, 1);
   server.slow_disk();
   const Effects effects = server.propose("x");
@@ -169,8 +157,7 @@ TEST(Leader, SendsEntriesBeforeItsOwnDiskHasThem) {
 }
 
 TEST(Leader, CommitsWhatAMajorityHoldsAndAppliesItOnce) {
-  OneServer server(5);
-  server.lead();
+  OneServer server = new_leader(5);
   EXPECT_THAT(server.accept(2, 1).committed, IsEmpty());
   EXPECT_THAT(server.accept(3, 1).committed, SizeIs(1));
   EXPECT_THAT(server.accept(4, 1).committed, IsEmpty());
@@ -178,8 +165,7 @@ TEST(Leader, CommitsWhatAMajorityHoldsAndAppliesItOnce) {
 }
 
 TEST(Leader, CountsItselfOnlyAsFarAsItsDiskGot) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.accept(2, 1);
   server.slow_disk();
   server.propose("x");
@@ -189,8 +175,7 @@ TEST(Leader, CountsItselfOnlyAsFarAsItsDiskGot) {
 }
 
 TEST(Leader, MayCommitWithoutItsOwnDiskWhatAMajorityOfTheOthersHolds) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.slow_disk();
   server.propose("x");
   server.accept(2, 2);
@@ -200,29 +185,25 @@ TEST(Leader, MayCommitWithoutItsOwnDiskWhatAMajorityOfTheOthersHolds) {
 }
 
 TEST(Leader, CommitsEntriesOfEarlierTermsOnlyThroughOneOfItsOwn) {
-  OneServer server(3, {1, 2});
-  server.lead();
+  OneServer server = new_leader(3, {1, 2});
   EXPECT_THAT(server.accept(2, 2).committed, IsEmpty()) << "a majority holds index 2, of term 2 (Figure 8)";
   EXPECT_THAT(server.accept(2, 3).committed, SizeIs(3));
 }
 
 TEST(Leader, NeverChangesItsOwnLogForAnotherLeaderOfItsTerm) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.step(2, AppendEntries{.term = 1, .prev_log = {}, .entries = entries({1, 1})});
   EXPECT_EQ(server.role(), Role::leader);
   EXPECT_EQ(server.status().last_log, (LogPosition{1, 1}));
 }
 
 TEST(Leader, IgnoresAnAcknowledgementBeyondItsLog) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   EXPECT_THAT(server.accept(2, 99).committed, IsEmpty());
 }
 
 TEST(Leader, IgnoresAnAcknowledgementOfAnEarlierTerm) {
-  OneServer server(3, {1, 1});
-  server.lead();
+  OneServer server = new_leader(3, {1, 1});
   server.step(2, AppendEntriesReply{.term = 1, .success = true, .match_index = 3});
   EXPECT_EQ(server.status().commit_index, 0U);
 }
@@ -242,8 +223,7 @@ TEST(Leader, GoesBackByTheHintOfARefusal) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.name);
-    OneServer server(3, {1, 1, 1, 3, 3});
-    server.lead();
+    OneServer server = new_leader(3, {1, 1, 1, 3, 3});
     const Effects effects = server.step(2, AppendEntriesReply{.term = 4,
                                                               .success = false,
                                                               .match_index = 5,
@@ -256,8 +236,7 @@ TEST(Leader, GoesBackByTheHintOfARefusal) {
 }
 
 TEST(Leader, TellsANewCommitIndexAtOnceToAFollowerThatHasAnsweredEverything) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   const Effects effects = server.accept(2, 1);
   ASSERT_THAT(sent<AppendEntries>(effects, 2), SizeIs(1));
   EXPECT_EQ(sent<AppendEntries>(effects, 2)[0].leader_commit, 1U);
@@ -266,8 +245,7 @@ TEST(Leader, TellsANewCommitIndexAtOnceToAFollowerThatHasAnsweredEverything) {
 }
 
 TEST(Leader, SendsAgainWhenTheMessageOrItsAnswerWasLost) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.accept(2, 1);
   server.propose("x");  // this message is lost
   const auto heartbeat = sent<AppendEntries>(server.tick(), 2).at(0);
@@ -309,8 +287,7 @@ TEST(Proposal, OnAServerThatDoesNotLeadNamesTheLeaderItKnows) {
 }
 
 TEST(Proposal, IsAcceptedAtThePositionAtWhichItMayBeCommitted) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   EXPECT_EQ(std::get<Accepted>(server.raft().propose("x")).position, (LogPosition{1, 2}));
 }
 

@@ -61,8 +61,7 @@ TEST(Compaction, GivesUpWhatTheSnapshotCoversAndKeepsATail) {
 }
 
 TEST(Compaction, NeverGivesUpWhatIsNotDurableYet) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.accept(2, 1);
   server.slow_disk();
   server.propose("x");
@@ -80,8 +79,7 @@ TEST(Compaction, AnOlderSnapshotThanTheNewestIsIgnored) {
 }
 
 TEST(Compaction, ASnapshotCarriesTheConfigurationOfItsPosition) {
-  OneServer server(3);
-  server.lead();
+  OneServer server = new_leader(3);
   server.accept(2, 1);
   server.raft().change(AddLearner{.server = 4});
   server.tick();

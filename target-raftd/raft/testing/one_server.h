@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <initializer_list>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -13,13 +14,21 @@
 namespace raftd::raft {
 
 // Entries from index `first` on, one for each term given.
-inline std::vector<Entry> entries(std::initializer_list<Term> terms, Index first = 1) {
+inline std::vector<Entry> entries(const std::vector<Term>& terms, Index first = 1) {
   std::vector<Entry> made;
   for (const Term term : terms) {
     made.push_back({.term = term, .index = first, .kind = EntryKind::command, .command = "c"});
     ++first;
   }
   return made;
+}
+
+inline std::vector<Term> terms_of(std::span<const Entry> log) {
+  std::vector<Term> all;
+  for (const Entry& entry : log) {
+    all.push_back(entry.term);
+  }
+  return all;
 }
 
 class OneServer {
@@ -127,6 +136,22 @@ class OneServer {
   Time now_{0};
   bool slow_disk_ = false;
 };
+
+// A leader that was just elected: nobody has acknowledged its no-op.
+inline OneServer new_leader(NodeId servers, std::initializer_list<Term> log = {}) {
+  OneServer server(servers, log);
+  server.lead();
+  return server;
+}
+
+// A leader whose no-op (index 1) is committed, and none of whose messages waits for an answer.
+inline OneServer settled_leader(NodeId servers) {
+  OneServer server = new_leader(servers);
+  for (NodeId peer = 2; peer <= servers; ++peer) {
+    server.accept(peer, 1);
+  }
+  return server;
+}
 
 // The messages of one kind, in order.
 template <typename Kind>
