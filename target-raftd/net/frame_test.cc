@@ -52,10 +52,14 @@ std::string encoded(const Frame& frame) {
   return out;
 }
 
+std::string body_of(const Frame& frame) {
+  return encoded(frame).substr(frame_header_size);
+}
+
 TEST(Frame, EveryKindComesBackAsItWasSent) {
   for (const Frame& frame : samples()) {
     SCOPED_TRACE(frame.index());
-    EXPECT_EQ(decode_body(std::string_view(encoded(frame)).substr(frame_header_size)), frame);
+    EXPECT_EQ(decode_body(body_of(frame)), frame);
   }
 }
 
@@ -78,7 +82,7 @@ TEST(Frame, AStreamCutAtAnyPlaceGivesTheSameFrames) {
 TEST(Frame, AShortenedOrLengthenedBodyIsRefused) {
   for (const Frame& frame : samples()) {
     SCOPED_TRACE(frame.index());
-    const std::string body = encoded(frame).substr(frame_header_size);
+    const std::string body = body_of(frame);
     for (std::size_t length = 0; length < body.size(); ++length) {
       EXPECT_EQ(decode_body(std::string_view(body).substr(0, length)), std::nullopt) << length;
     }
@@ -89,8 +93,7 @@ TEST(Frame, AShortenedOrLengthenedBodyIsRefused) {
 TEST(Frame, AHelloOfAnotherVersionIsReadAsFarAsItsVersionWhateverTheRestIs) {
   for (const std::uint32_t version : {0U, 1U, protocol_version - 1, protocol_version + 1, ~0U}) {
     SCOPED_TRACE(version);
-    const std::string body =
-        encoded(Hello{.version = version, .cluster = 5, .from = 1, .to = 2}).substr(frame_header_size);
+    const std::string body = body_of(Hello{.version = version, .cluster = 5, .from = 1, .to = 2});
     const std::size_t up_to_version = 1 + std::string_view("RAFTDNET").size() + sizeof version;
     for (std::size_t length = up_to_version; length < body.size() + 3; ++length) {
       std::string other = body;
@@ -103,8 +106,8 @@ TEST(Frame, AHelloOfAnotherVersionIsReadAsFarAsItsVersionWhateverTheRestIs) {
 
 TEST(Frame, AHelloWithANameOverTheBoundIsRefused) {
   for (const std::size_t size : {max_cluster_name, max_cluster_name + 1}) {
-    const std::string bytes = encoded(Hello{.cluster_name = std::string(size, 'x')});
-    EXPECT_EQ(decode_body(bytes.substr(frame_header_size)).has_value(), size <= max_cluster_name);
+    const std::string body = body_of(Hello{.cluster_name = std::string(size, 'x')});
+    EXPECT_EQ(decode_body(body).has_value(), size <= max_cluster_name);
   }
 }
 
@@ -156,11 +159,11 @@ TEST(Frame, MutatedBodiesAreRefusedOrMeanThemselves) {
   std::mt19937_64 random(11);
   const std::vector<Frame> frames = samples();
   for (int round = 0; round < 200'000; ++round) {
-    std::string body = encoded(frames[random() % frames.size()]).substr(frame_header_size);
+    std::string body = body_of(frames[random() % frames.size()]);
     for (std::uint64_t n = 1 + random() % 3; n > 0; --n) body[random() % body.size()] = static_cast<char>(random());
     if (random() % 4 == 0) body.resize(random() % (body.size() + 20));
     if (const std::optional<Frame> frame = decode_body(body)) {
-      ASSERT_EQ(decode_body(std::string_view(encoded(*frame)).substr(frame_header_size)), frame);
+      ASSERT_EQ(decode_body(body_of(*frame)), frame);
     }
   }
 }

@@ -18,7 +18,7 @@ using asio::ip::tcp;
 
 TEST(Peers, MessagesArriveInOrderWithTheirSender) {
   Network network(3);
-  for (raft::NodeId id = 1; id <= 3; ++id) network.start(id);
+  network.start_all();
   ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2) && network.peers[3]->connected(2); }));
   for (raft::Term term = 1; term <= 100; ++term) network.peers[1]->send(vote(2, term));
   ASSERT_TRUE(network.run_until([&] { return network.received[2].size() == 100; }));
@@ -43,16 +43,15 @@ TEST(Peers, AServerThatIsNotKnownIsAnsweredOverItsOwnConnection) {
 
   network.peers[2].reset();
   network.start(2);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[2]->connected(1); }));
+  ASSERT_TRUE(network.until_connected(2, 1));
   network.peers[1]->send(vote(2, 7));
   ASSERT_TRUE(network.run_until([&] { return network.received[2].size() == 2; })) << "over the newest one";
 }
 
 TEST(Peers, AForwardedWriteIsAnswered) {
   Network network(2);
-  network.start(1);
-  network.start(2);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); }));
+  network.start_all();
+  ASSERT_TRUE(network.until_connected(1, 2));
   std::optional<Outcome> answer;
   ASSERT_TRUE(network.peers[1]->forward(2, "write", [&](std::optional<Outcome> outcome) { answer = outcome; }));
   ASSERT_TRUE(network.run_until([&] { return !network.replies[2].empty(); }));
@@ -71,9 +70,8 @@ TEST(Peers, AForwardWithoutAConnectionIsCertainlyNotSent) {
 
 TEST(Peers, AForwardWhoseConnectionBreaksHasAnUnknownFate) {
   Network network(2);
-  network.start(1);
-  network.start(2);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); }));
+  network.start_all();
+  ASSERT_TRUE(network.until_connected(1, 2));
   int lost = 0;
   network.peers[1]->forward(2, "write", [&](std::optional<Outcome> outcome) { lost += outcome ? 0 : 1; });
   ASSERT_TRUE(network.run_until([&] { return !network.replies[2].empty(); }));
@@ -82,7 +80,7 @@ TEST(Peers, AForwardWhoseConnectionBreaksHasAnUnknownFate) {
   network.replies[2].front()(Refusal::not_leader);  // Too late, and harmless.
 
   network.start(2);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); })) << "and the link comes back";
+  ASSERT_TRUE(network.until_connected(1, 2)) << "and the link comes back";
   network.peers[1]->send(vote(2, 1));
   ASSERT_TRUE(network.run_until([&] { return !network.received[2].empty(); }));
   EXPECT_EQ(network.commands[2].size(), 1U) << "a forward is never sent again";
@@ -91,8 +89,7 @@ TEST(Peers, AForwardWhoseConnectionBreaksHasAnUnknownFate) {
 TEST(Peers, AServerThatLostItsFolderIsToldSoAndNothingThatItSaysArrives) {
   Network network(2);
   network.incarnations = {{1, 7}, {2, 7}};
-  network.start(1);
-  network.start(2);
+  network.start_all();
   ASSERT_TRUE(network.run_until([&] { return network.met[1].contains(2) && network.met[2].contains(1); }));
   network.peers[2].reset();
   network.incarnations[2] = 0;
@@ -135,9 +132,8 @@ TEST(Peers, ASilentConnectionIsTakenForDeadAndDialledAnew) {
 
 TEST(Peers, MoreThanTheQueueHoldsIsDroppedAndTheRestArrivesInOrder) {
   Network network(2);
-  network.start(1);
-  network.start(2);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); }));
+  network.start_all();
+  ASSERT_TRUE(network.until_connected(1, 2));
   raft::AppendEntries big;
   big.entries.push_back(
       {.term = 1, .index = 1, .kind = raft::EntryKind::command, .command = std::string(1 << 18, 'x')});
@@ -165,8 +161,7 @@ TEST(Peers, MoreThanTheQueueHoldsIsDroppedAndTheRestArrivesInOrder) {
 TEST(Peers, ServersOfDifferentIncarnationsPartWhenTheSecondLearnsItsOwn) {
   Network network(2);
   network.incarnations[1] = 7;
-  network.start(1);
-  network.start(2);
+  network.start_all();
   const auto connected = [&] { return network.peers[1]->connected(2) && network.peers[2]->connected(1); };
   ASSERT_TRUE(network.run_until(connected));
   network.peers[2]->set_incarnation(8);
@@ -181,10 +176,10 @@ TEST(Peers, AnAddedServerIsDialledAndARemovedOneIsDropped) {
   const auto all = network.addresses;
   network.addresses.erase(2);
   network.start(1);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[2]->connected(1); })) << "a stranger of the same cluster";
+  ASSERT_TRUE(network.until_connected(2, 1)) << "a stranger of the same cluster";
   EXPECT_FALSE(network.peers[1]->connected(2));
   network.peers[1]->set_addresses(all);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); }));
+  ASSERT_TRUE(network.until_connected(1, 2));
   network.peers[1]->send(vote(2, 1));
   ASSERT_TRUE(network.run_until([&] { return network.received[2].size() == 1; }));
   EXPECT_EQ(network.peers[1]->counters().at(2).messages_out, 1U);
@@ -197,9 +192,8 @@ TEST(Peers, AnAddedServerIsDialledAndARemovedOneIsDropped) {
 
 TEST(Peers, AServerThatMovedIsReachedAtItsNewAddressOnly) {
   Network network(2);
-  network.start(1);
-  network.start(2);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); }));
+  network.start_all();
+  ASSERT_TRUE(network.until_connected(1, 2));
   int lost = 0;
   network.peers[1]->forward(2, "write", [&](std::optional<Outcome> outcome) { lost += outcome ? 0 : 1; });
   DeafServer new_place(network.loop, {"127.0.0.1", free_port()});
@@ -211,7 +205,7 @@ TEST(Peers, AServerThatMovedIsReachedAtItsNewAddressOnly) {
   EXPECT_EQ(network.peers[1]->counters().at(2).messages_out, 1U) << "the counters are of the server, not the address";
 
   network.peers[1]->set_addresses(network.addresses);
-  ASSERT_TRUE(network.run_until([&] { return network.peers[1]->connected(2); }));
+  ASSERT_TRUE(network.until_connected(1, 2));
   network.peers[1]->set_addresses(network.addresses);
   EXPECT_TRUE(network.peers[1]->connected(2)) << "the same address again disturbs nothing";
 }
@@ -250,14 +244,10 @@ TEST(Peers, CountersCountMessagesBytesReconnectsAndWhatIsDropped) {
 TEST(Peers, APortInUseNamesTheAddressAndTheCure) {
   Network network(2);
   network.start(1);
-  try {
-    network.start(1);
-    FAIL() << "the port was in use";
-  } catch (const std::runtime_error& error) {
-    EXPECT_EQ(error.what(), "cannot listen on " + to_string(network.addresses[1]) +
-                                ": Address already in use; stop the program that listens there (ss -ltnp shows it), or "
-                                "choose another port");
-  }
+  const std::string message = "cannot listen on " + to_string(network.addresses[1]) +
+                              ": Address already in use; stop the program that listens there (ss -ltnp shows it), or "
+                              "choose another port";
+  EXPECT_THAT([&] { network.start(1); }, ::testing::ThrowsMessage<std::runtime_error>(::testing::StrEq(message)));
 }
 
 }  // namespace

@@ -113,7 +113,7 @@ TEST(Peers, StrangersAreClosedWithAReasonAndHarmNothing) {
     const bool greeted = one.bytes.find("RAFTDNET") != std::string::npos;
     EXPECT_EQ(hello.has_value(), greeted) << "who says Hello is answered, so that its operator learns why";
     network.start(2);
-    ASSERT_TRUE(network.run_until([&] { return network.peers[2]->connected(1); }));
+    ASSERT_TRUE(network.until_connected(2, 1));
     network.peers[2]->send(vote(1, 5));
     ASSERT_TRUE(network.run_until([&] { return network.received[1].size() == 1; })) << "the real peer is served";
   }

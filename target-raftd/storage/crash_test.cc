@@ -144,10 +144,10 @@ class Server {
     const raft::Index least = std::max(after.snapshot.index, after.base.index) + 1;
     const raft::LogPosition position = {.term = ++term_, .index = least + random_() % 6};
     Write reset = {.hard_state = raft::HardState{.current_term = term_, .voted_for = {}}};
-    perform([&](Twin& twin) { twin.append(reset); }, [&] { folder.log().append({&reset, 1}); });
+    perform([&](Twin& twin) { twin.append(reset); }, [&] { append_one(folder.log(), reset); });
     save(folder, position);
     reset = {.reset = position};
-    perform([&](Twin& twin) { twin.append(reset); }, [&] { folder.log().append({&reset, 1}); });
+    perform([&](Twin& twin) { twin.append(reset); }, [&] { append_one(folder.log(), reset); });
   }
 
   void save(DataFolder& folder, raft::LogPosition position) {
@@ -173,7 +173,7 @@ std::string judge(const std::filesystem::path& folder, const Server& server) {
   const std::uint64_t incarnation = reopened->identity().incarnation;
   const Write more = {
       .entries = {{.term = 99, .index = found.log_base.index + found.entries.size() + 1, .command = "more"}}};
-  reopened->log().append({&more, 1});
+  append_one(reopened->log(), more);
   reopened.reset();
   const raft::Persisted later = DataFolder(options(folder, disk)).take_recovered();
   if (later.entries.empty() || later.entries.back() != more.entries.back()) return "it could not go on";
@@ -181,6 +181,15 @@ std::string judge(const std::filesystem::path& folder, const Server& server) {
   if (before.empty()) return "";
   const std::string after = difference(found, incarnation, server.after.recovered());
   return after.empty() ? "" : "against what was acknowledged: " + before + "; with the call under way: " + after;
+}
+
+void judge_after_power_failures(CrashDisk& disk, const Server& server) {
+  for (std::uint64_t loss = 0; loss < 6; ++loss) {
+    SCOPED_TRACE(loss);
+    Folder left;
+    disk.lose_power(loss, left.path());
+    ASSERT_NO_THROW(ASSERT_EQ(judge(left.path(), server), ""));
+  }
 }
 
 constexpr int calls = 25;
@@ -211,12 +220,7 @@ TEST(Crash, AtAnyOperationAndWithAnyLossARestartFindsAllThatWasAcknowledged) {
       Server server(seed);
       live_until_the_disk_fails(server, folder.path(), disk);
       ASSERT_TRUE(disk.crashed());
-      for (std::uint64_t loss = 0; loss < 6; ++loss) {
-        Folder left;
-        disk.lose_power(loss, left.path());
-        ASSERT_NO_THROW(ASSERT_EQ(judge(left.path(), server), "") << seed << ' ' << good << ' ' << loss)
-            << seed << ' ' << good << ' ' << loss;
-      }
+      ASSERT_NO_FATAL_FAILURE(judge_after_power_failures(disk, server)) << seed << ' ' << good;
     }
   }
 }
@@ -242,12 +246,7 @@ TEST(Crash, WhatARestartedProcessFoundOutlivesAPowerFailureAfterwards) {
                         .incarnation = open.identity().incarnation};
         found.after = found.before;
       }
-      for (std::uint64_t loss = 0; loss < 6; ++loss) {
-        Folder left;
-        disk.lose_power(loss, left.path());
-        ASSERT_NO_THROW(ASSERT_EQ(judge(left.path(), found), "") << seed << ' ' << good << ' ' << loss)
-            << seed << ' ' << good << ' ' << loss;
-      }
+      ASSERT_NO_FATAL_FAILURE(judge_after_power_failures(disk, found)) << seed << ' ' << good;
     }
   }
 }

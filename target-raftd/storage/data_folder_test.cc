@@ -26,8 +26,7 @@ raft::Entry entry(raft::Term term, raft::Index index) {
 
 void append(DataFolder& folder, raft::Term term, raft::Index first, raft::Index last) {
   for (raft::Index index = first; index <= last; ++index) {
-    const Write one = {.entries = {entry(term, index)}};
-    folder.log().append({&one, 1});
+    append_one(folder.log(), {.entries = {entry(term, index)}});
   }
 }
 
@@ -149,8 +148,7 @@ TEST(DataFolder, AnInstalledSnapshotTakesThePlaceOfTheLog) {
     DataFolder open(options(folder));
     append(open, 1, 1, 8);
     open.snapshots().save(snapshot(2, 6));
-    const Write reset = {.reset = raft::LogPosition{2, 6}, .entries = {entry(2, 7)}};
-    open.log().append({&reset, 1});
+    append_one(open.log(), {.reset = raft::LogPosition{2, 6}, .entries = {entry(2, 7)}});
   }
   const raft::Persisted found = reopened(folder);
   EXPECT_EQ(found.log_base, (raft::LogPosition{2, 6}));
@@ -199,9 +197,7 @@ TEST(DataFolder, EveryFlippedBitOfASnapshotIsSeen) {
   EXPECT_EQ(decode_snapshot(bytes)->meta, one.meta);
   EXPECT_EQ(*decode_snapshot(bytes)->data, *one.data);
   for (std::size_t bit = 0; bit < bytes.size() * 8; ++bit) {
-    std::string damaged = bytes;
-    damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
-    EXPECT_FALSE(decode_snapshot(damaged)) << bit;
+    EXPECT_FALSE(decode_snapshot(with_flipped_bit(bytes, bit))) << bit;
   }
   for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(decode_snapshot(bytes.substr(0, size))) << size;
 }
@@ -249,9 +245,7 @@ TEST(Identity, EveryFlippedBitAndTruncationIsSeen) {
   const std::string bytes = encode(identity);
   EXPECT_EQ(decode_identity(bytes), identity);
   for (std::size_t bit = 0; bit < bytes.size() * 8; ++bit) {
-    std::string damaged = bytes;
-    damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
-    EXPECT_EQ(decode_identity(damaged), std::nullopt) << bit;
+    EXPECT_EQ(decode_identity(with_flipped_bit(bytes, bit)), std::nullopt) << bit;
   }
   for (std::size_t size = 0; size < bytes.size(); ++size)
     EXPECT_EQ(decode_identity(bytes.substr(0, size)), std::nullopt);

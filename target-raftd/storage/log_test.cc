@@ -45,8 +45,8 @@ std::string read(const std::filesystem::path& path) {
   return bytes;
 }
 
-Twin reopened(const std::filesystem::path& folder) {
-  Log log({.folder = folder, .node = 1});
+Twin reopened(const Folder& folder) {
+  Log log({.folder = folder.path(), .node = 1});
   LogState found = log.take_recovered();
   return {.hard_state = found.hard_state, .base = found.base, .entries = std::move(found.entries)};
 }
@@ -56,15 +56,15 @@ struct SmallLog {
   SmallLog() {
     const std::vector<Write> writes = {
         {.hard_state = raft::HardState{.current_term = 1, .voted_for = 2}, .entries = {}},
-        {.hard_state = {}, .entries = {entry(1, 1, "a"), entry(1, 2, "bb")}},
+        {.entries = {entry(1, 1, "a"), entry(1, 2, "bb")}},
         {.hard_state = raft::HardState{.current_term = 2, .voted_for = {}}, .entries = {entry(2, 2, "c")}},
-        {.hard_state = {}, .entries = {entry(2, 3, "d")}},
+        {.entries = {entry(2, 3, "d")}},
     };
     Log log({.folder = folder.path(), .node = 1});
     ends.push_back(segment_header_size);
     states.emplace_back();
     for (const Write& one : writes) {
-      log.append({&one, 1});
+      append_one(log, one);
       std::string record;
       encode_record({&one, 1}, 0, 1, record);
       ends.push_back(ends.back() + record.size());
@@ -80,8 +80,8 @@ struct SmallLog {
 
 TEST(Log, KeepsTermVoteAndEntriesOverRestarts) {
   SmallLog small;
-  EXPECT_EQ(reopened(small.folder.path()), small.states.back());
-  EXPECT_EQ(reopened(small.folder.path()), small.states.back());
+  EXPECT_EQ(reopened(small.folder), small.states.back());
+  EXPECT_EQ(reopened(small.folder), small.states.back());
 }
 
 TEST(Log, OneAppendOfSeveralWritesIsOneSync) {
@@ -89,8 +89,7 @@ TEST(Log, OneAppendOfSeveralWritesIsOneSync) {
   Folder folder;
   Log log({.folder = folder.path(), .node = 1, .disk = &disk});
   const int before = disk.syncs();
-  const std::vector<Write> writes = {{.hard_state = {}, .entries = {entry(1, 1, "a")}},
-                                     {.hard_state = {}, .entries = {entry(1, 2, "b")}}};
+  const std::vector<Write> writes = {{.entries = {entry(1, 1, "a")}}, {.entries = {entry(1, 2, "b")}}};
   log.append(writes);
   EXPECT_EQ(disk.syncs(), before + 1);
 }
@@ -103,7 +102,7 @@ TEST(Log, CutAtAnyLengthHoldsExactlyTheCompleteRecords) {
     write(small.folder.segment(), whole.substr(0, length));
     std::size_t complete = 0;
     while (complete + 1 < small.ends.size() && small.ends[complete + 1] <= length) ++complete;
-    EXPECT_EQ(reopened(small.folder.path()), small.states[complete]);
+    EXPECT_EQ(reopened(small.folder), small.states[complete]);
     EXPECT_LE(read(small.folder.segment()).size(), small.ends[complete]) << "the torn tail must be gone from the disk";
   }
 }
@@ -114,7 +113,7 @@ TEST(Log, CutInsideTheHeaderIsRefusedBecauseNoCrashLeavesThat) {
   for (std::size_t length = 0; length < small.ends[0]; ++length) {
     SCOPED_TRACE(length);
     write(small.folder.segment(), whole.substr(0, length));
-    EXPECT_THAT(refusal([&] { reopened(small.folder.path()); }), HasSubstr("the header of the segment is damaged"));
+    EXPECT_THAT(refusal([&] { reopened(small.folder); }), HasSubstr("the header of the segment is damaged"));
   }
 }
 
@@ -124,13 +123,11 @@ TEST(Log, AnyFlippedBitIsRefusedUnlessItIsInTheLastRecordWhichIsDropped) {
   const std::size_t last_record = small.ends[small.ends.size() - 2];
   for (std::size_t bit = 0; bit < whole.size() * 8; ++bit) {
     SCOPED_TRACE(bit);
-    std::string damaged = whole;
-    damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
-    write(small.folder.segment(), damaged);
+    write(small.folder.segment(), with_flipped_bit(whole, bit));
     if (bit / 8 >= last_record) {
-      EXPECT_EQ(reopened(small.folder.path()), small.states[small.states.size() - 2]);
+      EXPECT_EQ(reopened(small.folder), small.states[small.states.size() - 2]);
     } else {
-      EXPECT_THAT(refusal([&] { reopened(small.folder.path()); }), HasSubstr("corrupt log"));
+      EXPECT_THAT(refusal([&] { reopened(small.folder); }), HasSubstr("corrupt log"));
     }
   }
 }
@@ -140,7 +137,7 @@ TEST(Log, CorruptionNamesFileOffsetAndCure) {
   std::string bytes = read(small.folder.segment());
   bytes[small.ends[1] + record_header_size] ^= 1;
   write(small.folder.segment(), bytes);
-  EXPECT_EQ(refusal([&] { reopened(small.folder.path()); }),
+  EXPECT_EQ(refusal([&] { reopened(small.folder); }),
             "corrupt log: " + small.folder.segment().string() + " at offset " + std::to_string(small.ends[1]) +
                 ": a record is damaged, and a later one stands at offset " + std::to_string(small.ends[2]) +
                 "; restore the file from a copy, or, if the other servers are healthy, remove this server from the "
@@ -151,17 +148,16 @@ TEST(Log, CorruptionNamesFileOffsetAndCure) {
 TEST(Log, BytesInsideAValueThatLookLikeALaterRecordDoNotConfuseRecovery) {
   Folder folder;
   std::string forged;
-  const Write inner = {.hard_state = {}, .entries = {entry(1, 1, "x")}};
+  const Write inner = {.entries = {entry(1, 1, "x")}};
   encode_record({&inner, 1}, 0, 99, forged);
   {
     Log log({.folder = folder.path(), .node = 1});
-    const Write outer = {.hard_state = {}, .entries = {entry(1, 1, forged)}};
-    log.append({&outer, 1});
+    append_one(log, {.entries = {entry(1, 1, forged)}});
   }
   std::string bytes = read(folder.segment());
   bytes.pop_back();
   write(folder.segment(), bytes);
-  EXPECT_EQ(reopened(folder.path()), Twin{});
+  EXPECT_EQ(reopened(folder), Twin{});
 }
 
 TEST(Log, AFolderOfAnotherNodeIsRefused) {
@@ -173,38 +169,32 @@ TEST(Log, AFolderOfAnotherNodeIsRefused) {
 TEST(Log, OfAnotherVersionIsRefused) {
   Folder folder;
   write(folder.segment(), encode(SegmentHeader{.version = 3, .node = 1}));
-  EXPECT_EQ(refusal([&] { reopened(folder.path()); }),
+  EXPECT_EQ(refusal([&] { reopened(folder); }),
             folder.segment().string() + " has format version 3, this raftd reads 2; start the raftd that wrote it");
+}
+
+// A log with one entry in each segment.
+void write_segments(const Folder& folder, raft::Index count) {
+  Log log({.folder = folder.path(), .node = 1, .segment_bytes = 100});
+  for (raft::Index index = 1; index <= count; ++index) append_one(log, {.entries = {entry(1, index, "x")}});
 }
 
 TEST(Log, OfSegmentsWithAGapOnlyThoseBehindItCount) {
   Folder folder;
-  {
-    Log log({.folder = folder.path(), .node = 1, .segment_bytes = 100});
-    for (raft::Index index = 1; index <= 3; ++index) {
-      const Write one = {.hard_state = {}, .entries = {entry(1, index, "x")}};
-      log.append({&one, 1});
-    }
-  }
-  EXPECT_EQ(reopened(folder.path()).entries.size(), 3U);
+  write_segments(folder, 3);
+  EXPECT_EQ(reopened(folder).entries.size(), 3U);
   std::filesystem::remove(folder.segment(2));
-  EXPECT_EQ(reopened(folder.path()).base.index, 2U) << "what is behind the gap; the snapshot must cover the rest";
+  EXPECT_EQ(reopened(folder).base.index, 2U) << "what is behind the gap; the snapshot must cover the rest";
 }
 
 TEST(Log, ATornRecordBeforeALaterSegmentIsRefused) {
   Folder folder;
-  {
-    Log log({.folder = folder.path(), .node = 1, .segment_bytes = 100});
-    for (raft::Index index = 1; index <= 2; ++index) {
-      const Write one = {.hard_state = {}, .entries = {entry(1, index, "x")}};
-      log.append({&one, 1});
-    }
-  }
+  write_segments(folder, 2);
   const std::string first = read(folder.segment(1));
   write(folder.segment(1), first.substr(0, first.size() - 1));
-  EXPECT_THAT(refusal([&] { reopened(folder.path()); }), HasSubstr("a later segment exists"));
+  EXPECT_THAT(refusal([&] { reopened(folder); }), HasSubstr("a later segment exists"));
   write(folder.segment(1), first.substr(0, segment_header_size));
-  EXPECT_THAT(refusal([&] { reopened(folder.path()); }), HasSubstr("records are missing"));
+  EXPECT_THAT(refusal([&] { reopened(folder); }), HasSubstr("records are missing"));
 }
 
 TEST(Log, AFullDiskIsNamedWithItsCure) {
@@ -225,11 +215,11 @@ TEST(Log, AResetDropsAllEntriesAndTheLogGoesOnBehindIt) {
   {
     Log log({.folder = folder.path(), .node = 1});
     for (const Write& one : writes) {
-      log.append({&one, 1});
+      append_one(log, one);
       twin.append(one);
     }
   }
-  EXPECT_EQ(reopened(folder.path()), twin);
+  EXPECT_EQ(reopened(folder), twin);
   EXPECT_EQ(twin.base, (raft::LogPosition{3, 70}));
 }
 
@@ -241,13 +231,13 @@ TEST(Log, AnEntryBeforeTheFirstKeptSegmentBecomesItsBase) {
     Log log({.folder = folder.path(), .node = 1, .segment_bytes = 100});
     const std::vector<Write> writes = {{.entries = {entry(1, 1, "a"), entry(1, 2, "b"), entry(1, 3, "c")}},
                                        {.entries = {entry(2, 2, "B"), entry(2, 3, "C"), entry(2, 4, "D")}}};
-    for (const Write& one : writes) log.append({&one, 1});
+    for (const Write& one : writes) append_one(log, one);
     log.compact({.term = 2, .index = 2});
     EXPECT_TRUE(std::filesystem::exists(folder.segment(1))) << "it ends with entry 3";
     log.compact({.term = 2, .index = 3});
     EXPECT_FALSE(std::filesystem::exists(folder.segment(1)));
   }
-  EXPECT_EQ(reopened(folder.path()), (Twin{.base = {2, 2}, .entries = {entry(2, 3, "C"), entry(2, 4, "D")}}));
+  EXPECT_EQ(reopened(folder), (Twin{.base = {2, 2}, .entries = {entry(2, 3, "C"), entry(2, 4, "D")}}));
 }
 
 TEST(Log, CompactionKeepsTheHardStateAndEveryEntryBehindTheBase) {
@@ -255,11 +245,11 @@ TEST(Log, CompactionKeepsTheHardStateAndEveryEntryBehindTheBase) {
   Twin twin;
   Log log({.folder = folder.path(), .node = 1, .segment_bytes = 200});
   const Write vote = {.hard_state = raft::HardState{.current_term = 5, .voted_for = 3}};
-  log.append({&vote, 1});
+  append_one(log, vote);
   twin.append(vote);
   for (raft::Index index = 1; index <= 50; ++index) {
     const Write one = {.entries = {entry(5, index, "value")}};
-    log.append({&one, 1});
+    append_one(log, one);
     twin.append(one);
     if (index % 7 == 0) log.compact({.term = 5, .index = index - 3});
   }
@@ -285,10 +275,10 @@ TEST(Log, ARecordThatEndsWithZerosIsNotTakenForTheZerosWrittenAhead) {
     const Write one = {.entries = {entry(1, index, std::string(index * 100, '\0'))}};
     {
       Log log({.folder = folder.path(), .node = 1});
-      log.append({&one, 1});
+      append_one(log, one);
       twin.append(one);
     }
-    EXPECT_EQ(reopened(folder.path()), twin);
+    EXPECT_EQ(reopened(folder), twin);
   }
 }
 
@@ -319,7 +309,7 @@ TEST(Log, RandomWritesOverwritesResetsAndRestartsEqualTheTwin) {
         log.append(writes);
       }
     }
-    ASSERT_EQ(reopened(folder.path()), twin);
+    ASSERT_EQ(reopened(folder), twin);
   }
 }
 
@@ -336,7 +326,7 @@ TEST(Log, RandomDamageNeverCrashesAndNeverInventsState) {
     damaged.resize(random() % (whole.size() + 8));
     write(small.folder.segment(), damaged);
     try {
-      EXPECT_THAT(small.states, ::testing::Contains(reopened(small.folder.path())));
+      EXPECT_THAT(small.states, ::testing::Contains(reopened(small.folder)));
     } catch (const StorageError&) {
     }
   }

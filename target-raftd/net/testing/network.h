@@ -57,6 +57,10 @@ class Network {
                 }});
   }
 
+  void start_all() {
+    for (const auto& [id, address] : addresses) start(id);
+  }
+
   // Runs the loop until the condition holds; gives up after a time that only a hang reaches.
   template <class Condition>
   bool run_until(Condition condition) {
@@ -66,6 +70,9 @@ class Network {
       loop.run_one_for(std::chrono::milliseconds(20));
     }
     return true;
+  }
+  bool until_connected(raft::NodeId from, raft::NodeId to) {
+    return run_until([&] { return peers[from]->connected(to); });
   }
 
   boost::asio::io_context loop;

@@ -1,4 +1,4 @@
-// A new folder that is removed after the test, and functions for files.
+// A new folder that is removed after the test, and functions for files and logs.
 
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "target-raftd/storage/file.h"
+#include "target-raftd/storage/log.h"
 
 namespace raftd::storage {
 
@@ -33,6 +34,15 @@ class Folder {
 
 inline void write(const std::filesystem::path& path, std::string_view bytes) {
   std::ofstream(path, std::ios::binary | std::ios::trunc) << bytes;
+}
+
+inline std::string with_flipped_bit(std::string bytes, std::size_t bit) {
+  bytes[bit / 8] = static_cast<char>(bytes[bit / 8] ^ (1 << (bit % 8)));
+  return bytes;
+}
+
+inline void append_one(Log& log, const Write& one) {
+  log.append({&one, 1});
 }
 
 // The message of the StorageError that `act` throws.
