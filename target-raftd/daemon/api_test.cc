@@ -8,7 +8,7 @@ namespace raftd::daemon {
 namespace {
 
 // "status code definite", of any answer that is an error.
-std::string summary(const HttpResponse& response) {
+std::string error_of(const HttpResponse& response) {
   const boost::json::object body = boost::json::parse(response.body).as_object();
   return std::to_string(response.status) + " " + std::string(body.at("code").as_string()) +
          (body.at("definite").as_bool() ? " definite" : " indefinite");
@@ -17,7 +17,7 @@ std::string summary(const HttpResponse& response) {
 std::string refusal(const HttpRequest& request) {
   const Call call = parse_call(request);
   const auto* refused = std::get_if<HttpResponse>(&call);
-  return refused == nullptr ? "accepted" : summary(*refused);
+  return refused == nullptr ? "accepted" : error_of(*refused);
 }
 
 TEST(Api, HeadIsAskedWhereGetIs) {
@@ -174,7 +174,8 @@ TEST(Api, AWatchBeginsAfterARevisionOrNow) {
   EXPECT_EQ(from("/watch?from=0"), 0U);
   EXPECT_EQ(from("/watch?from=812"), 812U);
   for (const char* bad : {"/watch?from=", "/watch?from=-1", "/watch?from=1x", "/watch?key=a"}) {
-    EXPECT_EQ(summary(std::get<HttpResponse>(parse_call({"GET", bad, {}, {}, ""}))), "400 unsupported definite") << bad;
+    EXPECT_EQ(error_of(std::get<HttpResponse>(parse_call({"GET", bad, {}, {}, ""}))), "400 unsupported definite")
+        << bad;
   }
 }
 
@@ -222,7 +223,7 @@ TEST(Api, EveryErrorSaysWhetherTheRequestCertainlyDidNotHappen) {
       {answer(Failure::read_timeout), "504 timeout definite"},
       {answer(Failure::write_timeout), "504 timeout indefinite"},
   };
-  for (const auto& [response, expected] : cases) EXPECT_EQ(summary(response), expected);
+  for (const auto& [response, expected] : cases) EXPECT_EQ(error_of(response), expected);
 }
 
 }  // namespace

@@ -15,17 +15,9 @@ using ::testing::Not;
 
 const std::vector<std::string> small_snapshots = {"--snapshot-entries", "50", "--log-tail", "10"};
 
-std::string summary(const Reply& reply) {
-  return fmt::format("{} {} {}", reply.status, reply["code"], reply["definite"]);
-}
-
-Reply put(int port, const std::string& key, const std::string& value, const Headers& headers = {}) {
-  return http(port, "PUT", "/kv/" + key, fmt::format(R"({{"value":"{}"}})", value), headers);
-}
-
 void fill(int port, int from, int to) {
   for (int n = from; n < to; ++n) {
-    ASSERT_TRUE(eventually([&] { return put(port, fmt::format("k{}", n), std::to_string(n)).status == 200; }));
+    ASSERT_EQ(put_until_done(port, fmt::format("k{}", n), std::to_string(n)).status, 200U);
   }
 }
 
@@ -54,8 +46,7 @@ Reply add(TestCluster& cluster, int id) {
 
 TEST(RaftdSnapshots, AFollowerThatWasDownGetsOneAndAllRestartFromThem) {
   TestCluster cluster(3, small_snapshots);
-  cluster.start_all();
-  const int leader = cluster.leader();
+  const int leader = cluster.start_all();
   const int down = leader % 3 + 1;
   const Headers once = {{"Session", "s"}, {"Serial", "1"}};
   const Reply first = http(cluster.port(leader), "POST", "/kv/counter/add", R"({"delta":5})", once);
@@ -72,14 +63,12 @@ TEST(RaftdSnapshots, AFollowerThatWasDownGetsOneAndAllRestartFromThem) {
   EXPECT_THAT(http(cluster.port(down), "GET", "/metrics").body, Not(HasSubstr("raftd_snapshots_installed_total 0\n")));
   expect_filled(cluster.port(down), 200, "local");
 
-  for (int id = 1; id <= 3; ++id) cluster.kill(id);
-  cluster.start_all();
-  const int second = cluster.leader();
+  const int second = cluster.restart_all();
   EXPECT_NE(cluster.status(second, "snapshot_index"), "0");
   expect_filled(cluster.port(second % 3 + 1), 200, "linearizable");
   const Reply again = http(cluster.port(second), "POST", "/kv/counter/add", R"({"delta":5})", once);
   EXPECT_EQ(again.body, first.body) << "sessions are part of snapshots";
-  EXPECT_EQ(http(cluster.port(second), "GET", "/kv/counter")["value"], "5");
+  EXPECT_EQ(get(cluster.port(second), "counter")["value"], "5");
 }
 
 TEST(RaftdMembership, AServerJoinsIsPromotedAndTakesTheLeaderHalfway) {
@@ -113,8 +102,7 @@ TEST(RaftdMembership, AServerJoinsIsPromotedAndTakesTheLeaderHalfway) {
 
 TEST(RaftdMembership, OnlyTheLeaderChangesItAndSaysWhoThatIs) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int leader = cluster.leader();
+  const int leader = cluster.start_all();
   const Reply refused = http(cluster.port(leader % 3 + 1), "DELETE", "/members/1");
   EXPECT_EQ(summary(refused), "503 not_leader true");
   EXPECT_EQ(refused["leader"], std::to_string(leader));
@@ -132,14 +120,13 @@ TEST(RaftdMembership, ASingleServerGrowsToThree) {
   }
   EXPECT_TRUE(eventually([&] { return cluster.status(3, "voters") == "[1,2,3]"; }));
   cluster.kill(1);
-  EXPECT_TRUE(eventually([&] { return http(cluster.port(2), "GET", "/kv/k0").status == 200; })) << "another one leads";
+  EXPECT_TRUE(eventually([&] { return get(cluster.port(2), "k0").status == 200; })) << "another one leads";
   expect_filled(cluster.port(2), 5, "linearizable");
 }
 
 TEST(RaftdTransfer, TheChosenServerLeadsWhenItIsAnswered) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int leader = cluster.leader();
+  const int leader = cluster.start_all();
   const int next = leader % 3 + 1;
   fill(cluster.port(leader), 0, 3);
   const Reply done = http(cluster.port(leader), "POST", "/leader", fmt::format(R"({{"id":{}}})", next));
@@ -153,7 +140,7 @@ TEST(RaftdTransfer, TheChosenServerLeadsWhenItIsAnswered) {
   cluster.process(paused).signal(SIGSTOP);
   const Reply failed = http(cluster.port(next), "POST", "/leader", fmt::format(R"({{"id":{}}})", paused));
   EXPECT_EQ(summary(failed), "504 transfer_failed false") << failed.body;
-  EXPECT_TRUE(eventually([&] { return put(cluster.port(next), "after", "it").status == 200; }));
+  EXPECT_EQ(put_until_done(cluster.port(next), "after", "it").status, 200U);
   cluster.process(paused).signal(SIGCONT);
 }
 
@@ -180,7 +167,6 @@ TEST(RaftdReads, EveryLevelSeesWhatWasAcknowledged) {
   for (const std::vector<std::string>& flags : {std::vector<std::string>{}, {"--no-lease"}}) {
     TestCluster cluster(3, flags);
     cluster.start_all();
-    cluster.leader();
     for (int n = 0; n < 5; ++n) {
       for (int id = 1; id <= 3; ++id) {
         ASSERT_EQ(put(cluster.port(id), "k", fmt::format("{}-{}", n, id)).status, 200U);
@@ -195,13 +181,12 @@ TEST(RaftdReads, EveryLevelSeesWhatWasAcknowledged) {
 
 TEST(RaftdReads, ALeaderThatWasPausedNeverAnswersByAnOldLease) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int paused = cluster.leader();
+  const int paused = cluster.start_all();
   const int other = cluster.follower();
   ASSERT_EQ(put(cluster.port(paused), "k", "old").status, 200U);
   ASSERT_EQ(http(cluster.port(paused), "GET", "/kv/k?read=lease")["value"], "old");
   cluster.process(paused).signal(SIGSTOP);
-  ASSERT_TRUE(eventually([&] { return put(cluster.port(other), "k", "new").status == 200; }));
+  ASSERT_EQ(put_until_done(cluster.port(other), "k", "new").status, 200U);
   cluster.process(paused).signal(SIGCONT);
   EXPECT_NE(http(cluster.port(paused), "GET", "/kv/k?read=lease")["value"], "old");
 }

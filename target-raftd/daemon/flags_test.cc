@@ -14,8 +14,19 @@ std::variant<Flags, ExitNow> parse(std::vector<const char*> arguments) {
   return parse_flags(static_cast<int>(arguments.size()), arguments.data());
 }
 
-std::vector<const char*> good() {
-  return {"--id", "1", "--cluster", "1=a:1,2=b:2", "--client-address", "c:3", "--data", "/d"};
+// Good flags, and then `more`. Of two equal flags, the last one counts.
+std::vector<const char*> good(const std::vector<const char*>& more = {}) {
+  std::vector<const char*> all = {"--id", "1", "--cluster", "1=a:1,2=b:2", "--client-address", "c:3", "--data", "/d"};
+  all.insert(all.end(), more.begin(), more.end());
+  return all;
+}
+
+void expect_refused(const std::vector<const char*>& arguments, const std::string& message) {
+  SCOPED_TRACE(message);
+  const auto parsed = parse(arguments);
+  ASSERT_TRUE(std::holds_alternative<ExitNow>(parsed));
+  EXPECT_EQ(std::get<ExitNow>(parsed).code, 2);
+  EXPECT_EQ(std::get<ExitNow>(parsed).text, message + "raftd --help shows every flag.\n");
 }
 
 TEST(Flags, BecomeTypedValuesWithDefaults) {
@@ -39,12 +50,8 @@ TEST(Flags, BecomeTypedValuesWithDefaults) {
 }
 
 TEST(Flags, SwitchTheProtocolAndSetTheSnapshots) {
-  std::vector<const char*> arguments = good();
-  for (const char* more : {"--no-pre-vote", "--no-check-quorum", "--join", "--snapshot-entries", "50", "--log-tail",
-                           "0", "--snapshot-bytes", "512KiB", "--cluster-name", "other"}) {
-    arguments.push_back(more);
-  }
-  const auto parsed = parse(arguments);
+  const auto parsed = parse(good({"--no-pre-vote", "--no-check-quorum", "--join", "--snapshot-entries", "50",
+                                  "--log-tail", "0", "--snapshot-bytes", "512KiB", "--cluster-name", "other"}));
   ASSERT_TRUE(std::holds_alternative<Flags>(parsed)) << std::get<ExitNow>(parsed).text;
   const Flags& flags = std::get<Flags>(parsed);
   EXPECT_TRUE(flags.join);
@@ -59,7 +66,7 @@ TEST(Flags, SwitchTheProtocolAndSetTheSnapshots) {
 
 TEST(Flags, BadOnesSayWhatWouldBeRight) {
   struct Case {
-    std::vector<const char*> more;  // of two equal flags, the last one counts
+    std::vector<const char*> more;
     std::string message;
   };
   const std::vector<Case> cases = {
@@ -74,15 +81,7 @@ TEST(Flags, BadOnesSayWhatWouldBeRight) {
       {{"--learners", "1,2"}, "raftd: --learners: nobody is left to vote; leave one server out\n"},
       {{"--nonsense"}, "raftd: The following argument was not expected: --nonsense\n"},
   };
-  for (const Case& one : cases) {
-    SCOPED_TRACE(one.message);
-    std::vector<const char*> arguments = good();
-    arguments.insert(arguments.end(), one.more.begin(), one.more.end());
-    const auto parsed = parse(arguments);
-    ASSERT_TRUE(std::holds_alternative<ExitNow>(parsed));
-    EXPECT_EQ(std::get<ExitNow>(parsed).code, 2);
-    EXPECT_EQ(std::get<ExitNow>(parsed).text, one.message + "raftd --help shows every flag.\n");
-  }
+  for (const Case& one : cases) expect_refused(good(one.more), one.message);
 }
 
 TEST(Flags, BadClustersSayWhatWouldBeRight) {
@@ -102,11 +101,7 @@ TEST(Flags, BadClustersSayWhatWouldBeRight) {
       {"3", "1=a:1,2=b:2", "raftd: --id: server 3 is not in --cluster; add it there, or correct the id\n"},
   };
   for (const Case& one : cases) {
-    SCOPED_TRACE(one.message);
-    const auto parsed = parse({"--id", one.id, "--cluster", one.cluster, "--client-address", "c:3", "--data", "/d"});
-    ASSERT_TRUE(std::holds_alternative<ExitNow>(parsed));
-    EXPECT_EQ(std::get<ExitNow>(parsed).code, 2);
-    EXPECT_EQ(std::get<ExitNow>(parsed).text, one.message + "raftd --help shows every flag.\n");
+    expect_refused({"--id", one.id, "--cluster", one.cluster, "--client-address", "c:3", "--data", "/d"}, one.message);
   }
 }
 

@@ -16,14 +16,6 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Reply put(int port, const std::string& key, const std::string& value) {
-  return http(port, "PUT", "/kv/" + key, fmt::format(R"({{"value":"{}"}})", value));
-}
-
-std::string summary(const Reply& reply) {
-  return fmt::format("{} {} {}", reply.status, reply["code"], reply["definite"]);
-}
-
 bool says(TestCluster& cluster, int id, const std::string& part) {
   return eventually([&] { return cluster.process(id).log().find(part) != std::string::npos; });
 }
@@ -31,8 +23,7 @@ bool says(TestCluster& cluster, int id, const std::string& part) {
 // Three servers that have met. Each has saved that, and will know it after a restart.
 struct Acquainted {
   explicit Acquainted(std::vector<std::string> flags = {"--deadline", "1s"}) : cluster(3, std::move(flags)) {
-    cluster.start_all();
-    leader = cluster.leader();
+    leader = cluster.start_all();
     lost = leader % 3 + 1;
     other = lost % 3 + 1;
     for (int id = 1; id <= 3; ++id) {
@@ -57,7 +48,7 @@ TEST(EmptyFolder, ItsServerNeitherVotesNorAcknowledgesSoThatNoAcknowledgedWriteI
   Acquainted three;
   TestCluster& cluster = three.cluster;
   cluster.process(three.other).signal(SIGSTOP);
-  ASSERT_TRUE(eventually([&] { return put(cluster.port(three.leader), "k", "precious").status == 200; }));
+  ASSERT_EQ(put_until_done(cluster.port(three.leader), "k", "precious").status, 200U);
   three.empty_folder(three.lost);
   cluster.kill(three.leader);
   cluster.process(three.other).signal(SIGCONT);
@@ -68,40 +59,36 @@ TEST(EmptyFolder, ItsServerNeitherVotesNorAcknowledgesSoThatNoAcknowledgedWriteI
   EXPECT_EQ(summary(put(cluster.port(three.other), "k", "new")), "503 no_leader true");
 
   cluster.start(three.leader);
-  EXPECT_TRUE(eventually([&] { return http(cluster.port(three.other), "GET", "/kv/k")["value"] == "precious"; }));
+  EXPECT_TRUE(eventually([&] { return get(cluster.port(three.other), "k")["value"] == "precious"; }));
 }
 
 TEST(EmptyFolder, TheRightOneGivesTheServerItsSayBack) {
   Acquainted three;
   TestCluster& cluster = three.cluster;
   cluster.kill(three.lost);
-  Process mistyped(
-      [&] {
-        std::vector<std::string> command = cluster.command(three.lost);
-        *(std::ranges::find(command, "--data") + 1) += "-typo";
-        return command;
-      }(),
-      cluster.data(three.other) / "typo.log");
+  std::vector<std::string> command = cluster.command(three.lost);
+  *(std::ranges::find(command, "--data") + 1) += "-typo";
+  Process mistyped(command, cluster.data(three.other) / "typo.log");
   EXPECT_EQ(mistyped.wait(), 1);
   EXPECT_THAT(mistyped.last_line(), HasSubstr("-typo is new: it has no say"));
   cluster.start(three.lost);
   cluster.kill(three.other);
-  EXPECT_TRUE(eventually([&] { return put(cluster.port(three.lost), "k", "v").status == 200; }));
+  EXPECT_EQ(put_until_done(cluster.port(three.lost), "k", "v").status, 200U);
 }
 
 TEST(EmptyFolder, ItsServerMayBeReplacedOrForcedToRejoin) {
   Acquainted three;
   TestCluster& cluster = three.cluster;
-  ASSERT_TRUE(eventually([&] { return put(cluster.port(three.leader), "k", "v").status == 200; }));
+  ASSERT_EQ(put_until_done(cluster.port(three.leader), "k", "v").status, 200U);
   three.empty_folder(three.lost);
   cluster.start(three.lost, {}, {"--force-rejoin"});
   EXPECT_TRUE(says(cluster, three.lost, "--force-rejoin gives it a say all the same"));
-  EXPECT_TRUE(eventually([&] { return http(cluster.port(three.lost), "GET", "/kv/k")["value"] == "v"; }));
+  EXPECT_TRUE(eventually([&] { return get(cluster.port(three.lost), "k")["value"] == "v"; }));
   cluster.kill(three.other);
-  EXPECT_TRUE(eventually([&] { return put(cluster.port(three.lost), "k", "w").status == 200; })) << "it counts";
+  EXPECT_EQ(put_until_done(cluster.port(three.lost), "k", "w").status, 200U) << "it counts";
   cluster.kill(three.lost);
   cluster.start(three.lost);
-  EXPECT_TRUE(eventually([&] { return put(cluster.port(three.lost), "k", "x").status == 200; })) << "once is enough";
+  EXPECT_EQ(put_until_done(cluster.port(three.lost), "k", "x").status, 200U) << "once is enough";
 
   cluster.start(three.other);
   cluster.leader();
@@ -122,7 +109,7 @@ TEST(EmptyFolder, ItsServerMayBeReplacedOrForcedToRejoin) {
   cluster.start(4);
   EXPECT_TRUE(ask_leader("POST", "/members", fmt::format(R"({{"id":4,"address":"{}"}})", cluster.peer_address(4))));
   EXPECT_TRUE(ask_leader("POST", "/members/4/promote", ""));
-  EXPECT_TRUE(eventually([&] { return http(cluster.port(4), "GET", "/kv/k")["value"] == "x"; }));
+  EXPECT_TRUE(eventually([&] { return get(cluster.port(4), "k")["value"] == "x"; }));
 }
 
 TEST(FirstStart, ServersMayComeLateAndBeKilledMeanwhile) {
@@ -136,7 +123,7 @@ TEST(FirstStart, ServersMayComeLateAndBeKilledMeanwhile) {
     }
     if (round == 2) cluster.kill(cluster.leader());
     cluster.start(3);
-    EXPECT_TRUE(eventually([&] { return put(cluster.port(3), "k", "v").status == 200; })) << round;
+    EXPECT_EQ(put_until_done(cluster.port(3), "k", "v").status, 200U) << round;
   }
 }
 
@@ -154,7 +141,7 @@ TEST(OldCopy, AFollowerWithOneIsBroughtUpToDateByTheSameLeader) {
   cluster.start(restored);
   cluster.kill(down);  // so each write needs the acknowledgement of the server that will lose it
   for (int n = 0; n < 20; ++n) {
-    ASSERT_TRUE(eventually([&] { return put(cluster.port(leader), "k", std::to_string(n)).status == 200; }));
+    ASSERT_EQ(put_until_done(cluster.port(leader), "k", std::to_string(n)).status, 200U);
   }
   cluster.start(down);
   cluster.kill(restored);
@@ -162,7 +149,7 @@ TEST(OldCopy, AFollowerWithOneIsBroughtUpToDateByTheSameLeader) {
   std::filesystem::rename(copy, cluster.data(restored));
   cluster.start(restored);
   EXPECT_TRUE(says(cluster, leader, fmt::format("server {} has lost entries", restored)));
-  EXPECT_TRUE(eventually([&] { return http(cluster.port(restored), "GET", "/kv/k")["value"] == "19"; }));
+  EXPECT_TRUE(eventually([&] { return get(cluster.port(restored), "k")["value"] == "19"; }));
   EXPECT_EQ(cluster.leader(), leader);
   cluster.kill(down);
   EXPECT_EQ(put(cluster.port(leader), "k", "new").status, 200U);
@@ -175,7 +162,7 @@ TEST(RemovedServer, SaysThatItWasRemoved) {
   const std::string down = fmt::format("/members/{}", three.other);
   EXPECT_TRUE(eventually([&] { return http(cluster.port(cluster.leader()), "DELETE", removed).status == 200; }));
   EXPECT_TRUE(eventually([&] { return summary(put(cluster.port(three.lost), "k", "v")) == "503 removed true"; }));
-  EXPECT_EQ(summary(http(cluster.port(three.lost), "GET", "/kv/k")), "503 removed true");
+  EXPECT_EQ(summary(get(cluster.port(three.lost), "k")), "503 removed true");
 
   cluster.process(three.other).signal(SIGSTOP);  // so it does not hear of the change when it happens
   EXPECT_TRUE(eventually([&] { return http(cluster.port(three.leader), "DELETE", down).status == 200; }));
@@ -187,9 +174,9 @@ TEST(Connections, AFloodOfIdleOnesKeepsNobodyOut) {
   TestCluster cluster(3);
   for (int id = 1; id <= 3; ++id) cluster.start(id, {.descriptors = 200});
   const int port = cluster.port(cluster.leader());
-  std::vector<IdleConnection> flood(300);
-  for (IdleConnection& connection : flood) connection.open(port);
-  EXPECT_TRUE(eventually([&] { return put(port, "k", "through the flood").status == 200; }));
+  std::vector<LoopbackSocket> flood(300);
+  for (LoopbackSocket& idle : flood) ASSERT_TRUE(idle.connect(port));
+  EXPECT_EQ(put_until_done(port, "k", "through the flood").status, 200U);
   const std::string metrics = http(port, "GET", "/metrics").body;
   EXPECT_THAT(metrics, HasSubstr("raftd_connections_limit 100\n"));
   EXPECT_THAT(metrics, Not(HasSubstr("raftd_connections_closed_idle_total 0\n")));
@@ -197,8 +184,7 @@ TEST(Connections, AFloodOfIdleOnesKeepsNobodyOut) {
 
 TEST(Head, IsAnsweredLikeGetWithoutABody) {
   TestCluster cluster(1);
-  cluster.start(1);
-  cluster.leader();
+  cluster.start_all();
   const std::string answer = send_raw(cluster.port(1), "HEAD /status HTTP/1.1\r\nConnection: close\r\n\r\n");
   EXPECT_THAT(answer, ::testing::StartsWith("HTTP/1.1 200 OK\r\n"));
   EXPECT_THAT(answer, ::testing::EndsWith("\r\n\r\n"));
@@ -218,8 +204,7 @@ void use_sessions(int port, int from, int to) {
 
 TEST(ForgottenSession, ItsRetryIsRefusedByEveryServerAlsoAfterARestart) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int leader = cluster.leader();
+  const int leader = cluster.start_all();
   const Headers first = {{"Session", "first"}, {"Serial", "1"}};
   const auto add = [&](int id) { return http(cluster.port(id), "POST", "/kv/n/add", R"({"delta":1})", first); };
   ASSERT_EQ(add(leader)["value"], "1");
@@ -232,13 +217,11 @@ TEST(ForgottenSession, ItsRetryIsRefusedByEveryServerAlsoAfterARestart) {
   for (std::thread& thread : threads) thread.join();
   for (int id = 1; id <= 3; ++id) EXPECT_EQ(summary(add(id)), "409 forgotten_session false");
 
-  for (int id = 1; id <= 3; ++id) cluster.kill(id);
-  cluster.start_all();
-  cluster.leader();
+  cluster.restart_all();
   Reply after;
   EXPECT_TRUE(eventually([&] { return (after = add(1)).status != 503; }));
   EXPECT_EQ(summary(after), "409 forgotten_session false");
-  EXPECT_EQ(http(cluster.port(1), "GET", "/kv/n")["value"], "1");
+  EXPECT_EQ(get(cluster.port(1), "n")["value"], "1");
 }
 
 }  // namespace

@@ -18,28 +18,9 @@ namespace {
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
 
-Reply put(int port, const std::string& key, const std::string& value, const Headers& headers = {}) {
-  return http(port, "PUT", "/kv/" + key, fmt::format(R"({{"value":"{}"}})", value), headers);
-}
-
-Reply get(int port, const std::string& key) {
-  return http(port, "GET", "/kv/" + key);
-}
-
-// Repeats a write until it succeeds, because the cluster may be electing a leader.
-Reply put_until_done(int port, const std::string& key, const std::string& value, const Headers& headers = {}) {
-  Reply reply;
-  eventually([&] {
-    reply = put(port, key, value, headers);
-    return reply.status == 200;
-  });
-  return reply;
-}
-
 TEST(Raftd, EveryNodeServesEveryRequest) {
   TestCluster cluster(3);
   cluster.start_all();
-  cluster.leader();
   for (int id = 1; id <= 3; ++id) {
     SCOPED_TRACE(id);
     const int port = cluster.port(id);
@@ -64,7 +45,6 @@ TEST(Raftd, EveryNodeServesEveryRequest) {
 TEST(Raftd, KeysAndValuesComeBackUnchanged) {
   TestCluster cluster(1);
   cluster.start_all();
-  cluster.leader();
   const std::string body = R"({"value":"line\nquote\" \u0000 \u00e4 \ud83d\ude00"})";
   ASSERT_EQ(http(cluster.port(1), "PUT", "/kv/a%2Fb%20%C3%A4", body).status, 200U);
   const Reply read = http(cluster.port(1), "GET", "/kv/a%2Fb%20%C3%A4");
@@ -74,8 +54,7 @@ TEST(Raftd, KeysAndValuesComeBackUnchanged) {
 
 TEST(Raftd, ARetryGetsTheFirstResultAndIsAppliedOnceAlsoAfterALeaderChangeAndRestarts) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int first_leader = cluster.leader();
+  const int first_leader = cluster.start_all();
   const Headers retry = {{"Session", "client-1"}, {"Serial", "1"}};
   const Reply first = put(cluster.port(cluster.follower()), "k", "mine", retry);
   ASSERT_EQ(first.status, 200U) << first.body;
@@ -90,9 +69,7 @@ TEST(Raftd, ARetryGetsTheFirstResultAndIsAppliedOnceAlsoAfterALeaderChangeAndRes
     SCOPED_TRACE(id);
     EXPECT_TRUE(eventually([&] { return get(cluster.port(id), "k")["value"] == "someone else's"; }));
   }
-  for (int id = 1; id <= 3; ++id) cluster.kill(id);
-  cluster.start_all();
-  cluster.leader();
+  cluster.restart_all();
   EXPECT_EQ(put_until_done(cluster.port(1), "k", "mine", retry).body, first.body);
   EXPECT_EQ(get(cluster.port(1), "k")["value"], "someone else's");
   const Reply stale = put(cluster.port(2), "k", "x", {{"Session", "nobody"}, {"Serial", "7"}});
@@ -102,7 +79,6 @@ TEST(Raftd, ARetryGetsTheFirstResultAndIsAppliedOnceAlsoAfterALeaderChangeAndRes
 TEST(Raftd, NoAcknowledgedWriteIsLostWhenServersAreKilledUnderLoad) {
   TestCluster cluster(3);
   cluster.start_all();
-  cluster.leader();
   std::atomic<bool> stop = false;
   std::vector<std::vector<std::string>> acknowledged(4);
   std::vector<std::thread> clients;
@@ -130,9 +106,7 @@ TEST(Raftd, NoAcknowledgedWriteIsLostWhenServersAreKilledUnderLoad) {
   }
   stop = true;
   for (std::thread& client : clients) client.join();
-  for (int id = 1; id <= 3; ++id) cluster.kill(id);
-  cluster.start_all();
-  cluster.leader();
+  cluster.restart_all();
   std::size_t count = 0;
   for (const auto& keys : acknowledged) {
     for (const std::string& key : keys) {
@@ -145,7 +119,6 @@ TEST(Raftd, NoAcknowledgedWriteIsLostWhenServersAreKilledUnderLoad) {
 TEST(Raftd, EqualAppliedIndexesMeanEqualStateHashes) {
   TestCluster cluster(3);
   cluster.start_all();
-  cluster.leader();
   for (int n = 0; n < 20; ++n) put(cluster.port(1 + n % 3), std::to_string(n % 5), std::to_string(n));
   EXPECT_TRUE(eventually([&] {
     const Reply one = http(cluster.port(1), "GET", "/status");
@@ -158,16 +131,13 @@ TEST(Raftd, EqualAppliedIndexesMeanEqualStateHashes) {
 
 TEST(Raftd, WithoutAMajorityNothingIsPromised) {
   TestCluster cluster(3, {"--deadline", "1s"});
-  cluster.start_all();
-  const int leader = cluster.leader();
+  const int leader = cluster.start_all();
   ASSERT_EQ(put(cluster.port(leader), "k", "old").status, 200U);
   for (int id = 1; id <= 3; ++id) {
     if (id != leader) cluster.kill(id);
   }
-  const Reply write = put(cluster.port(leader), "k", "new");
-  EXPECT_EQ(fmt::format("{} {} {}", write.status, write["code"], write["definite"]), "504 timeout false");
-  const Reply read = get(cluster.port(leader), "k");
-  EXPECT_EQ(fmt::format("{} {} {}", read.status, read["code"], read["definite"]), "503 no_leader true")
+  EXPECT_EQ(summary(put(cluster.port(leader), "k", "new")), "504 timeout false");
+  EXPECT_EQ(summary(get(cluster.port(leader), "k")), "503 no_leader true")
       << "a leader that hears from no majority steps down";
   EXPECT_EQ(http(cluster.port(leader), "GET", "/kv/k?read=local")["value"], "old");
 
@@ -175,18 +145,16 @@ TEST(Raftd, WithoutAMajorityNothingIsPromised) {
   cluster.kill(leader);
   cluster.start(alone);
   ASSERT_TRUE(eventually([&] { return !cluster.status(alone, "role").empty(); }));
-  const Reply refused = put(cluster.port(alone), "k", "new");
-  EXPECT_EQ(fmt::format("{} {} {}", refused.status, refused["code"], refused["definite"]), "503 no_leader true");
+  EXPECT_EQ(summary(put(cluster.port(alone), "k", "new")), "503 no_leader true");
 }
 
 TEST(Raftd, APausedLeaderThatWakesUpNeverAnswersFromOldState) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int paused = cluster.leader();
+  const int paused = cluster.start_all();
   const int other = cluster.follower();
   ASSERT_EQ(put(cluster.port(paused), "k", "old").status, 200U);
   cluster.process(paused).signal(SIGSTOP);
-  ASSERT_TRUE(eventually([&] { return put(cluster.port(other), "k", "new").status == 200; }));
+  ASSERT_EQ(put_until_done(cluster.port(other), "k", "new").status, 200U);
   std::vector<Reply> reads(8);
   std::vector<std::thread> clients;
   for (Reply& reply : reads) clients.emplace_back([&] { reply = get(cluster.port(paused), "k"); });
@@ -207,8 +175,7 @@ TEST(Raftd, AFullDiskEndsTheServerAndRoomLetsItStartAgain) {
   EXPECT_THAT(cluster.process(1).last_line(), HasSubstr("critical exit: the disk failed: cannot write to"));
   EXPECT_THAT(cluster.process(1).last_line(), EndsWith("then start raftd again"));
 
-  cluster.start(1);
-  cluster.leader();
+  cluster.start_all();
   for (int n = 0; n < acknowledged; ++n) {
     EXPECT_EQ(get(cluster.port(1), std::to_string(n))["value"], std::string(50'000, 'x'));
   }
@@ -217,8 +184,7 @@ TEST(Raftd, AFullDiskEndsTheServerAndRoomLetsItStartAgain) {
 
 TEST(Raftd, ADamagedLogIsRefusedWithPlaceAndCure) {
   TestCluster cluster(1);
-  cluster.start(1);
-  cluster.leader();
+  cluster.start_all();
   for (int n = 0; n < 5; ++n) put(cluster.port(1), "k", std::to_string(n));
   cluster.kill(1);
   const std::filesystem::path log = cluster.data(1) / "wal-00000001.log";
@@ -234,8 +200,7 @@ TEST(Raftd, ADamagedLogIsRefusedWithPlaceAndCure) {
 
 TEST(Raftd, ADataFolderOpenedTwiceIsRefused) {
   TestCluster cluster(1);
-  cluster.start(1);
-  cluster.leader();
+  cluster.start_all();
   Process second(cluster.command(1), cluster.data(1) / "second.log");
   EXPECT_EQ(second.wait(), 1);
   EXPECT_THAT(second.last_line(), HasSubstr("is in use by another raftd; stop that one first"));
@@ -243,8 +208,7 @@ TEST(Raftd, ADataFolderOpenedTwiceIsRefused) {
 
 TEST(Raftd, APortInUseIsNamedWithItsCure) {
   TestCluster cluster(1);
-  cluster.start(1);
-  cluster.leader();
+  cluster.start_all();
   for (const std::string flag : {"--cluster", "--client-address"}) {
     SCOPED_TRACE(flag);
     TestCluster other(1);
@@ -281,7 +245,6 @@ TEST(Raftd, AServerOfAnotherClusterNameIsRefused) {
 TEST(Raftd, SigtermEndsItWithZeroAndALastLine) {
   TestCluster cluster(3);
   cluster.start_all();
-  cluster.leader();
   for (int id = 1; id <= 3; ++id) {
     cluster.process(id).signal(SIGTERM);
     EXPECT_EQ(cluster.process(id).wait(), 0);
@@ -291,8 +254,7 @@ TEST(Raftd, SigtermEndsItWithZeroAndALastLine) {
 
 TEST(Raftd, BadHttpIsAnsweredAndTheNextClientIsServed) {
   TestCluster cluster(1);
-  cluster.start(1);
-  cluster.leader();
+  cluster.start_all();
   struct Case {
     std::string bytes;
     std::string begins;

@@ -23,15 +23,14 @@ TEST(ReleasedData, OpensWithItsValuesAndSessions) {
     const std::string unpack =
         "tar --strip-components=1 -C '" + cluster.data(1).string() + "' -xzf '" + packed.path().string() + "'";
     ASSERT_EQ(std::system(unpack.c_str()), 0);
-    cluster.start(1);
-    ASSERT_EQ(cluster.leader(), 1);
+    ASSERT_EQ(cluster.start_all(), 1);
     const int port = cluster.port(1);
-    EXPECT_EQ(http(port, "GET", "/kv/k3")["value"], "v58");
-    EXPECT_EQ(http(port, "GET", "/kv/k4").status, 404U) << "it was deleted";
+    EXPECT_EQ(get(port, "k3")["value"], "v58");
+    EXPECT_EQ(get(port, "k4").status, 404U) << "it was deleted";
     const Headers third{{"Session", "s1"}, {"Serial", "3"}};
     EXPECT_EQ(http(port, "POST", "/kv/counter/add", R"({"delta":2})", third)["value"], "6")
         << "a retry is applied once";
-    EXPECT_EQ(http(port, "GET", "/kv/counter")["value"], "6");
+    EXPECT_EQ(get(port, "counter")["value"], "6");
     ++opened;
   }
   EXPECT_GT(opened, 0);

@@ -83,23 +83,18 @@ std::string next_change(LineReader& stream) {
   return line;
 }
 
-int put(TestCluster& cluster, int id, const std::string& value) {
-  Reply reply;
-  eventually([&] {
-    reply = http(cluster.port(id), "PUT", "/kv/a", fmt::format(R"({{"value":"{}"}})", value));
-    return reply.status == 200;
-  });
-  return std::stoi(reply["index"]);
+// Returns the revision of the write.
+int write_a(TestCluster& cluster, int id, const std::string& value) {
+  return std::stoi(put_until_done(cluster.port(id), "a", value)["index"]);
 }
 
 TEST(RaftdWatch, GoesOnAtAnotherServerAndAfterARestart) {
   TestCluster cluster(3);
-  cluster.start_all();
-  const int leader = cluster.leader(), other = leader % 3 + 1;
-  const int first = put(cluster, leader, "1");
+  const int leader = cluster.start_all(), other = leader % 3 + 1;
+  const int first = write_a(cluster, leader, "1");
   LineReader stream(cluster.port(leader), "/watch?from=0");
   EXPECT_EQ(next_change(stream), fmt::format(R"({{"revision":{},"key":"a","value":"1","previous":null}})", first));
-  const int second = put(cluster, other, "2");
+  const int second = write_a(cluster, other, "2");
   const std::string line = fmt::format(R"({{"revision":{},"key":"a","value":"2","previous":"1"}})", second);
   EXPECT_EQ(next_change(stream), line);
   cluster.kill(leader);
@@ -114,14 +109,13 @@ TEST(RaftdWatch, GoesOnAtAnotherServerAndAfterARestart) {
 
 TEST(RaftdWatch, SaysWhatASnapshotTookAway) {
   TestCluster cluster(3, {"--snapshot-entries", "20", "--log-tail", "5"});
-  cluster.start_all();
-  const int leader = cluster.leader(), down = leader % 3 + 1;
-  const int first = put(cluster, leader, "first");
+  const int leader = cluster.start_all(), down = leader % 3 + 1;
+  const int first = write_a(cluster, leader, "first");
   ASSERT_TRUE(eventually([&] { return std::stoi(cluster.status(down, "applied_index")) >= first; }));
   LineReader open_meanwhile(cluster.port(down), fmt::format("/watch?from={}", first));
   cluster.process(down).signal(SIGSTOP);
   int last = 0;
-  for (int i = 0; i < 60; ++i) last = put(cluster, leader, std::to_string(i));
+  for (int i = 0; i < 60; ++i) last = write_a(cluster, leader, std::to_string(i));
   ASSERT_TRUE(eventually([&] { return std::stoi(cluster.status(leader, "log_base")) > first; }));
   cluster.process(down).signal(SIGCONT);
   std::string line;
@@ -135,7 +129,7 @@ TEST(RaftdWatch, SaysWhatASnapshotTookAway) {
   const Reply gone = http(cluster.port(down), "GET", "/watch?from=0");
   EXPECT_EQ(gone.status, 410U);
   LineReader from_there(cluster.port(down), "/watch?from=" + gone["compacted"]);
-  const int next = put(cluster, leader, "next");
+  const int next = write_a(cluster, leader, "next");
   do line = next_change(from_there);
   while (line.find(fmt::format("\"revision\":{},", next)) == std::string::npos && !line.empty());
   EXPECT_THAT(line, HasSubstr(R"("value":"next","previous":"59")"));

@@ -1,12 +1,7 @@
 #include "target-raftd/daemon/testing/http_peers.h"
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <poll.h>
-#include <sys/socket.h>
-#include <sys/time.h>
-#include <unistd.h>
 
 #include <boost/asio/post.hpp>
 #include <cerrno>
@@ -22,11 +17,6 @@ using namespace std::chrono_literals;
 HttpResponse echo(const HttpRequest& request) {
   return {.body = fmt::format("{} {} {} {} {}", request.method, request.target, request.session.value_or("-"),
                               request.serial.value_or("-"), request.body)};
-}
-
-template <typename T>
-void set(int socket, int option, const T& value) {
-  ASSERT_EQ(::setsockopt(socket, SOL_SOCKET, option, &value, sizeof value), 0);
 }
 
 }  // namespace
@@ -79,40 +69,13 @@ void Server::handle(const HttpRequest& request, const HttpServer::Respond& respo
   respond(echo(request));
 }
 
-Client::Client(const Server& server, int receive_buffer) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
-  if (receive_buffer > 0) set(socket_, SO_RCVBUF, receive_buffer);
-  set(socket_, SO_RCVTIMEO, timeval{.tv_sec = 60, .tv_usec = 0});
-  set(socket_, SO_SNDTIMEO, timeval{.tv_sec = 60, .tv_usec = 0});
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(server.port());
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  EXPECT_EQ(::connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address), 0) << strerror(errno);
-}
-
-Client::~Client() {
-  ::close(socket_);
-}
-
-bool Client::send(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t sent = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent < 0) return false;
-    bytes.remove_prefix(static_cast<std::size_t>(sent));
-  }
-  return true;
-}
-
-void Client::end_of_sending() {
-  ::shutdown(socket_, SHUT_WR);
-}
-
-void Client::reset_when_closed() {
-  set(socket_, SO_LINGER, linger{.l_onoff = 1, .l_linger = 0});
+Client::Client(const Server& server, int receive_buffer) {
+  if (receive_buffer > 0) socket_.set(SO_RCVBUF, receive_buffer);
+  EXPECT_TRUE(socket_.connect(server.port())) << strerror(errno);
 }
 
 bool Client::has_something(std::chrono::milliseconds within) {
-  pollfd one{.fd = socket_, .events = POLLIN, .revents = 0};
+  pollfd one{.fd = socket_.descriptor(), .events = POLLIN, .revents = 0};
   return !unread_.empty() || ::poll(&one, 1, static_cast<int>(within.count())) > 0;
 }
 
@@ -145,12 +108,10 @@ std::size_t Client::read_some() {
 }
 
 bool Client::more() {
-  char bytes[65536];
-  const ssize_t size = ::recv(socket_, bytes, sizeof bytes, 0);
-  EXPECT_FALSE(size < 0 && errno == EAGAIN) << "waited for a minute in vain";
-  if (size <= 0) return false;
-  unread_.append(bytes, static_cast<std::size_t>(size));
-  return true;
+  errno = 0;
+  if (socket_.receive_more(unread_)) return true;
+  EXPECT_FALSE(errno == EAGAIN) << "waited for a minute in vain";
+  return false;
 }
 
 std::string Client::take(std::size_t size) {

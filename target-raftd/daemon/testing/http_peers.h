@@ -21,6 +21,7 @@
 #include <thread>
 
 #include "target-raftd/daemon/http_server.h"
+#include "target-raftd/daemon/testing/loopback_socket.h"
 
 namespace raftd::daemon {
 
@@ -64,13 +65,10 @@ struct Response {
 class Client {
  public:
   explicit Client(const Server& server, int receive_buffer = 0);
-  ~Client();
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
 
-  bool send(std::string_view bytes);  // false: the server has closed the connection
-  void end_of_sending();
-  void reset_when_closed();
+  bool send(std::string_view bytes) { return socket_.send(bytes); }  // false: the server has closed the connection
+  void end_of_sending() { ::shutdown(socket_.descriptor(), SHUT_WR); }
+  void reset_when_closed() { socket_.set(SO_LINGER, linger{.l_onoff = 1, .l_linger = 0}); }
   bool has_something(std::chrono::milliseconds within);
 
   // Reads the next header, and unless `head_only` the body by its Content-Length. Empty: the server has closed.
@@ -83,7 +81,7 @@ class Client {
   bool more();
   std::string take(std::size_t size);
 
-  int socket_;
+  LoopbackSocket socket_;
   std::string unread_;
 };
 

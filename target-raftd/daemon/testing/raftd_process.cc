@@ -1,18 +1,15 @@
 #include "target-raftd/daemon/testing/raftd_process.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <boost/json.hpp>
 #include <chrono>
 #include <csignal>
-#include <cstdint>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
@@ -27,62 +24,11 @@ using namespace std::chrono_literals;
 
 namespace {
 
-sockaddr_in loopback(int port) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(static_cast<std::uint16_t>(port));
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  return address;
-}
-
 void set_limit(int resource, std::optional<std::size_t> most) {
   if (!most) return;
   const rlimit limit{.rlim_cur = *most, .rlim_max = *most};
   ::setrlimit(static_cast<__rlimit_resource>(resource), &limit);
 }
-
-class Socket {
- public:
-  Socket() : fd_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
-    const timeval limit{.tv_sec = 60, .tv_usec = 0};
-    ::setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-  }
-  ~Socket() { ::close(fd_); }
-  Socket(const Socket&) = delete;
-  Socket& operator=(const Socket&) = delete;
-
-  bool bind(int port) {
-    const sockaddr_in address = loopback(port);
-    return ::bind(fd_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
-  }
-  bool connect(int port) {
-    const sockaddr_in address = loopback(port);
-    return ::connect(fd_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
-  }
-  void send(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const ssize_t sent = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (sent <= 0) return;
-      bytes.remove_prefix(static_cast<std::size_t>(sent));
-    }
-  }
-  // Returns false when the other side has closed.
-  bool receive_more(std::string& all) {
-    char buffer[4096];
-    const ssize_t size = ::recv(fd_, buffer, sizeof buffer, 0);
-    if (size > 0) all.append(buffer, static_cast<std::size_t>(size));
-    return size > 0;
-  }
-  std::string receive_all() {
-    std::string all;
-    while (receive_more(all)) {
-    }
-    return all;
-  }
-
- private:
-  int fd_;
-};
 
 }  // namespace
 
@@ -94,11 +40,18 @@ std::string Reply::operator[](std::string_view name) const {
   return value->is_string() ? std::string(value->get_string()) : boost::json::serialize(*value);
 }
 
+std::string summary(const Reply& error) {
+  return fmt::format("{} {} {}", error.status, error["code"], error["definite"]);
+}
+
 std::string send_raw(int port, const std::string& bytes) {
-  Socket socket;
+  LoopbackSocket socket;
   if (!socket.connect(port)) return "";
   socket.send(bytes);
-  return socket.receive_all();
+  std::string all;
+  while (socket.receive_more(all)) {
+  }
+  return all;
 }
 
 Reply http(int port, const std::string& method, const std::string& target, const std::string& body,
@@ -112,45 +65,38 @@ Reply http(int port, const std::string& method, const std::string& target, const
   return {.status = static_cast<unsigned>(std::stoul(response.substr(9, 3))), .body = response.substr(end + 4)};
 }
 
-struct LineReader::State {
-  Socket socket;
-  std::string unread;
+Reply get(int port, const std::string& key) {
+  return http(port, "GET", "/kv/" + key);
+}
 
-  // Takes all text up to the next `end`, and returns it without `end`.
-  std::string up_to(std::string_view end) {
-    std::size_t at = 0;
-    while ((at = unread.find(end)) == std::string::npos) {
-      if (!socket.receive_more(unread)) return "";
-    }
-    const std::string taken = unread.substr(0, at);
-    unread.erase(0, at + end.size());
-    return taken;
-  }
-};
+Reply put(int port, const std::string& key, const std::string& value, const Headers& headers) {
+  return http(port, "PUT", "/kv/" + key, fmt::format(R"({{"value":"{}"}})", value), headers);
+}
+
+Reply put_until_done(int port, const std::string& key, const std::string& value, const Headers& headers) {
+  Reply reply;
+  eventually([&] {
+    reply = put(port, key, value, headers);
+    return reply.status == 200;
+  });
+  return reply;
+}
 
 // Uses HTTP/1.0, where the body is not split into chunks.
-LineReader::LineReader(int port, const std::string& target) : state_(std::make_unique<State>()) {
-  if (!state_->socket.connect(port)) return;
-  state_->socket.send(fmt::format("GET {} HTTP/1.0\r\n\r\n", target));
-  state_->up_to("\r\n\r\n");
+LineReader::LineReader(int port, const std::string& target) {
+  if (!socket_.connect(port)) return;
+  socket_.send(fmt::format("GET {} HTTP/1.0\r\n\r\n", target));
+  up_to("\r\n\r\n");
 }
 
-LineReader::~LineReader() = default;
-
-std::string LineReader::line() {
-  return state_->up_to("\n");
-}
-
-IdleConnection::~IdleConnection() {
-  if (fd_ >= 0) ::close(fd_);
-}
-
-void IdleConnection::open(int port) {
-  fd_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const sockaddr_in address = loopback(port);
-  if (::connect(fd_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
-    throw std::runtime_error("cannot connect");
+std::string LineReader::up_to(std::string_view end) {
+  std::size_t at = 0;
+  while ((at = unread_.find(end)) == std::string::npos) {
+    if (!socket_.receive_more(unread_)) return "";
   }
+  const std::string taken = unread_.substr(0, at);
+  unread_.erase(0, at + end.size());
+  return taken;
 }
 
 // A port below the range from which the kernel takes the clients' ends of connections.
@@ -159,7 +105,7 @@ int free_port() {
   static std::mt19937 random(std::random_device{}());
   for (;;) {
     const int port = 10'000 + static_cast<int>(random() % 20'000);
-    if (Socket().bind(port) && given.insert(port).second) return port;
+    if (LoopbackSocket().bind(port) && given.insert(port).second) return port;
   }
 }
 
@@ -224,8 +170,6 @@ std::string Process::last_line() const {
 
 TestCluster::TestCluster(int size, std::vector<std::string> more_flags)
     : size_(size), more_flags_(std::move(more_flags)) {
-  std::string name = (std::filesystem::temp_directory_path() / "raftd-test-XXXXXX").string();
-  folder_ = ::mkdtemp(name.data());
   for (int id = 1; id <= size; ++id) add(id);
 }
 
@@ -236,11 +180,6 @@ void TestCluster::add(int id) {
 
 std::string TestCluster::peer_address(int id) const {
   return fmt::format("127.0.0.1:{}", peer_port(id));
-}
-
-TestCluster::~TestCluster() {
-  processes_.clear();
-  std::filesystem::remove_all(folder_);
 }
 
 std::vector<std::string> TestCluster::command(int id) const {
@@ -267,11 +206,17 @@ void TestCluster::start(int id, ProcessLimits limits, const std::vector<std::str
   processes_.erase(id);
   std::vector<std::string> arguments = command(id);
   arguments.insert(arguments.end(), more_flags.begin(), more_flags.end());
-  processes_[id] = std::make_unique<Process>(arguments, folder_ / fmt::format("{}.log", id), limits);
+  processes_[id] = std::make_unique<Process>(arguments, folder_.path() / fmt::format("{}.log", id), limits);
 }
 
-void TestCluster::start_all() {
-  for (int id = 1; id <= size(); ++id) start(id);
+int TestCluster::start_all() {
+  for (int id = 1; id <= size_; ++id) start(id);
+  return leader();
+}
+
+int TestCluster::restart_all() {
+  for (int id = 1; id <= size_; ++id) kill(id);
+  return start_all();
 }
 
 void TestCluster::kill(int id) {
