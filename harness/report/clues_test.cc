@@ -12,35 +12,24 @@ using checker::Event;
 using checker::EventType;
 using std::chrono::seconds;
 
-struct Operation {
-  int at;
-  checker::Process process;
-  EventType type;
-  const char* f;
-  checker::Value value;
-  const char* node = "";
-};
-
-Event event_of(const Operation& one) {
-  return {.index = static_cast<std::uint64_t>(one.at),
-          .time = seconds(one.at),
-          .process = one.process,
-          .type = one.type,
-          .f = one.f,
+Event event_of(int at, checker::Process process, EventType type, const char* f, const checker::Value& value,
+               const char* node = "") {
+  return {.index = static_cast<std::uint64_t>(at),
+          .time = seconds(at),
+          .process = process,
+          .type = type,
+          .f = f,
           .key = "x",
-          .value = one.value,
-          .node = one.node};
+          .value = value,
+          .node = node};
 }
 
 // n1 acknowledges 7 between 10 and 12 s, and a read at 20 s shows 5.
 checker::Witness witness_of(const char* f, const checker::Value& value) {
   checker::Witness witness;
-  for (const Operation& one : {Operation{10, 1, EventType::invoke, f, value, "n1"},
-                               {12, 1, EventType::ok, f, value, "n1"},
-                               {19, 2, EventType::invoke, "read", checker::Nil{}},
-                               {20, 2, EventType::ok, "read", 5}}) {
-    witness.operations.push_back(event_of(one));
-  }
+  witness.operations = {
+      event_of(10, 1, EventType::invoke, f, value, "n1"), event_of(12, 1, EventType::ok, f, value, "n1"),
+      event_of(19, 2, EventType::invoke, "read", checker::Nil{}), event_of(20, 2, EventType::ok, "read", 5)};
   witness.call = witness.operations[2];
   witness.completion = witness.operations[3];
   return witness;
@@ -53,17 +42,17 @@ Clues clues_in(const std::vector<Event>& events, const checker::Witness& witness
 }
 
 Event read(int at, int value) {
-  return event_of({at, 3, EventType::ok, "read", value});
+  return event_of(at, 3, EventType::ok, "read", value);
 }
 
-Event of_nemesis(int at, const char* f, checker::Value value) {
-  return event_of({at, checker::nemesis_process, EventType::info, f, std::move(value)});
+Event observation(int at, const char* f, const checker::Value& value) {
+  return event_of(at, checker::nemesis_process, EventType::info, f, value);
 }
 
-const Event recovery = of_nemesis(30, "recovery", checker::Map());
+const Event recovery = observation(30, "recovery", checker::Map());
 
 TEST(Clues, TellWhetherTheNewerValueWasReadBeforeAndLater) {
-  const Event replaced = event_of({15, 3, EventType::ok, "cas", checker::List{7, 8}});
+  const Event replaced = event_of(15, 3, EventType::ok, "cas", checker::List{7, 8});
   EXPECT_TRUE(clues_in({read(15, 7)}).shown_before);
   EXPECT_TRUE(clues_in({replaced}).shown_before);
   EXPECT_TRUE(clues_in({read(15, 7)}, witness_of("cas", checker::List{5, 7})).shown_before);
@@ -75,10 +64,10 @@ TEST(Clues, TellWhetherTheNewerValueWasReadBeforeAndLater) {
 
 TEST(Clues, TakeNoOldAnswerOfANodeThatIsBehindForALoss) {
   const auto applied = [](int at, int index) {
-    return of_nemesis(at, "status", checker::Map{{"node", "n2"}, {"applied", index}});
+    return observation(at, "status", checker::Map{{"node", "n2"}, {"applied", index}});
   };
-  const Event ended = of_nemesis(15, "exit", checker::Map{{"node", "n2"}});
-  const Event old = event_of({31, 3, EventType::ok, "read", 5, "n2"});
+  const Event ended = observation(15, "exit", checker::Map{{"node", "n2"}});
+  const Event old = event_of(31, 3, EventType::ok, "read", 5, "n2");
   EXPECT_EQ(clues_in({applied(9, 4), recovery, old}).shows_later, false);
   EXPECT_EQ(clues_in({applied(9, 4), ended, recovery, old, applied(32, 0), applied(33, 6)}).shows_later, std::nullopt);
   EXPECT_EQ(clues_in({applied(9, 4), ended, recovery, old, applied(32, 6)}).shows_later, false);
@@ -91,7 +80,7 @@ TEST(Clues, TakeNoOldAnswerOfANodeThatIsBehindForALoss) {
 TEST(Clues, TellOfAnElementWhatTheyTellOfAValue) {
   checker::Witness witness = witness_of("append", 7);
   witness.completion.value = witness.operations.back().value = checker::List{5};
-  const auto list = [](int at, const checker::List& value) { return event_of({at, 3, EventType::ok, "read", value}); };
+  const auto list = [](int at, const checker::List& value) { return event_of(at, 3, EventType::ok, "read", value); };
   EXPECT_TRUE(clues_in({list(15, {5, 7})}, witness).shown_before);
   EXPECT_EQ(clues_in({list(25, {5, 7, 8})}, witness).shows_later, true);
   EXPECT_EQ(clues_in({recovery, list(31, {5, 8})}, witness).shows_later, false);
@@ -111,7 +100,7 @@ TEST(Clues, HoldWhatNodesSaidOfLeadingLastBeforeAMomentAndFirstAfterIt) {
 }
 
 Event partition(int at, const char* phase, const checker::Map& grudge) {
-  return of_nemesis(at, "partition", checker::Map{{"id", 1}, {"phase", phase}, {"grudge", grudge}, {"effect", true}});
+  return observation(at, "partition", checker::Map{{"id", 1}, {"phase", phase}, {"grudge", grudge}, {"effect", true}});
 }
 
 TEST(Clues, TellWhetherTheNewerValueWasAcknowledgedWithoutAMajority) {

@@ -24,17 +24,16 @@ FaultSpan span(const std::string& fault, std::chrono::nanoseconds injected,
 TEST(LongestStalls, BelongToTheFaultsThatTheyTouched) {
   // Answers at 1, 2, 3, 7, 8 and 9 s of a load from 0 to 12 s.
   const std::vector<std::chrono::nanoseconds> ok{1s, 2s, 3s, 7s, 8s, 9s};
-  struct Case {
+  const struct {
     FaultSpan span;
     std::chrono::nanoseconds longest;
-  };
-  const Case cases[] = {
+  } cases[] = {
       {span("f", 2500ms, 4s), 4s},           // began in a gap of 1 s, healed in that of 4 s
       {span("f", 4s, 5s), 4s},               // within it
       {span("f", 1500ms, 1700ms), 1s},       //
       {span("f", 8500ms, std::nullopt), 3s}  // never healed: to the end of the load
   };
-  for (const Case& one : cases) {
+  for (const auto& one : cases) {
     EXPECT_THAT(longest_stalls(ok, {one.span}, 0s, 12s), ElementsAre(Pair("f", one.longest)));
   }
 }

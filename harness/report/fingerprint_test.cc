@@ -24,6 +24,13 @@ Event event(checker::Process process, EventType type, const char* f, Value value
   return {.time = time, .process = process, .type = type, .f = f, .value = std::move(value)};
 }
 
+Results results_with(const checker::Finding& finding) {
+  Results results;
+  results.verdict = finding.verdict;
+  results.findings = {finding};
+  return results;
+}
+
 // Process 3 read `seen` at that time, after process 1 had written `old` and process 2 `old` + 1.
 Results stale_read(std::int64_t old, Value seen, std::chrono::nanoseconds time) {
   checker::Witness witness;
@@ -31,10 +38,7 @@ Results stale_read(std::int64_t old, Value seen, std::chrono::nanoseconds time) 
   witness.completion = event(3, EventType::ok, "read", std::move(seen), time + 1ms);
   witness.operations = {event(1, EventType::invoke, "write", old, time - 3s),
                         event(2, EventType::invoke, "write", old + 1, time - 2s), witness.call, witness.completion};
-  Results results;
-  results.verdict = Verdict::invalid;
-  results.findings = {sample_finding("linearizable", Verdict::invalid, "s", {}, witness)};
-  return results;
+  return results_with(sample_finding("linearizable", Verdict::invalid, "s", {}, witness));
 }
 
 TEST(Fingerprint, IsOfTheHistoryWhereAStepFailedToo) {
@@ -45,10 +49,8 @@ TEST(Fingerprint, IsOfTheHistoryWhereAStepFailedToo) {
 
 TEST(Fingerprint, LeavesOutAddressesAndHashes) {
   const auto alarm = [](const std::string& line) {
-    Results results;
-    results.verdict = Verdict::invalid;
-    results.findings = {sample_finding("log-alarms", Verdict::invalid, "s")};
-    return fingerprint_of(results, {}, {{"log-alarms", line}});
+    return fingerprint_of(results_with(sample_finding("log-alarms", Verdict::invalid, "s")), {},
+                          {{"log-alarms", line}});
   };
   EXPECT_EQ(alarm("ckvd(+0x4ccf) [0x55d2cf01a2b0] bad face"), "log-alarms/ckvd-bad-face/no-fault");
   EXPECT_EQ(alarm("ckvd(+0x13f) [0x7f11aabbccdd] bad face"), "log-alarms/ckvd-bad-face/no-fault");
@@ -76,12 +78,9 @@ TEST(Fingerprint, TellsAValueThatNobodyWroteFromAStaleOne) {
 }
 
 TEST(Fingerprint, HasWhatACheckSaysAndTheLastWordsOfANodeWithoutNumbers) {
-  Results results;
-  results.verdict = Verdict::invalid;
-  results.findings = {sample_finding("status", Verdict::invalid, "n1 and n2 both lead in term 7")};
+  Results results = results_with(sample_finding("status", Verdict::invalid, "n1 and n2 both lead in term 7"));
   EXPECT_EQ(fingerprint_of(results, {}, {{"status", "two leaders"}}), "status/two-leaders/no-fault");
-  results.verdict = Verdict::unavailable;
-  results.findings = {sample_finding("exits", Verdict::unavailable, "n1 ended")};
+  results = results_with(sample_finding("exits", Verdict::unavailable, "n1 ended"));
   results.exits = {
       {.node = "n2", .expected = true, .status = "signal 9", .last_lines = {}},
       {.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"raft.cc:41: index <= 7 failed"}}};

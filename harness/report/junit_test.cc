@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <string>
-#include <vector>
 
 #include "harness/report/testing/sample_runs.h"
+#include "harness/report/testing/text_parts.h"
 #include "harness/report/testing/well_formed.h"
 
 namespace ordeal::harness {
@@ -13,28 +13,21 @@ namespace {
 
 using checker::Verdict;
 
-// A page is too long to be printed by a failing matcher.
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 TEST(Junit, TheSuiteIsGreenExactlyWhenTheVerdictIsValid) {
-  struct Case {
+  const struct {
     Verdict verdict;
     std::string counts, element;
-  };
-  const std::vector<Case> cases = {
+  } cases[] = {
       {Verdict::valid, "tests=\"3\" failures=\"0\" errors=\"0\" skipped=\"0\"", "<system-out>All 611 keys"},
       {Verdict::invalid, "tests=\"3\" failures=\"1\" errors=\"0\" skipped=\"0\"", "<failure type=\"invalid\""},
       {Verdict::unavailable, "tests=\"3\" failures=\"1\" errors=\"0\" skipped=\"0\"", "<failure type=\"unavailable\""},
       {Verdict::unknown, "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"0\"", "<error type=\"unknown\""},
       {Verdict::not_exercised, "tests=\"4\" failures=\"0\" errors=\"1\" skipped=\"0\"",
        "<error type=\"not-exercised\""}};
-  for (const Case& c : cases) {
+  for (const auto& c : cases) {
     const std::string xml = to_junit(sample_run({.verdict = c.verdict, .operations = 100}).results);
     EXPECT_EQ(why_not_well_formed(xml), "");
-    EXPECT_TRUE(contains(xml, c.counts)) << c.counts;
-    EXPECT_TRUE(contains(xml, c.element)) << c.element;
+    EXPECT_TRUE(has_parts(xml, {c.counts, c.element}));
   }
 }
 

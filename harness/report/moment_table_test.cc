@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "checker/testing/cluster_events.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/report/testing/well_formed.h"
 
@@ -46,19 +47,14 @@ TEST(MomentTable, HasOperationsAndLinesOfLogsInTheOrderOfTheirTimes) {
 
 TEST(MomentTable, SaysWhatHadStruckAndWhoLed) {
   SampleRun run = violation();
-  const auto observed = [&](std::chrono::nanoseconds time, const char* f, checker::Map value) {
-    run.history.insert(run.history.begin(), {.time = time,
-                                             .process = checker::nemesis_process,
-                                             .type = checker::EventType::info,
-                                             .f = f,
-                                             .value = std::move(value)});
-  };
-  // The later an event is observed, the earlier is its time.
-  observed(seconds(9), "leader", {{"node", "n1"}, {"leads", true}, {"term", 3}});
-  observed(seconds(5), "pause", {{"id", 1}, {"phase", "injected"}, {"nodes", checker::List{"n4"}}, {"effect", true}});
-  observed(seconds(4), "kill", {{"id", 2}, {"phase", "healed"}});
-  observed(seconds(3), "kill", {{"id", 2}, {"phase", "injected"}, {"effect", true}});
-  observed(seconds(2), "leader", {{"node", "n5"}, {"leads", true}, {"term", 2}});
+  run.history.insert(
+      run.history.begin(),
+      {checker::of_nemesis(2, "leader", {{"node", "n5"}, {"leads", true}, {"term", 2}}),
+       checker::of_nemesis(3, "kill", {{"id", 2}, {"phase", "injected"}, {"effect", true}}),
+       checker::of_nemesis(4, "kill", {{"id", 2}, {"phase", "healed"}}),
+       checker::of_nemesis(5, "pause",
+                           {{"id", 1}, {"phase", "injected"}, {"nodes", checker::List{"n4"}}, {"effect", true}}),
+       checker::of_nemesis(9, "leader", {{"node", "n1"}, {"leads", true}, {"term", 3}})});
   const std::string table = moment_table(run.results, digest_of(run.history), {}, "nodes");
   place(table, "fault: pause (n4)");
   place(table, "n1 says that it leads, in term 3");

@@ -60,11 +60,10 @@ TEST(Operations, AreSaidAsAPersonWouldSayThem) {
       event(1, EventType::ok, "increment",
             checker::Map{{"value", 2}, {"index", 9}, {"again", checker::Map{{"value", 3}, {"index", 10}}}});
   const Event versioned = event(1, EventType::ok, "read", checker::Map{{"value", "a"}, {"version", 2}});
-  struct Case {
+  const struct {
     PairedOperation operation;
     std::string call, outcome;
-  };
-  const std::vector<Case> cases = {
+  } cases[] = {
       {{&read, &read_41}, "read", "41"},
       {{&read, &read_nil}, "read", "nil"},
       {{&write, &written}, "write 41", "ok"},
@@ -78,7 +77,7 @@ TEST(Operations, AreSaidAsAPersonWouldSayThem) {
       {{&increment, &counted_twice}, "increment by 1", "2, and when sent again 3"},
       {{&read, &versioned}, "read", "{value: \"a\", version: 2}"},  // the difference may be in any field
   };
-  for (const Case& c : cases) {
+  for (const auto& c : cases) {
     EXPECT_EQ(call_text(c.operation), c.call);
     EXPECT_EQ(outcome_text(c.operation), c.outcome);
   }

@@ -4,30 +4,26 @@
 
 #include <cstdint>
 #include <limits>
-#include <string>
-#include <vector>
 
 namespace ordeal::harness {
 namespace {
 
 TEST(Quantities, ADurationHasThreeDigitsAndAUnitThatFits) {
-  struct Case {
-    std::int64_t ns;
-    std::string text;
+  const std::pair<std::int64_t, const char*> cases[] = {
+      {0, "0 ns"},
+      {812, "812 ns"},
+      {84'100, "84.1 µs"},
+      {1'210'000, "1.21 ms"},
+      {1'000'000, "1 ms"},
+      {999'960'000, "1000 ms"},
+      {3'400'000'000, "3.4 s"},
+      {60'000'000'000, "60 s"},
+      {125'000'000'000, "2 min 5 s"},
+      {3'600'000'000'000, "1 h"},
+      {11'520'000'000'000, "3 h 12 min"},
+      {-1'210'000, "-1.21 ms"},
   };
-  const std::vector<Case> cases = {{0, "0 ns"},
-                                   {812, "812 ns"},
-                                   {84'100, "84.1 µs"},
-                                   {1'210'000, "1.21 ms"},
-                                   {1'000'000, "1 ms"},
-                                   {999'960'000, "1000 ms"},
-                                   {3'400'000'000, "3.4 s"},
-                                   {60'000'000'000, "60 s"},
-                                   {125'000'000'000, "2 min 5 s"},
-                                   {3'600'000'000'000, "1 h"},
-                                   {11'520'000'000'000, "3 h 12 min"},
-                                   {-1'210'000, "-1.21 ms"}};
-  for (const Case& c : cases) EXPECT_EQ(duration_text(std::chrono::nanoseconds(c.ns)), c.text);
+  for (const auto& [ns, text] : cases) EXPECT_EQ(duration_text(std::chrono::nanoseconds(ns)), text);
   // The ends of the range have no exact words, but they have words.
   EXPECT_EQ(duration_text(std::chrono::nanoseconds::max()), "2562047 h 47 min");
   EXPECT_EQ(duration_text(std::chrono::nanoseconds::min()), "-2562047 h 47 min");

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checker/testing/cluster_events.h"
 #include "harness/report/testing/sample_runs.h"
 
 namespace ordeal::harness {
@@ -33,13 +34,8 @@ TEST(RecordedLosses, OfOlderHistoriesAreReadFromTheSentence) {
 }
 
 checker::Event power_failure(const char* phase, checker::Map fields) {
-  checker::Event event{.time = milliseconds(70),
-                       .process = checker::nemesis_process,
-                       .type = checker::EventType::info,
-                       .f = "power-failure"};
   fields.insert(fields.begin(), {{"id", 1}, {"phase", phase}});
-  event.value = checker::Value(std::move(fields));
-  return event;
+  return checker::of_nemesis(0.07, "power-failure", std::move(fields));
 }
 
 TEST(FaultSpans, TellWhatAPowerFailureTookInHistoriesOfAnyAge) {

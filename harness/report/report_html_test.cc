@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/report/testing/sample_runs.h"
+#include "harness/report/testing/text_parts.h"
 #include "harness/report/testing/well_formed.h"
 
 namespace ordeal::harness {
@@ -13,15 +14,6 @@ namespace {
 
 using checker::Event;
 using checker::Verdict;
-
-// A page is too long to be printed by a failing matcher.
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
-std::string html_of(const SampleRun& run) {
-  return to_html(run.results, digest_of(run.history), run.links);
-}
 
 // The page's own script and its data are the only ones.
 void expect_sound(std::string html) {
@@ -35,26 +27,26 @@ void expect_sound(std::string html) {
   }
 }
 
+// Also expects that the page is sound.
+std::string html_of(const SampleRun& run) {
+  std::string html = to_html(run.results, digest_of(run.history), run.links);
+  expect_sound(html);
+  return html;
+}
+
 TEST(ReportHtml, HoldsTheVerdictItsMeaningAndEveryFinding) {
-  struct Case {
-    Verdict verdict;
-    std::string headline;
-  };
-  const std::vector<Case> cases = {{Verdict::valid, "<h1>VALID</h1>"},
-                                   {Verdict::not_exercised, "<h1>NOT EXERCISED</h1>"},
-                                   {Verdict::unknown, "<h1>UNKNOWN</h1>"},
-                                   {Verdict::unavailable, "<h1>UNAVAILABLE</h1>"},
-                                   {Verdict::invalid, "<h1>INVALID</h1>"}};
-  for (const Case& c : cases) {
-    const SampleRun run = sample_run({.verdict = c.verdict, .operations = 2'000});
+  const std::pair<Verdict, std::string> cases[] = {{Verdict::valid, "<h1>VALID</h1>"},
+                                                   {Verdict::not_exercised, "<h1>NOT EXERCISED</h1>"},
+                                                   {Verdict::unknown, "<h1>UNKNOWN</h1>"},
+                                                   {Verdict::unavailable, "<h1>UNAVAILABLE</h1>"},
+                                                   {Verdict::invalid, "<h1>INVALID</h1>"}};
+  for (const auto& [verdict, headline] : cases) {
+    const SampleRun run = sample_run({.verdict = verdict, .operations = 2'000});
     const std::string html = html_of(run);
-    expect_sound(html);
-    EXPECT_TRUE(contains(html, c.headline)) << c.headline;
+    EXPECT_TRUE(has_parts(html, {headline, run.results.repeat_command, "operations-per-key: 300"}));
     for (const checker::Finding& finding : run.results.findings)
       EXPECT_TRUE(contains(html, finding.summary)) << finding.summary;
     for (const auto& [fault, counts] : run.results.faults) EXPECT_TRUE(contains(html, fault)) << fault;
-    EXPECT_TRUE(contains(html, run.results.repeat_command)) << run.results.repeat_command;
-    EXPECT_TRUE(contains(html, "operations-per-key: 300"));
   }
 }
 
@@ -65,12 +57,10 @@ TEST(ReportHtml, TheWorstFindingComesFirst) {
 
 TEST(ReportHtml, TheWitnessShowsEachOperationWhatWasPossibleAndTheFaultsMeanwhile) {
   const std::string html = html_of(sample_run({.verdict = Verdict::invalid}));
-  for (const char* part : {"write 38 → ok", "cas 38 to 41 → ok", "read → 41", "write 40 → no return", "read → 38 ✗",
-                           "it is a stale read.", "The value was 41: process 5 had read 41",
-                           "+8.81 ms: impossible from here on", "What happened around the impossible operation",
-                           "pause one (n4)", "linearizable violated", "class=\"bar culprit\""}) {
-    EXPECT_TRUE(contains(html, part)) << part;
-  }
+  EXPECT_TRUE(has_parts(html, {"write 38 → ok", "cas 38 to 41 → ok", "read → 41", "write 40 → no return", "read → 38 ✗",
+                               "it is a stale read.", "The value was 41: process 5 had read 41",
+                               "+8.81 ms: impossible from here on", "What happened around the impossible operation",
+                               "pause one (n4)", "linearizable violated", "class=\"bar culprit\""}));
 }
 
 TEST(ReportHtml, SaysFirstWhatWasPromisedAndWhatWasSeen) {
@@ -85,7 +75,6 @@ TEST(ReportHtml, TheProofComesBeforeManyMoreLikeIt) {
   SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
   run.results.findings[0].details.assign(20, "counter 0: one was applied twice");
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_LT(html.find("class=\"bar culprit\""), html.find("20 further sentences of the same check"));
   EXPECT_LT(html.find("20 further sentences of the same check"), html.find("<li>counter 0: one was applied twice"));
 }
@@ -97,32 +86,26 @@ TEST(ReportHtml, TellsOfEveryKeyThatFailsWhereAndWhen) {
   other.witness->completion.index = 50'000;
   run.results.other_keys = {other};
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_TRUE(contains(html, "<h2>Every key that fails</h2>"));
-  for (const char* row :
-       {"<tr><td>7</td><td class=\"number\"><a href=\"#event-48218\">12.049870 s</a></td><td>n4</td>",
-        "<tr><td>8</td><td class=\"number\"><a href=\"#event-50000\">12.049870 s</a></td><td>n4</td>"}) {
-    EXPECT_TRUE(contains(html, row)) << row;
-  }
+  EXPECT_TRUE(
+      has_parts(html, {"<tr><td>7</td><td class=\"number\"><a href=\"#event-48218\">12.049870 s</a></td><td>n4</td>",
+                       "<tr><td>8</td><td class=\"number\"><a href=\"#event-50000\">12.049870 s</a></td><td>n4</td>"}));
 }
 
 TEST(ReportHtml, RunsNoScriptButTheOneThatItsPolicyNames) {
   SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
   run.links.operations = run.history;
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_TRUE(contains(html, "script-src 'sha256-"));
   EXPECT_TRUE(contains(html, "<h2>Operation by operation</h2>"));
 }
 
 TEST(ReportHtml, SaysHowThoroughTheRunWas) {
   const std::string html = html_of(sample_run({.operations = 100}));
-  for (const char* part :
-       {"<h2>How thorough it was</h2>", "1 of 3 situations came up, 31 a minute; 1 cannot be seen.",
-        "<td>a leader was elected while clients wrote</td><td class=\"number\">7</td><td>partition 5, kill 2</td>",
-        "<td class=\"number\">never</td><td>the plan has no such fault: membership</td>"}) {
-    EXPECT_TRUE(contains(html, part)) << part;
-  }
+  EXPECT_TRUE(has_parts(
+      html, {"<h2>How thorough it was</h2>", "1 of 3 situations came up, 31 a minute; 1 cannot be seen.",
+             "<td>a leader was elected while clients wrote</td><td class=\"number\">7</td><td>partition 5, kill 2</td>",
+             "<td class=\"number\">never</td><td>the plan has no such fault: membership</td>"}));
 }
 
 TEST(ReportHtml, AnUnexpectedExitLinksTheNodesLogsAndShowsItsLastLines) {
@@ -166,19 +149,15 @@ TEST(ReportHtml, HostileTextStaysTextEverywhere) {
                .log = hostile,
                .nodes = hostile};
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_FALSE(contains(html, "]]>"));
   EXPECT_TRUE(contains(html, "&lt;script&gt;"));
 }
 
 TEST(ReportHtml, AlmostNothingIsAPageToo) {
-  Event lonely;
-  lonely.f = "read";
-  lonely.time = std::chrono::milliseconds(3);
+  const Event lonely{.time = std::chrono::milliseconds(3), .f = "read"};
   Results one;
   count_history({lonely}, one);
-  Event untimed = lonely;
-  untimed.time = {};
+  const Event untimed{.f = "read"};
   struct Case {
     Results results;
     checker::History history;
@@ -192,7 +171,6 @@ TEST(ReportHtml, AlmostNothingIsAPageToo) {
 
 TEST(ReportHtml, AHistoryWithoutNemesisSaysSo) {
   const std::string html = html_of(sample_run({.operations = 200, .faults = 0}));
-  expect_sound(html);
   EXPECT_TRUE(contains(html, "faults: none"));
   EXPECT_FALSE(contains(html, "Every single fault"));
 }
@@ -202,7 +180,6 @@ TEST(ReportHtml, HalfAMillionEventsAndThousandsOfFaultsAreASmallFile) {
       sample_run({.verdict = Verdict::invalid, .load = std::chrono::hours(4), .operations = 300'000, .faults = 3'000});
   ASSERT_GE(run.history.size(), 500'000U);
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_LT(html.size(), 500'000U);
 }
 
@@ -218,7 +195,6 @@ TEST(ReportHtml, EvidenceOfThousandsOfOperationsIsCutToThoseNearTheImpossibleOne
   }
   witness.operations.insert(witness.operations.end(), story.begin(), story.end());
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_LT(html.size(), 200'000U);
   EXPECT_TRUE(contains(html, "read → 38 ✗"));
   EXPECT_TRUE(contains(html, "19,975 operations are left out"));
@@ -230,7 +206,6 @@ TEST(ReportHtml, EvidenceWithoutTimesIsOrderedByEvent) {
   for (Event& event : witness.operations) event.time = {};
   witness.call.time = witness.completion.time = {};
   const std::string html = html_of(run);
-  expect_sound(html);
   EXPECT_TRUE(contains(html, "The history has no times")) << html.size();
   EXPECT_TRUE(contains(html, "event 48210"));
   EXPECT_TRUE(contains(html, "event 48218: impossible from here on"));

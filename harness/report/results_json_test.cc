@@ -9,9 +9,10 @@
 #include <typeinfo>
 #include <vector>
 
-#include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 #include "harness/report/results_fields.h"
 #include "harness/report/testing/sample_runs.h"
+#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -140,50 +141,31 @@ TEST(ResultsJson, IsLaidOutForPeopleAndDiff) {
 }
 
 std::string complaint(const std::string& json) {
-  try {
-    results_from_json(json, "store/x/results.json");
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
-  return "no complaint";
-}
-
-std::string replaced(std::string text, const std::string& what, const std::string& by) {
-  const std::size_t at = text.find(what);
-  EXPECT_NE(at, std::string::npos) << what;
-  return at == std::string::npos ? text : text.replace(at, what.size(), by);
+  return refusal_by([&] { results_from_json(json, "store/x/results.json"); });
 }
 
 TEST(ResultsJson, ABadFileIsRefusedWithPlaceAndCure) {
   const std::string good = to_json(sample_run({.verdict = Verdict::invalid, .operations = 300}).results);
   const std::string cure = "; judge the run again with `ordeal check`, or take the file as ordeal wrote it";
-  struct Case {
-    std::string json, complaint;
-  };
-  const std::vector<Case> cases = {
-      {"", "store/x/results.json: the text ends before its JSON does"},
-      {good.substr(0, good.size() / 2), "store/x/results.json: the text ends before its JSON does"},
-      {"{\n  \"a\": ?}", "store/x/results.json:2:8: no valid JSON (syntax error)"},
-      {"\x7f"
-       "ELF\x02\x01",
-       "store/x/results.json:1:1: no valid JSON (syntax error)"},
-      {good + "x", "store/x/results.json:" + std::to_string(1 + std::count(good.begin(), good.end(), '\n')) +
+  const std::pair<std::string, std::string> cases[] = {
+      {"", ": the text ends before its JSON does"},
+      {good.substr(0, good.size() / 2), ": the text ends before its JSON does"},
+      {"{\n  \"a\": ?}", ":2:8: no valid JSON (syntax error)"},
+      {"\177ELF\x02\x01", ":1:1: no valid JSON (syntax error)"},
+      {good + "x", ":" + std::to_string(1 + std::count(good.begin(), good.end(), '\n')) +
                        ":1: no valid JSON (text after the end of the JSON)"},
-      {"[]", "store/x/results.json: top level: is no object"},
-      {"{}", "store/x/results.json: top level: the field `verdict` is missing"},
-      {replaced(good, "\"seed\": 7", "\"seed\": -7"), "store/x/results.json: seed: is no whole number from 0"},
-      {replaced(good, "\"verdict\": \"invalid\"", "\"verdict\": \"green\""),
-       "store/x/results.json: verdict: `green` is no verdict"},
-      {replaced(good, "\"check\": \"linearizable\"", "\"check\": 3"),
-       "store/x/results.json: findings[0].check: is no text"},
+      {"[]", ": top level: is no object"},
+      {"{}", ": top level: the field `verdict` is missing"},
+      {replaced(good, "\"seed\": 7", "\"seed\": -7"), ": seed: is no whole number from 0"},
+      {replaced(good, "\"verdict\": \"invalid\"", "\"verdict\": \"green\""), ": verdict: `green` is no verdict"},
+      {replaced(good, "\"check\": \"linearizable\"", "\"check\": 3"), ": findings[0].check: is no text"},
       {replaced(good, "\"type\":\"invoke\"", "\"type\":\"call\""),
-       "store/x/results.json: findings[0].witness.call.type: `call` is no type of an event"},
+       ": findings[0].witness.call.type: `call` is no type of an event"},
       {replaced(good, "\"load_began_ns\": 14", "\"load_began_ns\": 0.14"),
-       "store/x/results.json: load_began_ns: is no whole number of 64 bits"},
-      {replaced(good, "\"expected\":true", "\"expected\":1"),
-       "store/x/results.json: exits[0].expected: is neither true nor false"},
+       ": load_began_ns: is no whole number of 64 bits"},
+      {replaced(good, "\"expected\":true", "\"expected\":1"), ": exits[0].expected: is neither true nor false"},
   };
-  for (const Case& c : cases) EXPECT_EQ(complaint(c.json), c.complaint + cure);
+  for (const auto& [json, said] : cases) EXPECT_EQ(complaint(json), "store/x/results.json" + said + cure);
 }
 
 TEST(ResultsJson, AFileOfAnotherVersionIsReadWithFewerFieldsAndWithMore) {
@@ -202,7 +184,7 @@ TEST(ResultsJson, AFileOfAnotherVersionIsReadWithFewerFieldsAndWithMore) {
 
 TEST(ResultsJson, NoCutAndNoChangedByteOfAFileCrashesTheReader) {
   const std::string good = to_json(sample_run({.verdict = Verdict::invalid, .operations = 100}).results);
-  for (std::size_t end = 0; end + 1 < good.size(); ++end) ASSERT_NE(complaint(good.substr(0, end)), "no complaint");
+  for (std::size_t end = 0; end + 1 < good.size(); ++end) ASSERT_NE(complaint(good.substr(0, end)), "accepted");
   for (std::size_t at = 0; at < good.size(); at += 3) {
     std::string changed = good;
     for (const char byte : {'\0', '"', '9', '}', '\xff'}) {

@@ -109,21 +109,15 @@ TEST(FaultSpans, SayWhoWasStruckAndWhatWasSeen) {
   const Value both_ways =
       Map{{"n1", checker::List{"n3"}}, {"n2", checker::List{"n3"}}, {"n3", checker::List{"n1", "n2"}}};
   const Value one_way = Map{{"n1", checker::List{"n2", "n3"}}, {"n2", checker::List{}}};
-  const std::vector<FaultSpan> spans =
-      digest_of({
-                    nemesis(10, "partition",
-                            {{"id", 1}, {"phase", "injected"}, {"fault", "partition halves"}, {"grudge", both_ways}}),
-                    nemesis(20, "partition",
-                            {{"id", 2}, {"phase", "injected"}, {"fault", "partition one-way"}, {"grudge", one_way}}),
-                    nemesis(30, "kill", {{"id", 3}, {"phase", "injected"}, {"nodes", checker::List{"n1", "n2"}}}),
-                    nemesis(40, "partition",
-                            {{"id", 1},
-                             {"phase", "healed"},
-                             {"effect", true},
-                             {"note", "late"},
-                             {"evidence", Map{{"dropped_packets", 112}, {"links", 4}}}}),
-                })
-          .faults();
+  const Map evidence{{"dropped_packets", 112}, {"links", 4}};
+  const History history{
+      nemesis(10, "partition",
+              {{"id", 1}, {"phase", "injected"}, {"fault", "partition halves"}, {"grudge", both_ways}}),
+      nemesis(20, "partition", {{"id", 2}, {"phase", "injected"}, {"fault", "partition one-way"}, {"grudge", one_way}}),
+      nemesis(30, "kill", {{"id", 3}, {"phase", "injected"}, {"nodes", checker::List{"n1", "n2"}}}),
+      nemesis(40, "partition",
+              {{"id", 1}, {"phase", "healed"}, {"effect", true}, {"note", "late"}, {"evidence", evidence}})};
+  const std::vector<FaultSpan> spans = digest_of(history).faults();
   ASSERT_EQ(spans.size(), 3U);
   EXPECT_EQ(spans[0].struck, "n1 n2 | n3");
   EXPECT_EQ(spans[0].healed, milliseconds(40));

@@ -21,13 +21,11 @@ Event event(int at_ms, checker::Process process, EventType type) {
 }
 
 TEST(TimeSlices, AStepIsTheSmallestRoundOneOfWhichFewEnoughAreNeeded) {
-  struct Case {
+  const struct {
     std::int64_t span, most, step;
-  };
-  const std::vector<Case> cases = {
-      {0, 10, 1},   {10, 10, 1},        {11, 10, 2}, {50, 10, 5},
-      {51, 10, 10}, {65'600, 200, 500}, {7, 0, 10},  {INT64_MAX, 10, 1'000'000'000'000'000'000}};
-  for (const Case& c : cases) {
+  } cases[] = {{0, 10, 1},   {10, 10, 1},        {11, 10, 2}, {50, 10, 5},
+               {51, 10, 10}, {65'600, 200, 500}, {7, 0, 10},  {INT64_MAX, 10, 1'000'000'000'000'000'000}};
+  for (const auto& c : cases) {
     EXPECT_EQ(round_step(nanoseconds(c.span), static_cast<std::size_t>(c.most)).count(), c.step) << c.span;
   }
 }

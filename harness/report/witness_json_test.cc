@@ -5,28 +5,24 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "checker/testing/object_events.h"
+
 namespace ordeal::harness {
 namespace {
 
-using checker::Event;
-using checker::EventType;
+using checker::call;
 using checker::History;
+using checker::ok;
 
-Event event(checker::Process process, EventType type, const char* f, const checker::Value& value) {
-  static std::uint64_t index = 0;
-  return {.index = index++, .process = process, .type = type, .f = f, .key = "k\"<1>", .value = value};
-}
-
-History history_of(std::initializer_list<Event> events) {
-  History history = events;
-  for (std::size_t at = 0; at < history.size(); ++at) history[at].index = at;
-  return history;
-}
+constexpr const char* odd_key = "k\"<1>";
 
 TEST(WitnessJson, HoldsAllThatTheDocumentationPromises) {
-  const History history = history_of({event(0, EventType::invoke, "write", 1), event(0, EventType::ok, "write", 1),
-                                      event(1, EventType::invoke, "write", 2), event(1, EventType::ok, "write", 2),
-                                      event(2, EventType::invoke, "read", {}), event(2, EventType::ok, "read", 1)});
+  const History history = checker::history_of(odd_key, {{0, call, "write", 1},
+                                                        {0, ok, "write", 1},
+                                                        {1, call, "write", 2},
+                                                        {1, ok, "write", 2},
+                                                        {2, call, "read", {}},
+                                                        {2, ok, "read", 1}});
   const checker::LinearizableResult result = check_linearizable(history, {});
   ASSERT_TRUE(result.finding.witness.has_value());
   const boost::json::value json = boost::json::parse(boost::json::serialize(witness_json(*result.finding.witness)));
@@ -56,8 +52,8 @@ TEST(WitnessJson, OfOtherChecksLeavesOpenWhatTheyDoNotSay) {
 }
 
 TEST(Orders, AreShownOperationByOperationWhereTheyAreShort) {
-  History history = history_of({event(0, EventType::invoke, "write", 1), event(1, EventType::invoke, "read", {}),
-                                event(1, EventType::ok, "read", checker::Nil{}), event(0, EventType::ok, "write", 1)});
+  History history = checker::history_of(
+      odd_key, {{0, call, "write", 1}, {1, call, "read", {}}, {1, ok, "read", checker::Nil{}}, {0, ok, "write", 1}});
   EXPECT_EQ(orders_text(checker::orders_of(history, {})),
             "key k\"<1>: could have happened in this order, which was verified by replay\n"
             "    1  process 1's read of nil (called at event 1)\n"
@@ -72,9 +68,8 @@ TEST(Orders, AreShownOperationByOperationWhereTheyAreShort) {
 TEST(Orders, AreCountedWhereTheyAreLong) {
   History history;
   for (int at = 0; at < 3000; ++at) {
-    history.push_back(event(at / 2, at % 2 == 0 ? EventType::invoke : EventType::ok, "write", at / 2));
-    history.back().index = history.size() - 1;
-    history.back().key = std::nullopt;
+    history.push_back(
+        {.index = history.size(), .process = at / 2, .type = at % 2 == 0 ? call : ok, .f = "write", .value = at / 2});
   }
   const std::vector<checker::ObjectOrder> orders = checker::orders_of(history, {});
   EXPECT_EQ(orders_text(orders),

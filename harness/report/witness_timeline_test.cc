@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/report/testing/sample_runs.h"
+#include "harness/report/testing/text_parts.h"
 #include "harness/report/testing/well_formed.h"
 #include "harness/report/witness_text.h"
 
@@ -15,22 +16,16 @@ using checker::Event;
 using checker::EventType;
 using checker::Witness;
 
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 // The sample's story after `writes` more writes, one after the other by five processes.
 Witness long_story(std::size_t writes) {
   Witness witness = sample_witness();
   for (std::size_t at = 0; at < 2 * writes; ++at) {
-    Event event;
-    event.index = at;
-    event.process = static_cast<checker::Process>(20 + at / 2 % 5);
-    event.type = at % 2 == 0 ? EventType::invoke : EventType::ok;
-    event.f = "write";
-    event.value = static_cast<std::int64_t>(at / 2);
-    event.time = std::chrono::seconds(12) + std::chrono::microseconds(900 * at);
-    witness.operations.push_back(event);
+    witness.operations.push_back({.index = at,
+                                  .time = std::chrono::seconds(12) + std::chrono::microseconds(900 * at),
+                                  .process = static_cast<checker::Process>(20 + at / 2 % 5),
+                                  .type = at % 2 == 0 ? EventType::invoke : EventType::ok,
+                                  .f = "write",
+                                  .value = static_cast<std::int64_t>(at / 2)});
   }
   return witness;
 }
