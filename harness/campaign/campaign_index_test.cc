@@ -6,6 +6,7 @@
 #include "harness/campaign/night_reports.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
+#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -116,12 +117,12 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   EXPECT_EQ(night.trend.size(), 3U) << "two builds tonight, one the night before";
 
   const std::string page = to_html(night);
-  EXPECT_EQ(page.find("<script>"), std::string::npos);
-  EXPECT_EQ(page.find("href=\"javascript"), std::string::npos);
-  EXPECT_NE(page.find("href=\"00006/report.html\""), std::string::npos);
-  EXPECT_NE(to_junit(night).find("failures=\"2\" errors=\"0\" skipped=\"1\""), std::string::npos);
-  EXPECT_NE(to_json(night).find("\"new_failures\":2"), std::string::npos);
-  EXPECT_NE(to_markdown(night, "store/f").find("- new `quite/new`, 1 run"), std::string::npos);
+  EXPECT_FALSE(contains(page, "<script>"));
+  EXPECT_FALSE(contains(page, "href=\"javascript"));
+  EXPECT_TRUE(contains(page, "href=\"00006/report.html\""));
+  EXPECT_TRUE(contains(to_junit(night), "failures=\"2\" errors=\"0\" skipped=\"1\""));
+  EXPECT_TRUE(contains(to_json(night), "\"new_failures\":2"));
+  EXPECT_TRUE(contains(to_markdown(night, "store/f"), "- new `quite/new`, 1 run"));
 }
 
 // Several campaigns of a project often share one list of known failures.

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/plan.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -77,14 +77,7 @@ TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {
       {"{name: x, nemesis: {faults: swarm}}",
        "night.yaml: is a plan, not a campaign; run it with `ordeal run`, or name it among a campaign's plans"},
   };
-  for (const auto& [yaml, expected] : cases) {
-    try {
-      parsed(yaml);
-      ADD_FAILURE() << "accepted: " << yaml;
-    } catch (const ConfigError& error) {
-      EXPECT_EQ(std::string(error.what()), expected);
-    }
-  }
+  for (const auto& one : cases) EXPECT_EQ(refusal_by([&] { parsed(one.first); }), one.second);
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -27,13 +27,8 @@ TEST(KnownFailures, WhatIsWrongIsSaidWithItsPlace) {
   const std::pair<const char*, const char*> cases[] = {
       {"- {link: x}", "known.yaml:1:3: [0].failure: is missing; write the fingerprint of one"},
       {"- {failure: x, until: soon}", "known.yaml:1:23: [0].until: \"soon\" is no day; write one such as 2027-03-01"}};
-  for (const auto& [text, expected] : cases) {
-    try {
-      parse_known_failures(text, "known.yaml");
-      ADD_FAILURE() << "accepted: " << text;
-    } catch (const ConfigError& error) {
-      EXPECT_EQ(std::string(error.what()), expected);
-    }
+  for (const auto& one : cases) {
+    EXPECT_EQ(refusal_by([&] { parse_known_failures(one.first, "known.yaml"); }), one.second);
   }
 }
 

@@ -1,5 +1,6 @@
 #include "harness/campaign/shards.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/config/config_error.h"
@@ -55,23 +56,10 @@ TEST(Shards, AreSubmittedWithTheOptionsOfTheUserAfterOurs) {
                                                       .folder = "/50%/shards",
                                                       .sbatch = {"--time=8:00:00"},
                                                       .command = {"ordeal", "campaign", "it's $(mine).yaml"}});
-  const std::vector<std::string> expected{"--job-name=ordeal-night",
-                                          "--array=2-3",
-                                          "--nodes=1",
-                                          "--time=2",
-                                          "--signal=B:TERM@60",
-                                          "--no-requeue",
-                                          "--output=/dev/null",
-                                          "--error=/50%%/shards/%a.log",
-                                          "--open-mode=append",
-                                          "--time=8:00:00",
-                                          "e.sh",
-                                          "16",
-                                          "/50%/shards",
-                                          "ordeal",
-                                          "campaign",
-                                          "it's $(mine).yaml"};
-  EXPECT_EQ(words, expected);
+  EXPECT_THAT(words, testing::ElementsAre("--job-name=ordeal-night", "--array=2-3", "--nodes=1", "--time=2",
+                                          "--signal=B:TERM@60", "--no-requeue", "--output=/dev/null",
+                                          "--error=/50%%/shards/%a.log", "--open-mode=append", "--time=8:00:00", "e.sh",
+                                          "16", "/50%/shards", "ordeal", "campaign", "it's $(mine).yaml"));
 }
 
 TEST(SbatchOptions, AreSplitAtBlanksOutsideOfQuotes) {

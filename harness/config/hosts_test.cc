@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/config/config_error.h"
 #include "harness/config/plan.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -11,12 +11,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 std::string complaint(const std::string& yaml) {
-  try {
-    parse_plan("name: x\n" + yaml, "plan.yaml", {});
-    return "";
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
+  return refusal_by([&] { parse_plan("name: x\n" + yaml, "plan.yaml", {}); });
 }
 
 TEST(HostsOfAPlan, RunOneNodeEach) {

@@ -15,12 +15,11 @@ TEST(Plan, WaitsForAnAnswerLongerThanItsPausesUnlessItSaysSo) {
   const auto plan = [](const std::string& more) {
     return parse_plan("{name: x, nemesis: {lasting: 1s..3s, faults: " + more + "}", "plan.yaml", {});
   };
-  struct Case {
+  const struct {
     std::string more;
     milliseconds timeout;
     std::string warning;  // the beginning of the warning; empty: none
-  };
-  const Case cases[] = {
+  } cases[] = {
       {"[kill]}", milliseconds(2000), ""},
       {"[kill]}, timeout: 10ms", milliseconds(10), ""},
       {"[kill, pause]}", milliseconds(3500), ""},
@@ -28,7 +27,7 @@ TEST(Plan, WaitsForAnAnswerLongerThanItsPausesUnlessItSaysSo) {
       {"[{pause: {lasting: 30s}}]}", milliseconds(10'000), "timeout: 10s is not longer than the pauses"},
       {"[pause]}, timeout: 3s", milliseconds(3000), "timeout: 3s is not longer than the pauses of this plan, up to 3s"},
   };
-  for (const Case& c : cases) {
+  for (const auto& c : cases) {
     SCOPED_TRACE(c.more);
     const Plan read = plan(c.more);
     EXPECT_EQ(read.timeout.most, c.timeout);

@@ -36,33 +36,15 @@ TEST(Duration, IsANumberWithAUnit) {
 }
 
 TEST(Duration, IsNothingElse) {
-  for (const std::string text : {"",
-                                 "s",
-                                 "1",
-                                 "1.5",
-                                 "-1s",
-                                 "+1s",
-                                 " ",
-                                 "1 ",
-                                 "1 0s",
-                                 "1s s",
-                                 "1.s",
-                                 ".5s",
-                                 "1..5s",
-                                 "1.5.5s",
-                                 "1S",
-                                 "1secs of time",
-                                 "30s1m",
-                                 "1s1s",
-                                 "0.0000000001s",
-                                 "0.5ns",
-                                 "2562048h",
-                                 "9223372036854775808ns",
-                                 "99999999999999999999h",
-                                 "1e3s",
-                                 "0.00000000000000000000000000000000000000000000000000000000000000000000001s"}) {
-    EXPECT_EQ(parse_duration(text), std::nullopt) << text;
-  }
+  const auto expect_refused = [](std::initializer_list<const char*> texts) {
+    for (const char* text : texts) EXPECT_EQ(parse_duration(text), std::nullopt) << text;
+  };
+  expect_refused({"", " ", "s", "1", "1 ", "1.5", "1S", "1secs of time", "1s s", "30s1m", "1s1s"});  // bad units
+  expect_refused({"-1s", "+1s", "1 0s", "1.s", ".5s", "1..5s", "1.5.5s", "1e3s"});                   // bad numbers
+  expect_refused({"2562048h", "9223372036854775808ns", "99999999999999999999h"});                    // too long
+  // Less than a nanosecond.
+  expect_refused(
+      {"0.0000000001s", "0.5ns", "0.00000000000000000000000000000000000000000000000000000000000000000000001s"});
 }
 
 TEST(Duration, IsWrittenInTheLargestUnitThatNeedsNoFraction) {

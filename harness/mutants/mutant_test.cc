@@ -3,7 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "harness/config/config_error.h"
+#include "harness/config/testing/refusal.h"
 #include "harness/mutants/mutant_folder.h"
+#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -25,21 +27,6 @@ const std::string diff =
     "+  return servers / 2;\n"
     " }\n";
 
-std::string error_of(const std::string& text, const std::string& name = "quorum-half") {
-  try {
-    parse_mutant(text, name, "quorum-half.patch");
-    return "no error";
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
-}
-
-std::string replaced(std::string text, const std::string& from, const std::string& to) {
-  const std::size_t at = text.find(from);
-  EXPECT_NE(at, std::string::npos) << from;
-  return text.replace(at, from.size(), to);
-}
-
 TEST(Mutant, IsWhatTheHeaderOfItsPatchSays) {
   const Mutant mutant = parse_mutant(header + "\n" + diff, "quorum-half", "quorum-half.patch");
   EXPECT_EQ(mutant.name, "quorum-half");
@@ -52,45 +39,36 @@ TEST(Mutant, IsWhatTheHeaderOfItsPatchSays) {
   EXPECT_EQ(mutant.files, std::vector<std::string>{"target-raftd/raft/quorum.cc"});
 }
 
-struct BadPatch {
-  std::string text;
-  std::string message;
-};
-
 TEST(Mutant, RefusesAPatchWithPlaceAndCure) {
   const std::string good = header + "\n" + diff;
-  const BadPatch cases[] = {
-      {replaced(good, "T2", "T5"), "quorum-half.patch:1: Tier is `T5`; it must be T1, T2, T3, T4 or control"},
-      {replaced(good, "Kind: bug", "Kind: feature"),
-       "quorum-half.patch:2: Kind is `feature`; it must be bug, equivalent or slow"},
-      {replaced(good, "Rule:", "Rul:"),
-       "quorum-half.patch:5: `Rul` is no key of a mutant's header; did you mean Rule?"},
+  const std::pair<std::string, std::string> cases[] = {
+      {replaced(good, "T2", "T5"), "1: Tier is `T5`; it must be T1, T2, T3, T4 or control"},
+      {replaced(good, "Kind: bug", "Kind: feature"), "2: Kind is `feature`; it must be bug, equivalent or slow"},
+      {replaced(good, "Rule:", "Rul:"), "5: `Rul` is no key of a mutant's header; did you mean Rule?"},
       {replaced(good, "Real: NuRaft ed1c153\n", ""),
-       "quorum-half.patch:8: the header has no Real; add a line `Real: ...` above the diff"},
-      {replaced(good, "Real: NuRaft ed1c153", "Real:"),
-       "quorum-half.patch:6: Real is empty; say it, or `none` where there is none"},
-      {replaced(good, "Kind: bug\n", "Kind: bug\nKind: bug\n"),
-       "quorum-half.patch:3: Kind stands here twice; keep one of them"},
-      {" lost\n" + good, "quorum-half.patch:1: this line goes on with nothing; begin it with a key such as `Rule:`"},
-      {header, "quorum-half.patch:7: there is no diff; after the header come `--- a/FILE` and `+++ b/FILE`"},
+       "8: the header has no Real; add a line `Real: ...` above the diff"},
+      {replaced(good, "Real: NuRaft ed1c153", "Real:"), "6: Real is empty; say it, or `none` where there is none"},
+      {replaced(good, "Kind: bug\n", "Kind: bug\nKind: bug\n"), "3: Kind stands here twice; keep one of them"},
+      {" lost\n" + good, "1: this line goes on with nothing; begin it with a key such as `Rule:`"},
+      {header, "7: there is no diff; after the header come `--- a/FILE` and `+++ b/FILE`"},
       {replaced(good, "Kind: bug", "Kind: slow"),
-       "quorum-half.patch:15: Tier and Kind disagree; a control is equivalent or slow, and everything else is a bug"},
+       "15: Tier and Kind disagree; a control is equivalent or slow, and everything else is a bug"},
       {replaced(replaced(good, "Kind: bug", "Kind: slow"), "T2", "control"),
-       "quorum-half.patch:15: a control of kind slow is called slow-NAME.patch"},
+       "15: a control of kind slow is called slow-NAME.patch"},
       {replaced(good, "+++ b/target-raftd/raft/quorum.cc", "+++ b/target-raftd/raft/log.cc"),
-       "quorum-half.patch:10: `target-raftd/raft/quorum.cc` becomes `target-raftd/raft/log.cc`; a mutant changes "
+       "10: `target-raftd/raft/quorum.cc` becomes `target-raftd/raft/log.cc`; a mutant changes "
        "files, it does not move them"},
       {header + "\n--- a/harness/run/run.cc\n+++ b/harness/run/run.cc\n@@ -1 +1 @@\n-a\n+b\n",
-       "quorum-half.patch:10: `harness/run/run.cc` is no source of raftd; paths begin at the repository's root with "
+       "10: `harness/run/run.cc` is no source of raftd; paths begin at the repository's root with "
        "target-raftd/"},
       {replaced(good, "@@ -1,3 +1,3 @@\n", ""),
-       "quorum-half.patch:11: this is no line of a unified diff; target-raftd/mutants/edit writes them"},
+       "11: this is no line of a unified diff; target-raftd/mutants/edit writes them"},
       {header + "\n--- a/target-raftd/raft/log.cc\n+++ b/target-raftd/raft/log.cc\n",
-       "quorum-half.patch:10: the diff changes nothing; it needs a hunk that begins with `@@`"},
+       "10: the diff changes nothing; it needs a hunk that begins with `@@`"},
   };
-  for (const BadPatch& c : cases) {
-    SCOPED_TRACE(c.message);
-    EXPECT_EQ(error_of(c.text), c.message);
+  for (const auto& one : cases) {
+    EXPECT_EQ(refusal_by([&] { parse_mutant(one.first, "quorum-half", "quorum-half.patch"); }),
+              "quorum-half.patch:" + one.second);
   }
 }
 

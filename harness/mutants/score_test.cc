@@ -42,19 +42,17 @@ Results results(std::vector<Finding> findings, std::vector<NodeExit> exits = {})
   return results;
 }
 
-struct Judged {
-  std::string about;
-  Results results;
-  RunEnd end;
-  std::string by;
-};
-
 TEST(RunOutcome, NamesTheCheckThatFoundTheBugUnlessACrashCameFirst) {
   NodeExit killed_by_nemesis = crash(seconds(3));
   killed_by_nemesis.expected = true;
   NodeExit other_killed_by_nemesis = killed_by_nemesis;
   other_killed_by_nemesis.node = "n1";
-  const Judged cases[] = {
+  const struct {
+    std::string about;
+    Results results;
+    RunEnd end;
+    std::string by;
+  } cases[] = {
       {"all is well", results({finding("linearizable", Verdict::valid)}), RunEnd::undecided, ""},
       {"a violation", results({finding("linearizable", Verdict::invalid)}), RunEnd::killed, "linearizable"},
       {"a violation outranks unavailability",
@@ -81,7 +79,7 @@ TEST(RunOutcome, NamesTheCheckThatFoundTheBugUnlessACrashCameFirst) {
        RunEnd::broken, ""},
       {"the nemesis killed it", results({}, {killed_by_nemesis}), RunEnd::undecided, ""},
   };
-  for (const Judged& c : cases) {
+  for (const auto& c : cases) {
     SCOPED_TRACE(c.about);
     const RunOutcome outcome = outcome_of(c.results);
     EXPECT_EQ(outcome.end, c.end);
@@ -131,22 +129,20 @@ TEST(SeedScore, GivesEveryRunASeedOfItsOwn) {
   EXPECT_EQ(seed_of_run(3, 1), 1003U);
 }
 
-struct Mixture {
-  std::string about;
-  std::vector<SeedScore> seeds;
-  MutantStatus status;
-  std::string by;
-  std::optional<double> median_s, max_s;
-  int killed_seeds;
-};
-
 TEST(MutantScore, IsKilledOnlyWhenEverySeedKilledIt) {
   const SeedScore killed_5 = seed(1, {ended(RunEnd::killed, "linearizable", 5)});
   const SeedScore killed_9 = seed(2, {ended(RunEnd::killed, "linearizable", 9)});
   const SeedScore killed_7 = seed(3, {ended(RunEnd::killed, "counter", 7)});
   const SeedScore survived = seed(4, {alive(20), alive(20)});
   const SeedScore broken = seed(5, {ended(RunEnd::broken, "", 3, Verdict::unavailable)});
-  const Mixture cases[] = {
+  const struct {
+    std::string about;
+    std::vector<SeedScore> seeds;
+    MutantStatus status;
+    std::string by;
+    std::optional<double> median_s, max_s;
+    int killed_seeds;
+  } cases[] = {
       {"all seeds", {killed_5, killed_9, killed_7}, MutantStatus::killed, "linearizable, counter", 7, 9, 3},
       {"an even number", {killed_5, killed_9}, MutantStatus::killed, "linearizable", 7, 9, 2},
       {"not the last seed", {killed_5, killed_7, survived}, MutantStatus::survived, "counter, linearizable", 6, 7, 2},
@@ -156,7 +152,7 @@ TEST(MutantScore, IsKilledOnlyWhenEverySeedKilledIt) {
   };
   Mutant mutant;
   mutant.name = "some";
-  for (const Mixture& c : cases) {
+  for (const auto& c : cases) {
     SCOPED_TRACE(c.about);
     const MutantScore score = mutant_score(mutant, "kills", c.seeds);
     EXPECT_EQ(score.status, c.status);
@@ -181,12 +177,11 @@ TEST(ControlScore, IsTheWorstVerdictOfItsRuns) {
 }
 
 TEST(Scores, ExitWithZeroOnlyWhenEverythingWasKilledAndNoControlRaisedAnAlarm) {
-  struct Case {
+  const struct {
     std::vector<MutantStatus> mutants;
     std::vector<std::string> controls;
     int exit_code;
-  };
-  const Case cases[] = {
+  } cases[] = {
       {{MutantStatus::killed, MutantStatus::killed}, {"valid", "valid"}, 0},
       {{MutantStatus::killed}, {}, 0},
       {{MutantStatus::killed, MutantStatus::survived}, {"valid"}, 2},
@@ -197,7 +192,7 @@ TEST(Scores, ExitWithZeroOnlyWhenEverythingWasKilledAndNoControlRaisedAnAlarm) {
       {{MutantStatus::killed}, {"unknown"}, 2},
       {{MutantStatus::killed}, {"harness-failure"}, 255},
   };
-  for (const Case& c : cases) {
+  for (const auto& c : cases) {
     Scores scores;
     for (const MutantStatus status : c.mutants) scores.mutants.emplace_back().status = status;
     for (const std::string& status : c.controls) scores.controls.emplace_back().status = status;

@@ -4,10 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <sstream>
-
 #include "harness/campaign/campaign_index.h"
+#include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
 #include "harness/report/results_json.h"
@@ -47,18 +45,18 @@ cp "$here/$end.json" "$store/run/results.json"
 class Scoring : public testing::Test {
  protected:
   void SetUp() override {
-    std::ofstream(program()) << script;
+    folder_.write("ordeal", script);
     fs::permissions(program(), fs::perms::owner_all);
     Results results;
     results.load_ended = 20s;
     results.ended = 21s;
-    std::ofstream(folder_.path() / "valid.json") << to_json(results);
+    folder_.write("valid.json", to_json(results));
     results.load_ended = 3s;
     results.ended = 4s;
     results.verdict = checker::Verdict::invalid;
     results.findings.push_back(
         {.check = "set", .verdict = results.verdict, .summary = "3 was lost", .details = {}, .witness = {}});
-    std::ofstream(folder_.path() / "killed.json") << to_json(results);
+    folder_.write("killed.json", to_json(results));
   }
 
   fs::path program() const { return folder_.path() / "ordeal"; }
@@ -82,12 +80,7 @@ class Scoring : public testing::Test {
                          .interrupted = [this] { return interrupted_; }});
   }
 
-  std::string calls() const { return text_of("calls"); }
-  std::string text_of(const char* file) const {
-    std::stringstream text;
-    text << std::ifstream(folder_.path() / file).rdbuf();
-    return text.str();
-  }
+  std::string calls() const { return text_of(folder_.path() / "calls"); }
 
   TemporaryFolder folder_;
   fs::path kept_;
@@ -156,7 +149,8 @@ TEST_F(Scoring, SearchesGoOnOneAfterAnotherEachWithAllTheRunsAtOnce) {
   Trial search = trial("any");
   search.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .patience = 1min}};
   played({search, search, search}, 4);
-  EXPECT_EQ(text_of("searches"), "begins --at-once=4\nends\nbegins --at-once=4\nends\nbegins --at-once=4\nends\n");
+  EXPECT_EQ(text_of(folder_.path() / "searches"),
+            "begins --at-once=4\nends\nbegins --at-once=4\nends\nbegins --at-once=4\nends\n");
 }
 
 TEST_F(Scoring, CallsBrokenWhatFormsNoCluster) {

@@ -22,11 +22,10 @@ TEST(Admission, WithoutATokenIsForWhoeverAsksThisMachineByItsOwnName) {
 
 TEST(Admission, WithATokenIsForWhoeverHasIt) {
   const Entrance entrance{.token = "right-one", .cookie = "ordeal-8610"};
-  struct Case {
+  const struct {
     const char *cookies, *in_address;
     Admission expected;
-  };
-  const Case cases[] = {
+  } cases[] = {
       {"", "", Admission::needs_token},
       {"", "wrong-one", Admission::needs_token},
       {"", "right-one-and-more", Admission::needs_token},
@@ -39,7 +38,7 @@ TEST(Admission, WithATokenIsForWhoeverHasIt) {
       {"ordeal-8610=", "", Admission::needs_token},
       {";;=;", "", Admission::needs_token},
   };
-  for (const Case& one : cases) {
+  for (const auto& one : cases) {
     EXPECT_EQ(admit(entrance, "example.org", one.cookies, one.in_address), one.expected)
         << one.cookies << one.in_address;
   }

@@ -4,20 +4,14 @@
 
 #include <cstdlib>
 #include <fstream>
-#include <sstream>
 
+#include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 
 namespace ordeal::harness {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string text_of(const fs::path& file) {
-  std::stringstream text;
-  text << std::ifstream(file, std::ios::binary).rdbuf();
-  return text.str();
-}
 
 TEST(Archives, AreUnpackedByTar) {
   const TemporaryFolder folder;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/report/testing/text_parts.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -38,26 +40,26 @@ TEST(Pages, ShowTextsOfTargetsAsText) {
         campaigns_page({campaign}), campaign_page(night), playing_page({playing}),
         folder_page({.folder = hostile, .entries = {entry}, .nodes = {{hostile, {entry}}}, .run = one}),
         folder_page({.folder = hostile, .is_run = true}), refusal_page(hostile, hostile)}) {
-    EXPECT_EQ(page.find("<script"), std::string::npos);
-    EXPECT_EQ(page.find("\"'&"), std::string::npos);
-    EXPECT_NE(page.find("&lt;script&gt;"), std::string::npos);
+    EXPECT_FALSE(contains(page, "<script"));
+    EXPECT_FALSE(contains(page, "\"'&"));
+    EXPECT_TRUE(contains(page, "&lt;script&gt;"));
   }
 }
 
 TEST(Pages, OfRunsLinkTheirNeighboursWithTheSameFilter) {
   const std::string page = runs_page({.filter = {.campaign = 7, .verdict = "failed"}, .number = 2, .has_more = true});
-  EXPECT_NE(page.find("href=\"/runs?campaign=7&amp;verdict=failed\">newer"), std::string::npos) << page;
-  EXPECT_NE(page.find("href=\"/runs?campaign=7&amp;page=3&amp;verdict=failed\">older"), std::string::npos);
+  EXPECT_TRUE(contains(page, "href=\"/runs?campaign=7&amp;verdict=failed\">newer")) << page;
+  EXPECT_TRUE(contains(page, "href=\"/runs?campaign=7&amp;page=3&amp;verdict=failed\">older"));
 }
 
 TEST(Runs, LinkWhatSaysMostAboutThem) {
   RunRow one = run("1");
   one.folder = "campaigns/night/1/00007";
-  EXPECT_NE(runs_page({.runs = {one}}).find("href=\"/store/campaigns/night/1/00007/report.html\""), std::string::npos);
+  EXPECT_TRUE(contains(runs_page({.runs = {one}}), "href=\"/store/campaigns/night/1/00007/report.html\""));
   one.kept = Kept::nothing;
-  EXPECT_EQ(runs_page({.runs = {one}}).find("campaigns/night/1/00007"), std::string::npos) << "it was removed";
+  EXPECT_FALSE(contains(runs_page({.runs = {one}}), "campaigns/night/1/00007")) << "it was removed";
   one.verdict = "harness failure";
-  EXPECT_NE(runs_page({.runs = {one}}).find("href=\"/store/campaigns/night/1/00007.log\""), std::string::npos);
+  EXPECT_TRUE(contains(runs_page({.runs = {one}}), "href=\"/store/campaigns/night/1/00007.log\""));
 }
 
 TEST(Runs, OfCampaignsAndSingleOnesStandInOneOrder) {

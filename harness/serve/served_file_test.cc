@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/report/testing/text_parts.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -9,8 +11,8 @@ TEST(ServedFiles, ArePagesOnlyWhereOrdealWroteThem) {
   const std::string html = "<!DOCTYPE html><script>alert(1)</script>";
   const ServedFile report = served_as(/*is_report=*/true, html.size(), html);
   EXPECT_EQ(report.type, "text/html; charset=utf-8");
-  EXPECT_NE(report.policy.find("sandbox allow-scripts"), std::string::npos);
-  EXPECT_EQ(report.policy.find("allow-same-origin"), std::string::npos) << "it could read the other pages";
+  EXPECT_TRUE(contains(report.policy, "sandbox allow-scripts"));
+  EXPECT_FALSE(contains(report.policy, "allow-same-origin")) << "it could read the other pages";
   EXPECT_EQ(served_as(/*is_report=*/false, html.size(), html).type, "text/plain; charset=utf-8");
 }
 

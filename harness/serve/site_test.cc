@@ -7,6 +7,7 @@
 
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/report/results_json.h"
+#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -104,14 +105,14 @@ TEST_F(SiteTest, AnswersBeforeItHasReadAllOfThousandsOfRuns) {
   }
   EXPECT_EQ(runs_in("/runs?plan=many"), 50U) << "the newest are there at once";
   EXPECT_EQ(runs_in("/runs?plan=many&verdict=failed"), 0U);
-  EXPECT_NE(page("/runs?plan=many&verdict=failed").find("more are still being read"), std::string::npos);
+  EXPECT_TRUE(contains(page("/runs?plan=many&verdict=failed"), "more are still being read"));
   while (site_.has_unread()) site_.read_on();
   EXPECT_EQ(runs_in("/runs?plan=many&verdict=failed"), 10U);
-  EXPECT_EQ(page("/runs?plan=many&verdict=failed").find("still being read"), std::string::npos);
+  EXPECT_FALSE(contains(page("/runs?plan=many&verdict=failed"), "still being read"));
 
   Site next(folder_.path());
   const SiteAnswer answer = next.answer(parse_address("/runs?plan=many&page=4").value());
-  EXPECT_EQ(std::get<std::string>(answer.body).find("still being read"), std::string::npos) << "it remembers them";
+  EXPECT_FALSE(contains(std::get<std::string>(answer.body), "still being read")) << "it remembers them";
 
   results.verdict = checker::Verdict::invalid;
   add_run("many/20261224T110299Z-1", results);  // judged again
@@ -124,29 +125,28 @@ TEST_F(SiteTest, ListsCampaignsByPages) {
           "INSERT INTO campaign (name, started, seed, folder) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL "
           "SELECT i + 1 FROM n WHERE i < 70) SELECT 'old', '2025', i, 'f' FROM n");
   const std::string first = page("/campaigns"), second = page("/campaigns?page=2");
-  EXPECT_NE(first.find(">night</a>"), std::string::npos);
-  EXPECT_NE(first.find("href=\"/campaigns?page=2\">older"), std::string::npos);
-  EXPECT_EQ(second.find(">night</a>"), std::string::npos);
-  EXPECT_NE(second.find(">old</a>"), std::string::npos);
-  EXPECT_EQ(second.find("older"), std::string::npos);
+  EXPECT_TRUE(contains(first, ">night</a>"));
+  EXPECT_TRUE(contains(first, "href=\"/campaigns?page=2\">older"));
+  EXPECT_FALSE(contains(second, ">night</a>"));
+  EXPECT_TRUE(contains(second, ">old</a>"));
+  EXPECT_FALSE(contains(second, "older"));
 }
 
 TEST_F(SiteTest, ShowsCampaignsAndRunsByTheirFolders) {
-  EXPECT_NE(page("/campaigns").find("href=\"/store/" + night_ + "/\""), std::string::npos);
-  EXPECT_NE(page("/store/" + night_ + "/").find("1 new failure; 119 runs passed"), std::string::npos);
+  EXPECT_TRUE(contains(page("/campaigns"), "href=\"/store/" + night_ + "/\""));
+  EXPECT_TRUE(contains(page("/store/" + night_ + "/"), "1 new failure; 119 runs passed"));
   const std::string run = page("/store/quick/20261224T090000Z-7/");
-  EXPECT_NE(run.find("href=\"/archive/quick/20261224T090000Z-7.tar.gz\""), std::string::npos) << run;
-  EXPECT_NE(run.find("href=\"nodes/n1/data/\""), std::string::npos);
+  EXPECT_TRUE(contains(run, "href=\"/archive/quick/20261224T090000Z-7.tar.gz\"")) << run;
+  EXPECT_TRUE(contains(run, "href=\"nodes/n1/data/\""));
   EXPECT_EQ(get("/store/quick/20261224T090000Z-7").location, "/store/quick/20261224T090000Z-7/");
   EXPECT_EQ(get("/archive/quick/20261224T090000Z-7.tar.gz").type, "application/gzip");
 }
 
 TEST_F(SiteTest, KnowsWhichFailuresTheCampaignTookForKnown) {
   folder_.write(night_ + "/campaign.json", R"({"failures":[{"fingerprint":"liveness/kill","known":true,"link":"x"}]})");
-  EXPECT_NE(page("/store/" + night_ + "/").find("no new failure, 1 known"), std::string::npos);
+  EXPECT_TRUE(contains(page("/store/" + night_ + "/"), "no new failure, 1 known"));
   folder_.write(night_ + "/campaign.json", R"({"failures":[7,{"known":true},{"known":"y"}])");
-  EXPECT_NE(page("/store/" + night_ + "/").find("1 new failure"), std::string::npos)
-      << "a damaged one is no reason to fail";
+  EXPECT_TRUE(contains(page("/store/" + night_ + "/"), "1 new failure")) << "a damaged one is no reason to fail";
 }
 
 TEST_F(SiteTest, GivesOutReportsAsPagesAndAllElseAsText) {
@@ -165,23 +165,23 @@ TEST_F(SiteTest, GivesOutNothingButRunsAndCampaigns) {
 }
 
 TEST_F(SiteTest, ShowsWhatRunsNow) {
-  EXPECT_NE(page("/now").find("Nothing runs"), std::string::npos);
+  EXPECT_TRUE(contains(page("/now"), "Nothing runs"));
   const std::string folder = night_ + "/00121";
   folder_.write(folder + "/plan.yaml", "name: swarm\n");
   folder_.write(folder + "/history.jsonl", "{\"index\":0}\n{\"index\":41}\n{\"index\":4");
   folder_.write(folder + "/ordeal.log", "injected #1 kill <n1>\n");
   const std::string now = page("/now");
-  EXPECT_NE(now.find(">swarm</a>"), std::string::npos) << now;
-  EXPECT_NE(now.find("42 events"), std::string::npos);
-  EXPECT_NE(now.find("injected #1 kill &lt;n1&gt;"), std::string::npos);
-  EXPECT_NE(page("/").find("1 run</a> right now"), std::string::npos);
-  EXPECT_NE(page("/store/" + folder + "/").find("It has no verdict"), std::string::npos);
+  EXPECT_TRUE(contains(now, ">swarm</a>")) << now;
+  EXPECT_TRUE(contains(now, "42 events"));
+  EXPECT_TRUE(contains(now, "injected #1 kill &lt;n1&gt;"));
+  EXPECT_TRUE(contains(page("/"), "1 run</a> right now"));
+  EXPECT_TRUE(contains(page("/store/" + folder + "/"), "It has no verdict"));
 
   const timespec long_ago[2] = {{.tv_sec = 1000, .tv_nsec = 0}, {.tv_sec = 1000, .tv_nsec = 0}};
   for (const char* file : {"/history.jsonl", "/ordeal.log"}) {
     ::utimensat(AT_FDCWD, (folder_.path() / (folder + file)).c_str(), long_ago, 0);
   }
-  EXPECT_NE(page("/now").find("Nothing runs"), std::string::npos) << "it was killed";
+  EXPECT_TRUE(contains(page("/now"), "Nothing runs")) << "it was killed";
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/report/testing/text_parts.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -15,14 +17,13 @@ TEST(TrendBars, StandForNightsTheNewestOnTheRight) {
                     last = bars.find("height:100%;background:var(--red)\" title=\"2026-12-24: 5 of 10");
   EXPECT_LT(before, last) << bars;
   EXPECT_NE(last, std::string::npos) << bars;
-  EXPECT_NE(bars.find("height:25%;background:var(--green)"), std::string::npos) << bars;
+  EXPECT_TRUE(contains(bars, "height:25%;background:var(--green)")) << bars;
 }
 
 TEST(TrendBars, NeedTwoNightsAndEscapeBuilds) {
   EXPECT_EQ(trend_bars({}), "");
   EXPECT_EQ(trend_bars({night("1", "main", 0, 1), night("1", "mine", 0, 1)}), "");
-  EXPECT_NE(trend_bars({night("2", "<b>", 0, 0), night("1", "<b>", 0, 0)}).find("<td>&lt;b&gt;</td>"),
-            std::string::npos);
+  EXPECT_TRUE(contains(trend_bars({night("2", "<b>", 0, 0), night("1", "<b>", 0, 0)}), "<td>&lt;b&gt;</td>"));
 }
 
 }  // namespace
