@@ -6,7 +6,6 @@
 #include <signal.h>
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <ostream>
 #include <thread>
 
@@ -31,27 +30,19 @@ class OnAdapterTargets : public testing::Test {
 
   // A plan for raftd with the tests' adapter, which keeps the register in its own memory. `words` name its mistakes.
   std::string plan_with_adapter(const std::string& words, const std::string& workload = "{name: register}") {
-    std::ofstream(folder_.path() / "target.yaml") << R"(name: raftd
+    const std::string target = folder_.write("target.yaml", R"(name: raftd
 binary: raftd
 command: ["${binary}", "--id=${id}", "--cluster=${members}", "--client-address=${ip}:8100", "--data=${data}"]
 member: ${id}=${ip}:7100
 ready: {http: "http://${ip}:8100/status"}
 client: adapter
 endpoint: ${ip}:8100
-adapter: [python3, )" << TEST_ADAPTER << words << "]\n";
-    const fs::path plan = folder_.path() / "plan.yaml";
-    std::ofstream(plan) << "name: adapted\ntarget: " << (folder_.path() / "target.yaml").string()
-                        << "\nnodes: 1\nduration: 2s\nseed: 1\nchecks: [linearizable, liveness]\nworkload: " << workload
-                        << "\n";
-    return plan;
+adapter: [python3, )" TEST_ADAPTER + words + "]\n");
+    const std::string usual = "name: adapted\nnodes: 1\nduration: 2s\nseed: 1\nchecks: [linearizable, liveness]\n";
+    return folder_.write("plan.yaml", usual + "target: " + target + "\nworkload: " + workload + "\n");
   }
 
   std::string store() const { return folder_.path() / "store"; }
-
-  Results results() const {
-    const fs::path file = fs::path(store()) / "latest" / "results.json";
-    return results_from_json(text_of(file), file);
-  }
 
   TemporaryFolder folder_;
   const fs::path output_ = folder_.path() / "output";
@@ -124,8 +115,7 @@ TEST_F(OnAdapterTargets, TheConformanceTestTellsAnAdapterFromOneThatIsNone) {
 struct Shipped {
   const char* plan;
   std::vector<const char*> programs;  // the programs that the packages install
-  std::vector<const char*> settings;
-  std::vector<int> exit_codes;  // the exit codes that so short a run may have
+  std::vector<const char*> settings = {"nemesis.interval=2s"};
 
   friend void PrintTo(const Shipped& shipped, std::ostream* out) { *out << shipped.plan; }
 };
@@ -140,16 +130,15 @@ TEST_P(ShippedTargets, AreStartedTorturedAndJudged) {
         std::string(program).starts_with('/') ? fs::exists(program) : find_binary(program, "/usr/sbin").has_value();
     if (!installed) GTEST_SKIP() << program << " is not installed: " << shipped.plan << " was NOT tried";
   }
-  std::vector<std::string> words{"run",          ORDEAL_CONFIGS + std::string("/") + shipped.plan + ".yaml",
-                                 "--seed",       "1",
-                                 "--store",      store(),
-                                 "--keep-going", "--set",
-                                 "duration=8s"};
+  const std::string plan = ORDEAL_CONFIGS + std::string("/") + shipped.plan + ".yaml";
+  std::vector<std::string> words{"run", plan, "--seed", "1", "--store", store(), "--keep-going"};
+  words.insert(words.end(), {"--set", "duration=8s"});
   for (const char* setting : shipped.settings) words.insert(words.end(), {"--set", setting});
   const EndedProgram run = ordeal(words);
-  EXPECT_THAT(shipped.exit_codes, testing::Contains(run.exit_code)) << run.output;
+  EXPECT_THAT(run.exit_code, testing::AnyOf(0, 1, 2)) << run.output;
   EXPECT_THAT(run.output, HasSubstr("operations succeeded"));
-  const Results results = this->results();
+  const fs::path file = fs::path(store()) / "latest" / "results.json";
+  const Results results = results_from_json(text_of(file), file);
   std::uint64_t succeeded = 0;
   for (const auto& [f, counts] : results.operations) succeeded += counts.ok;
   // On an overloaded machine, elections may take nearly all of so short a run.
@@ -157,26 +146,26 @@ TEST_P(ShippedTargets, AreStartedTorturedAndJudged) {
   EXPECT_GT(succeeded, overloaded ? 0U : 100U) << run.output;
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    Plans, ShippedTargets,
-    testing::Values(
-        Shipped{"redis-sentinel", {"redis-server", "redis-sentinel"}, {"nemesis.interval=2s"}, {0, 1, 2}},
-        Shipped{"zookeeper", {"java", "/usr/share/java/zookeeper.jar"}, {"nemesis.interval=2s"}, {0, 1, 2}},
-        Shipped{"zookeeper-sync", {"java", "/usr/share/java/zookeeper.jar"}, {"nemesis.interval=2s"}, {0, 1, 2}},
-        Shipped{"nats", {"nats-server"}, {"nemesis.interval=2s"}, {0, 1, 2}},
-        Shipped{"nats-cas", {"nats-server"}, {}, {0, 1, 2}},
-        Shipped{"nats-queue", {"nats-server"}, {"nemesis.interval=2s"}, {0, 1, 2}},
-        Shipped{"consul", {"consul"}, {"nemesis.interval=2s"}, {0, 1, 2}},
-        Shipped{"mongodb",
-                {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
-                {"duration=20s", "nemesis.lasting=1s..2s"},  // an election may take it all of a shorter run
-                {0, 1, 2}},
-        Shipped{"postgresql", {"patroni", "/usr/lib/postgresql/15/bin/postgres"}, {"nemesis.interval=2s"}, {0, 1, 2}}),
-    [](const auto& one) {
-      std::string name = one.param.plan;
-      std::replace(name.begin(), name.end(), '-', '_');
-      return name;
-    });
+const Shipped shipped_plans[] = {
+    {"redis-sentinel", {"redis-server", "redis-sentinel"}},
+    {"zookeeper", {"java", "/usr/share/java/zookeeper.jar"}},
+    {"zookeeper-sync", {"java", "/usr/share/java/zookeeper.jar"}},
+    {"nats", {"nats-server"}},
+    {"nats-cas", {"nats-server"}, {}},
+    {"nats-queue", {"nats-server"}},
+    {"consul", {"consul"}},
+    // An election may take it all of a shorter run.
+    {"mongodb",
+     {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
+     {"duration=20s", "nemesis.lasting=1s..2s"}},
+    {"postgresql", {"patroni", "/usr/lib/postgresql/15/bin/postgres"}},
+};
+
+INSTANTIATE_TEST_SUITE_P(Plans, ShippedTargets, testing::ValuesIn(shipped_plans), [](const auto& one) {
+  std::string name = one.param.plan;
+  std::replace(name.begin(), name.end(), '-', '_');
+  return name;
+});
 
 }  // namespace
 }  // namespace ordeal::harness

@@ -10,13 +10,9 @@
 namespace ordeal::harness {
 namespace {
 
-struct Typed {
-  Words words;
-  std::string said;  // part of what standard error says
-};
-
 TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
-  const Typed cases[] = {
+  // The words, and a part of what standard error says.
+  const std::pair<Words, std::string> cases[] = {
       {{"rnu", "short.yaml"}, "rnu: ordeal has no such command; did you mean run?"},
       {{"wibble"}, "wibble: ordeal has no such command; known are run, check, "},
       {{"run", "short.yaml", "--sede", "7"}, "--sede: ordeal run has no such flag; did you mean --seed?"},
@@ -56,10 +52,10 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"compare", "short.yaml", "--targets", "raftd", "--seeds", "1,x"}, "`x` is no seed"},
   };
   fs::create_directories(folder_ / "store/short");
-  for (const Typed& one : cases) {
-    const Finished finished = ordeal(one.words);
-    EXPECT_EQ(finished.exit_code, 254) << one.said;
-    EXPECT_TRUE(contains(finished.err, one.said)) << one.said << "\n" << finished.err;
+  for (const auto& [words, said] : cases) {
+    const Finished finished = ordeal(words);
+    EXPECT_EQ(finished.exit_code, 254) << said;
+    EXPECT_TRUE(contains(finished.err, said)) << said << "\n" << finished.err;
     EXPECT_EQ(finished.out, "");
   }
 }

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -25,20 +24,10 @@ class EtcdTest : public ::testing::Test {
 
   // `ordeal run PLAN WORDS`, on three nodes and with short faults.
   EndedProgram run(const std::string& plan, const Words& more) {
-    const std::filesystem::path output = folder_.path() / "output";
-    Words words{ORDEAL_PROGRAM,
-                "run",
-                ORDEAL_CONFIGS "/" + plan,
-                "--store",
-                (folder_.path() / "store").string(),
-                "--set",
-                "nodes=3",
-                "--set",
-                "recovery.within=60s",
-                "--seed",
-                "3"};
+    Words words{ORDEAL_PROGRAM, "run", ORDEAL_CONFIGS "/" + plan, "--store", folder_.path() / "store"};
+    words.insert(words.end(), {"--set", "nodes=3", "--set", "recovery.within=60s", "--seed", "3"});
     words.insert(words.end(), more.begin(), more.end());
-    return run_to_its_end(words, output);
+    return run_to_its_end(words, folder_.path() / "output");
   }
 
   const Words short_faults{"--set", "duration=8s",

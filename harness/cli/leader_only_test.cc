@@ -55,11 +55,10 @@ TEST_F(LeaderOnly, IsUnderstoodHoweverItsFollowersSendClientsAway) {
     write_target(follower);
     const Finished ended = check();
     EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-    for (const char* line :
-         {"leaves clients to the leader, and they find it", "ok     membership", "ok     kill",
-          "Not, since the file does not say how: transfer (no transfer)", "Its workload needs `mix: {cas: 0}`"}) {
-      EXPECT_TRUE(contains(ended.out, line)) << line << "\n" << ended.out;
-    }
+    EXPECT_TRUE(has_parts(ended.out, {"leaves clients to the leader, and they find it", "ok     membership",
+                                      "ok     kill", "Not, since the file does not say how: transfer (no transfer)",
+                                      "Its workload needs `mix: {cas: 0}`"}))
+        << ended.out;
   }
 }
 

@@ -152,16 +152,13 @@ TEST_F(OrdealRuns, RefuseBadInputWithPlaceAndCure) {
   write_all(folder_ / "negative.yaml", "name: x\nduration: -5s\n");
   write_all(folder_ / "zero.yaml", "name: x\nnodes: 0\n");
   write_all(folder_ / "crowded.yaml", "name: x\nnodes: 3\nnemesis: {at-once: 9, faults: [kill: {targets: [one]}]}\n");
-  write_all(folder_ / "binary.yaml", std::string("\x7f"
-                                                 "ELF\0\x01\x02\xff",
-                                                 8));
+  const std::string binary("\177ELF\0\x01\x02\xff", 8);
+  write_all(folder_ / "binary.yaml", binary);
   write_all(folder_ / "missing.yaml", "name: x\ntarget: ./absent-target.yaml\n");
   write_all(folder_ / "absent-target.yaml",
             "name: absent\nbinary: no-such-daemon\ninstall: apt-get install no-such-daemon\ncommand: [\"${binary}\"]\n"
             "ready: {http: \"http://${ip}:1/\", status: 200}\nclient: raftd\nendpoint: \"${ip}:1\"\n");
-  write_all(folder_ / "binary.jsonl", std::string("\x7f"
-                                                  "ELF\0\x01\x02\xff",
-                                                  8));
+  write_all(folder_ / "binary.jsonl", binary);
   write_all(folder_ / "broken.jsonl",
             "{\"index\":0,\"time\":1,\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"value\":null}\n{\"index\":1,"
             "oops\n{}\n");
@@ -199,7 +196,7 @@ TEST_F(OrdealRuns, RefuseBadInputWithPlaceAndCure) {
     SCOPED_TRACE(c.about);
     const Finished finished = ordeal(c.words);
     EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out << finished.err;
-    for (const std::string& part : c.said) EXPECT_TRUE(contains(finished.err, part)) << finished.err;
+    EXPECT_TRUE(has_parts(finished.err, c.said)) << finished.err;
     EXPECT_FALSE(contains(finished.err, "terminate called")) << finished.err;
   }
 }
@@ -301,11 +298,8 @@ TEST_F(OrdealRuns, GiveRecordedHistoriesTheirPublishedVerdicts) {
 
 TEST_F(OrdealRunsOnClusters, BlameAnOccupiedPortOnTheEnvironmentAndSayWhichNode) {
   // A node uses the same address for its peers and its clients, so its second bind must fail.
-  std::string target = read_all(fs::path(ORDEAL_CONFIGS) / "targets" / "raftd.yaml");
-  const std::size_t at = target.find("--client-address=${ip}:8100");
-  ASSERT_NE(at, std::string::npos);
-  target.replace(at, std::string("--client-address=${ip}:8100").size(), "--client-address=${ip}:7100");
-  write_all(folder_ / "twice.yaml", target);
+  const std::string raftd = read_all(fs::path(ORDEAL_CONFIGS) / "targets" / "raftd.yaml");
+  write_all(folder_ / "twice.yaml", replaced(raftd, "--client-address=${ip}:8100", "--client-address=${ip}:7100"));
   const Finished run = ordeal({"run", "short.yaml", "--set", "target=./twice.yaml"});
   EXPECT_EQ(run.exit_code, 255) << run.out << run.err;
   EXPECT_TRUE(contains(run.err, ": ended before all nodes were ready")) << run.err;  // for whichever node was first

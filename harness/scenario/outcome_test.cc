@@ -12,12 +12,7 @@ using checker::EventType;
 using checker::Verdict;
 
 checker::Event completion(EventType type, const std::string& f, checker::Value value, const std::string& error = "") {
-  checker::Event event;
-  event.type = type;
-  event.f = f;
-  event.value = std::move(value);
-  event.error = error;
-  return event;
+  return {.type = type, .f = f, .value = std::move(value), .error = error};
 }
 
 TEST(StepOutcome, ARefusalIsALackOfProgressAndAWrongAnswerAViolation) {

@@ -5,11 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
+#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -41,14 +40,18 @@ class ScenarioCommand : public ::testing::Test {
     return run_to_its_end(words, folder_.path() / "output");
   }
 
-  std::string file(const std::string& name, const std::string& text) {
-    std::ofstream(folder_.path() / name) << text;
-    return (folder_.path() / name).string();
+  std::string two_writes_that_show(const std::string& seen) {
+    return folder_.write("two-writes.yaml", replaced(two_writes, "SEEN", seen));
   }
 
-  std::string two_writes_that_show(const std::string& seen) {
-    std::string text = two_writes;
-    return file("two-writes.yaml", text.replace(text.find("SEEN"), 4, seen));
+  std::string raftd_without_status() {
+    const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
+    return folder_.write("mute.yaml", replaced(raftd, "status: /status\n", ""));
+  }
+
+  // The file of a scenario with these steps.
+  std::string scenario(const std::string& name, const std::string& steps) {
+    return folder_.write(name + ".yaml", "name: " + name + "\nteaches: nothing\nsteps:\n" + steps);
   }
 
   TemporaryFolder folder_;
@@ -83,9 +86,7 @@ TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
 }
 
 TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTheRestIsPlayed) {
-  std::string target = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
-  target.erase(target.find("status: /status\n"), std::string("status: /status\n").size());
-  const std::string without = file("mute.yaml", target);
+  const std::string without = raftd_without_status();
   const EndedProgram asserts = ordeal({"scenario", two_writes_that_show("2"), "--target", without});
   EXPECT_EQ(asserts.exit_code, 0) << asserts.output;
   EXPECT_THAT(asserts.output, HasSubstr("1 steps skipped"));
@@ -95,21 +96,18 @@ TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTh
 }
 
 TEST_F(ScenarioCommand, OnATargetWithoutStatusStagesAreSeenOnTheWire) {
-  std::string target = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
-  target.erase(target.find("status: /status\n"), std::string("status: /status\n").size());
-  const EndedProgram ended =
-      ordeal({"scenario", "leader-alone-has-it", "--target", file("mute.yaml", target), "--steps"});
+  const EndedProgram ended = ordeal({"scenario", "leader-alone-has-it", "--target", raftd_without_status(), "--steps"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, AllOf(HasSubstr("seen on the wire"), HasSubstr("1 passed")));
 }
 
 TEST_F(ScenarioCommand, AnAnswerThatIsDelayedForTooLongIsNone) {
-  const std::string name = file("late.yaml",
-                                "name: late\nteaches: nothing\nsteps:\n  - await: {leader: L, followers: [F, G]}\n"
-                                "  - invoke: {at: L, write: 7, bytes: 3KiB}\n"
-                                "  - delay: {as: slow, from: L, to: clients, by: 300ms}\n"
-                                "  - invoke: {at: L, write: 1, bytes: 3KiB, timeout: 200ms, expect: info}\n"
-                                "  - invoke: {at: L, read: linearizable, sees: 1}\n  - heal: all\n");
+  const std::string name = scenario("late",
+                                    "  - await: {leader: L, followers: [F, G]}\n"
+                                    "  - invoke: {at: L, write: 7, bytes: 3KiB}\n"
+                                    "  - delay: {as: slow, from: L, to: clients, by: 300ms}\n"
+                                    "  - invoke: {at: L, write: 1, bytes: 3KiB, timeout: 200ms, expect: info}\n"
+                                    "  - invoke: {at: L, read: linearizable, sees: 1}\n  - heal: all\n");
   const EndedProgram ended = ordeal({"scenario", name, "--steps"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, HasSubstr("delayed"));
@@ -123,18 +121,16 @@ TEST_F(ScenarioCommand, ANodeThatRefusesToRunOnADamagedLogNeedNotServe) {
 }
 
 TEST_F(ScenarioCommand, AFaultThatMetNothingProvesNothing) {
-  const std::string name = file("idle.yaml",
-                                "name: idle\nteaches: nothing\nsteps:\n  - await: {leader: L}\n"
-                                "  - drop: {as: none, from: L, to: L}\n  - heal: none\n");
+  const std::string name =
+      scenario("idle", "  - await: {leader: L}\n  - drop: {as: none, from: L, to: L}\n  - heal: none\n");
   const EndedProgram ended = ordeal({"scenario", name});
   EXPECT_EQ(ended.exit_code, 2) << ended.output;
   EXPECT_THAT(ended.output, HasSubstr("not-exercised"));
 }
 
 TEST_F(ScenarioCommand, WhatDidNotComeAboutIsPlayedAgainBeforeItCounts) {
-  const std::string name = file("never.yaml",
-                                "name: never\nteaches: nothing\nsteps:\n  - await: {leader: L}\n"
-                                "  - await: {that: L.term > 1000000, within: 100ms}\n");
+  const std::string name =
+      scenario("never", "  - await: {leader: L}\n  - await: {that: L.term > 1000000, within: 100ms}\n");
   EXPECT_EQ(ordeal({"scenario", name}).exit_code, 1);
   const std::filesystem::directory_iterator all(folder_.path() / "store/never");
   const auto is_a_run = [](const auto& entry) { return !entry.is_symlink(); };  // `latest` is a link to a run

@@ -9,6 +9,7 @@
 
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
+#include "harness/config/testing/refusal.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/scenario/faults.h"
 
@@ -30,14 +31,21 @@ std::string with_steps(const std::string& steps) {
   return "name: x\nteaches: nothing\nsteps:\n  - await: {leader: L, followers: [F, G]}\n" + steps;
 }
 
+Scenario scenario_with(const std::string& steps) {
+  return parse_scenario(with_steps(steps), "x.yaml");
+}
+
+Scenario shipped(const std::string& name) {
+  const std::filesystem::path file = scenarios / (name + ".yaml");
+  return parse_scenario(read_input_file(file, "scenario"), file.string());
+}
+
 TEST(ScenarioFiles, AllCanBeReadAndTheirLinesInTheReadmeSayWhatTheyTeach) {
   const std::string readme = read_input_file(scenarios / "README.md", "readme");
   const std::vector<std::string> names = yaml_files(scenarios);
   ASSERT_THAT(names, ::testing::Not(IsEmpty()));
   for (const std::string& name : names) {
-    const std::filesystem::path file = scenarios / (name + ".yaml");
-    const Scenario scenario = parse_scenario(read_input_file(file, "scenario"), file.string());
-    EXPECT_THAT(readme, HasSubstr("| `" + name + "` | " + scenario.teaches + " |"));
+    EXPECT_THAT(readme, HasSubstr("| `" + name + "` | " + shipped(name).teaches + " |"));
   }
 }
 
@@ -45,18 +53,14 @@ TEST(ScenarioFiles, NameOnlyMutantsThatThereAre) {
   std::vector<std::string> known;
   for (const Mutant& mutant : load_mutants(MUTANTS)) known.push_back(mutant.name);
   for (const std::string& name : yaml_files(scenarios)) {
-    const std::filesystem::path file = scenarios / (name + ".yaml");
-    for (const std::string& mutant : parse_scenario(read_input_file(file, "scenario"), file.string()).mutants) {
-      EXPECT_THAT(known, ::testing::Contains(mutant)) << name;
-    }
+    for (const std::string& mutant : shipped(name).mutants) EXPECT_THAT(known, Contains(mutant)) << name;
   }
 }
 
 TEST(ScenarioFiles, CanAllBePlayedOnRaftd) {
   const Target raftd = load_target("raftd", CONFIGS);
   for (const std::string& name : yaml_files(scenarios)) {
-    const std::filesystem::path file = scenarios / (name + ".yaml");
-    const Scenario scenario = parse_scenario(read_input_file(file, "scenario"), file.string());
+    const Scenario scenario = shipped(name);
     EXPECT_THAT(why_not_playable(scenario, raftd), IsEmpty()) << name;
     for (const Step& step : scenario.steps) EXPECT_EQ(why_skipped(step, raftd), "") << name;
   }
@@ -65,8 +69,7 @@ TEST(ScenarioFiles, CanAllBePlayedOnRaftd) {
 std::set<std::string> playable_on(const Target& target) {
   std::set<std::string> playable;
   for (const std::string& name : yaml_files(scenarios)) {
-    const std::filesystem::path file = scenarios / (name + ".yaml");
-    const Scenario scenario = for_target(parse_scenario(read_input_file(file, "scenario"), file.string()), target);
+    const Scenario scenario = for_target(shipped(name), target);
     if (why_not_playable(scenario, target).empty()) playable.insert(name);
   }
   return playable;
@@ -107,7 +110,7 @@ TEST(Scenario, ATargetThatLacksSomethingForTheStepsPlaysTheOthers) {
 }
 
 TEST(Scenario, AReadIsMadeInTheFirstModeThatClientsKnow) {
-  const Scenario scenario = parse_scenario(with_steps("  - invoke: {at: L, read: [lease, linearizable]}\n"), "x.yaml");
+  const Scenario scenario = scenario_with("  - invoke: {at: L, read: [lease, linearizable]}\n");
   const auto mode_on = [&](const std::string& target) {
     return std::get<Invoke>(for_target(scenario, load_target(target, CONFIGS)).steps[1].what).call.read_mode;
   };
@@ -116,7 +119,7 @@ TEST(Scenario, AReadIsMadeInTheFirstModeThatClientsKnow) {
 }
 
 TEST(Scenario, StepsKeepTheirLineAndText) {
-  const Scenario scenario = parse_scenario(with_steps("  - kill: L   # at once\n"), "x.yaml");
+  const Scenario scenario = scenario_with("  - kill: L   # at once\n");
   ASSERT_THAT(scenario.steps, SizeIs(2));
   EXPECT_EQ(scenario.steps[1].line, 5);
   EXPECT_EQ(scenario.steps[1].text, "kill: L");
@@ -126,8 +129,7 @@ TEST(Scenario, StepsKeepTheirLineAndText) {
 }
 
 TEST(Scenario, RepetitionsAreWrittenOut) {
-  const Scenario scenario =
-      parse_scenario(with_steps("  - repeat: {times: 3, steps: [{pause: L}, {resume: L}]}\n"), "x.yaml");
+  const Scenario scenario = scenario_with("  - repeat: {times: 3, steps: [{pause: L}, {resume: L}]}\n");
   ASSERT_THAT(scenario.steps, SizeIs(7));
   EXPECT_THAT(scenario.steps[6].text, HasSubstr("(3 of 3)"));
 }
@@ -172,22 +174,16 @@ TEST(Scenario, WhatCannotBePlayedIsRefusedWithItsPlace) {
       {"  - corrupt: {as: c, nodes: L, kind: rot}\n", "rot"},
   };
   for (const auto& row : table) {
-    try {
-      parse_scenario(with_steps(row.steps), "x.yaml");
-      ADD_FAILURE() << "accepted: " << row.steps;
-    } catch (const ConfigError& error) {
-      EXPECT_THAT(error.what(), HasSubstr(row.complaint)) << row.steps;
-    }
+    EXPECT_THAT(refusal_by([&] { scenario_with(row.steps); }), HasSubstr(row.complaint)) << row.steps;
   }
 }
 
 TEST(Scenario, FaultsAreReadWithTheirAmountsAndSayWhatTheyNeed) {
-  const Scenario scenario =
-      parse_scenario(with_steps("  - clock: {as: c, nodes: L, kind: jump, by: -60s}\n"
-                                "  - clock: {as: d, nodes: F, kind: drift, clock: both, rate: 2}\n"
-                                "  - delay: {as: e, from: [L], to: [F, clients], by: 300ms}\n"
-                                "  - invoke: {at: L, write: 1, bytes: 2KiB}\n"),
-                     "x.yaml");
+  const Scenario scenario = scenario_with(
+      "  - clock: {as: c, nodes: L, kind: jump, by: -60s}\n"
+      "  - clock: {as: d, nodes: F, kind: drift, clock: both, rate: 2}\n"
+      "  - delay: {as: e, from: [L], to: [F, clients], by: 300ms}\n"
+      "  - invoke: {at: L, write: 1, bytes: 2KiB}\n");
   const auto jump = std::get<ClockChange>(std::get<Inject>(scenario.steps[1].what).fault);
   EXPECT_EQ(jump.by, std::chrono::seconds(-60));
   EXPECT_EQ(jump.clock, nemesis::AffectedClock::wall);
@@ -197,7 +193,7 @@ TEST(Scenario, FaultsAreReadWithTheirAmountsAndSayWhatTheyNeed) {
   EXPECT_EQ(std::get<Delay>(scenario.steps[3].what).by, std::chrono::milliseconds(300));
   EXPECT_EQ(std::get<Invoke>(scenario.steps[4].what).call.bytes, 2048u);
   EXPECT_EQ(mechanisms_for(scenario), std::set{Mechanism::clocks});
-  const Scenario damage = parse_scenario(with_steps("  - corrupt: {as: c, nodes: L}\n"), "x.yaml");
+  const Scenario damage = scenario_with("  - corrupt: {as: c, nodes: L}\n");
   EXPECT_EQ(mechanisms_for(damage), std::set{Mechanism::disks});
 }
 
@@ -214,16 +210,16 @@ TEST(Scenario, NodesThatAreAddedMayHaveWordsOfTheirOwn) {
 
 TEST(Scenario, IsSkippedOnATargetThatCannotDoWhatItNeeds) {
   Target target = load_target("raftd", CONFIGS);
-  const Scenario waits = parse_scenario(with_steps("  - await: L.term > 1\n"), "x.yaml");
-  const Scenario asserts = parse_scenario(with_steps("  - assert: L.term > 0\n"), "x.yaml");
+  const Scenario waits = scenario_with("  - await: L.term > 1\n");
+  const Scenario asserts = scenario_with("  - assert: L.term > 0\n");
   target.status_path.clear();
   EXPECT_THAT(why_not_playable(waits, target), ElementsAre(HasSubstr("no status, which line 5 needs")));
   EXPECT_THAT(why_not_playable(asserts, target), IsEmpty());
   EXPECT_THAT(why_skipped(asserts.steps[1], target), HasSubstr("no status"));
-  const Scenario damages = parse_scenario(with_steps("  - corrupt: {as: c, nodes: L}\n"), "x.yaml");
+  const Scenario damages = scenario_with("  - corrupt: {as: c, nodes: L}\n");
   target.corruptible.clear();
   EXPECT_THAT(why_not_playable(damages, target), ElementsAre(HasSubstr("no disk.corruptible, which line 5 needs")));
-  const Scenario writes = parse_scenario(with_steps("  - invoke: {at: L, write: 1, bytes: 9KiB}\n"), "x.yaml");
+  const Scenario writes = scenario_with("  - invoke: {at: L, write: 1, bytes: 9KiB}\n");
   EXPECT_THAT(why_not_playable(writes, target), IsEmpty());
   target.client.kind = ClientKind::adapter;
   EXPECT_THAT(why_not_playable(writes, target), ElementsAre(HasSubstr("cannot write long values")));

@@ -17,12 +17,9 @@ std::string able(const std::string& /*f*/) {
   return "";
 }
 
-std::vector<TriedOperation> of_register(const std::vector<TriedOperation>& tried) {
-  std::vector<TriedOperation> found;
-  for (const TriedOperation& one : tried) {
-    if (one.workload == "register") found.push_back(one);
-  }
-  return found;
+std::vector<TriedOperation> of_register(std::vector<TriedOperation> tried) {
+  std::erase_if(tried, [](const TriedOperation& one) { return one.workload != "register"; });
+  return tried;
 }
 
 TEST(OperationsByHand, AreOneOfEachKindComparedWithWhatMustComeOfThem) {

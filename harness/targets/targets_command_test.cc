@@ -4,11 +4,10 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
+#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -29,9 +28,7 @@ class OnTargets : public ::testing::Test {
 
   // The target raftd with the changes in `yaml`.
   std::string raftd_but(const std::string& yaml) {
-    const fs::path file = folder_.path() / "target.yaml";
-    std::ofstream(file) << "extends: raftd\nname: changed\n" << yaml;
-    return file;
+    return folder_.write("target.yaml", "extends: raftd\nname: changed\n" + yaml);
   }
 
   TemporaryFolder folder_;
@@ -47,22 +44,21 @@ class TargetsCheck : public OnTargets {
 class Compare : public OnTargets {
  protected:
   EndedProgram compare(const std::string& targets, const std::string& more = "--set=name=side") {
-    std::ofstream(folder_.path() / "plan.yaml")
-        << "name: side\nnodes: 3\nduration: 4s\nclients: 4\n"
-           "nemesis: {interval: 500ms, lasting: 200ms..400ms, faults: [kill]}\n";
-    return ordeal({"compare", folder_.path() / "plan.yaml", "--targets", targets, "--seeds", "7", more});
+    const fs::path plan = folder_.write("plan.yaml",
+                                        "name: side\nnodes: 3\nduration: 4s\nclients: 4\n"
+                                        "nemesis: {interval: 500ms, lasting: 200ms..400ms, faults: [kill]}\n");
+    return ordeal({"compare", plan, "--targets", targets, "--seeds", "7", more});
   }
 };
 
 TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
   const EndedProgram ended = check("raftd");
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  for (const char* line :
-       {"ok     start        3 nodes are ready after", "says that it leads", "ok     status", "n3 (3)",
-        "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
-        "ok     stop         all ended within", "All that the file says works."}) {
-    EXPECT_THAT(ended.output, HasSubstr(line));
-  }
+  EXPECT_TRUE(has_parts(ended.output, {"ok     start        3 nodes are ready after", "says that it leads",
+                                       "ok     status", "n3 (3)", "ok     register     cas [1, 3]: fail: mismatch",
+                                       "ok     set          read", "ok     counter      read: ok 1",
+                                       "ok     stop         all ended within", "All that the file says works."}))
+      << ended.output;
 }
 
 TEST_F(TargetsCheck, FindsTheSameForASystemThatIsStartedAndAskedByCommands) {
@@ -71,10 +67,10 @@ TEST_F(TargetsCheck, FindsTheSameForASystemThatIsStartedAndAskedByCommands) {
     GTEST_SKIP() << "ovsdb-server is not installed";
   }
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  for (const char* line : {"can read, write, cas", "says that it leads", "ok     register     cas [1, 2]: ok",
-                           "-      counter", "All that the file says works."}) {
-    EXPECT_THAT(ended.output, HasSubstr(line));
-  }
+  EXPECT_TRUE(
+      has_parts(ended.output, {"can read, write, cas", "says that it leads", "ok     register     cas [1, 2]: ok",
+                               "-      counter", "All that the file says works."}))
+      << ended.output;
 }
 
 TEST_F(TargetsCheck, SaysWhatTheNodesAnswerWhenNobodyLeads) {
@@ -85,10 +81,9 @@ TEST_F(TargetsCheck, SaysWhatTheNodesAnswerWhenNobodyLeads) {
 }
 
 TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
-  struct Case {
+  const struct {
     std::string yaml, said;
-  };
-  const Case cases[] = {
+  } cases[] = {
       {"binary: raftd-that-nobody-has\ninstall: apt-get install it\n",
        "target changed: its program \"raftd-that-nobody-has\" was found neither beside ordeal nor on PATH; apt-get "
        "install it"},
@@ -99,7 +94,7 @@ TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
       {"version: {command: [sh, -c, exit 3], pattern: '(.*)', at-least: 1.0}\n", "exit status 3"},
       {"redy: {}\n", "target.yaml:3:1: redy: is an unknown key; did you mean ready?"},
   };
-  for (const Case& one : cases) {
+  for (const auto& one : cases) {
     const EndedProgram ended = check(raftd_but(one.yaml));
     EXPECT_EQ(ended.exit_code, 254) << ended.output;
     EXPECT_THAT(ended.output, AllOf(HasSubstr("ordeal: error: "), HasSubstr(one.said), Not(HasSubstr("starting"))));
@@ -107,11 +102,10 @@ TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
 }
 
 TEST_F(TargetsCheck, SaysWhyAClusterDoesNotStart) {
-  struct Case {
+  const struct {
     std::string yaml;
     std::vector<std::string> said;
-  };
-  const Case cases[] = {
+  } cases[] = {
       {"command: [sh, -c, 'echo no such disk >&2; exit 3']\n",
        {"ended before all nodes were ready: exit status 3", "wrote last", "no such disk"}},
       {"words: [--no-such-flag]\n", {"ended before all nodes were ready", "no-such-flag"}},
@@ -126,10 +120,10 @@ TEST_F(TargetsCheck, SaysWhyAClusterDoesNotStart) {
       {"setup: [{when: before-start, command: [sh, -c, 'echo no table; exit 1']}]\n",
        {"the command before its start failed", "exit status 1: no table"}},
   };
-  for (const Case& one : cases) {
+  for (const auto& one : cases) {
     const EndedProgram ended = check(raftd_but(one.yaml), "1");
     EXPECT_EQ(ended.exit_code, 255) << ended.output;
-    for (const std::string& said : one.said) EXPECT_THAT(ended.output, HasSubstr(said));
+    EXPECT_TRUE(has_parts(ended.output, one.said)) << ended.output;
     EXPECT_THAT(ended.output, Not(HasSubstr("INVALID")));
   }
 }

@@ -20,6 +20,8 @@
 #include <thread>
 #include <vector>
 
+#include "harness/report/testing/text_parts.h"
+
 namespace ordeal::harness {
 
 namespace fs = std::filesystem;
@@ -59,15 +61,11 @@ inline void write_all(const fs::path& file, const std::string& text) {
   std::ofstream(file, std::ios::binary) << text;
 }
 
-inline bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 // A running `ordeal`; its output goes to files.
 class Ordeal {
  public:
   // `before_exec` runs in the child; if it returns false, the child ends with 99.
-  Ordeal(const fs::path& folder, const Words& words, const std::function<bool()>& before_exec = {}) : folder_(folder) {
+  Ordeal(const fs::path& folder, const Words& words, const std::function<bool()>& before_exec = {}) {
     static int started = 0;
     const std::string stem = "output-" + std::to_string(started++);
     out_ = folder / (stem + ".out");
@@ -125,7 +123,7 @@ class Ordeal {
     finished_.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   }
 
-  fs::path folder_, out_, err_;
+  fs::path out_, err_;
   pid_t pid_ = -1;
   Finished finished_;
 };
