@@ -9,20 +9,19 @@
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
 
 using Answer = OrderResult::Answer;
-constexpr std::uint64_t twin_steps = 20'000'000;
 
 using Judge = OrderResult (*)(const OrderQuestion& question);
 
 OrderResult judge(Judge by, const History& history, const LinearizableOptions& options) {
   const CollectedKey key(history, options);
-  return by(
-      {.key = key.operations, .model = model_of(options.model), .initial = key.initial, .vocabulary = key.vocabulary});
+  return by(key.question());
 }
 
 struct Drawn {
@@ -42,8 +41,7 @@ TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
   std::uint64_t decided = 0, linearizable = 0;
   for (std::uint64_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
-    LinearizableOptions options;
-    options.model = param.model;
+    const LinearizableOptions options{.model = param.model};
     const History history = model_history(random, {.model = param.model, .values = param.values, .puts = param.puts});
     const std::vector<Operation> operations = pair_operations(history);
     const bool twin = linearizable_by_brute_force(operations, options, Operation::never, twin_steps).value();
@@ -58,11 +56,7 @@ TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
     ++decided;
     ASSERT_EQ(result.answer == Answer::linearizable, twin) << json_lines_of(history);
     if (twin) continue;
-    const CollectedKey key(history, options);
-    const std::optional<std::uint32_t> failure = first_failure_by_order({.key = key.operations,
-                                                                         .model = model_of(options.model),
-                                                                         .initial = key.initial,
-                                                                         .vocabulary = key.vocabulary});
+    const std::optional<std::uint32_t> failure = first_failure_by_order(CollectedKey(history, options).question());
     if (!failure) continue;
     ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure + 1, twin_steps), false)
         << json_lines_of(history);
@@ -108,8 +102,7 @@ TEST(AppendFirstLook, FindsAnOrderNearThatOfTheCallsOrLeavesItToOthers) {
        "0 invoke append a; 1 invoke append ab; 0 ok append a; 1 ok append ab; 0 invoke get; 0 ok get aba",
        Answer::not_applicable},
   };
-  LinearizableOptions options;
-  options.model = ModelName::kv_append;
+  const LinearizableOptions options{.model = ModelName::kv_append};
   for (const Case& c : cases) {
     EXPECT_EQ(judge(append_first_look, history_of(c.history), options).answer, c.answer) << c.what;
   }

@@ -6,37 +6,23 @@
 
 #include <unordered_map>
 
-#include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/search.h"
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t memory = std::size_t{1} << 30;
-constexpr std::uint64_t twin_steps = 20'000'000;
-
-LinearizableOptions with_another_begin(LinearizableOptions options) {
-  switch (options.model) {
-    case ModelName::mutex:
-      options.initial = "held";
-      break;
-    case ModelName::kv_append:
-      options.initial = "a";
-      break;
-    case ModelName::list_append:
-      options.initial = List{1};
-      break;
-    case ModelName::multi_register:
-      options.initial = Map{{"x", 1}};
-      break;
-    default:
-      options.initial = 1;
-  }
-  return options;
+// An initial value that is not the model's usual one.
+Value another_begin(ModelName model) {
+  if (model == ModelName::mutex) return "held";
+  if (model == ModelName::kv_append) return "a";
+  if (model == ModelName::list_append) return List{1};
+  if (model == ModelName::multi_register) return Map{{"x", 1}};
+  return 1;
 }
 
 TEST(KeyOperation, IsSmall) {
@@ -53,21 +39,18 @@ TEST_P(CompactAndFull, GiveTheAnswerOfTheBruteForce) {
   constexpr std::size_t histories = fewer_if_sanitized(100'000);
   for (std::size_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
-    LinearizableOptions options;
-    options.model = GetParam();
+    LinearizableOptions options{.model = GetParam()};
     options.failed_cas = static_cast<FailedCas>(draw(random, 3));
-    if (draw(random, 2) == 0) options = with_another_begin(options);
-    const History history = model_history(random, {.model = options.model, .values = draw(random, 5)});
-    const std::vector<Operation> operations = pair_operations(history);
-    const bool twin = linearizable_by_brute_force(operations, options, Operation::never, twin_steps).value();
+    if (draw(random, 2) == 0) options.initial = another_begin(options.model);
+    PreparedKey full(model_history(random, {.model = options.model, .values = draw(random, 5)}), options);
+    const bool twin = full.by_brute_force();
     linearizable += twin ? 1 : 0;
-    KeyHistory full = prepare(operations, options);
-    CollectedKey compact(history, options);
-    ASSERT_EQ(compact.key.prepared.size(), full.prepared.size());
+    CollectedKey compact(full.history, options);
+    ASSERT_EQ(compact.key.prepared.size(), full.key.prepared.size());
     const auto expected = twin ? SearchResult::Answer::linearizable : SearchResult::Answer::not_linearizable;
-    Budget budget({}, {}, memory);
-    ASSERT_EQ(search(compact.key.problem(), budget).answer, expected) << json_lines_of(history);
-    ASSERT_EQ(search(full.problem(full.prepared), budget).answer, expected) << json_lines_of(history);
+    Budget budget = ample_budget();
+    ASSERT_EQ(search(compact.key.problem(), budget).answer, expected) << json_lines_of(full.history);
+    ASSERT_EQ(search(full.problem(), budget).answer, expected) << json_lines_of(full.history);
   }
   EXPECT_GT(10 * linearizable, histories);
   EXPECT_LT(10 * linearizable, 9 * histories);

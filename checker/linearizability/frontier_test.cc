@@ -7,17 +7,14 @@
 #include <array>
 #include <optional>
 
-#include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/depth_first.h"
 #include "checker/linearizability/outline.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
-
-constexpr std::size_t memory = std::size_t{1} << 30;
-constexpr std::uint64_t twin_steps = 20'000'000;
 
 using End = FrontierResult::End;
 
@@ -51,49 +48,41 @@ TEST_P(Stages, NeverContradictTheBruteForce) {
   Outline outline;
   FrontierMemory shelves;
   for (int i = 0; i < histories; ++i) {
-    LinearizableOptions options;
-    options.model = GetParam().model;
+    LinearizableOptions options{.model = GetParam().model};
     if (options.model != ModelName::mutex) options.initial = 0;
     options.failed_cas = static_cast<FailedCas>(draw(random, 3));
-    const History history = random_history(
-        random, {.model = options.model, .most_operations = 8, .unique_values = GetParam().unique_values});
-    const std::vector<Operation> operations = pair_operations(history);
-    KeyHistory key = prepare(operations, options);
-    const std::optional<bool> twin = linearizable_by_brute_force(operations, options, Operation::never, twin_steps);
-    ASSERT_TRUE(twin.has_value());
-    ASSERT_TRUE(outline.lay_out(key.problem(key.prepared)));
+    PreparedKey p(
+        random_history(random,
+                       {.model = options.model, .most_operations = 8, .unique_values = GetParam().unique_values}),
+        options);
+    const bool twin = p.by_brute_force();
+    ASSERT_TRUE(outline.lay_out(p.problem()));
     for (Stage& stage : stages) {
-      Budget budget({}, {}, memory);
+      Budget budget = ample_budget();
       const FrontierResult result = walk_frontier(outline, shelves, budget, stage.options);
       stage.dropped += result.dropped ? 1 : 0;
       stage.merged += result.merged ? 1 : 0;
       const bool exact = !result.merged;
       if (result.end == End::reached_the_end && exact) {
-        ASSERT_TRUE(*twin) << stage.name << "\n" << json_lines_of(history);
+        ASSERT_TRUE(twin) << stage.name << "\n" << json_lines_of(p.history);
         ++stage.said_yes;
       } else if (result.end == End::empty && !result.dropped) {
-        ASSERT_FALSE(*twin) << stage.name << "\n" << json_lines_of(history);
+        ASSERT_FALSE(twin) << stage.name << "\n" << json_lines_of(p.history);
         ++stage.said_no;
         stage.refuted_merged += result.merged ? 1 : 0;
-        if (!exact && !result.foresaw) {
-          const std::uint64_t event = key.event_indices[result.reached];
-          ASSERT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false)
-              << stage.name << "\n"
-              << json_lines_of(history);
-        }
-        if (!exact || result.foresaw) continue;
+        if (result.foresaw) continue;
+        const std::uint64_t event = p.key.event_indices[result.reached];
+        ASSERT_FALSE(p.by_brute_force(event + 1)) << stage.name << "\n" << json_lines_of(p.history);
+        if (!exact) continue;
         ++stage.located;
-        const std::uint64_t event = key.event_indices[result.reached];
-        ASSERT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false)
-            << json_lines_of(history);
-        ASSERT_EQ(linearizable_by_brute_force(operations, options, event, twin_steps), true) << json_lines_of(history);
+        ASSERT_TRUE(p.by_brute_force(event)) << json_lines_of(p.history);
       } else {
-        ASSERT_NE(stage.name, stages[0].name) << "the exact one must know\n" << json_lines_of(history);
+        ASSERT_NE(stage.name, stages[0].name) << "the exact one must know\n" << json_lines_of(p.history);
       }
     }
-    Budget budget({}, {}, memory);
-    ASSERT_EQ(search_depth_first(key.problem(key.prepared), budget).answer == SearchResult::Answer::linearizable, *twin)
-        << json_lines_of(history);
+    Budget budget = ample_budget();
+    ASSERT_EQ(search_depth_first(p.problem(), budget).answer == SearchResult::Answer::linearizable, twin)
+        << json_lines_of(p.history);
   }
   EXPECT_EQ(stages[0].said_yes + stages[0].said_no, histories);
   EXPECT_EQ(stages[3].said_yes + stages[3].said_no, histories);
@@ -123,27 +112,22 @@ TEST(Frontier, LeavesMoreOpenOperationsThanAWordHasBitsToOthers) {
   std::string text;
   for (int i = 1; i <= 65; ++i) text += std::to_string(i) + " invoke write " + std::to_string(i) + ";";
   for (int i = 1; i <= 65; ++i) text += std::to_string(i) + " ok write;";
-  const History history = history_of(text);
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, {});
+  PreparedKey p(history_of(text));
   Outline outline;
   FrontierMemory shelves;
-  Budget budget({}, {}, memory);
-  ASSERT_TRUE(outline.lay_out(key.problem(key.prepared)));
+  Budget budget = ample_budget();
+  ASSERT_TRUE(outline.lay_out(p.problem()));
   EXPECT_EQ(walk_frontier(outline, shelves, budget, {}).end, End::too_many_open);
 }
 
 TEST(Frontier, EndsWithItsBudget) {
-  const History history = history_of(
-      "0 invoke write 1; 0 ok write 1; 0 invoke read; 0 ok read 1; 0 invoke write 2; 0 ok write 2;"
-      "0 invoke read; 0 ok read 2");
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, {});
+  PreparedKey p(
+      history_of("0 invoke write 1; 0 ok write 1; 0 invoke read; 0 ok read 1; 0 invoke write 2; 0 ok write 2;"
+                 "0 invoke read; 0 ok read 2"));
   Outline outline;
   FrontierMemory shelves;
-  ASSERT_TRUE(outline.lay_out(key.problem(key.prepared)));
-  Budget steps({}, {}, memory);
-  steps.limit_steps(1);
+  ASSERT_TRUE(outline.lay_out(p.problem()));
+  Budget steps = ample_budget(1);
   const FrontierResult result = walk_frontier(outline, shelves, steps, {});
   EXPECT_EQ(result.end, End::exceeded);
   EXPECT_EQ(result.exceeded, Budget::Exceeded::steps);

@@ -40,6 +40,13 @@ History joined(const std::vector<History>& parts) {
 const char* const stale_read =
     "0 invoke write 1; 0 ok write 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; 2 ok read 1";
 
+// Writes 99998 and 99999, which no simulated client writes, and then reads `seen`.
+History two_writes_and_a_read_of(int seen) {
+  return history_of(fmt::format(
+      "0 invoke write 99998; 0 ok write 99998; 0 invoke write 99999; 0 ok write 99999; 0 invoke read; 0 ok read {}",
+      seen));
+}
+
 TEST(Linearizable, JudgesEachKeyByItselfAndNamesTheOneThatFailsFirst) {
   const History good = history_of("0 invoke write 1; 0 ok write 1; 1 invoke read; 1 ok read 1");
   const History history =
@@ -67,21 +74,17 @@ TEST(Linearizable, ExplainsARegisterViolationInASentence) {
        "have brought 1 back."},
       {"1 invoke write 2; 1 ok write 2; 2 invoke read; 2 ok read",
        "Key 7: process 2 read nil (events 2 to 3), although process 1 had already overwritten it with 2 before that "
-       "read "
-       "began: nil is the initial value, process 1's write of 2 (events 0 to 1) had returned, and nothing that was "
-       "called "
-       "before event 3 writes nil."},
+       "read began: nil is the initial value, process 1's write of 2 (events 0 to 1) had returned, and nothing that "
+       "was called before event 3 writes nil."},
       {"0 invoke write 1; 0 info write; 1 invoke read; 1 ok read 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; 2 "
-       "ok "
-       "read 1",
+       "ok read 1",
        "Key 7: process 2 read 1 (events 6 to 7), although process 1 had already overwritten it with 2 before that read "
        "began: 1 came from process 0's write of 1 (called at event 0, outcome unknown) and was there no later than "
        "process 1's read of 1 (events 2 to 3); after that had returned came process 1's write of 2 (events 4 to 5); "
-       "only "
-       "then was event 6, the call of the read. Nothing else that was called before event 7 can have brought 1 back."},
+       "only then was event 6, the call of the read. Nothing else that was called before event 7 can have brought 1 "
+       "back."},
       {"0 invoke write 1; 0 ok write 1; 0 invoke write 1; 0 ok write 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; "
-       "2 "
-       "ok read 1",
+       "2 ok read 1",
        "Key 7: process 2 read 1 (events 6 to 7), although process 1 had already overwritten it with 2 before that read "
        "began: 1 came from process 0's write of 1 (events 2 to 3); after that had returned came process 1's write of 2 "
        "(events 4 to 5); only then was event 6, the call of the read. Nothing else that was called before event 7 can "
@@ -121,8 +124,7 @@ TEST(Linearizable, ShrinksTheWitnessToTheOperationsThatMatter) {
   for (int i = 0; i < 20; ++i) {
     // A correct run, then a write that overwrites all, then a read of something older.
     const History before = simulated_history(random, {.info_percent = 10});
-    const History history = joined({before, history_of("0 invoke write 99998; 0 ok write 99998; 0 invoke write 99999;"
-                                                       "0 ok write 99999; 0 invoke read; 0 ok read 99998")});
+    const History history = joined({before, two_writes_and_a_read_of(99998)});
     const LinearizableResult result = check_linearizable(history, {});
     ASSERT_EQ(result.finding.verdict, Verdict::invalid);
     EXPECT_EQ(result.finding.witness->completion.index, history.back().index);
@@ -138,12 +140,8 @@ TEST(Linearizable, CatchesAPlantedStaleReadAndAPlantedLostWrite) {
     const History before = simulated_history(random, {.operations = 100, .info_percent = 10});
     const History after = simulated_history(random, {.operations = 100, .info_percent = 10});
     ASSERT_EQ(check_linearizable(before, {}).finding.verdict, Verdict::valid);
-    const History truth = history_of(
-        "0 invoke write 99998; 0 ok write 99998; 0 invoke write 99999; 0 ok write 99999;"
-        "0 invoke read; 0 ok read 99999");
-    History stale = truth, lost = truth;
-    stale.back().value = 99998;
-    lost.back().value = 77777;
+    const History truth = two_writes_and_a_read_of(99999);
+    const History stale = two_writes_and_a_read_of(99998), lost = two_writes_and_a_read_of(77777);
     ASSERT_EQ(check_linearizable(joined({before, truth}), {}).finding.verdict, Verdict::valid);
     ASSERT_EQ(check_linearizable(joined({before, stale}), {}).finding.verdict, Verdict::invalid);
     ASSERT_EQ(check_linearizable(joined({before, lost}), {}).finding.verdict, Verdict::invalid);
@@ -184,22 +182,15 @@ History hostile() {
   return history_of(calls + returns);
 }
 
-LinearizableOptions hostile_options() {
-  LinearizableOptions options;
-  options.initial = 0;
-  return options;
-}
-
 TEST(Linearizable, EndsInUnknownAtTheMemoryLimit) {
-  LinearizableOptions options = hostile_options();
-  options.memory_limit = std::size_t{8} << 20;
+  const LinearizableOptions options{.initial = 0, .memory_limit = std::size_t{8} << 20};
   const Finding finding = check_linearizable(hostile(), options).finding;
   EXPECT_EQ(finding.verdict, Verdict::unknown);
   EXPECT_THAT(finding.summary, HasSubstr("the memory limit of 8 MiB was reached"));
 }
 
 TEST(Linearizable, EndsInUnknownAtTheTimeLimit) {
-  LinearizableOptions options = hostile_options();
+  LinearizableOptions options{.initial = 0};
   std::chrono::nanoseconds now{0};
   options.elapsed = [&] { return now += std::chrono::seconds(1); };
   options.time_limit = std::chrono::seconds(20);
@@ -260,8 +251,7 @@ TEST(Linearizable, KeepsTheTimeLimitAndAnInterruptWithinATenthWhereverItReads) {
 }
 
 TEST(Linearizable, FindsAViolationBesideAKeyThatCannotBeDecided) {
-  LinearizableOptions options = hostile_options();
-  options.memory_limit = std::size_t{8} << 20;
+  const LinearizableOptions options{.initial = 0, .memory_limit = std::size_t{8} << 20};
   const History wrong = with_key(history_of("0 invoke write 1; 0 ok write 1; 0 invoke read; 0 ok read 2"), "wrong");
   const Finding finding = check_linearizable(joined({with_key(hostile(), "hard"), wrong}), options).finding;
   EXPECT_EQ(finding.verdict, Verdict::invalid);
@@ -285,9 +275,7 @@ TEST(Linearizable, EndsInUnknownWhenTheOpenOperationsAloneAreTooMany) {
 TEST(Linearizable, JudgesALongHistoryOfOneKey) {
   std::mt19937_64 random(13);
   const History before = simulated_history(random, {.operations = 20'000, .info_percent = 1});
-  const History lie = history_of(
-      "0 invoke write 99998; 0 ok write 99998; 0 invoke write 99999; 0 ok write 99999;"
-      "0 invoke read; 0 ok read 99998");
+  const History lie = two_writes_and_a_read_of(99998);
   EXPECT_EQ(check_linearizable(before, {}).finding.verdict, Verdict::valid);
   const LinearizableResult result = check_linearizable(joined({before, lie}), {});
   ASSERT_EQ(result.finding.verdict, Verdict::invalid);
@@ -310,8 +298,7 @@ TEST(Linearizable, ReportsProgressUpToTheLastOperation) {
 
 TEST(Linearizable, TakesNilReadsForUnknownOnlyWhenToldAndBesideAnInitialValue) {
   const History history = history_of("0 invoke read; 0 ok read nil");
-  LinearizableOptions options;
-  options.initial = 0;
+  LinearizableOptions options{.initial = 0};
   EXPECT_EQ(check_linearizable(history, options).finding.verdict, Verdict::invalid);
   options.nil_reads_say_nothing = true;
   EXPECT_EQ(check_linearizable(history, options).finding.verdict, Verdict::valid);

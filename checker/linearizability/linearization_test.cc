@@ -6,41 +6,31 @@
 
 #include <algorithm>
 
-#include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/orders.h"
 #include "checker/linearizability/second_opinion.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/prepared_key.h"
 
 namespace ordeal::checker {
 namespace {
 
-Budget steps(std::uint64_t count) {
-  Budget budget({}, {}, std::size_t{1} << 30);
-  budget.limit_steps(count);
-  return budget;
-}
-
 TEST(Linearization, ExistsExactlyWhenTheBruteForceFindsOneAndIsProvedByReplay) {
   std::mt19937_64 random(41);
   for (const ModelName model : {ModelName::cas_register, ModelName::mutex, ModelName::kv_append}) {
-    LinearizableOptions options;
-    options.model = model;
+    const LinearizableOptions options{.model = model};
     for (int round = 0; round < 40'000; ++round) {
-      const History history =
-          random_history(random, {.model = model, .most_operations = 7, .unique_values = round % 3 == 0});
-      const std::vector<Operation> operations = pair_operations(history);
-      KeyHistory key = prepare(operations, options);
-      const Problem problem = key.problem(key.prepared);
-      Budget budget = steps(1'000'000);
+      PreparedKey p(random_history(random, {.model = model, .most_operations = 7, .unique_values = round % 3 == 0}),
+                    options);
+      const Problem problem = p.problem();
+      Budget budget = ample_budget(1'000'000);
       const auto order = linearization(problem, budget);
-      const auto expected = linearizable_by_brute_force(operations, options, history.size(), 1'000'000);
-      ASSERT_TRUE(expected.has_value());
-      ASSERT_EQ(order.has_value(), *expected) << json_lines_of(history);
-      ASSERT_EQ(second_opinion(problem, 1'000'000), expected) << json_lines_of(history);
+      const bool expected = p.by_brute_force(p.history.size(), 1'000'000);
+      ASSERT_EQ(order.has_value(), expected) << json_lines_of(p.history);
+      ASSERT_EQ(second_opinion(problem, 1'000'000), expected) << json_lines_of(p.history);
       if (order) {
         const auto error = replay(problem, *order);
-        ASSERT_FALSE(error.has_value()) << error->why << ": " << json_lines_of(history);
+        ASSERT_FALSE(error.has_value()) << error->why << ": " << json_lines_of(p.history);
       }
     }
   }
@@ -58,33 +48,22 @@ TEST(Linearization, OfACorrectRunIsFoundHoweverLongItIs) {
   for (const Case& c : cases) {
     SCOPED_TRACE(testing::Message() << c.operations << " operations, " << c.processes << " processes, "
                                     << c.info_percent << " % info, " << c.values << " values");
-    const History history = simulated_history(
+    PreparedKey p(simulated_history(
         random,
-        {.operations = c.operations, .processes = c.processes, .info_percent = c.info_percent, .values = c.values});
-    const std::vector<Operation> operations = pair_operations(history);
-    KeyHistory key = prepare(operations, {});
-    const Problem problem = key.problem(key.prepared);
-    Budget budget = steps(20'000'000);
+        {.operations = c.operations, .processes = c.processes, .info_percent = c.info_percent, .values = c.values}));
+    const Problem problem = p.problem();
+    Budget budget = ample_budget(20'000'000);
     const auto order = linearization(problem, budget);
     ASSERT_TRUE(order.has_value()) << budget.steps_left() << " steps left";
     EXPECT_EQ(replay(problem, *order), std::nullopt);
   }
 }
 
-struct Prepared {
-  History history;
-  std::vector<Operation> operations;
-  KeyHistory key;
-
-  explicit Prepared(const char* text)
-      : history(history_of(text)), operations(pair_operations(history)), key(prepare(operations, {})) {}
-};
-
 TEST(Replay, RefusesWhatIsNoLinearizationAndSaysWhy) {
-  Prepared p(
+  PreparedKey p(history_of(
       "0 invoke write 1; 1 invoke write 2; 0 ok write; 2 invoke read; 2 ok read 1; 1 ok write; 3 invoke write 3; 3 "
-      "info write");
-  const Problem problem = p.key.problem(p.key.prepared);
+      "info write"));
+  const Problem problem = p.problem();
   struct Case {
     std::vector<std::uint32_t> order;
     std::optional<ReplayError> error;
@@ -111,10 +90,8 @@ TEST(OrderByBlocks, OrdersUniqueValuesWithCasChainsAndFailedCas) {
   std::mt19937_64 random(9);
   int right = 0;
   for (int round = 0; round < 200; ++round) {
-    const History history = simulated_history(random, {.operations = 200, .processes = 8, .info_percent = 10});
-    const std::vector<Operation> operations = pair_operations(history);
-    KeyHistory key = prepare(operations, {});
-    const Problem problem = key.problem(key.prepared);
+    PreparedKey p(simulated_history(random, {.operations = 200, .processes = 8, .info_percent = 10}));
+    const Problem problem = p.problem();
     right += replay(problem, order_by_blocks(problem)) ? 0 : 1;
   }
   EXPECT_GT(right, 150);  // it fails only for failed cas, because they have no block

@@ -11,6 +11,7 @@
 #include "checker/linearizability/search_workspace.h"
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 #include "checker/testing/wing_gong.h"
 
@@ -74,7 +75,7 @@ TEST_P(MiddlingHistories, AreJudgedAsWingAndGongJudgeThem) {
     const std::optional<bool> twin = linearizable_by_wing_and_gong(operations, options, Operation::never, most_pairs);
     if (!twin) continue;
     KeyHistory key = prepare(operations, options);
-    Budget budget({}, {}, std::size_t{1} << 30);
+    Budget budget = ample_budget();
     const bool found = search(key.problem(key.prepared), budget).answer == SearchResult::Answer::linearizable;
     ASSERT_EQ(found, *twin) << "history " << i << "\n" << json_lines_of(history);
     const CollectedKey compact(history, options);

@@ -9,18 +9,17 @@
 
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 
 namespace ordeal::checker {
 namespace {
 
 using Answer = SearchResult::Answer;
 
-constexpr std::size_t memory = std::size_t{1} << 30;
-
 QuickWalkResult walk(const std::string& text, const LinearizableOptions& options = {},
                      const QuickWalkOptions& walk = {.width = 24}) {
   const CollectedKey key(history_of(text), options);
-  Budget budget({}, {}, memory);
+  Budget budget = ample_budget();
   return walk_quickly(key.operations, key.initial, budget, walk);
 }
 
@@ -60,16 +59,13 @@ TEST(QuickWalk, TakesWhatFitsIntoAWordAndNoMore) {
 }
 
 TEST(QuickWalk, LeavesEffectsThatStepToOthers) {
-  LinearizableOptions options;
-  options.model = ModelName::kv_append;
-  EXPECT_EQ(walk("0 invoke append a; 0 ok append a", options).answer, Answer::unknown);
+  EXPECT_EQ(walk("0 invoke append a; 0 ok append a", {.model = ModelName::kv_append}).answer, Answer::unknown);
 }
 
 TEST(QuickWalk, EndsWithTheBudgetAndWithItsOwnSteps) {
   const std::string text = "0 invoke write 1; 1 invoke write 2; 0 ok write 1; 1 ok write 2; 0 invoke read; 0 ok read 1";
   const CollectedKey key(history_of(text), {});
-  Budget steps({}, {}, memory), bytes({}, {}, 16), plenty({}, {}, memory);
-  steps.limit_steps(1);
+  Budget steps = ample_budget(1), bytes({}, {}, 16), plenty = ample_budget();
   EXPECT_EQ(walk_quickly(key.operations, key.initial, steps).exceeded, Budget::Exceeded::steps);
   EXPECT_EQ(walk_quickly(key.operations, key.initial, bytes).exceeded, Budget::Exceeded::memory);
   const QuickWalkResult own = walk_quickly(key.operations, key.initial, plenty, {.steps = 1, .steps_an_operation = 0});

@@ -209,16 +209,14 @@ TEST(EarlyCollection, AVerdictIsTheSameWithThreadsAndWithout) {
 TEST(EarlyCollection, AnEventThatTheModelDoesNotKnowIsSomebodyElsesToRefuse) {
   const GeneratorOptions small = {.operations = 4000, .values = 5};
   History history = generated_history(small, 1);
-  Event call = history.back();
-  call.index = history.back().index + 1;
-  call.process = 1000;
-  call.type = EventType::invoke;
-  call.f = "cas";
-  call.value = 7;
-  history.push_back(call);
-  call.index += 1;
-  call.type = EventType::ok;
-  history.push_back(call);
+  for (const EventType type : {EventType::invoke, EventType::ok}) {
+    history.push_back({.index = history.back().index + 1,
+                       .process = 1000,
+                       .type = type,
+                       .f = "cas",
+                       .key = history.back().key,
+                       .value = 7});
+  }
   EXPECT_THROW(check_linearizable(history, {}), MalformedHistory);
 }
 

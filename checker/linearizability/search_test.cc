@@ -4,54 +4,39 @@
 
 #include <gtest/gtest.h>
 
-#include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/failing_prefix.h"
 #include "checker/linearizability/search_workspace.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t memory = std::size_t{1} << 30;
-constexpr std::uint64_t twin_steps = 20'000'000;
-
 LinearizableOptions options_for(ModelName model) {
-  LinearizableOptions options;
-  options.model = model;
+  LinearizableOptions options{.model = model};
   if (model == ModelName::register_ || model == ModelName::cas_register) options.initial = 0;
   return options;
 }
 
 SearchResult::Answer answer_to(const std::string& text, const LinearizableOptions& options) {
-  const History history = history_of(text);
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, options);
-  Budget budget({}, {}, memory);
-  return search(key.problem(key.prepared), budget).answer;
+  PreparedKey p(history_of(text), options);
+  Budget budget = ample_budget();
+  return search(p.problem(), budget).answer;
 }
 
-// Where the history fails according to the reference: `event` ends the first prefix without a linearization.
-void expect_first_failure(std::span<const Operation> operations, const LinearizableOptions& options,
-                          std::uint64_t event) {
-  EXPECT_EQ(linearizable_by_brute_force(operations, options, event + 1, twin_steps), false) << "event " << event;
-  EXPECT_EQ(linearizable_by_brute_force(operations, options, event, twin_steps), true) << "event " << event;
-}
-
-void compare_with_twin(const History& history, const LinearizableOptions& options) {
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, options);
-  Budget budget({}, {}, memory);
-  const SearchResult result = search(key.problem(key.prepared), budget);
-  const std::optional<bool> twin = linearizable_by_brute_force(operations, options, Operation::never, twin_steps);
-  ASSERT_TRUE(twin.has_value());
-  ASSERT_EQ(result.answer == SearchResult::Answer::linearizable, *twin) << json_lines_of(history);
-  if (*twin) return;
+void compare_with_twin(PreparedKey&& p) {
+  Budget budget = ample_budget();
+  const SearchResult result = search(p.problem(), budget);
+  const bool twin = p.by_brute_force();
+  ASSERT_EQ(result.answer == SearchResult::Answer::linearizable, twin) << json_lines_of(p.history);
+  if (twin) return;
   SearchWorkspace workspace;
-  const std::optional<std::uint32_t> position =
-      first_failing_return(key.problem(key.prepared), budget, workspace, result.reached);
+  const std::optional<std::uint32_t> position = first_failing_return(p.problem(), budget, workspace, result.reached);
   ASSERT_TRUE(position.has_value());
-  expect_first_failure(operations, options, key.event_indices[*position]);
+  const std::uint64_t event = p.key.event_indices[*position];  // it must end the first prefix without a linearization
+  EXPECT_FALSE(p.by_brute_force(event + 1)) << "event " << event;
+  EXPECT_TRUE(p.by_brute_force(event)) << "event " << event;
 }
 
 struct TwinCase {
@@ -71,10 +56,10 @@ TEST_P(Twin, AgreesWithTheSearchOnEveryRandomHistory) {
     LinearizableOptions options = options_for(param.model);
     options.failed_cas = static_cast<FailedCas>(draw(random, 3));
     SCOPED_TRACE(testing::Message() << "history " << i << ", failed_cas " << static_cast<int>(options.failed_cas));
-    compare_with_twin(random_history(random, {.model = param.model,
-                                              .most_operations = param.most_operations,
-                                              .unique_values = param.unique_values}),
-                      options);
+    compare_with_twin(PreparedKey(random_history(random, {.model = param.model,
+                                                          .most_operations = param.most_operations,
+                                                          .unique_values = param.unique_values}),
+                                  options));
   }
 }
 
@@ -158,13 +143,10 @@ TEST(Search, DecidesWhatCorrectClientsSeeWithFewConfigurations) {
   for (const std::uint64_t info_percent : {0U, 5U, 20U}) {
     SCOPED_TRACE(info_percent);
     for (int i = 0; i < 200; ++i) {
-      const History history = simulated_history(random, {.info_percent = info_percent});
-      const std::vector<Operation> operations = pair_operations(history);
-      LinearizableOptions options;
-      KeyHistory key = prepare(operations, options);
-      Budget budget({}, {}, memory);
-      const SearchResult result = search(key.problem(key.prepared), budget);
-      ASSERT_EQ(result.answer, SearchResult::Answer::linearizable) << json_lines_of(history);
+      PreparedKey p(simulated_history(random, {.info_percent = info_percent}));
+      Budget budget = ample_budget();
+      const SearchResult result = search(p.problem(), budget);
+      ASSERT_EQ(result.answer, SearchResult::Answer::linearizable) << json_lines_of(p.history);
       EXPECT_LT(result.configurations, 20'000U);
       EXPECT_LT(result.bytes, std::size_t{8} << 20);
     }
@@ -185,10 +167,9 @@ TEST(Search, RefutesALongHistoryNearThePlaceWhereItFails) {
     const std::size_t lie = reads[i];
     History history = reported;
     history[lie].value = reported[reads[i - 50]].value;
-    const std::vector<Operation> operations = pair_operations(history);
-    KeyHistory key = prepare(operations, {});
-    Budget budget({}, {}, memory);
-    const SearchResult result = search(key.problem(key.prepared), budget, {.first_failure = true});
+    PreparedKey p(history);
+    Budget budget = ample_budget();
+    const SearchResult result = search(p.problem(), budget, {.first_failure = true});
     if (result.answer == SearchResult::Answer::linearizable) continue;
     ++refuted;
     ASSERT_EQ(result.answer, SearchResult::Answer::not_linearizable);

@@ -10,34 +10,24 @@
 #include "checker/linearizability/search_workspace.h"
 #include "checker/linearizability/second_opinion.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 
 namespace ordeal::checker {
 namespace {
 
 constexpr std::uint64_t plenty = 50'000'000;
 
-Budget steps(std::uint64_t count) {
-  Budget budget({}, {}, std::size_t{1} << 30);
-  budget.limit_steps(count);
-  return budget;
-}
-
-struct Prepared {
-  History history;
-  std::vector<Operation> operations;
-  KeyHistory key;
-
-  Prepared(History of, const LinearizableOptions& options)
-      : history(std::move(of)), operations(pair_operations(history)), key(prepare(operations, options)) {}
+struct Prepared : PreparedKey {
+  using PreparedKey::PreparedKey;
 
   std::optional<std::uint32_t> failing_return() {
-    Budget budget = steps(plenty);
-    const SearchResult result = search(key.problem(key.prepared), budget);
+    Budget budget = ample_budget(plenty);
+    const SearchResult result = search(problem(), budget);
     if (result.answer != SearchResult::Answer::not_linearizable) return std::nullopt;
     SearchWorkspace workspace;
-    return first_failing_return(key.problem(key.prepared), budget, workspace, result.reached);
+    return first_failing_return(problem(), budget, workspace, result.reached);
   }
-  Problem problem(const std::vector<PreparedOperation>& of, StateId initial) {
+  Problem problem_of(const std::vector<PreparedOperation>& of, StateId initial) {
     Problem out = key.problem(of);
     out.initial = initial;
     return out;
@@ -65,12 +55,12 @@ std::string describe_all(const Prepared& p, const Core& core) {
 
 void expect_contradictory_and_minimal(Prepared& p, const Core& core, std::uint32_t position) {
   const std::vector<PreparedOperation> operations = p.of(core, position);
-  ASSERT_EQ(second_opinion(p.problem(operations, core.initial), plenty), false);
+  ASSERT_EQ(second_opinion(p.problem_of(operations, core.initial), plenty), false);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (operations[i].optional() || core.operations[i] == core.anchor) continue;
     std::vector<PreparedOperation> weaker = operations;
     weaker[i].returned = PreparedOperation::forever;
-    EXPECT_EQ(second_opinion(p.problem(weaker, core.initial), plenty), true)
+    EXPECT_EQ(second_opinion(p.problem_of(weaker, core.initial), plenty), true)
         << "without operation " << i << describe_all(p, core);
   }
 }
@@ -78,8 +68,7 @@ void expect_contradictory_and_minimal(Prepared& p, const Core& core, std::uint32
 TEST(Shrink, OfAnyFewOperationsGivesAContradictionThatCannotBeWeakened) {
   std::mt19937_64 random(17);
   for (const ModelName model : {ModelName::cas_register, ModelName::mutex, ModelName::kv_append}) {
-    LinearizableOptions options;
-    options.model = model;
+    const LinearizableOptions options{.model = model};
     int violations = 0;
     for (int round = 0; round < 20'000; ++round) {
       Prepared p(random_history(random, {.model = model, .most_operations = 14, .unique_values = round % 3 == 0}),
@@ -87,7 +76,7 @@ TEST(Shrink, OfAnyFewOperationsGivesAContradictionThatCannotBeWeakened) {
       const auto position = p.failing_return();
       if (!position) continue;
       ++violations;
-      Budget budget = steps(plenty);
+      Budget budget = ample_budget(plenty);
       expect_contradictory_and_minimal(p, shrink(p.key, *position, budget), *position);
       if (testing::Test::HasFailure()) return;
     }
@@ -99,15 +88,14 @@ TEST(Crop, HasALinearizationWheneverTheWholeHasAndOnlyThenWhereItIsExact) {
   std::mt19937_64 random(23);
   std::size_t valid = 0, refused = 0, exact = 0;
   for (int round = 0; round < 30'000; ++round) {
-    LinearizableOptions options;
-    options.model = round % 4 == 0 ? ModelName::kv_append : ModelName::cas_register;
+    const LinearizableOptions options{.model = round % 4 == 0 ? ModelName::kv_append : ModelName::cas_register};
     Prepared p(random_history(random, {.model = options.model, .most_operations = 9}), options);
     const std::vector<PreparedOperation>& all = p.key.prepared;
     const bool linearizable = *second_opinion(p.key.problem(all), plenty);
     for (std::uint32_t chosen = 0; chosen < all.size(); ++chosen) {
       const auto cropped = crop(all, p.key.initial, p.key.known_states.size(), chosen);
       if (!cropped) continue;
-      const bool still = *second_opinion(p.problem(cropped->operations, cropped->initial), plenty);
+      const bool still = *second_opinion(p.problem_of(cropped->operations, cropped->initial), plenty);
       if (linearizable) {
         ASSERT_TRUE(still);
         ++valid;
@@ -150,13 +138,11 @@ TEST(Shrink, FindsTheFewOperationsOfALongHistory) {
   for (const Case& c : {Case{0, 1, 3}, Case{0, 10, 30'000}, Case{5, 0, 3}, Case{5, 0, 30}, Case{100, 0, 10'000}}) {
     SCOPED_TRACE(testing::Message() << c.values << " values, " << c.info_percent << " % info, " << c.distance);
     std::mt19937_64 random(29);
-    Prepared p(
-        with_a_lie(
-            simulated_history(
-                random, {.operations = 100'000, .processes = 5, .info_percent = c.info_percent, .values = c.values}),
-            c.distance),
-        {});
-    Budget budget = steps(4'000'000);
+    Prepared p(with_a_lie(
+        simulated_history(random,
+                          {.operations = 100'000, .processes = 5, .info_percent = c.info_percent, .values = c.values}),
+        c.distance));
+    Budget budget = ample_budget(4'000'000);
     const std::uint32_t position = sorted_returns(p.key.prepared).back();
     const Core core = shrink(p.key, position, budget);
     EXPECT_LE(core.operations.size(), 20U) << budget.steps_left() << " steps left";
@@ -177,11 +163,11 @@ TEST(Shrink, FindsTheFewOperationsAmongManyThatOverlap) {
   for (std::size_t i = 50; refuted < 5; ++i) {
     History history = reported;
     history[reads[i]].value = reported[reads[i - 50]].value;
-    Prepared p(std::move(history), {});
+    Prepared p(std::move(history));
     const auto position = p.failing_return();
     if (!position) continue;
     ++refuted;
-    Budget budget = steps(4'000'000);
+    Budget budget = ample_budget(4'000'000);
     const Core core = shrink(p.key, *position, budget);
     EXPECT_LE(core.operations.size(), 24U) << budget.steps_left() << " steps left";
     EXPECT_GT(budget.steps_left(), 3'000'000U);
@@ -193,10 +179,9 @@ TEST(Shrink, CropsTheHistoryOfALock) {
   std::string text;
   for (int i = 0; i < 5'000; ++i) text += "1 invoke acquire; 1 ok acquire; 1 invoke release; 1 ok release;";
   text += "1 invoke acquire; 1 ok acquire; 2 invoke acquire; 2 ok acquire";
-  LinearizableOptions options;
-  options.model = ModelName::mutex;
+  const LinearizableOptions options{.model = ModelName::mutex};
   Prepared p(history_of(text), options);
-  Budget budget = steps(4'000'000);
+  Budget budget = ample_budget(4'000'000);
   const Core core = shrink(p.key, sorted_returns(p.key.prepared).back(), budget);
   EXPECT_LE(core.operations.size(), 3U) << describe_all(p, core);
   expect_contradictory_and_minimal(p, core, sorted_returns(p.key.prepared).back());

@@ -9,6 +9,7 @@
 
 #include "checker/linearizability/second_opinion.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 
 namespace ordeal::checker {
 namespace {
@@ -39,17 +40,15 @@ TEST(SomeEnds, AreEndsOfLinearizations) {
     LinearizableOptions options;
     options.initial = 0;
     options.failed_cas = round % 2 == 0 ? FailedCas::observes : FailedCas::ignored;
-    const History history = random_history(random, {.most_operations = 9, .unique_values = round % 3 == 0});
-    const std::vector<Operation> operations = pair_operations(history);
-    KeyHistory key = prepare(operations, options);
-    Budget budget({}, {}, std::size_t{1} << 30);
-    const Problem problem = key.problem(key.prepared);
+    PreparedKey p(random_history(random, {.most_operations = 9, .unique_values = round % 3 == 0}), options);
+    Budget budget = ample_budget();
+    const Problem problem = p.problem();
     const std::vector<SearchEnd> ends = some_ends(problem, budget, 5);
     ASSERT_EQ(!ends.empty(), *second_opinion(problem, plenty));
     std::set<StateId> states;
     for (const SearchEnd& end : ends) {
-      const std::vector<PreparedOperation> all = with_the_end(key.prepared, end);
-      ASSERT_EQ(second_opinion(key.problem(all), plenty), true) << "round " << round;
+      const std::vector<PreparedOperation> all = with_the_end(p.key.prepared, end);
+      ASSERT_EQ(second_opinion(p.key.problem(all), plenty), true) << "round " << round;
       ASSERT_TRUE(states.insert(end.state).second);
       used += end.used.size();
     }

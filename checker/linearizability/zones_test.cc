@@ -6,9 +6,9 @@
 #include <random>
 #include <string>
 
-#include "checker/linearizability/brute_force.h"
 #include "checker/linearizability/search.h"
 #include "checker/testing/histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
@@ -20,14 +20,12 @@ Budget unlimited() {
   return {{}, std::chrono::hours(1), std::size_t{1} << 40};
 }
 
+constexpr std::uint64_t most_steps = 100'000'000;  // of the brute force
+
 struct Counts {
   std::size_t valid = 0, invalid = 0;
   std::map<std::string_view, std::size_t> not_applicable;
 };
-
-bool linearizable(const std::vector<Operation>& operations, const LinearizableOptions& options, std::size_t cut) {
-  return linearizable_by_brute_force(operations, options, cut, 100000000).value();
-}
 
 // The core must be a contradiction on its own: with all others optional, and those that only observe left out.
 void expect_contradiction(KeyHistory& key, const std::vector<std::uint32_t>& core, const std::string& words) {
@@ -45,29 +43,28 @@ void expect_contradiction(KeyHistory& key, const std::vector<std::uint32_t>& cor
 }
 
 void compare(const History& history, const LinearizableOptions& options, bool unique, Counts& counts) {
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, options);
+  PreparedKey p(history, options);
   Budget budget = unlimited();
-  const ZonesResult result = judge_by_zones(key.problem(key.prepared), budget);
+  const ZonesResult result = judge_by_zones(p.problem(), budget);
   if (result.answer == Answer::not_applicable) {
     ++counts.not_applicable[result.reason];
     return;
   }
   ++(result.answer == Answer::linearizable ? counts.valid : counts.invalid);
-  ASSERT_EQ(result.answer == Answer::linearizable, linearizable(operations, options, history.size()))
+  ASSERT_EQ(result.answer == Answer::linearizable, p.by_brute_force(history.size(), most_steps))
       << json_lines_of(history);
   if (result.answer == Answer::linearizable) return;
   ASSERT_LE(result.contradiction.size(), 8U);
   if (unique) {
-    expect_contradiction(key, result.contradiction, json_lines_of(history));
+    expect_contradiction(p.key, result.contradiction, json_lines_of(history));
   }
-  const FirstFailing first = first_failing_by_zones(key.problem(key.prepared), budget);
+  const FirstFailing first = first_failing_by_zones(p.problem(), budget);
   if (first.answer == Answer::not_applicable) return;
   ASSERT_EQ(first.answer, Answer::not_linearizable) << json_lines_of(history);
   std::size_t position = 0;  // position among the history's events
-  while (history[position].index != key.event_indices[first.position]) ++position;
-  ASSERT_FALSE(linearizable(operations, options, position + 1)) << position << "\n" << json_lines_of(history);
-  ASSERT_TRUE(linearizable(operations, options, position)) << position << "\n" << json_lines_of(history);
+  while (history[position].index != p.key.event_indices[first.position]) ++position;
+  ASSERT_FALSE(p.by_brute_force(position + 1, most_steps)) << position << "\n" << json_lines_of(history);
+  ASSERT_TRUE(p.by_brute_force(position, most_steps)) << position << "\n" << json_lines_of(history);
 }
 
 void expect_share(const Counts& counts, std::size_t rounds, std::size_t decided_percent) {
@@ -130,38 +127,33 @@ TEST(Zones, AreNotWrongAboutAnIndeterminateWriteThatHidesAnotherOne) {
       "0 invoke write 2; 0 info write 2; 1 invoke cas [2 3]; 2 invoke write 2; 2 ok write 2; 3 invoke write 1;"
       "1 ok cas [2 3]; 3 ok write 1; 4 invoke read; 4 ok read 3");
   for (const History& history : {hides_4, hides_1}) {
-    const std::vector<Operation> operations = pair_operations(history);
-    KeyHistory key = prepare(operations, {.initial = std::int64_t{0}});
+    PreparedKey p(history, {.initial = std::int64_t{0}});
     Budget budget = unlimited();
-    EXPECT_NE(judge_by_zones(key.problem(key.prepared), budget).answer, Answer::not_linearizable);
-    EXPECT_TRUE(linearizable(operations, {.initial = std::int64_t{0}}, history.size()));
+    EXPECT_NE(judge_by_zones(p.problem(), budget).answer, Answer::not_linearizable);
+    EXPECT_TRUE(p.by_brute_force(history.size(), most_steps));
   }
 }
 
 TEST(Zones, SayWhichOperationsContradictEachOther) {
-  const History history = history_of(
+  PreparedKey p(history_of(
       "0 invoke write 1; 0 ok write 1; 1 invoke read; 1 ok read 1; 0 invoke write 2; 2 invoke read; 2 ok read 2;"
-      "0 ok write 2; 1 invoke read; 1 ok read 1; 1 invoke read; 1 ok read 2");
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, {});
+      "0 ok write 2; 1 invoke read; 1 ok read 1; 1 invoke read; 1 ok read 2"));
   Budget budget = unlimited();
-  const ZonesResult result = judge_by_zones(key.problem(key.prepared), budget);
+  const ZonesResult result = judge_by_zones(p.problem(), budget);
   ASSERT_EQ(result.answer, Answer::not_linearizable);
   EXPECT_EQ(result.contradiction, (std::vector<std::uint32_t>{0, 2, 3, 4, 5}));
-  EXPECT_EQ(first_failing_by_zones(key.problem(key.prepared), budget).position, 9U);
-  EXPECT_EQ(first_failing_by_zones(key.problem(key.prepared), budget, 9).answer, Answer::linearizable);
+  EXPECT_EQ(first_failing_by_zones(p.problem(), budget).position, 9U);
+  EXPECT_EQ(first_failing_by_zones(p.problem(), budget, 9).answer, Answer::linearizable);
 }
 
 TEST(Zones, KeepTheMemoryLimitAndSayThatTheyMet) {
   std::mt19937_64 random(16);
-  const History history = simulated_history(random, {.operations = 20000});
-  const std::vector<Operation> operations = pair_operations(history);
-  KeyHistory key = prepare(operations, {});
+  PreparedKey p(simulated_history(random, {.operations = 20000}));
   Budget large = unlimited();
-  const ZonesResult judged = judge_by_zones(key.problem(key.prepared), large);
-  EXPECT_LE(judged.bytes, 24 * operations.size());
+  const ZonesResult judged = judge_by_zones(p.problem(), large);
+  EXPECT_LE(judged.bytes, 24 * p.operations.size());
   Budget small({}, std::chrono::hours(1), judged.bytes / 4);
-  const ZonesResult refused = judge_by_zones(key.problem(key.prepared), small);
+  const ZonesResult refused = judge_by_zones(p.problem(), small);
   EXPECT_EQ(refused.answer, Answer::not_applicable);
   EXPECT_EQ(refused.exceeded, Budget::Exceeded::memory);
 }

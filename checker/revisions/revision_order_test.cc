@@ -4,31 +4,17 @@
 
 #include <gtest/gtest.h>
 
-#include "checker/formats/json_lines.h"
 #include "checker/linearizability/brute_force.h"
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
+#include "checker/testing/prepared_key.h"
 #include "checker/testing/sanitizers.h"
 
 namespace ordeal::checker {
 namespace {
 
 using Answer = OrderResult::Answer;
-constexpr std::uint64_t twin_steps = 20'000'000;
-
-std::string text_of(const History& history) {
-  std::string text;
-  for (const Event& event : history) text += write_json_line(event) + "\n";
-  return text;
-}
-
-OrderQuestion question(const CollectedKey& key) {
-  return {.key = key.operations,
-          .model = model_of(ModelName::kv_revisions),
-          .initial = key.initial,
-          .vocabulary = key.vocabulary};
-}
 
 struct Drawn {
   std::uint64_t values, keys, info_percent;
@@ -43,8 +29,7 @@ TEST_P(RevisionsAgainstBruteForce, TheOrderOfRevisionsIsNeverWrong) {
   const std::uint64_t histories = fewer_if_sanitized(param.histories);
   std::mt19937_64 random(13);
   std::uint64_t decided = 0, linearizable = 0;
-  LinearizableOptions options;
-  options.model = ModelName::kv_revisions;
+  const LinearizableOptions options{.model = ModelName::kv_revisions};
   for (std::uint64_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
     const History history = model_history(
@@ -54,15 +39,16 @@ TEST_P(RevisionsAgainstBruteForce, TheOrderOfRevisionsIsNeverWrong) {
     const bool twin = linearizable_by_brute_force(operations, options, Operation::never, twin_steps).value();
     linearizable += twin ? 1 : 0;
     const CollectedKey key(history, options);
-    const OrderResult result = revision_order(question(key));
+    const OrderResult result = revision_order(key.question());
     if (result.answer == Answer::not_applicable) continue;
     ++decided;
-    ASSERT_EQ(result.answer == Answer::linearizable, twin) << text_of(history);
+    ASSERT_EQ(result.answer == Answer::linearizable, twin) << json_lines_of(history);
     if (twin) continue;
-    const std::optional<std::uint32_t> failure = first_failure_by_order(question(key));
+    const std::optional<std::uint32_t> failure = first_failure_by_order(key.question());
     if (!failure) continue;
-    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure + 1, twin_steps), false) << text_of(history);
-    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure, twin_steps), true) << text_of(history);
+    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure + 1, twin_steps), false)
+        << json_lines_of(history);
+    ASSERT_EQ(linearizable_by_brute_force(operations, options, *failure, twin_steps), true) << json_lines_of(history);
   }
   RecordProperty("decided", static_cast<int>(decided));
   EXPECT_GE(100 * decided, param.decided_percent * histories);
@@ -91,10 +77,7 @@ class Lost {
         Map{{"value", std::move(value)}, {"mod_revision", modified}, {"revision", revision}});
   }
   Answer judge() const {
-    LinearizableOptions options;
-    options.model = ModelName::kv_revisions;
-    const CollectedKey key(history_, options);
-    return revision_order(question(key)).answer;
+    return revision_order(CollectedKey(history_, {.model = ModelName::kv_revisions}).question()).answer;
   }
 
  private:

@@ -4,8 +4,8 @@
 
 namespace ordeal::checker {
 
-CollectedKey::CollectedKey(const History& history, const LinearizableOptions& options) {
-  const Model& model = model_of(options.model);
+CollectedKey::CollectedKey(const History& history, const LinearizableOptions& options)
+    : model(model_of(options.model)) {
   struct Open {
     std::uint32_t slot = 0;
     CompactEvent call;

@@ -2,9 +2,8 @@
 
 #pragma once
 
-#include <memory>
-
 #include "checker/linearizability/compact_problem.h"
+#include "checker/linearizability/order_result.h"
 #include "checker/linearizable.h"
 
 namespace ordeal::checker {
@@ -15,6 +14,11 @@ struct CollectedKey {
   CollectedKey(const CollectedKey&) = delete;
   CollectedKey& operator=(const CollectedKey&) = delete;
 
+  OrderQuestion question() const {
+    return {.key = operations, .model = model, .initial = initial, .vocabulary = vocabulary};
+  }
+
+  const Model& model;
   Vocabulary vocabulary;
   KeyOperations operations;
   Atom initial;
