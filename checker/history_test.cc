@@ -1,6 +1,6 @@
 #include "checker/history.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "checker/testing/histories.h"
 
@@ -38,12 +38,10 @@ TEST(Pairing, RefusesMalformedHistoriesWithIndexAndCure) {
        "event 0: process 0 completes read without a call that is open; each completion needs its own invoke before it"},
       {"3 invoke write 1; 3 invoke read",
        "event 1: process 3 calls read while its write of event 0 is still open; a process does one operation at a "
-       "time: "
-       "complete the first with ok, fail or info, or use another number"},
+       "time: complete the first with ok, fail or info, or use another number"},
       {"3 invoke write 1; 3 info write; 3 invoke read",
        "event 2: process 3 calls read although its write of event 0 ended as info and may still be running; go on "
-       "under "
-       "a process number that was never used"},
+       "under a process number that was never used"},
       {"3 invoke write 1; 3 info write; 3 ok write",
        "event 2: process 3 completes write without a call that is open (its write of event 0 ended as info, which is "
        "final); each completion needs its own invoke before it"},
@@ -54,12 +52,8 @@ TEST(Pairing, RefusesMalformedHistoriesWithIndexAndCure) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.history);
-    try {
-      pair_operations(history_of(c.history));
-      ADD_FAILURE() << "was accepted";
-    } catch (const MalformedHistory& error) {
-      EXPECT_EQ(error.what(), c.message);
-    }
+    EXPECT_THAT([&] { pair_operations(history_of(c.history)); },
+                testing::ThrowsMessage<MalformedHistory>(testing::StrEq(c.message)));
   }
 }
 

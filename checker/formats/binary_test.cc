@@ -221,16 +221,9 @@ TEST(Binary, RefusesAnotherVersion) {
   std::string bytes = written({}, WrittenFormat::binary);
   bytes[7] = 2;
   TextBytes source(bytes);
-  EXPECT_THROW(
-      {
-        try {
-          open_history(source, "h");
-        } catch (const FormatError& error) {
-          EXPECT_STREQ(error.what(), "h: byte 7: found version 2 of the binary format; expected version 1");
-          throw;
-        }
-      },
-      FormatError);
+  EXPECT_THAT([&] { open_history(source, "h"); },
+              testing::ThrowsMessage<FormatError>(
+                  testing::StrEq("h: byte 7: found version 2 of the binary format; expected version 1")));
 }
 
 TEST(Crc32c, IsThatOfTheStandardByInstructionAndByTable) {

@@ -104,46 +104,31 @@ TEST(HistoryReader, SaysWhereAndWhatIsBroken) {
   const std::string any_history =
       "a history: JSON Lines ({\"index\":0,...), a JSON array, EDN ({:process 0,... or [{...), or Jepsen's log (INFO "
       "...)";
-  const std::string ok = R"({"process":0,"type":"ok","f":"read"})"
-                         "\n";
+  const auto line = [](const std::string& text) { return text + "\n"; };
+  const std::string ok = line(R"({"process":0,"type":"ok","f":"read"})");
   const std::vector<Case> cases = {
       {ok + "{\"process\":0,\n", "h:2:14: found the end; expected a string in double quotes"},
-      {ok + R"({"process":-1,"type":"ok","f":"read"})"
-            "\n",
+      {ok + line(R"({"process":-1,"type":"ok","f":"read"})"),
        "h:2:12: found -1; expected a process: a whole number from 0, or nemesis"},
-      {R"({"process":0,"type":"okay","f":"read"})"
-       "\n",
+      {line(R"({"process":0,"type":"okay","f":"read"})"),
        R"(h:1:21: found "okay"; expected a type: invoke, ok, fail or info)"},
-      {R"({"process":0,"f":"read"})"
-       "\n",
+      {line(R"({"process":0,"f":"read"})"),
        "h:1:1: found an event without type; expected each event to have process, type and f"},
-      {R"({"process":0,"process":1})"
-       "\n",
-       R"(h:1:14: found "process" a second time; expected each field once)"},
-      {R"({"procces":0})"
-       "\n",
+      {line(R"({"process":0,"process":1})"), R"(h:1:14: found "process" a second time; expected each field once)"},
+      {line(R"({"procces":0})"),
        "h:1:1: found an event without process; expected each event to have process, type and f"},
-      {R"({"process":0,"type":"ok","f":"read","value":tru})"
-       "\n",
-       "h:1:45: found 'tru}'; expected a JSON value"},
-      {R"({"process":0,"type":"ok","f":"read","value":01})"
-       "\n",
+      {line(R"({"process":0,"type":"ok","f":"read","value":tru})"), "h:1:45: found 'tru}'; expected a JSON value"},
+      {line(R"({"process":0,"type":"ok","f":"read","value":01})"),
        "h:1:45: found the number 01; expected a number without leading zeros"},
-      {R"({"process":0,"type":"ok","f":"read","value":1e999})"
-       "\n",
+      {line(R"({"process":0,"type":"ok","f":"read","value":1e999})"),
        "h:1:45: found the number 1e999; expected one between -1.8e308 and 1.8e308"},
-      {R"({"process":0,"type":"ok","f":"re)"
-       "\n",
+      {line(R"({"process":0,"type":"ok","f":"re)"),
        "h:1:30: found a string that does not end; expected its closing double quote"},
-      {R"({"process":0,"type":"ok","f":"read"}})"
-       "\n",
+      {line(R"({"process":0,"type":"ok","f":"read"}})"),
        "h:1:37: found '}'; expected the end of the line after the event's '}'"},
-      {R"({"process":0,"type":"ok","f":"\q"})"
-       "\n",
+      {line(R"({"process":0,"type":"ok","f":"\q"})"),
        "h:1:32: found 'q\"}'; expected one of \" \\ / b f n r t u after a backslash"},
-      {R"({"index":1.5})"
-       "\n",
-       "h:1:10: found 1.5; expected a whole number as index"},
+      {line(R"({"index":1.5})"), "h:1:10: found 1.5; expected a whole number as index"},
       {"[{:process 0, :type :ok, :f :read]", "h:1:34: found ']'; expected '}' to close the map first"},
       {"[{:process 0, :type :ok, :f}]", "h:1:28: found '}]'; expected the value of f"},
       {"[{:process :n1, :type :ok, :f :read}]",
@@ -247,23 +232,16 @@ TEST(JsonLines, WriteWhatTheyRead) {
                              .time = std::chrono::nanoseconds(5),
                              .process = nemesis_process,
                              .type = EventType::info,
-                             .f = "kill",
-                             .key = {},
-                             .value = {},
-                             .node = "",
-                             .error = ""}),
+                             .f = "kill"}),
             R"({"index":14,"time":5,"process":"nemesis","type":"info","f":"kill"})");
 }
 
 TEST(JsonLines, ReplaceWhatIsNoUtf8) {
   const Event event{.process = 0,
                     .f = "x",
-                    .key = {},
                     .value =
                         "a\xff\xc3(\xed\xa0\x80"
-                        "b",
-                    .node = "",
-                    .error = ""};
+                        "b"};
   EXPECT_THAT(write_json_line(event), testing::HasSubstr(R"("a\ufffd\ufffd(\ufffd\ufffd\ufffdb")"));
 }
 
@@ -331,14 +309,8 @@ TEST(Edn, RefusesNamesThatGrowWithEveryLevelOfNesting) {
   for (int i = 0; i < 90; ++i) text += "{";
   text += "\"\"";
   for (int i = 0; i < 90; ++i) text += " 1}";
-  try {
-    read_history(text + "}", "h");
-    FAIL() << "accepted";
-  } catch (const FormatError& error) {
-    EXPECT_NE(std::string(error.what()).find("found a list or map as the name of a field; expected a name of at most"),
-              std::string::npos)
-        << error.what();
-  }
+  EXPECT_THAT(error_of(text + "}"),
+              testing::HasSubstr("found a list or map as the name of a field; expected a name of at most"));
   EXPECT_EQ(read_history("{:process 0, :type :ok, :f :read, :value {[1 {2 3}] 4}}", "h").events[0].value,
             Value(Map{{"[1, {\"2\": 3}]", 4}}));
 }

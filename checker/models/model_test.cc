@@ -1,6 +1,6 @@
 #include "checker/models/model.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "checker/testing/histories.h"
 
@@ -79,13 +79,9 @@ TEST(Models, RefuseWhatTheyDoNotKnowWithTheEventAndACure) {
     SCOPED_TRACE(c.message);
     const History history = history_of(c.operation);
     const std::vector<Operation> operations = pair_operations(history);
-    try {
-      Vocabulary vocabulary;
-      model_of(c.model).effect(compact_operation(operations[0], vocabulary), vocabulary);
-      ADD_FAILURE() << "was accepted";
-    } catch (const MalformedHistory& error) {
-      EXPECT_EQ(error.what(), c.message);
-    }
+    Vocabulary vocabulary;
+    EXPECT_THAT([&] { model_of(c.model).effect(compact_operation(operations[0], vocabulary), vocabulary); },
+                testing::ThrowsMessage<MalformedHistory>(testing::StrEq(c.message)));
   }
 }
 

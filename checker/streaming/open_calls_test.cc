@@ -101,18 +101,13 @@ std::size_t expect_the_same_by_pair(const History& history) {
   return used;
 }
 
-std::string complaint(const History& history) {
+void expect_refused(const std::string& history, const std::string& message) {
   Vocabulary vocabulary;
   OpenCalls calls(vocabulary);
-  try {
-    for (const Event& full : history) {
-      const CompactEvent event = compact(full, vocabulary);
-      event.type == EventType::invoke ? calls.begin(event) : calls.complete(event);
-    }
-  } catch (const MalformedHistory& malformed) {
-    return malformed.what();
-  }
-  return "";
+  const auto take_all = [&] {
+    for (const Event& event : history_of(history)) taken(calls, compact(event, vocabulary));
+  };
+  EXPECT_THAT(take_all, testing::ThrowsMessage<MalformedHistory>(testing::StrEq(message)));
 }
 
 TEST(OpenCalls, PairsRandomHistoriesAsTheSlowTwinAlsoBrokenOnes) {
@@ -140,19 +135,21 @@ TEST(OpenCalls, PairsRandomHistoriesAsTheSlowTwinAlsoBrokenOnes) {
 }
 
 TEST(OpenCalls, SaysWhatIsWrong) {
-  EXPECT_EQ(complaint(history_of("3 invoke read; 3 invoke read")),
-            "event 1: process 3 calls read while its read of event 0 is still open; a process does one operation at a "
-            "time: complete the first with ok, fail or info, or use another number");
-  EXPECT_EQ(complaint(history_of("3 invoke write 1; 3 info write 1; 3 invoke read")),
-            "event 2: process 3 calls read although an operation of it ended as info and may still be running; go on "
-            "under a process number that was never used");
-  EXPECT_EQ(complaint(history_of("3 ok read")),
-            "event 0: process 3 completes read without a call that is open; each completion needs its own invoke "
-            "before it");
-  EXPECT_EQ(complaint(history_of("3 invoke read; 3 ok write 1")),
-            "event 1: process 3 completes write with no key, but the call of event 0 was read with no key; a "
-            "completion repeats the f and the key of its call");
-  EXPECT_EQ(complaint(history_of("-2 invoke read")), "event 0: the process is -2; processes are numbered from 0");
+  expect_refused(
+      "3 invoke read; 3 invoke read",
+      "event 1: process 3 calls read while its read of event 0 is still open; a process does one operation at a "
+      "time: complete the first with ok, fail or info, or use another number");
+  expect_refused(
+      "3 invoke write 1; 3 info write 1; 3 invoke read",
+      "event 2: process 3 calls read although an operation of it ended as info and may still be running; go on "
+      "under a process number that was never used");
+  expect_refused("3 ok read",
+                 "event 0: process 3 completes read without a call that is open; each completion needs its own invoke "
+                 "before it");
+  expect_refused("3 invoke read; 3 ok write 1",
+                 "event 1: process 3 completes write with no key, but the call of event 0 was read with no key; a "
+                 "completion repeats the f and the key of its call");
+  expect_refused("-2 invoke read", "event 0: the process is -2; processes are numbered from 0");
 }
 
 // A million operations by fifty clients; each client takes a new process number at every tenth operation.

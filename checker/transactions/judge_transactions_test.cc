@@ -1,6 +1,6 @@
 #include "checker/transactions/judge_transactions.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <set>
 #include <string>
@@ -180,25 +180,20 @@ TEST(ClaimsAboutRegisters, RaiseNoAlarmAboutTransactionsThatOverlap) {
 }
 
 TEST(Transactions, ThatCannotBeUnderstoodAreRefusedWithThePlace) {
-  const auto complaint = [](const History& history) -> std::string {
-    try {
-      judged(history);
-    } catch (const MalformedHistory& error) {
-      return error.what();
-    }
-    return "";
+  const auto expect_refused = [](const History& history, const std::string& words) {
+    EXPECT_THAT([&] { judged(history); }, testing::ThrowsMessage<MalformedHistory>(testing::HasSubstr(words)));
   };
-  EXPECT_NE(complaint(at_once({"ax1", "ax1", "rx[1]"})).find("unique"), std::string::npos);
-  EXPECT_NE(complaint(at_once({"wx1", "wx1"})).find("unique"), std::string::npos);
-  EXPECT_NE(complaint(at_once({"ax1", "wx2"})).find("a register or a list"), std::string::npos);
-  EXPECT_NE(complaint(at_once({"ax1", "rx1"})).find("must be a list"), std::string::npos);
+  expect_refused(at_once({"ax1", "ax1", "rx[1]"}), "unique");
+  expect_refused(at_once({"wx1", "wx1"}), "unique");
+  expect_refused(at_once({"ax1", "wx2"}), "a register or a list");
+  expect_refused(at_once({"ax1", "rx1"}), "must be a list");
   History history = at_once({"ax1"});
   history[1].value = 7;
-  EXPECT_NE(complaint(history).find("must be a list of"), std::string::npos);
+  expect_refused(history, "must be a list of");
   for (const Value& answer : {Value(List{Value(List{"append", "x", 2})}), Value(List{})}) {
+    SCOPED_TRACE(to_string(answer));
     history[1].value = answer;
-    EXPECT_NE(complaint(history).find("an answer has the accesses of its call"), std::string::npos)
-        << to_string(answer);
+    expect_refused(history, "an answer has the accesses of its call");
   }
 }
 
