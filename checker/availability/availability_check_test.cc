@@ -4,8 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <functional>
-
 namespace ordeal::checker {
 namespace {
 
@@ -102,32 +100,23 @@ const Map nobody_hears_a_majority{{"n1", List{"n3", "n4", "n5"}},
 
 struct Case {
   std::string about;
-  std::function<Finding()> reported;
+  Finding finding;
   std::string breach;                  // a part of the sentence about the breach; empty: there is none
   Verdict otherwise = Verdict::valid;  // without a breach
 };
 
 TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
   const std::vector<Case> cases{
-      {"a quiet cluster", [] { return Story().writes(0, 30).ends(30); }, ""},
-      {"nothing succeeds though all is well", [] { return Story().writes(0, 5).timeouts(5, 20).ends(20); },
-       "from 5.000 s to"},
+      {"a quiet cluster", Story().writes(0, 30).ends(30), ""},
+      {"nothing succeeds though all is well", Story().writes(0, 5).timeouts(5, 20).ends(20), "from 5.000 s to"},
       {"all clients hang at a leader that is paused",
-       [] {
-         Story story;
-         story.writes(0, 3).strike(3, 1, "pause", List{"n1"});
-         return story.waits_at("n1", 10, 3.3, 13.4).writes(13.4, 30).ends(30);
-       },
+       Story().writes(0, 3).strike(3, 1, "pause", List{"n1"}).waits_at("n1", 10, 3.3, 13.4).writes(13.4, 30).ends(30),
        ""},
       {"they hang at one that is well",
-       [] {
-         Story story;
-         story.writes(0, 3).strike(3, 1, "pause", List{"n1"});
-         return story.waits_at("n2", 10, 3.3, 13.4).writes(13.4, 30).ends(30);
-       },
+       Story().writes(0, 3).strike(3, 1, "pause", List{"n1"}).waits_at("n2", 10, 3.3, 13.4).writes(13.4, 30).ends(30),
        "n2, n3, n4, n5 ran"},
-      {"a wait below the bound", [] { return Story().writes(0, 5).timeouts(5, 14).writes(14, 20).ends(20); }, ""},
-      {"reads are no writes", [] { return Story().writes(0, 5).reads(5, 20).ends(20); }, ""},
+      {"a wait below the bound", Story().writes(0, 5).timeouts(5, 14).writes(14, 20).ends(20), ""},
+      {"reads are no writes", Story().writes(0, 5).reads(5, 20).ends(20), ""},
       {"a wait in which reads succeeded",
        [] {
          Story story;
@@ -135,53 +124,41 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
          for (int second = 5; second < 18; ++second)
            story.reads(second, second + 0.5).timeouts(second + 0.5, second + 2);
          return story.ends(19);
-       },
+       }(),
        "n1, n2, n3, n4, n5 ran"},
-      {"two are down, three are left",
-       [] {
-         return Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2"}).timeouts(5, 20).ends(20);
-       },
+      {"two are down, three are left", Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2"}).timeouts(5, 20).ends(20),
        "n3, n4, n5 ran"},
-      {"three are down",
-       [] {
-         return Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2", "n3"}).timeouts(5, 40).ends(40);
-       },
-       "", Verdict::not_exercised},
+      {"three are down", Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2", "n3"}).timeouts(5, 40).ends(40), "",
+       Verdict::not_exercised},
       {"three are paused, healed not long ago",
-       [] {
-         return Story()
-             .writes(0, 5)
-             .strike(5, 1, "pause", {"n1", "n2", "n3"})
-             .timeouts(5, 20)
-             .heal(20, 1)
-             .timeouts(20, 29)
-             .ends(29);
-       },
+       Story()
+           .writes(0, 5)
+           .strike(5, 1, "pause", {"n1", "n2", "n3"})
+           .timeouts(5, 20)
+           .heal(20, 1)
+           .timeouts(20, 29)
+           .ends(29),
        "", Verdict::not_exercised},
       {"three were paused, healed long ago",
-       [] {
-         return Story()
-             .writes(0, 5)
-             .strike(5, 1, "pause", {"n1", "n2", "n3"})
-             .timeouts(5, 20)
-             .heal(20, 1)
-             .timeouts(20, 33)
-             .ends(33);
-       },
+       Story()
+           .writes(0, 5)
+           .strike(5, 1, "pause", {"n1", "n2", "n3"})
+           .timeouts(5, 20)
+           .heal(20, 1)
+           .timeouts(20, 33)
+           .ends(33),
        "from 20.000 s to"},
       {"the same three throughout, while others come and go",
-       [] {
-         return Story()
-             .writes(0, 5)
-             .strike(5, 1, "kill", {"n1"})
-             .timeouts(5, 8)
-             .heal(8, 1)
-             .strike(8.1, 2, "pause", {"n2"})
-             .timeouts(8.1, 12)
-             .strike(12, 3, "kill", {"n1"})
-             .timeouts(12, 18)
-             .ends(18);
-       },
+       Story()
+           .writes(0, 5)
+           .strike(5, 1, "kill", {"n1"})
+           .timeouts(5, 8)
+           .heal(8, 1)
+           .strike(8.1, 2, "pause", {"n2"})
+           .timeouts(8.1, 12)
+           .strike(12, 3, "kill", {"n1"})
+           .timeouts(12, 18)
+           .ends(18),
        "n3, n4, n5 ran"},
       {"never the same three for long",
        [] {
@@ -194,19 +171,17 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
            story.heal(now + 5, i).timeouts(now + 5, now + 6);
          }
          return story.ends(41);
-       },
+       }(),
        "", Verdict::not_exercised},
       {"all were restarted one after another, and then nothing succeeds",
-       [] {
-         return Story()
-             .writes(0, 6)
-             .restarted(6, "n1")
-             .restarted(6.1, "n2")
-             .restarted(6.2, "n3")
-             .strike(6.3, 1, "upgrade", {})
-             .timeouts(6.4, 21)
-             .ends(21);
-       },
+       Story()
+           .writes(0, 6)
+           .restarted(6, "n1")
+           .restarted(6.1, "n2")
+           .restarted(6.2, "n3")
+           .strike(6.3, 1, "upgrade", {})
+           .timeouts(6.4, 21)
+           .ends(21),
        "from 6.000 s to"},
       {"all were restarted, and again before the bound was over",
        [] {
@@ -216,7 +191,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
          story.timeouts(6, 14);
          for (const char* node : {"n1", "n2", "n3", "n4", "n5"}) story.restarted(14, node);
          return story.timeouts(14, 22).ends(22);
-       },
+       }(),
        "", Verdict::not_exercised},
       {"a roll that is slow, though never more than one is down",
        [] {
@@ -224,44 +199,27 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
          story.writes(0, 5);
          for (int i = 0; i < 6; ++i) story.timeouts(5 + 3 * i, 8 + 3 * i).restarted(8 + 3 * i, i % 2 ? "n1" : "n3");
          return story.ends(24);
-       },
+       }(),
        "n2, n4, n5 ran"},
-      {"one is cut off", [] { return Story().writes(0, 5).cut(5, 1, n1_alone).timeouts(5, 20).ends(20); },
-       "n2, n3, n4, n5 ran"},
-      {"nobody hears a majority",
-       [] { return Story().writes(0, 5).cut(5, 1, nobody_hears_a_majority).timeouts(5, 40).ends(40); }, "",
+      {"one is cut off", Story().writes(0, 5).cut(5, 1, n1_alone).timeouts(5, 20).ends(20), "n2, n3, n4, n5 ran"},
+      {"nobody hears a majority", Story().writes(0, 5).cut(5, 1, nobody_hears_a_majority).timeouts(5, 40).ends(40), "",
        Verdict::not_exercised},
       {"n3 does not hear n1, n1 hears n3",
-       [] {
-         return Story(3)
-             .writes(0, 5)
-             .cut(5, 1, Map{{"n3", List{"n1"}}})
-             .strike(5, 2, "kill", {"n2"})
-             .timeouts(5, 40)
-             .ends(40);
-       },
+       Story(3).writes(0, 5).cut(5, 1, Map{{"n3", List{"n1"}}}).strike(5, 2, "kill", {"n2"}).timeouts(5, 40).ends(40),
        "", Verdict::not_exercised},
       {"three ended by themselves, which is another check's to say",
-       [] {
-         return Story()
-             .writes(0, 5)
-             .ended_by_itself(5, "n1")
-             .ended_by_itself(5, "n2")
-             .ended_by_itself(5, "n3")
-             .timeouts(5, 40)
-             .ends(40);
-       },
+       Story()
+           .writes(0, 5)
+           .ended_by_itself(5, "n1")
+           .ended_by_itself(5, "n2")
+           .ended_by_itself(5, "n3")
+           .timeouts(5, 40)
+           .ends(40),
        "", Verdict::not_exercised},
       {"the clients do not hear a node",
-       [] {
-         return Story().writes(0, 5).cut(5, 1, {{"clients", List{"n1"}}}).timeouts(5, 40).ends(40);
-       },
-       "", Verdict::not_exercised},
+       Story().writes(0, 5).cut(5, 1, {{"clients", List{"n1"}}}).timeouts(5, 40).ends(40), "", Verdict::not_exercised},
       {"a node does not hear the clients",
-       [] {
-         return Story().writes(0, 5).cut(5, 1, {{"n1", List{"clients"}}}).timeouts(5, 40).ends(40);
-       },
-       "", Verdict::not_exercised},
+       Story().writes(0, 5).cut(5, 1, {{"n1", List{"clients"}}}).timeouts(5, 40).ends(40), "", Verdict::not_exercised},
       {"rests that are each below the bound, and together above it",
        [] {
          Story story;
@@ -272,7 +230,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
            story.timeouts(now + 1, now + 7);
          }
          return story.ends(47);
-       },
+       }(),
        "up to 6.0 s at a time"},
       {"the same, and a write succeeded now and then",
        [] {
@@ -284,26 +242,25 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
            story.timeouts(now + 1, now + 6).writes(now + 6.5, now + 6.6);
          }
          return story.ends(47);
-       },
+       }(),
        ""},
-      {"a fault that struck nobody",
-       [] { return Story().writes(0, 5).strike(5, 1, "kill", {}).timeouts(5, 20).ends(20); }, "no write succeeded"},
+      {"a fault that struck nobody", Story().writes(0, 5).strike(5, 1, "kill", {}).timeouts(5, 20).ends(20),
+       "no write succeeded"},
       {"a write now and then, each of which fails at once",
        [] {
          Story story;
          for (int i = 0; i < 6; ++i) story.timeouts(10 * i, 10 * i + 1);
          return story.ends(60);
-       },
+       }(),
        ""},
-      {"the harness slept", [] { return Story().writes(0, 5).timeouts(60, 62).ends(62); }, ""},
-      {"nobody wanted to write", [] { return Story().writes(0, 5).reads(5, 60).ends(60); }, ""},
-      {"after the load nothing is demanded", [] { return Story().writes(0, 5).ends(5); }, ""},
+      {"the harness slept", Story().writes(0, 5).timeouts(60, 62).ends(62), ""},
+      {"nobody wanted to write", Story().writes(0, 5).reads(5, 60).ends(60), ""},
+      {"after the load nothing is demanded", Story().writes(0, 5).ends(5), ""},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
-    const Finding finding = one.reported();
-    EXPECT_EQ(finding.verdict, one.breach.empty() ? one.otherwise : Verdict::unavailable) << finding.summary;
-    EXPECT_THAT(finding.summary, HasSubstr(one.breach));
+    EXPECT_EQ(one.finding.verdict, one.breach.empty() ? one.otherwise : Verdict::unavailable) << one.finding.summary;
+    EXPECT_THAT(one.finding.summary, HasSubstr(one.breach));
   }
 }
 

@@ -57,10 +57,7 @@ TEST(Bank, IsHeldAgainstItsTotal) {
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
-    const Finding finding = finding_of(reads_of(one.reads), one.rules);
-    EXPECT_EQ(finding.verdict, one.verdict);
-    EXPECT_THAT(finding.summary, HasSubstr(one.says));
-    EXPECT_EQ(finding.witness.has_value(), one.verdict == Verdict::invalid);
+    expect_finding(finding_of(reads_of(one.reads), one.rules), one.verdict, one.says);
   }
 }
 

@@ -12,8 +12,6 @@
 namespace ordeal::checker {
 namespace {
 
-using testing::HasSubstr;
-
 Finding finding_of(const History& history) {
   return judged(CausalReverseCheck(), history);
 }
@@ -48,10 +46,7 @@ TEST(CausalReverse, IsAWriteThatWasSeenWithoutAnEarlierOne) {
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
-    const Finding finding = finding_of(history_of(one.history));
-    EXPECT_EQ(finding.verdict, one.verdict);
-    EXPECT_THAT(finding.summary, HasSubstr(one.says));
-    EXPECT_EQ(finding.witness.has_value(), one.verdict == Verdict::invalid);
+    expect_finding(finding_of(history_of(one.history)), one.verdict, one.says);
   }
 }
 

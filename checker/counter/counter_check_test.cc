@@ -7,15 +7,13 @@
 #include <utility>
 #include <vector>
 
-#include "checker/history.h"
+#include "checker/testing/counter_twin.h"
 #include "checker/testing/judged.h"
 #include "checker/testing/object_events.h"
 #include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
 namespace {
-
-using testing::HasSubstr;
 
 constexpr const char* inc = "increment";
 
@@ -37,8 +35,8 @@ struct Case {
   bool at_the_end = false;  // it takes the whole history to see it
 };
 
-const std::vector<Case>& cases() {
-  static const std::vector<Case> table{
+TEST(CounterCheck, EveryIncrementCountsExactlyOnce) {
+  const std::vector<Case> cases{
       {"nothing happened", {}, Verdict::not_exercised, "no increment was acknowledged"},
       {"an absent counter is 0", {{0, call, "read", {}}, {0, ok, "read", {}}}, Verdict::not_exercised, "no increment"},
       {"one, two, and a read of two",
@@ -141,59 +139,12 @@ const std::vector<Case>& cases() {
        Verdict::invalid,
        "a read saw 0 though 1 had been seen"},
   };
-  return table;
-}
-
-TEST(CounterCheck, EveryIncrementCountsExactlyOnce) {
-  for (const Case& c : cases()) {
+  for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
     const auto check = counter_check();
-    const Finding finding = judged(*check, history_of("c", c.lines));
-    EXPECT_EQ(finding.verdict, c.verdict) << finding.summary;
-    EXPECT_THAT(finding.summary, HasSubstr(c.summary));
-    EXPECT_EQ(finding.witness.has_value(), c.verdict == Verdict::invalid);
+    expect_finding(judged(*check, history_of("c", c.lines)), c.verdict, c.summary);
     EXPECT_EQ(check->violation().has_value(), c.verdict == Verdict::invalid && !c.at_the_end);
   }
-}
-
-// --- The reference implementation: tries every order that the calls and returns allow.
-
-struct Try {
-  const std::vector<Operation>& operations;
-  std::vector<bool> done;
-
-  // An operation may be next if no other one that is still missing had returned before it was called.
-  bool is_next(std::size_t candidate) const {
-    for (std::size_t other = 0; other < operations.size(); ++other) {
-      const bool bounds = operations[other].outcome == ok && !done[other];
-      if (bounds && operations[other].returned < operations[candidate].called) return false;
-    }
-    return true;
-  }
-
-  bool finishes(std::int64_t counter) {
-    bool all = true;
-    for (std::size_t i = 0; i < operations.size(); ++i) {
-      const Operation& operation = operations[i];
-      const bool reads = operation.call->f == "read";
-      if (done[i] || operation.outcome == fail || (reads && operation.outcome != ok)) continue;
-      if (operation.outcome == ok) all = false;
-      const std::int64_t after = counter + (reads ? 0 : 1);
-      if (!is_next(i)) continue;
-      if (operation.outcome == ok && *operation.completion->value.get_if<std::int64_t>() != after) continue;
-      done[i] = true;
-      const bool good = finishes(after);
-      done[i] = false;
-      if (good) return true;
-    }
-    return all;
-  }
-};
-
-bool is_linearizable(const History& history) {
-  const std::vector<Operation> operations = pair_operations(history);
-  Try attempt{operations, std::vector<bool>(operations.size())};
-  return attempt.finishes(0);
 }
 
 History random_history(std::mt19937_64& engine) {
@@ -224,7 +175,7 @@ TEST(CounterCheck, PassesExactlyWhatIsLinearizable) {
   const int rounds = small_histories(30'000);
   for (int round = 0; round < rounds; ++round) {
     const History history = random_history(engine);
-    const bool expected = !is_linearizable(history);
+    const bool expected = !CounterTwin(history).explains();
     broken += expected ? 1 : 0;
     const Finding finding = judged(*counter_check(), history);
     ASSERT_EQ(finding.verdict == Verdict::invalid, expected) << "round " << round << ": " << finding.summary;

@@ -12,6 +12,7 @@
 
 #include "checker/counter/adds_and_reads.h"
 #include "checker/history.h"
+#include "checker/testing/counter_twin.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
 #include "checker/testing/small_histories.h"
@@ -99,42 +100,6 @@ TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
   }
 }
 
-// --- The reference implementation: tries every order that the calls and returns allow.
-
-struct Twin {
-  const std::vector<Operation>& operations;
-  std::vector<bool> done;
-
-  bool is_next(std::size_t candidate) const {
-    for (std::size_t other = 0; other < operations.size(); ++other) {
-      const bool bounds = operations[other].outcome == EventType::ok && !done[other];
-      if (bounds && operations[other].returned < operations[candidate].called) return false;
-    }
-    return true;
-  }
-
-  bool finishes(std::int64_t counter) {
-    bool all = true;
-    for (std::size_t i = 0; i < operations.size(); ++i) {
-      const Operation& operation = operations[i];
-      const bool reads = operation.call->f == "read", ok = operation.outcome == EventType::ok;
-      if (done[i] || operation.outcome == EventType::fail || (reads && !ok)) continue;
-      if (ok) all = false;
-      if (!is_next(i) || (reads && operation.completion->value != Value(counter))) continue;
-      done[i] = true;
-      const bool good = finishes(counter + (reads ? 0 : *operation.call->value.get_if<std::int64_t>()));
-      done[i] = false;
-      if (good) return true;
-    }
-    return all;
-  }
-};
-
-bool is_linearizable(const History& history) {
-  const std::vector<Operation> operations = pair_operations(history);
-  return Twin{operations, std::vector<bool>(operations.size())}.finishes(0);
-}
-
 // A read gets the value of some moment, or one close to it.
 History random_history(std::mt19937_64& random, std::int64_t sizes) {
   History history;
@@ -175,7 +140,7 @@ TEST(AddsAndReads, OfOneSizePassExactlyWhatIsLinearizable) {
   const int rounds = small_histories(40'000);
   for (int round = 0; round < rounds; ++round) {
     const History history = random_history(random, 1);
-    const bool holds = is_linearizable(history);
+    const bool holds = CounterTwin(history).explains();
     broken += holds ? 0 : 1;
     const auto judge = counter_judge(CounterPromise::linearizable);
     judge->begin_with(0);
@@ -191,7 +156,7 @@ TEST(AddsAndReads, OfManySizesNeverAccuseWhatIsLinearizable) {
   int found = 0, missed = 0;
   for (int round = 0; round < small_histories(20'000); ++round) {
     const History history = random_history(random, 3);
-    const bool holds = is_linearizable(history);
+    const bool holds = CounterTwin(history).explains();
     const auto judge = counter_judge(CounterPromise::linearizable);
     judge->begin_with(0);
     const bool accused = judged(*judge, history).verdict == Verdict::invalid;

@@ -13,6 +13,7 @@
 #include "checker/history.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
+#include "checker/testing/object_events.h"
 #include "checker/testing/small_histories.h"
 
 namespace ordeal::checker {
@@ -21,8 +22,6 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-constexpr EventType call = EventType::invoke, ok = EventType::ok, fail = EventType::fail, info = EventType::info;
-
 struct Case {
   std::string about;
   std::string history;
@@ -30,8 +29,17 @@ struct Case {
   std::string says;  // a part of the summary
 };
 
-const std::vector<Case>& cases() {
-  static const std::vector<Case> table{
+// As history_of(), but "1 invoke acquire leased" stands for an acquire with a lease.
+History lock_history(const std::string& text) {
+  History history = history_of(text);
+  for (Event& event : history) {
+    if (event.value == Value("leased")) event.value = Map{{"lease", 9}};
+  }
+  return history;
+}
+
+TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
+  const std::vector<Case> cases{
       {"nothing happened", "", Verdict::not_exercised, "no acquire succeeded"},
       {"one after the other",
        "1 invoke acquire; 1 ok acquire 5; 1 invoke release; 1 ok release; 2 invoke acquire; "
@@ -91,25 +99,9 @@ const std::vector<Case>& cases() {
       {"but no two are the same", "1 invoke acquire leased; 2 invoke acquire leased; 2 ok acquire 6; 1 ok acquire 6",
        Verdict::invalid, "gave process 1 token 6, though process 2 had got the same before"},
   };
-  return table;
-}
-
-// As history_of(), but "1 invoke acquire leased" stands for an acquire with a lease.
-History lock_history(const std::string& text) {
-  History history = history_of(text);
-  for (Event& event : history) {
-    if (event.value == Value("leased")) event.value = Map{{"lease", 9}};
-  }
-  return history;
-}
-
-TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
-  for (const Case& c : cases()) {
+  for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    const Finding finding = judged(LockCheck(), lock_history(c.history));
-    EXPECT_EQ(finding.verdict, c.verdict);
-    EXPECT_THAT(finding.summary, HasSubstr(c.says));
-    EXPECT_EQ(finding.witness.has_value(), c.verdict == Verdict::invalid);
+    expect_finding(judged(LockCheck(), lock_history(c.history)), c.verdict, c.says);
   }
 }
 
@@ -120,9 +112,7 @@ TEST(LockCheck, TheWitnessNamesBothHoldersAndHoldsNothingElse) {
           "1 invoke acquire; 7 invoke acquire; 1 ok acquire 5; 7 fail acquire; 1 invoke release; 1 fail release; "
           "2 invoke acquire; 2 ok acquire 6"));
   ASSERT_TRUE(finding.witness);
-  std::vector<std::uint64_t> indexes;
-  for (const Event& event : finding.witness->operations) indexes.push_back(event.index);
-  EXPECT_THAT(indexes, ElementsAre(0, 2, 4, 5, 6, 7));
+  EXPECT_THAT(indexes_in(*finding.witness), ElementsAre(0, 2, 4, 5, 6, 7));
   EXPECT_EQ(finding.witness->completion.index, 7U);
   EXPECT_EQ(finding.witness->explanation,
             "The lock was held by two at once: by process 1 with token 5, and by process 2 with token 6. First came "

@@ -13,8 +13,6 @@
 namespace ordeal::checker {
 namespace {
 
-using testing::HasSubstr;
-
 Finding finding_of(const History& history) {
   return judged(MonotonicCheck(), history);
 }
@@ -27,10 +25,7 @@ struct Case {
 
 void expect(const Case& one, const History& history) {
   SCOPED_TRACE(one.about);
-  const Finding finding = finding_of(history);
-  EXPECT_EQ(finding.verdict, one.verdict);
-  EXPECT_THAT(finding.summary, HasSubstr(one.says));
-  EXPECT_EQ(finding.witness.has_value(), one.verdict == Verdict::invalid);
+  expect_finding(finding_of(history), one.verdict, one.says);
 }
 
 TEST(Monotonic, NumbersNeverFallForWhoAsksAgain) {

@@ -124,9 +124,7 @@ TEST(QueueCheck, TheWitnessHoldsWhatContradictsEachOtherAndNothingElse) {
   const Finding finding = judged(history);
   EXPECT_EQ(finding.summary, "value 3 was enqueued to queue 7 and is lost");
   ASSERT_TRUE(finding.witness);
-  std::vector<std::uint64_t> indexes;
-  for (const Event& event : finding.witness->operations) indexes.push_back(event.index);
-  EXPECT_THAT(indexes, ElementsAre(2, 3, 4, 5, 8, 9));
+  EXPECT_THAT(indexes_in(*finding.witness), ElementsAre(2, 3, 4, 5, 8, 9));
   EXPECT_EQ(finding.witness->completion.index, 9U);
   EXPECT_EQ(finding.witness->key, "7");
 }
@@ -269,16 +267,6 @@ class RandomHistory {
   std::int64_t last_value_ = 0;
 };
 
-std::string text_of(const History& history) {
-  std::string text;
-  constexpr const char* types[] = {"invoke", "ok", "fail", "info"};
-  for (const Event& event : history) {
-    text += std::to_string(event.process) + " " + types[static_cast<std::size_t>(event.type)] + " " + event.f + " " +
-            to_string(event.value) + "; ";
-  }
-  return text;
-}
-
 TEST(QueueCheck, AgreesWithEveryOrderOfRandomHistories) {
   std::mt19937_64 random(7);
   int broken = 0;
@@ -289,7 +277,7 @@ TEST(QueueCheck, AgreesWithEveryOrderOfRandomHistories) {
     broken += holds ? 0 : 1;
     const Finding finding = judged(history);
     ASSERT_EQ(finding.verdict != invalid, holds) << "round " << round << ": " << finding.summary << "\n"
-                                                 << text_of(history);
+                                                 << json_lines_of(history);
   }
   EXPECT_GT(broken, rounds / 10);
   EXPECT_LT(broken, rounds * 9 / 10);
@@ -304,8 +292,8 @@ TEST(QueueCheck, NeverAccusesADrainThatCanBeAndSeldomMissesOneThatCannot) {
     QueueCheck check;
     const Finding finding = judged(check, history);
     const bool accused = finding.verdict == invalid;
-    ASSERT_FALSE(accused && holds) << "round " << round << ": " << finding.summary << "\n" << text_of(history);
-    ASSERT_TRUE(accused || !check.violation()) << "round " << round << "\n" << text_of(history);
+    ASSERT_FALSE(accused && holds) << "round " << round << ": " << finding.summary << "\n" << json_lines_of(history);
+    ASSERT_TRUE(accused || !check.violation()) << "round " << round << "\n" << json_lines_of(history);
     found += accused ? 1 : 0;
     missed += !accused && !holds ? 1 : 0;
   }

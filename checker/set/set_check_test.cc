@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checker/history.h"
+#include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
 #include "checker/testing/object_events.h"
 #include "checker/testing/small_histories.h"
@@ -18,129 +19,76 @@ namespace ordeal::checker {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
 
-Value range(std::int64_t from, std::int64_t to) {
-  return Map{{"from", from}, {"to", to}};
+// As history_of(), of the set s; "1 invoke read [1 6]" asks for the elements from 1 to 6.
+History set_history(const std::string& text) {
+  History history = history_of(text);
+  for (Event& event : history) {
+    event.key = "s";
+    const List* range = event.value.get_if<List>();
+    if (event.type == call && range != nullptr) event.value = Map{{"from", range->at(0)}, {"to", range->at(1)}};
+  }
+  return history;
 }
 
 struct Case {
-  std::string about;
-  std::vector<Line> lines;
+  std::string about, history;
   Verdict verdict;
   std::string summary;  // a part of the summary
 };
 
-const std::vector<Case>& cases() {
-  static const std::vector<Case> table{
-      {"nothing happened", {}, Verdict::not_exercised, "no add was acknowledged"},
-      {"an acknowledged element is read",
-       {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{1}}},
-       Verdict::valid,
+TEST(SetCheck, JudgesEachElementByTheMomentWhenItWasKnown) {
+  const std::vector<Case> cases{
+      {"nothing happened", "", Verdict::not_exercised, "no add was acknowledged"},
+      {"an acknowledged element is read", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read [1]", Verdict::valid,
        "all 1 acknowledged"},
-      {"an acknowledged element was never read",
-       {{0, call, "add", 1}, {0, ok, "add", 1}},
-       Verdict::unknown,
+      {"an acknowledged element was never read", "0 invoke add 1; 0 ok add 1", Verdict::unknown,
        "1 of 1 acknowledged elements were never read again"},
       {"a read that began before the add returned says nothing about it",
-       {{0, call, "add", 1}, {1, call, "read", {}}, {0, ok, "add", 1}, {1, ok, "read", List{}}},
-       Verdict::unknown,
-       "never read again"},
-      {"an acknowledged element is missing",
-       {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{}}},
-       Verdict::invalid,
-       "element 1 was added to set s and is lost"},
-      {"a failed read says nothing",
-       {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, fail, "read", {}}},
-       Verdict::unknown,
+       "0 invoke add 1; 1 invoke read; 0 ok add 1; 1 ok read []", Verdict::unknown, "never read again"},
+      {"an acknowledged element is missing", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read []",
+       Verdict::invalid, "element 1 was added to set s and is lost"},
+      {"a failed read says nothing", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 fail read", Verdict::unknown,
        "never read again"},
       {"a read that did not ask for it does not miss it",
-       {{0, call, "add", 7}, {0, ok, "add", 7}, {1, call, "read", range(1, 6)}, {1, ok, "read", List{}}},
-       Verdict::unknown,
-       "never read again"},
+       "0 invoke add 7; 0 ok add 7; 1 invoke read [1 6]; 1 ok read []", Verdict::unknown, "never read again"},
       {"a read that asked for a range misses what is in it",
-       {{0, call, "add", 7}, {0, ok, "add", 7}, {1, call, "read", range(7, 7)}, {1, ok, "read", List{}}},
-       Verdict::invalid,
+       "0 invoke add 7; 0 ok add 7; 1 invoke read [7 7]; 1 ok read []", Verdict::invalid,
        "element 7 was added to set s and is lost"},
       {"a range that is wider than the set",
-       {{0, call, "add", 7},
-        {0, ok, "add", 7},
-        {1, call, "read", range(1, 1'000'000'000'000)},
-        {1, ok, "read", List{}}},
-       Verdict::invalid,
+       "0 invoke add 7; 0 ok add 7; 1 invoke read [1 1000000000000]; 1 ok read []", Verdict::invalid,
        "element 7 was added to set s and is lost"},
       {"missing once and seen later is stale",
-       {{0, call, "add", 1},
-        {0, ok, "add", 1},
-        {1, call, "read", {}},
-        {1, ok, "read", List{}},
-        {1, call, "read", {}},
-        {1, ok, "read", List{1}}},
-       Verdict::invalid,
+       "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read []; 1 invoke read; 1 ok read [1]", Verdict::invalid,
        "element 1 of set s was missed by a read"},
       {"an uncertain add may be seen or not",
-       {{0, call, "add", 1},
-        {0, info, "add", 1},
-        {1, call, "add", 2},
-        {1, ok, "add", 2},
-        {2, call, "read", {}},
-        {2, ok, "read", List{2}}},
-       Verdict::valid,
+       "0 invoke add 1; 0 info add 1; 1 invoke add 2; 1 ok add 2; 2 invoke read; 2 ok read [2]", Verdict::valid,
        "all 1 acknowledged"},
       {"but once it was seen it stays",
-       {{0, call, "add", 1},
-        {0, info, "add", 1},
-        {1, call, "read", {}},
-        {1, ok, "read", List{1}},
-        {1, call, "read", {}},
-        {1, ok, "read", List{}}},
-       Verdict::invalid,
+       "0 invoke add 1; 0 info add 1; 1 invoke read; 1 ok read [1]; 1 invoke read; 1 ok read []", Verdict::invalid,
        "element 1 was added to set s and is lost"},
-      {"an element of which nobody has heard",
-       {{0, call, "read", {}}, {0, ok, "read", List{9}}},
-       Verdict::invalid,
+      {"an element of which nobody has heard", "0 invoke read; 0 ok read [9]", Verdict::invalid,
        "set s was read to hold 9, which nobody had added by then"},
-      {"an element that is added only later",
-       {{0, call, "read", {}}, {0, ok, "read", List{9}}, {0, call, "add", 9}, {0, ok, "add", 9}},
-       Verdict::invalid,
-       "set s was read to hold 9"},
-      {"an element whose add had failed",
-       {{0, call, "add", 1}, {0, fail, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{1}}},
-       Verdict::invalid,
-       "set s was read to hold 1"},
-      {"an element whose add fails after it was seen",
-       {{0, call, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{1}}, {0, fail, "add", 1}},
-       Verdict::invalid,
-       "set s was read to hold 1"},
-      {"an element that is there twice",
-       {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{1, 1}}},
-       Verdict::invalid,
+      {"an element that is added only later", "0 invoke read; 0 ok read [9]; 0 invoke add 9; 0 ok add 9",
+       Verdict::invalid, "set s was read to hold 9"},
+      {"an element whose add had failed", "0 invoke add 1; 0 fail add 1; 1 invoke read; 1 ok read [1]",
+       Verdict::invalid, "set s was read to hold 1"},
+      {"an element whose add fails after it was seen", "0 invoke add 1; 1 invoke read; 1 ok read [1]; 0 fail add 1",
+       Verdict::invalid, "set s was read to hold 1"},
+      {"an element that is there twice", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read [1 1]", Verdict::invalid,
        "set s was read to hold 1 twice"},
-      {"something that is no set",
-       {{1, call, "read", {}}, {1, ok, "read", "surprise"}},
-       Verdict::invalid,
+      {"something that is no set", "1 invoke read; 1 ok read surprise", Verdict::invalid,
        "set s was read to hold \"surprise\""},
-      {"an absent set holds nothing",
-       {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, ok, "read", Nil{}}},
-       Verdict::invalid,
-       "lost"},
+      {"an absent set holds nothing", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read", Verdict::invalid, "lost"},
   };
-  return table;
-}
-
-TEST(SetCheck, JudgesEachElementByTheMomentWhenItWasKnown) {
-  for (const Case& c : cases()) {
+  for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    const Finding finding = judged(*set_check(), history_of("s", c.lines));
-    EXPECT_EQ(finding.verdict, c.verdict);
-    EXPECT_THAT(finding.summary, HasSubstr(c.summary));
-    EXPECT_EQ(finding.witness.has_value(), c.verdict == Verdict::invalid);
+    expect_finding(judged(*set_check(), set_history(c.history)), c.verdict, c.summary);
   }
 }
 
 TEST(SetCheck, KnowsAViolationAsSoonAsTheReadHasReturned) {
-  const History history =
-      history_of("s", {{0, call, "add", 1}, {0, ok, "add", 1}, {1, call, "read", {}}, {1, ok, "read", List{}}});
+  const History history = set_history("0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read []");
   const auto check = set_check();
   for (std::size_t at = 0; at < 3; ++at) check->observe(history[at]);
   EXPECT_FALSE(check->violation());
@@ -149,29 +97,19 @@ TEST(SetCheck, KnowsAViolationAsSoonAsTheReadHasReturned) {
 }
 
 TEST(SetCheck, TheWitnessHoldsTheAddAndTheReadAndNothingElse) {
-  const Finding finding = judged(*set_check(), history_of("s", {{0, call, "add", 1},
-                                                                {5, call, "add", 2},
-                                                                {0, ok, "add", 1},
-                                                                {5, ok, "add", 2},
-                                                                {1, call, "read", {}},
-                                                                {1, ok, "read", List{2}}}));
+  const Finding finding =
+      judged(*set_check(),
+             set_history("0 invoke add 1; 5 invoke add 2; 0 ok add 1; 5 ok add 2; 1 invoke read; 1 ok read [2]"));
   ASSERT_TRUE(finding.witness);
-  std::vector<std::uint64_t> indexes;
-  for (const Event& event : finding.witness->operations) indexes.push_back(event.index);
-  EXPECT_THAT(indexes, ElementsAre(0, 2, 4, 5));
+  EXPECT_THAT(indexes_in(*finding.witness), ElementsAre(0, 2, 4, 5));
   EXPECT_EQ(finding.witness->completion.index, 5U);
   EXPECT_EQ(finding.witness->key, "s");
 }
 
 TEST(SetCheck, CountsWhatIsWrongByKind) {
-  const Finding finding = judged(*set_check(), history_of("s", {{0, call, "add", 1},
-                                                                {0, ok, "add", 1},
-                                                                {0, call, "add", 2},
-                                                                {0, ok, "add", 2},
-                                                                {1, call, "read", {}},
-                                                                {1, ok, "read", List{8, 8}},
-                                                                {1, call, "read", {}},
-                                                                {1, ok, "read", List{2}}}));
+  const Finding finding =
+      judged(*set_check(), set_history("0 invoke add 1; 0 ok add 1; 0 invoke add 2; 0 ok add 2; "
+                                       "1 invoke read; 1 ok read [8 8]; 1 invoke read; 1 ok read [2]"));
   EXPECT_EQ(finding.summary,
             "element 1 was added to set s and is lost; in all 1 lost, 1 stale, 1 phantom, 1 duplicate");
 }

@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "checker/testing/cluster_events.h"
 #include "checker/testing/judged.h"
 
 namespace ordeal::checker {
@@ -23,15 +24,11 @@ struct Answer {
 };
 
 Event event_of(const Answer& answer, std::uint64_t index) {
-  Event event;
+  const Map said{{"node", answer.node}, {"life", answer.life},     {"role", answer.role},
+                 {"term", answer.term}, {"commit", answer.commit}, {"applied", answer.applied},
+                 {"hash", answer.hash}, {"server", answer.server}};
+  Event event = of_nemesis(answer.seconds, status_observation, said);
   event.index = index;
-  event.time = std::chrono::nanoseconds(static_cast<std::int64_t>(answer.seconds * 1e9));
-  event.process = nemesis_process;
-  event.type = EventType::info;
-  event.f = status_observation;
-  event.value =
-      Map{{"node", answer.node},     {"life", answer.life},       {"role", answer.role}, {"term", answer.term},
-          {"commit", answer.commit}, {"applied", answer.applied}, {"hash", answer.hash}, {"server", answer.server}};
   return event;
 }
 
@@ -45,13 +42,9 @@ constexpr const char* L = "leader";
 constexpr const char* F = "follower";
 
 Event wiped(const char* node, std::int64_t folders) {
-  Event event;
-  event.process = nemesis_process;
-  event.type = EventType::info;
-  event.f = "corrupt-file";
-  event.value =
-      Map{{"phase", "injected"}, {"nodes", List{Value(node)}}, {"evidence", Value(Map{{"folders_wiped", folders}})}};
-  return event;
+  return of_nemesis(
+      0, "corrupt-file",
+      {{"phase", "injected"}, {"nodes", List{Value(node)}}, {"evidence", Value(Map{{"folders_wiped", folders}})}});
 }
 
 TEST(StatusCheck, ANodeWhoseFolderWasEmptiedOwesNothingToItsPast) {
@@ -69,12 +62,7 @@ TEST(StatusCheck, ANodeWhoseFolderWasEmptiedOwesNothingToItsPast) {
 }
 
 Event emptied(const char* node) {
-  Event event;
-  event.process = nemesis_process;
-  event.type = EventType::info;
-  event.f = folder_emptied;
-  event.value = Map{{"node", node}};
-  return event;
+  return of_nemesis(0, folder_emptied, {{"node", node}});
 }
 
 // Here the server does not tell its own number, as most do not.
@@ -105,8 +93,8 @@ struct Case {
   std::string violation;  // empty: valid
 };
 
-const std::vector<Case>& cases() {
-  static const std::vector<Case> table{
+TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
+  const std::vector<Case> cases{
       {"a quiet cluster",
        {{1, "n1", 0, L, 1, 5, 5, "a"}, {1, "n2", 0, F, 1, 4, 4, "b"}, {2, "n2", 0, F, 1, 5, 5, "a"}},
        ""},
@@ -178,11 +166,7 @@ const std::vector<Case>& cases() {
         {10, "n1", 1, F, 4, 0, 0, "z"}},
        ""},
   };
-  return table;
-}
-
-TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
-  for (const Case& c : cases()) {
+  for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
     StatusCheck check;
     const Finding finding = judged(check, history_of(c.answers));

@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,7 @@ struct Line {
   Value value;
 };
 
-inline History history_of(const std::string& key, const std::vector<Line>& lines) {
+inline History history_of(const std::optional<std::string>& key, const std::vector<Line>& lines) {
   History history;
   for (const Line& line : lines) {
     history.push_back({.index = history.size(),
@@ -31,6 +32,10 @@ inline History history_of(const std::string& key, const std::vector<Line>& lines
                        .value = line.value});
   }
   return history;
+}
+
+inline History history_of(const std::vector<Line>& lines) {
+  return history_of(std::nullopt, lines);
 }
 
 }  // namespace ordeal::checker

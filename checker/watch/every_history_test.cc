@@ -2,7 +2,6 @@
 // a small history may have got, plays the store for each, and looks whether every watch could have been told what it
 // was.
 
-#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -13,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "checker/testing/histories.h"
 #include "checker/testing/judged.h"
-
 #include "checker/testing/small_histories.h"
 #include "checker/watch/watch_check.h"
 
@@ -215,16 +214,6 @@ History events_of(const SmallHistory& history) {
   return all;
 }
 
-std::string text(const History& history) {
-  std::string all;
-  for (const Event& event : history) {
-    const char* types[] = {"invoke", "ok", "fail", "info"};
-    all += fmt::format("{} process {} {} {} {}\n", event.index, event.process,
-                       types[static_cast<std::size_t>(event.type)], event.f, to_string(event.value));
-  }
-  return all;
-}
-
 TEST(EveryHistoryOfWatches, IsJudgedAsByTryingAllRevisions) {
   int invalid = 0;
   const int rounds = small_histories(20'000);
@@ -237,11 +226,11 @@ TEST(EveryHistoryOfWatches, IsJudgedAsByTryingAllRevisions) {
     const Finding finding = judged(WatchCheck(), history);
     std::vector<int> revisions;
     const bool possible = any_is_possible(small, revisions);
-    ASSERT_TRUE(possible || spoilt) << "the twin is wrong with seed " << seed << "\n" << text(history);
+    ASSERT_TRUE(possible || spoilt) << "the twin is wrong with seed " << seed << "\n" << json_lines_of(history);
     const bool refused = finding.verdict == Verdict::invalid;
     ASSERT_TRUE(refused == !possible || (!refused && !leaves_no_gap(small)))
         << "seed " << seed << ": " << finding.summary << "\n"
-        << text(history);
+        << json_lines_of(history);
     invalid += refused ? 1 : 0;
   }
   EXPECT_GT(invalid, rounds / 10);

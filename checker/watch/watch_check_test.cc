@@ -9,29 +9,12 @@
 
 #include "checker/history.h"
 #include "checker/testing/judged.h"
+#include "checker/testing/object_events.h"
 
 namespace ordeal::checker {
 namespace {
 
 using testing::HasSubstr;
-
-constexpr auto invoke = EventType::invoke, ok = EventType::ok, fail = EventType::fail, info = EventType::info;
-
-struct Line {
-  Process process;
-  EventType type;
-  std::string f;
-  Value value;
-};
-
-History history_of(const std::vector<Line>& lines) {
-  History history;
-  for (const Line& line : lines) {
-    history.push_back(
-        {.index = history.size(), .process = line.process, .type = line.type, .f = line.f, .value = line.value});
-  }
-  return history;
-}
 
 Finding finding_of(const History& history, const Value& initial = {}) {
   WatchCheck check;
@@ -49,9 +32,9 @@ Value reported(std::int64_t revision, const char* key, const Value& value, const
 
 // Process 0 sets a to 1 in revision 3, and then a to 2 and b to 2 in revision 5.
 std::vector<Line> two_changes() {
-  return {{0, invoke, "change", Map{{"a", 1}}},
+  return {{0, call, "change", Map{{"a", 1}}},
           {0, ok, "change", 3},
-          {0, invoke, "change", Map{{"a", 2}, {"b", 2}}},
+          {0, call, "change", Map{{"a", 2}, {"b", 2}}},
           {0, ok, "change", 5}};
 }
 
@@ -92,20 +75,17 @@ TEST(Watch, IsToldEverythingOnceInOrder) {
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
     std::vector<Line> lines = two_changes();
-    lines.push_back({1, invoke, "watch", from(0)});
+    lines.push_back({1, call, "watch", from(0)});
     lines.push_back({1, ok, "watch", one.reported});
-    const Finding finding = finding_of(history_of(lines));
-    EXPECT_EQ(finding.verdict, one.verdict) << finding.summary;
-    EXPECT_THAT(finding.summary, HasSubstr(one.says));
-    EXPECT_EQ(finding.witness.has_value(), one.verdict == Verdict::invalid);
+    expect_finding(finding_of(history_of(lines)), one.verdict, one.says);
   }
 }
 
 TEST(Watch, MayBeToldOfAChangeThatNobodyAnsweredButOfNoneThatFailed) {
   for (const auto& [type, verdict] : {std::pair(info, Verdict::valid), std::pair(fail, Verdict::invalid)}) {
-    const std::vector<Line> returned_first{{0, invoke, "change", Map{{"a", 1}}},
+    const std::vector<Line> returned_first{{0, call, "change", Map{{"a", 1}}},
                                            {0, type, "change", Map{{"a", 1}}},
-                                           {1, invoke, "watch", from(0)},
+                                           {1, call, "watch", from(0)},
                                            {1, ok, "watch", List{first}}};
     const std::vector<Line> reported_first{returned_first[0], returned_first[2], returned_first[3], returned_first[1]};
     EXPECT_EQ(finding_of(history_of(returned_first)).verdict, verdict);
@@ -115,16 +95,16 @@ TEST(Watch, MayBeToldOfAChangeThatNobodyAnsweredButOfNoneThatFailed) {
 
 TEST(Watch, IsComparedWithTheOthers) {
   std::vector<Line> lines = two_changes();
-  lines.insert(lines.end(), {{2, invoke, "change", Map{{"c", 4}}},  // no answer
-                             {1, invoke, "watch", from(3)},
+  lines.insert(lines.end(), {{2, call, "change", Map{{"c", 4}}},  // no answer
+                             {1, call, "watch", from(3)},
                              {1, ok, "watch", List{second, with_it, reported(8, "c", 4, {})}},
-                             {3, invoke, "watch", from(0)},
+                             {3, call, "watch", from(0)},
                              {3, ok, "watch", List{first, second, with_it}}});
   EXPECT_EQ(finding_of(history_of(lines)).verdict, Verdict::valid) << "they stopped at different revisions";
   lines.push_back({2, info, "change", Map{{"c", 4}}});
-  lines.push_back({4, invoke, "change", Map{{"c", 5}}});
+  lines.push_back({4, call, "change", Map{{"c", 5}}});
   lines.push_back({4, ok, "change", 9});
-  lines.push_back({3, invoke, "watch", from(5)});
+  lines.push_back({3, call, "watch", from(5)});
   lines.push_back({3, ok, "watch", List{reported(9, "c", 5, 4)}});
   const Finding finding = finding_of(history_of(lines));
   EXPECT_EQ(finding.verdict, Verdict::invalid);
@@ -137,9 +117,9 @@ TEST(Watch, IsComparedWithTheOthers) {
 
 TEST(Watch, ThatBeginsFurtherOnWaitsForTheOthersAndIsJudgedWithoutThemAtTheEnd) {
   const std::vector<Line> changes = two_changes();
-  const std::vector<Line> later{{1, invoke, "watch", from(3)}, {1, ok, "watch", List{second, with_it}}};
-  const std::vector<Line> half{{1, invoke, "watch", from(3)}, {1, ok, "watch", List{second}}};
-  const std::vector<Line> wrong{{2, invoke, "watch", from(0)}, {2, ok, "watch", List{reported(3, "a", 1, 9)}}};
+  const std::vector<Line> later{{1, call, "watch", from(3)}, {1, ok, "watch", List{second, with_it}}};
+  const std::vector<Line> half{{1, call, "watch", from(3)}, {1, ok, "watch", List{second}}};
+  const std::vector<Line> wrong{{2, call, "watch", from(0)}, {2, ok, "watch", List{reported(3, "a", 1, 9)}}};
   const auto verdict = [&](std::vector<std::vector<Line>> parts) {
     std::vector<Line> all = changes;
     for (const auto& part : parts) all.insert(all.end(), part.begin(), part.end());
@@ -151,9 +131,9 @@ TEST(Watch, ThatBeginsFurtherOnWaitsForTheOthersAndIsJudgedWithoutThemAtTheEnd) 
 }
 
 TEST(Watch, KnowsWhatTheKeysHeldAtTheBegin) {
-  const std::vector<Line> lines{{0, invoke, "change", Map{{"a", 1}}},
+  const std::vector<Line> lines{{0, call, "change", Map{{"a", 1}}},
                                 {0, ok, "change", 3},
-                                {1, invoke, "watch", from(0)},
+                                {1, call, "watch", from(0)},
                                 {1, ok, "watch", List{reported(3, "a", 1, 7)}}};
   EXPECT_EQ(finding_of(history_of(lines)).verdict, Verdict::invalid);
   EXPECT_EQ(finding_of(history_of(lines), Map{{"a", 7}}).verdict, Verdict::valid);
@@ -163,9 +143,9 @@ TEST(Watch, KnowsWhatTheKeysHeldAtTheBegin) {
 TEST(Watch, ThatWaitsForARevisionInVainMissesProgressUntilAnotherOneIsToldOfIt) {
   std::vector<Line> lines = two_changes();
   const Value until_five = Map{{"from", 3}, {"until", 5}};
-  lines.push_back({1, invoke, "watch", from(0)});
+  lines.push_back({1, call, "watch", from(0)});
   lines.push_back({1, ok, "watch", List{first}});
-  lines.push_back({1, invoke, "watch", until_five});
+  lines.push_back({1, call, "watch", until_five});
   History history = history_of(lines);
   history.push_back({.index = history.size(),
                      .process = 1,
@@ -183,11 +163,11 @@ TEST(Watch, ThatWaitsForARevisionInVainMissesProgressUntilAnotherOneIsToldOfIt) 
 
 TEST(Watch, RefusesValuesThatAreNothingLikeIts) {
   const std::vector<std::vector<Line>> cases{
-      {{0, invoke, "change", 7}},
-      {{0, invoke, "change", Map{{"a", 7}}}, {0, ok, "change", Map{{"a", 7}}}},
-      {{0, invoke, "watch", 7}},
-      {{0, invoke, "watch", from(0)}, {0, ok, "watch", 7}},
-      {{0, invoke, "watch", from(0)}, {0, ok, "watch", List{Value(List{3, "a", 1})}}},
+      {{0, call, "change", 7}},
+      {{0, call, "change", Map{{"a", 7}}}, {0, ok, "change", Map{{"a", 7}}}},
+      {{0, call, "watch", 7}},
+      {{0, call, "watch", from(0)}, {0, ok, "watch", 7}},
+      {{0, call, "watch", from(0)}, {0, ok, "watch", List{Value(List{3, "a", 1})}}},
   };
   for (const std::vector<Line>& lines : cases) EXPECT_THROW(finding_of(history_of(lines)), MalformedHistory);
 }
