@@ -19,12 +19,7 @@ std::string session_of(const Operation& operation) {
 }
 
 Event returned(const Operation& operation, checker::Process process, EventType type) {
-  Event event;
-  event.process = process;
-  event.type = type;
-  event.f = operation.f;
-  event.key = operation.key;
-  return event;
+  return {.process = process, .type = type, .f = operation.f, .key = operation.key};
 }
 
 const CounterSpec only_increments{.operations_per_session = 3, .read_share = 0};

@@ -17,12 +17,7 @@ using checker::Value;
 using testing::IsEmpty;
 
 Event completion(const Operation& operation, EventType type, Value value) {
-  Event event;
-  event.type = type;
-  event.f = operation.f;
-  event.key = operation.key;
-  event.value = std::move(value);
-  return event;
+  return {.type = type, .f = operation.f, .key = operation.key, .value = std::move(value)};
 }
 
 Event completion(const Operation& operation, EventType type) {

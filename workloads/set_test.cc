@@ -20,11 +20,7 @@ std::int64_t bound(const Operation& read, const std::string& name) {
 // Draws the next operation, which ends at once.
 Operation next_done(Generator& generator, checker::EventType type = checker::EventType::ok) {
   const Operation operation = generator.next(0);
-  checker::Event completion;
-  completion.f = operation.f;
-  completion.key = operation.key;
-  completion.type = type;
-  generator.returned(completion);
+  generator.returned({.type = type, .f = operation.f, .key = operation.key});
   return operation;
 }
 
