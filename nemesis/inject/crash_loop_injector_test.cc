@@ -108,13 +108,9 @@ TEST_F(CrashLoops, ANodeThatAnotherFaultHoldsDownStaysDown) {
 TEST_F(CrashLoops, ANodeThatCannotBeStartedDoesNotKeepTheOthersFromIt) {
   injector_->inject(4, loop(1, std::chrono::hours(1)), at({"n1", "n2"}));
   cluster_.refuse_to_start = "n1";
-  try {
-    injector_->heal(4);
-    FAIL() << "n1 was refused";
-  } catch (const std::runtime_error& error) {
-    EXPECT_THAT(error.what(), HasSubstr("healing fault 4: ")) << "the number that the schedule knows";
-    EXPECT_THAT(error.what(), HasSubstr("n1: cannot be started"));
-  }
+  EXPECT_THAT([&] { injector_->heal(4); }, ::testing::ThrowsMessage<std::runtime_error>(AllOf(
+                                               HasSubstr("healing fault 4: "), HasSubstr("n1: cannot be started"))))
+      << "4 is the number that the schedule knows";
   EXPECT_EQ(cluster_.state("n2"), "runs");
 }
 

@@ -6,9 +6,9 @@
 #include <memory>
 #include <thread>
 
-#include "nemesis/inject/cluster.h"
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/process_state.h"
+#include "nemesis/inject/testing/inert_cluster.h"
 #include "nemesis/inject/testing/watched_node.h"
 
 namespace ordeal::nemesis {
@@ -16,19 +16,14 @@ namespace {
 
 using ::testing::HasSubstr;
 
-class OneNode : public Cluster {
+class OneNode : public InertCluster {
  public:
   OneNode(pid_t process, NodeDisk& disk) : process_(process), disk_(disk) {}
   std::vector<Node> nodes() const override { return {"n1"}; }
-  std::optional<Node> leader() const override { return std::nullopt; }
-  std::string address(const Node&) const override { return ""; }
-  int network_namespace(const Node&) const override { return -1; }
-  fs::path data_folder(const Node&) const override { return ""; }
   NodeDisk* disk(const Node&) const override { return &disk_; }
   std::vector<pid_t> processes(const Node&) const override {
     return state_of(process_) == ProcessState::gone ? std::vector<pid_t>() : std::vector{process_};
   }
-  void expect_exit(const Node&) override {}
   std::optional<std::string> await_exit(const Node& node, std::chrono::milliseconds within) override {
     for (const auto end = std::chrono::steady_clock::now() + within; !processes(node).empty();) {
       if (std::chrono::steady_clock::now() > end) return std::nullopt;
@@ -36,7 +31,6 @@ class OneNode : public Cluster {
     }
     return "ended";
   }
-  void start(const Node&) override {}
 
  private:
   const pid_t process_;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,6 +13,8 @@
 #include "nemesis/inject/control.h"
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/node_disk.h"
+#include "nemesis/inject/testing/inert_cluster.h"
+#include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -23,37 +24,23 @@ using std::chrono::steady_clock;
 using testing::HasSubstr;
 
 // Five nodes that all run; n5 leads. They have disks whose files can be called damaged.
-class FiveNodes : public Cluster {
+class FiveNodes : public InertCluster {
  public:
   FiveNodes() {
-    std::string pattern = testing::TempDir() + "/ordeal-members-XXXXXX";
-    folder_ = mkdtemp(pattern.data());
     for (const Node& node : nodes()) {
-      disks_[node] = std::make_unique<NodeDisk>(folder_ / node, folder_ / (node + ".stash"), [] {});
+      disks_[node] = std::make_unique<NodeDisk>(folder_.path() / node, folder_.path() / (node + ".stash"), [] {});
     }
   }
-  ~FiveNodes() override {
-    disks_.clear();
-    std::filesystem::remove_all(folder_);
-  }
-  FiveNodes(const FiveNodes&) = delete;
-  FiveNodes& operator=(const FiveNodes&) = delete;
 
   std::vector<Node> nodes() const override { return {"n1", "n2", "n3", "n4", "n5"}; }
   std::optional<Node> leader() const override { return leads; }
-  std::string address(const Node&) const override { return ""; }
-  int network_namespace(const Node&) const override { return -1; }
-  std::filesystem::path data_folder(const Node&) const override { return ""; }
   NodeDisk* disk(const Node& node) const override { return disks_.at(node).get(); }
   std::vector<pid_t> processes(const Node&) const override { return {getpid()}; }
-  void expect_exit(const Node&) override {}
-  std::optional<std::string> await_exit(const Node&, milliseconds) override { return std::nullopt; }
-  void start(const Node&) override {}
 
   std::optional<Node> leads = "n5";
 
  private:
-  std::filesystem::path folder_;
+  TemporaryFolder folder_;
   std::map<Node, std::unique_ptr<NodeDisk>> disks_;
 };
 

@@ -16,10 +16,10 @@ namespace {
 using ::testing::Contains;
 using ::testing::HasSubstr;
 using ::testing::Pair;
+using ProcessInjectorTest = ShellClusterTest;
+using ProcessInjectorDeathTest = ShellClusterTest;
 
-TEST(ProcessInjector, LeavesANodeAloneThatWasStartedAnewMeanwhile) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorTest, LeavesANodeAloneThatWasStartedAnewMeanwhile) {
   injector->inject(1, Kill{}, at({"n1"}));
   cluster.start("n1");  // a change of membership has started it as a new server
   const auto processes = cluster.processes("n1");
@@ -28,9 +28,7 @@ TEST(ProcessInjector, LeavesANodeAloneThatWasStartedAnewMeanwhile) {
   EXPECT_EQ(cluster.processes("n1"), processes);
 }
 
-TEST(ProcessInjector, KillEndsEveryProcessOfTheNodeAndHealStartsIt) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorTest, KillEndsEveryProcessOfTheNodeAndHealStartsIt) {
   ASSERT_EQ(cluster.processes("n1").size(), 2u);
   const Evidence evidence = injector->inject(1, Kill{}, at({"n1"}));
   EXPECT_TRUE(evidence.effect);
@@ -46,9 +44,7 @@ TEST(ProcessInjector, KillEndsEveryProcessOfTheNodeAndHealStartsIt) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(ProcessInjector, StopLetsTheNodeEndByItself) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorTest, StopLetsTheNodeEndByItself) {
   const Evidence evidence = injector->inject(1, Stop{}, at({"n1", "n2"}));
   EXPECT_TRUE(evidence.effect);
   EXPECT_EQ(evidence.note, "n1 ended: exit status 0; n2 ended: exit status 0");
@@ -63,9 +59,7 @@ TEST(ProcessInjector, StopOfANodeThatDoesNotEndKillsItAndSaysSo) {
   EXPECT_EQ(evidence.note, "n1 did not end within 5 s of SIGTERM and was killed; n1 ended: signal 9");
 }
 
-TEST(ProcessInjector, PauseStopsEveryProcessOfTheNodeUntilItHeals) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorTest, PauseStopsEveryProcessOfTheNodeUntilItHeals) {
   const Evidence evidence = injector->inject(1, Pause{}, at({"n1"}));
   EXPECT_TRUE(evidence.effect);
   EXPECT_THAT(evidence.counts, Contains(Pair("processes_stopped", 2)));
@@ -76,9 +70,7 @@ TEST(ProcessInjector, PauseStopsEveryProcessOfTheNodeUntilItHeals) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(ProcessInjector, AFaultThatStrikesNobodyHasNoEffect) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorTest, AFaultThatStrikesNobodyHasNoEffect) {
   const Fault faults[] = {Kill{}, Stop{}, Pause{}};
   for (const Fault& fault : faults) {
     const Evidence evidence = injector->inject(1, fault, {});
@@ -102,59 +94,56 @@ struct Overlap {
   std::vector<Step> steps;
 };
 
-const std::vector<Overlap>& overlaps() {
-  static const std::vector<Overlap> all = {
-      {"two kills: started when the last one heals",
-       {{"+1 kill", "down", true, "ended: signal 9"},
-        {"+2 kill", "down", false, "n1 was already down"},
-        {"-1", "down", true, "n1 is still held down by 2"},
-        {"-2", "runs", false, "n1 was already down"}}},
-      {"a stop inside a kill",
-       {{"+1 kill", "down", true, "ended: signal 9"},
-        {"+2 stop", "down", false, "n1 was already down"},
-        {"-2", "down", false, "n1 is still held down by 1"},
-        {"-1", "runs", true, "ended: signal 9"}}},
-      {"a kill of a paused node, resumed first",
-       {{"+1 pause", "paused", true, ""},
-        {"+2 kill", "down", true, "ended the pause of n1; n1 ended: signal 9"},
-        {"-1", "down", true, ""},
-        {"-2", "runs", true, ""}}},
-      {"a kill of a paused node, started first: the new node is not paused",
-       {{"+1 pause", "paused", true, ""},
-        {"+2 kill", "down", true, "ended the pause of n1"},
-        {"-2", "runs", true, ""},
-        {"-1", "runs", true, ""}}},
-      {"a new pause of a node that was started is not bound to the old one",
-       {{"+1 pause", "paused", true, ""},
-        {"+2 kill", "down", true, ""},
-        {"-2", "runs", true, ""},
-        {"+3 pause", "paused", true, ""},
-        {"-1", "paused", true, ""},
-        {"-3", "runs", true, ""}}},
-      {"a stop of a paused node",
-       {{"+1 pause", "paused", true, ""},
-        {"+2 stop", "down", true, "ended the pause of n1; n1 ended: exit status 0"},
-        {"-2", "runs", true, ""},
-        {"-1", "runs", true, ""}}},
-      {"a pause of a killed node",
-       {{"+1 kill", "down", true, ""},
-        {"+2 pause", "down", false, "n1 does not run"},
-        {"-1", "runs", true, ""},
-        {"-2", "runs", false, "n1 does not run"}}},
-      {"two pauses: resumed when the last one heals",
-       {{"+1 pause", "paused", true, ""},
-        {"+2 pause", "paused", true, "n1 was already paused by 1"},
-        {"-1", "paused", true, "n1 is still paused by 2"},
-        {"-2", "runs", true, ""}}},
-      {"a node that crashed by itself is started by the kill that found it so",
-       {{"crash", "down", false, ""}, {"+1 kill", "down", false, "n1 was already down"}, {"-1", "runs", false, ""}}},
-      {"a node that crashed while it was held paused",
-       {{"+1 pause", "paused", true, ""},
-        {"crash", "down", false, ""},
-        {"-1", "down", true, "n1 was no longer stopped when it was to be resumed"}}},
-  };
-  return all;
-}
+const std::vector<Overlap> overlaps = {
+    {"two kills: started when the last one heals",
+     {{"+1 kill", "down", true, "ended: signal 9"},
+      {"+2 kill", "down", false, "n1 was already down"},
+      {"-1", "down", true, "n1 is still held down by 2"},
+      {"-2", "runs", false, "n1 was already down"}}},
+    {"a stop inside a kill",
+     {{"+1 kill", "down", true, "ended: signal 9"},
+      {"+2 stop", "down", false, "n1 was already down"},
+      {"-2", "down", false, "n1 is still held down by 1"},
+      {"-1", "runs", true, "ended: signal 9"}}},
+    {"a kill of a paused node, resumed first",
+     {{"+1 pause", "paused", true, ""},
+      {"+2 kill", "down", true, "ended the pause of n1; n1 ended: signal 9"},
+      {"-1", "down", true, ""},
+      {"-2", "runs", true, ""}}},
+    {"a kill of a paused node, started first: the new node is not paused",
+     {{"+1 pause", "paused", true, ""},
+      {"+2 kill", "down", true, "ended the pause of n1"},
+      {"-2", "runs", true, ""},
+      {"-1", "runs", true, ""}}},
+    {"a new pause of a node that was started is not bound to the old one",
+     {{"+1 pause", "paused", true, ""},
+      {"+2 kill", "down", true, ""},
+      {"-2", "runs", true, ""},
+      {"+3 pause", "paused", true, ""},
+      {"-1", "paused", true, ""},
+      {"-3", "runs", true, ""}}},
+    {"a stop of a paused node",
+     {{"+1 pause", "paused", true, ""},
+      {"+2 stop", "down", true, "ended the pause of n1; n1 ended: exit status 0"},
+      {"-2", "runs", true, ""},
+      {"-1", "runs", true, ""}}},
+    {"a pause of a killed node",
+     {{"+1 kill", "down", true, ""},
+      {"+2 pause", "down", false, "n1 does not run"},
+      {"-1", "runs", true, ""},
+      {"-2", "runs", false, "n1 does not run"}}},
+    {"two pauses: resumed when the last one heals",
+     {{"+1 pause", "paused", true, ""},
+      {"+2 pause", "paused", true, "n1 was already paused by 1"},
+      {"-1", "paused", true, "n1 is still paused by 2"},
+      {"-2", "runs", true, ""}}},
+    {"a node that crashed by itself is started by the kill that found it so",
+     {{"crash", "down", false, ""}, {"+1 kill", "down", false, "n1 was already down"}, {"-1", "runs", false, ""}}},
+    {"a node that crashed while it was held paused",
+     {{"+1 pause", "paused", true, ""},
+      {"crash", "down", false, ""},
+      {"-1", "down", true, "n1 was no longer stopped when it was to be resumed"}}},
+};
 
 Evidence take(ShellCluster& cluster, Injector& injector, const std::string& what) {
   static const std::map<std::string, Fault> kinds = {{"kill", Kill{}}, {"stop", Stop{}}, {"pause", Pause{}}};
@@ -164,7 +153,7 @@ Evidence take(ShellCluster& cluster, Injector& injector, const std::string& what
 }
 
 TEST(ProcessInjector, OverlappingFaultsOnOneNodeAreCountedAndNeverBreak) {
-  for (const auto& [name, steps] : overlaps()) {
+  for (const auto& [name, steps] : overlaps) {
     SCOPED_TRACE(name);
     ShellCluster cluster;
     const auto injector = make_injector(cluster);
@@ -178,23 +167,15 @@ TEST(ProcessInjector, OverlappingFaultsOnOneNodeAreCountedAndNeverBreak) {
   }
 }
 
-TEST(ProcessInjector, ANodeThatCannotBeStartedDoesNotKeepTheOthersFromIt) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorTest, ANodeThatCannotBeStartedDoesNotKeepTheOthersFromIt) {
   injector->inject(4, Kill{}, at({"n1", "n2"}));
   cluster.refuse_to_start = "n1";
-  try {
-    injector->heal(4);
-    FAIL() << "n1 was refused";
-  } catch (const std::runtime_error& error) {
-    EXPECT_STREQ(error.what(), "healing fault 4: n1: cannot be started");
-  }
+  EXPECT_THAT([&] { injector->heal(4); },
+              ::testing::ThrowsMessage<std::runtime_error>("healing fault 4: n1: cannot be started"));
   EXPECT_EQ(cluster.state("n2"), "runs");
 }
 
-TEST(ProcessInjectorDeathTest, HealingAnUnknownFaultIsAnAssertion) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(ProcessInjectorDeathTest, HealingAnUnknownFaultIsAnAssertion) {
   EXPECT_DEATH(injector->heal(9), "found.empty");
 }
 

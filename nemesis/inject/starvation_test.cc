@@ -12,6 +12,7 @@ namespace {
 using ::testing::Contains;
 using ::testing::HasSubstr;
 using ::testing::Pair;
+using StarvationTest = ShellClusterTest;
 
 constexpr const char* busy = "echo ready; while :; do :; done";
 
@@ -58,9 +59,7 @@ TEST(Starvation, ABusyNodeGetsNoMoreThanItsShareAndTheOthersGoOn) {
   EXPECT_EQ(cluster.state("n1"), "runs") << "nobody stops it any more";
 }
 
-TEST(Starvation, WhatIsStartedMeanwhileIsStarvedAsWell) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(StarvationTest, WhatIsStartedMeanwhileIsStarvedAsWell) {
   injector->inject(1, starve(5), at({"n1"}));
   injector->inject(2, Kill{}, at({"n1"}));
   EXPECT_EQ(cluster.state("n1"), "down");
@@ -70,9 +69,7 @@ TEST(Starvation, WhatIsStartedMeanwhileIsStarvedAsWell) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(Starvation, ANodeThatDoesNotRunIsNotStarved) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(StarvationTest, ANodeThatDoesNotRunIsNotStarved) {
   injector->inject(2, Kill{}, at({"n1"}));
   injector->inject(1, starve(5), at({"n1"}));
   const Evidence healed = injector->heal(1);
@@ -97,9 +94,7 @@ TEST(Starvation, RestsWhileANodeIsPausedAndGoesOnAfterwards) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(Starvation, ThatHealsWhileANodeIsPausedLeavesItPaused) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(StarvationTest, ThatHealsWhileANodeIsPausedLeavesItPaused) {
   injector->inject(1, starve(5), at({"n1"}));
   injector->inject(2, Pause{}, at({"n1"}));
   injector->heal(1);
@@ -108,9 +103,7 @@ TEST(Starvation, ThatHealsWhileANodeIsPausedLeavesItPaused) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(Starvation, AKillOfAPausedNodeLeavesItsNextLifeStarving) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(StarvationTest, AKillOfAPausedNodeLeavesItsNextLifeStarving) {
   injector->inject(1, starve(5), at({"n1"}));
   injector->inject(2, Pause{}, at({"n1"}));
   injector->inject(3, Kill{}, at({"n1"}));
@@ -121,9 +114,7 @@ TEST(Starvation, AKillOfAPausedNodeLeavesItsNextLifeStarving) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(Starvation, AStopIsHeardByANodeThatStarves) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(StarvationTest, AStopIsHeardByANodeThatStarves) {
   injector->inject(1, starve(1, milliseconds(20'000)), at({"n1"}));
   wait_for([&] { return cluster.state("n1") == "paused"; });
   EXPECT_THAT(injector->inject(2, Stop{}, at({"n1"})).note, HasSubstr("n1 ended: exit status 0"));
@@ -132,9 +123,7 @@ TEST(Starvation, AStopIsHeardByANodeThatStarves) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(Starvation, OfSeveralTheStrictestCountsUntilItHeals) {
-  ShellCluster cluster;
-  const auto injector = make_injector(cluster);
+TEST_F(StarvationTest, OfSeveralTheStrictestCountsUntilItHeals) {
   injector->inject(1, starve(90, std::chrono::hours(1)), at({"n1"}));
   injector->inject(2, starve(5), at({"n1"}));
   injector->heal(1);
@@ -143,9 +132,7 @@ TEST(Starvation, OfSeveralTheStrictestCountsUntilItHeals) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
-TEST(Starvation, EndsWithItsInjector) {
-  ShellCluster cluster;
-  auto injector = make_injector(cluster);
+TEST_F(StarvationTest, EndsWithItsInjector) {
   injector->inject(1, starve(5, milliseconds(1000)), at({"n1"}));
   wait_for([&] { return cluster.state("n1") == "paused"; });
   injector.reset();

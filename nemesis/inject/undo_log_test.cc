@@ -9,10 +9,11 @@
 
 #include <fstream>
 #include <functional>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
+
+#include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -28,14 +29,8 @@ UndoLog::Inode inode_of(const fs::path& path) {
 class UndoLogTest : public ::testing::Test {
  protected:
   UndoLogTest() {
-    std::string pattern = ::testing::TempDir() + "/ordeal-undo-XXXXXX";
-    root_ = mkdtemp(pattern.data());
     fs::create_directory(root_ / "data");
     log_.emplace(root_ / "data", root_ / "stash");
-  }
-  ~UndoLogTest() override {
-    log_.reset();
-    fs::remove_all(root_);
   }
 
   fs::path path(const std::string& name) const { return root_ / "data" / name; }
@@ -70,28 +65,31 @@ class UndoLogTest : public ::testing::Test {
   }
   void sync(const std::string& name) { log_->synced(inode(name), log_->mark(), UndoLog::Sync::all); }
   void sync_names() { log_->names_synced(inode_of(root_ / "data"), log_->mark()); }
+  void create_durably(const std::string& name, const std::string& bytes) {
+    create(name);
+    sync_names();
+    write(name, 0, bytes);
+    sync(name);
+  }
 
   // "a=text b=other", in the order of the names.
   std::string contents() const {
     std::string all;
     std::map<std::string, std::string> files;
     for (const auto& entry : fs::directory_iterator(root_ / "data")) {
-      std::ifstream in(entry.path(), std::ios::binary);
-      files[entry.path().filename()] = std::string(std::istreambuf_iterator<char>(in), {});
+      files[entry.path().filename()] = content_of(entry.path());
     }
     for (const auto& [name, bytes] : files) all += (all.empty() ? "" : " ") + name + "=" + bytes;
     return all;
   }
 
-  fs::path root_;
+  const TemporaryFolder temporary_;
+  const fs::path root_ = temporary_.path();
   std::optional<UndoLog> log_;
 };
 
 TEST_F(UndoLogTest, WhatWasSyncedStaysAndWhatWasWrittenAfterwardsIsGone) {
-  create("a");
-  sync_names();
-  write("a", 0, "promised");
-  sync("a");
+  create_durably("a", "promised");
   write("a", 3, "XXX");
   write("a", 8, " and more");
   EXPECT_EQ(contents(), "a=proXXXed and more");
@@ -107,10 +105,7 @@ TEST_F(UndoLogTest, WhatWasSyncedStaysAndWhatWasWrittenAfterwardsIsGone) {
 }
 
 TEST_F(UndoLogTest, WritesOverEachOtherAreTakenBackToTheOldestBytes) {
-  create("a");
-  sync_names();
-  write("a", 0, "0123456789");
-  sync("a");
+  create_durably("a", "0123456789");
   write("a", 2, "aaaa");
   write("a", 4, "bbbb");
   cut("a", 3);
@@ -201,10 +196,7 @@ TEST_F(UndoLogTest, WhatWasNeverDoneAfterItWasToldDoesNoHarm) {
 TEST_F(UndoLogTest, ATornWriteKeepsSectorsFromItsBeginning) {
   std::set<std::size_t> sizes;
   for (std::uint64_t draw = 0; draw < 200; ++draw) {
-    create("a");
-    sync_names();
-    write("a", 0, std::string(100, 'o'));
-    sync("a");
+    create_durably("a", std::string(100, 'o'));
     write("a", 100, std::string(1500, 'n'));
     log_->lose(true, draw);
     const auto size = static_cast<std::size_t>(fs::file_size(path("a")));
@@ -218,10 +210,7 @@ TEST_F(UndoLogTest, ATornWriteKeepsSectorsFromItsBeginning) {
 // When a write is announced, the log reads the length of the file. It cannot tell whether a durable write that is under
 // way has already changed it.
 TEST_F(UndoLogTest, ADurableWriteStaysThoughAnotherOneWasToldWhileItWasUnderWay) {
-  create("a");
-  sync_names();
-  write("a", 0, "old");
-  sync("a");
+  create_durably("a", "old");
   log_->before_durable_write(inode("a"), 3, 7, UndoLog::Sync::data);
   log_->before_write(inode("a"), 3, 6);
   std::ofstream(path("a"), std::ios::app) << " plain"
@@ -248,8 +237,7 @@ TEST_F(UndoLogTest, ANameStaysOnceItsFolderWasSyncedWhateverThatIsCalledByThen) 
 // Nested folders, none of which is ever synced. The journal holds the changes of all files together, and a sync that
 // needs nothing from the journal does not write it.
 TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
-  std::string pattern = ::testing::TempDir() + "/ordeal-undo-XXXXXX";
-  const fs::path root = mkdtemp(pattern.data());
+  const TemporaryFolder root;
   struct Case {
     const char* name;
     bool journaled;
@@ -279,9 +267,9 @@ TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
                 true},
        }) {
     SCOPED_TRACE(one.name);
-    const fs::path data = root / one.name;
+    const fs::path data = root.path() / one.name;
     fs::create_directory(data);
-    UndoLog log(data, root / "stash", one.journaled);
+    UndoLog log(data, root.path() / "stash", one.journaled);
     std::ofstream(data / "db") << "page";
     const UndoLog::Inode db = inode_of(data / "db");
     log.track(db, open((data / "db").c_str(), O_RDWR | O_CLOEXEC));
@@ -299,7 +287,6 @@ TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
     EXPECT_EQ(fs::exists(data / "member" / "wal"), one.safe);
     EXPECT_FALSE(fs::exists(data / "late"));
   }
-  fs::remove_all(root);
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/process_state.h"
 #include "nemesis/inject/program_seen.h"
+#include "nemesis/inject/testing/inert_cluster.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -26,7 +27,7 @@ using ::testing::Not;
 using ::testing::Pair;
 using ::testing::SizeIs;
 
-class FakeCluster final : public Cluster {
+class FakeCluster final : public InertCluster {
  public:
   FakeCluster() {
     for (const Node& node : nodes()) start(node);
@@ -37,16 +38,11 @@ class FakeCluster final : public Cluster {
   }
 
   std::vector<Node> nodes() const override { return {"n1", "n2", "n3"}; }
-  std::optional<Node> leader() const override { return std::nullopt; }
-  std::string address(const Node&) const override { return ""; }
-  int network_namespace(const Node&) const override { return -1; }
-  std::filesystem::path data_folder(const Node&) const override { return ""; }
   std::vector<pid_t> processes(const Node& node) const override {
     const auto found = processes_.find(node);
     if (found == processes_.end() || state_of(found->second) == ProcessState::gone) return {};
     return {found->second};
   }
-  void expect_exit(const Node&) override {}
   std::optional<std::string> await_exit(const Node& node, milliseconds) override {
     const auto found = processes_.find(node);
     if (found == processes_.end()) return std::nullopt;
@@ -100,21 +96,22 @@ struct World {
   std::unique_ptr<Injector> injector = make_injector(cluster);
 };
 
+struct UpgradeInjectorTest : ::testing::Test, World {};
+
 const Nodes everybody{"n1", "n2", "n3"};
 
-TEST(UpgradeInjector, TurnsItsNodesAndNoOthersAndTurnsThemBack) {
-  World world;
-  const Evidence injected = world.injector->inject(1, Upgrade{}, {.nodes = {"n1", "n3"}});
+TEST_F(UpgradeInjectorTest, TurnsItsNodesAndNoOthersAndTurnsThemBack) {
+  const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = {"n1", "n3"}});
   EXPECT_TRUE(injected.effect);
   EXPECT_THAT(injected.counts, Contains(Pair("nodes_turned", 2)));
   EXPECT_THAT(injected.note, HasSubstr("n3 runs the other version: with 2000, without 1000"));
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("2000", "1000", "2000"));
-  const Evidence healed = world.injector->heal(1);
+  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "1000", "2000"));
+  const Evidence healed = injector->heal(1);
   EXPECT_TRUE(healed.effect);
   EXPECT_THAT(healed.counts, Contains(Pair("nodes_turned_back", 2)));
   EXPECT_THAT(healed.counts, Contains(Pair("nodes_restarted", 4)));
   EXPECT_THAT(healed.note, HasSubstr("n3 runs its own version: with 1000, without 2000"));
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("1000", "1000", "1000"));
+  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
 }
 
 TEST(UpgradeInjector, RestartsTheNextNodeOnlyWhenTheOneBeforeIsReady) {
@@ -136,77 +133,71 @@ TEST(UpgradeInjector, RestartsTheNextNodeOnlyWhenTheOneBeforeIsReady) {
   EXPECT_EQ(firsts, everybody) << "the order is drawn";
 }
 
-TEST(UpgradeInjector, EndsTheRollWhereANodeIsNotReadyAndStillTurnsAllBack) {
-  World world;
-  world.cluster.never_ready = "n2";
+TEST_F(UpgradeInjectorTest, EndsTheRollWhereANodeIsNotReadyAndStillTurnsAllBack) {
+  cluster.never_ready = "n2";
   std::size_t shortest = 3;
   for (std::uint64_t draw = 0; draw < 10; ++draw) {
-    const Evidence injected = world.injector->inject(draw, Upgrade{}, {.nodes = everybody, .draw = draw});
-    const auto turned = static_cast<std::size_t>(std::ranges::count(world.cluster.versions(), "2000"));
+    const Evidence injected = injector->inject(draw, Upgrade{}, {.nodes = everybody, .draw = draw});
+    const auto turned = static_cast<std::size_t>(std::ranges::count(cluster.versions(), "2000"));
     shortest = std::min(shortest, turned);
-    EXPECT_EQ(world.cluster.version("n2"), "2000");
+    EXPECT_EQ(cluster.version("n2"), "2000");
     EXPECT_THAT(injected.note, HasSubstr("n2 was not ready within 5 s: it says 503"));
     const std::string end = turned == 3 ? "" : "the roll ended there, at " + std::to_string(turned) + " of 3 nodes";
     EXPECT_THAT(injected.note, HasSubstr(end));
-    world.injector->heal(draw);
-    EXPECT_THAT(world.cluster.versions(), ElementsAre("1000", "1000", "1000"));
+    injector->heal(draw);
+    EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
   }
   EXPECT_EQ(shortest, 1U);
 }
 
-TEST(UpgradeInjector, WhatIsKeptIsTurnedBackByTheNextOne) {
-  World world;
-  world.injector->inject(1, Upgrade{{}, true}, {.nodes = {"n1", "n2"}});
-  EXPECT_THAT(world.injector->heal(1).note, HasSubstr("kept"));
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("2000", "2000", "1000"));
-  world.injector->inject(2, Upgrade{{}, true}, {.nodes = {"n2", "n3"}});
-  world.injector->heal(2);
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("2000", "1000", "2000"));
-  world.injector->inject(3, Upgrade{}, {.nodes = {"n1"}});
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("1000", "1000", "2000"));
-  world.injector->heal(3);
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("2000", "1000", "2000"));
+TEST_F(UpgradeInjectorTest, WhatIsKeptIsTurnedBackByTheNextOne) {
+  injector->inject(1, Upgrade{{}, true}, {.nodes = {"n1", "n2"}});
+  EXPECT_THAT(injector->heal(1).note, HasSubstr("kept"));
+  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "2000", "1000"));
+  injector->inject(2, Upgrade{{}, true}, {.nodes = {"n2", "n3"}});
+  injector->heal(2);
+  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "1000", "2000"));
+  injector->inject(3, Upgrade{}, {.nodes = {"n1"}});
+  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "2000"));
+  injector->heal(3);
+  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "1000", "2000"));
 }
 
-TEST(UpgradeInjector, OnesThatOverlapOnANodeTurnItTwice) {
-  World world;
-  world.injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
-  world.injector->inject(2, Upgrade{}, {.nodes = {"n1", "n2"}});
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("1000", "2000", "1000"));
-  world.injector->heal(1);
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("2000", "2000", "1000"));
-  world.injector->heal(2);
-  EXPECT_THAT(world.cluster.versions(), ElementsAre("1000", "1000", "1000"));
+TEST_F(UpgradeInjectorTest, OnesThatOverlapOnANodeTurnItTwice) {
+  injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
+  injector->inject(2, Upgrade{}, {.nodes = {"n1", "n2"}});
+  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "2000", "1000"));
+  injector->heal(1);
+  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "2000", "1000"));
+  injector->heal(2);
+  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
 }
 
-TEST(UpgradeInjector, ANodeThatIsHeldDownStartsAsWhatItIsThen) {
-  World world;
-  world.injector->inject(7, Kill{}, {.nodes = {"n1"}});
-  const Evidence injected = world.injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
+TEST_F(UpgradeInjectorTest, ANodeThatIsHeldDownStartsAsWhatItIsThen) {
+  injector->inject(7, Kill{}, {.nodes = {"n1"}});
+  const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
   EXPECT_FALSE(injected.effect);
   EXPECT_THAT(injected.note, HasSubstr("n1 is down, and is the other version when it starts"));
-  EXPECT_EQ(world.cluster.version("n1"), "");
-  world.injector->heal(7);
-  EXPECT_EQ(world.cluster.version("n1"), "2000");
-  EXPECT_TRUE(world.injector->heal(1).effect) << "it ran the other version in the end";
-  EXPECT_EQ(world.cluster.version("n1"), "1000");
+  EXPECT_EQ(cluster.version("n1"), "");
+  injector->heal(7);
+  EXPECT_EQ(cluster.version("n1"), "2000");
+  EXPECT_TRUE(injector->heal(1).effect) << "it ran the other version in the end";
+  EXPECT_EQ(cluster.version("n1"), "1000");
 }
 
-TEST(UpgradeInjector, AVersionThatRunsTheSameHasNoEffect) {
-  World world;
-  world.cluster.ignores_versions = true;
-  const Evidence injected = world.injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
+TEST_F(UpgradeInjectorTest, AVersionThatRunsTheSameHasNoEffect) {
+  cluster.ignores_versions = true;
+  const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
   EXPECT_FALSE(injected.effect);
   EXPECT_THAT(injected.counts, Not(Contains(Pair("nodes_turned", ::testing::_))));
   EXPECT_THAT(injected.note, HasSubstr("n1 runs the same as before"));
-  EXPECT_FALSE(world.injector->heal(1).effect);
+  EXPECT_FALSE(injector->heal(1).effect);
 }
 
-TEST(UpgradeInjector, ANodeThatDoesNotTurnBackIsAFailure) {
-  World world;
-  world.injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
-  world.cluster.never_turns_back = true;
-  EXPECT_THROW(world.injector->heal(1), std::runtime_error);
+TEST_F(UpgradeInjectorTest, ANodeThatDoesNotTurnBackIsAFailure) {
+  injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
+  cluster.never_turns_back = true;
+  EXPECT_THROW(injector->heal(1), std::runtime_error);
 }
 
 TEST(UpgradeInjector, AClusterWithoutAnotherVersionSaysSo) {

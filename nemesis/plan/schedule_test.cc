@@ -16,10 +16,6 @@ using std::chrono::nanoseconds;
 using std::chrono::seconds;
 using testing::IsEmpty;
 
-Selector selector(NodeChoice target) {
-  return {target};
-}
-
 // The nemesis of configs/quickstart.yaml.
 NemesisSpec quickstart() {
   return {.interval = seconds(4),
@@ -29,11 +25,11 @@ NemesisSpec quickstart() {
                                      PartitionKind::minority_third, PartitionKind::majorities_ring,
                                      PartitionKind::bridge, PartitionKind::one_way, PartitionKind::random_graph}},
                       {}},
-                     {KillSpec{{selector(NodeChoice::one), selector(NodeChoice::minority), selector(NodeChoice::leader),
-                                selector(NodeChoice::all)}},
+                     {KillSpec{{Selector{NodeChoice::one}, Selector{NodeChoice::minority}, Selector{NodeChoice::leader},
+                                Selector{NodeChoice::all}}},
                       {}},
-                     {StopSpec{{selector(NodeChoice::one), selector(NodeChoice::leader)}}, {}},
-                     {PauseSpec{{selector(NodeChoice::one), selector(NodeChoice::leader)}},
+                     {StopSpec{{Selector{NodeChoice::one}, Selector{NodeChoice::leader}}}, {}},
+                     {PauseSpec{{Selector{NodeChoice::one}, Selector{NodeChoice::leader}}},
                       DurationRange{milliseconds(200), seconds(5)}}}};
 }
 
@@ -116,7 +112,7 @@ TEST(DrawSchedule, NumbersFaultsInTheOrderOfInjection) {
 
 TEST(DrawSchedule, AKillThatRepeatsIsOneCrashLoopAfterTheOther) {
   NemesisSpec spec = with(quickstart(), 1, seconds(4), {seconds(2), seconds(3)});
-  spec.faults = {{KillSpec{{selector(NodeChoice::one)},
+  spec.faults = {{KillSpec{{Selector{NodeChoice::one}},
                            {},
                            {10, {milliseconds(1), milliseconds(20)}, {milliseconds(5), milliseconds(300)}}},
                   {}}};
@@ -224,7 +220,7 @@ TEST(DrawSchedule, AFaultThatWaitsForAnEventHasRoomToWaitAndToLast) {
                         .within = seconds(4)};
   const NemesisSpec spec{.interval = seconds(1),
                          .lasting = {milliseconds(100), seconds(2)},
-                         .faults = {{KillSpec{{selector(NodeChoice::event)}}, {}, trigger}, {StopSpec{}, {}}}};
+                         .faults = {{KillSpec{{Selector{NodeChoice::event}}}, {}, trigger}, {StopSpec{}, {}}}};
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     const Schedule schedule = draw_schedule(spec, seconds(30), seed);
     EXPECT_THAT(schedule, testing::Contains(testing::Field(&ScheduledFault::when, trigger)));
@@ -257,7 +253,7 @@ TEST(Feasible, EveryGraphOfAFewNodesComesOnceBeforeOneRepeats) {
 }
 
 TEST(Feasible, TheNodeOfAnEventIsSomebodyToStrike) {
-  const NemesisSpec spec{.faults = {{KillSpec{{selector(NodeChoice::event)}}, {}}}};
+  const NemesisSpec spec{.faults = {{KillSpec{{Selector{NodeChoice::event}}}, {}}}};
   EXPECT_EQ(feasible(spec, {"n1", "n2", "n3"}), spec);
 }
 

@@ -13,10 +13,6 @@ namespace {
 using testing::IsEmpty;
 using testing::SizeIs;
 
-Selector selector(NodeChoice target) {
-  return {target};
-}
-
 TEST(Resolve, StrikesAsManyNodesAsJepsenWould) {
   struct Case {
     NodeChoice target;
@@ -35,21 +31,21 @@ TEST(Resolve, StrikesAsManyNodesAsJepsenWould) {
     for (const auto& [nodes, struck] : c.struck) {
       for (std::uint64_t draw = 0; draw < draws; ++draw) {
         SCOPED_TRACE(fmt::format("{} of {} nodes, draw {}", name_of(c.target), nodes, draw));
-        EXPECT_THAT(resolve(selector(c.target), cluster(nodes), draw), SizeIs(struck));
+        EXPECT_THAT(resolve(Selector{c.target}, cluster(nodes), draw), SizeIs(struck));
       }
     }
   }
 }
 
 TEST(Resolve, TheLeaderIsTheLeaderAndFollowersAreTheOthers) {
-  EXPECT_EQ(resolve(selector(NodeChoice::leader), cluster(3, "n2"), 5), (Nodes{"n2"}));
-  EXPECT_EQ(resolve(selector(NodeChoice::followers), cluster(3, "n2"), 5), (Nodes{"n1", "n3"}));
+  EXPECT_EQ(resolve(Selector{NodeChoice::leader}, cluster(3, "n2"), 5), (Nodes{"n2"}));
+  EXPECT_EQ(resolve(Selector{NodeChoice::followers}, cluster(3, "n2"), 5), (Nodes{"n1", "n3"}));
 }
 
 TEST(Resolve, StrikesNobodyWhenNoLeaderIsKnown) {
   for (const std::optional<Node>& leader : {std::optional<Node>(), std::optional<Node>("n9")}) {
-    EXPECT_THAT(resolve(selector(NodeChoice::leader), cluster(5, leader), 1), IsEmpty());
-    EXPECT_THAT(resolve(selector(NodeChoice::followers), cluster(5, leader), 1), IsEmpty());
+    EXPECT_THAT(resolve(Selector{NodeChoice::leader}, cluster(5, leader), 1), IsEmpty());
+    EXPECT_THAT(resolve(Selector{NodeChoice::followers}, cluster(5, leader), 1), IsEmpty());
     EXPECT_THAT(grudge_of(PartitionKind::isolate_leader, cluster(5, leader), 1), IsEmpty());
   }
 }
@@ -62,7 +58,7 @@ TEST(Resolve, EveryNodeHasItsTurn) {
   for (const NodeChoice target :
        {NodeChoice::one, NodeChoice::minority, NodeChoice::majority, NodeChoice::minority_third}) {
     Nodes struck;
-    for (std::uint64_t draw = 0; draw < draws; ++draw) struck.merge(resolve(selector(target), cluster(5), draw));
+    for (std::uint64_t draw = 0; draw < draws; ++draw) struck.merge(resolve(Selector{target}, cluster(5), draw));
     EXPECT_THAT(struck, SizeIs(5)) << name_of(target);
   }
 }
@@ -70,7 +66,7 @@ TEST(Resolve, EveryNodeHasItsTurn) {
 TEST(Resolve, TheSameDrawAimsAtTheSame) {
   for (std::uint64_t draw = 0; draw < draws; ++draw) {
     for (const auto& target : words(NodeChoice{})) {
-      EXPECT_EQ(resolve(selector(target.value), cluster(5), draw), resolve(selector(target.value), cluster(5), draw));
+      EXPECT_EQ(resolve(Selector{target.value}, cluster(5), draw), resolve(Selector{target.value}, cluster(5), draw));
     }
     for (const auto& kind : words(PartitionKind{})) {
       EXPECT_EQ(grudge_of(kind.value, cluster(5), draw), grudge_of(kind.value, cluster(5), draw));

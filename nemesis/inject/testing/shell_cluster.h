@@ -21,9 +21,9 @@
 #include <utility>
 #include <vector>
 
-#include "nemesis/inject/cluster.h"
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/process_state.h"
+#include "nemesis/inject/testing/inert_cluster.h"
 
 namespace ordeal::nemesis {
 
@@ -35,7 +35,7 @@ using std::chrono::steady_clock;
 inline constexpr const char* obedient = "trap 'exit 0' TERM; /bin/sh -c 'echo ready; exec sleep 1000' & wait";
 inline constexpr const char* stubborn = "trap '' TERM; echo ready; while :; do sleep 1000; done";
 
-class ShellCluster : public Cluster {
+class ShellCluster : public InertCluster {
  public:
   explicit ShellCluster(const char* script = obedient) : script_(script) {
     for (const Node& node : nodes()) start(node);
@@ -46,10 +46,6 @@ class ShellCluster : public Cluster {
   }
 
   std::vector<Node> nodes() const override { return {"n1", "n2"}; }
-  std::optional<Node> leader() const override { return std::nullopt; }
-  std::string address(const Node&) const override { return ""; }
-  int network_namespace(const Node&) const override { return -1; }
-  std::filesystem::path data_folder(const Node&) const override { return ""; }
 
   // The node's process group, read from /proc; zombies do not count.
   std::vector<pid_t> processes(const Node& node) const override {
@@ -135,6 +131,11 @@ class ShellCluster : public Cluster {
   const char* script_;
   mutable std::mutex mutex_;      // the thread that starves a node asks for its processes, too
   std::map<Node, pid_t> groups_;  // 0: the node does not run
+};
+
+struct ShellClusterTest : ::testing::Test {
+  ShellCluster cluster;
+  std::unique_ptr<Injector> injector = make_injector(cluster);
 };
 
 inline Aim at(Nodes nodes) {

@@ -18,13 +18,13 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <string>
 
 #include "nemesis/inject/disk_filter.h"
 #include "nemesis/inject/node_disk.h"
+#include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::nemesis {
 
@@ -33,15 +33,11 @@ namespace fs = std::filesystem;
 class WatchedNodeTest : public ::testing::Test {
  protected:
   WatchedNodeTest() {
-    std::string pattern = ::testing::TempDir() + "/ordeal-disk-XXXXXX";
-    root_ = fs::canonical(mkdtemp(pattern.data()));
     fs::create_directory(root_ / "data");
     disk_.emplace(root_ / "data", root_ / "stash", [this] { ++errors_; });
   }
   ~WatchedNodeTest() override {
     if (child_ > 0) end();
-    disk_.reset();
-    fs::remove_all(root_);
   }
   void SetUp() override {
     if (const std::string why = why_no_disk_filter(); !why.empty()) GTEST_SKIP() << why;
@@ -88,8 +84,8 @@ class WatchedNodeTest : public ::testing::Test {
   }
 
   std::string text(const std::string& name) const {
-    std::ifstream in(root_ / "data" / name, std::ios::binary);
-    return in ? std::string(std::istreambuf_iterator<char>(in), {}) : "(none)";
+    const fs::path file = root_ / "data" / name;
+    return fs::exists(file) ? content_of(file) : "(none)";
   }
 
   // "a=text b=other", in the order of the names.
@@ -104,7 +100,8 @@ class WatchedNodeTest : public ::testing::Test {
     return all;
   }
 
-  fs::path root_;
+  const TemporaryFolder temporary_;
+  const fs::path root_ = fs::canonical(temporary_.path());
   std::atomic<int> errors_ = 0;
   std::optional<NodeDisk> disk_;
   pid_t child_ = 0;
