@@ -6,9 +6,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <fstream>
-#include <sstream>
-
 #include "harness/cluster/testing/temporary_folder.h"
 
 namespace ordeal::harness {
@@ -20,19 +17,13 @@ int ended(Child& child) {
   return child.wait_status().value();
 }
 
-std::string content(const std::filesystem::path& file) {
-  std::stringstream text;
-  text << std::ifstream(file).rdbuf();
-  return text.str();
-}
-
 TEST(Child, LeavesWhatItPrintedAndHowItEnded) {
   const TemporaryFolder folder;
   Child child({"/bin/sh", "-c", "echo out; echo err >&2; exit 3"}, folder.path() / "output");
   const int status = ended(child);
   EXPECT_TRUE(WIFEXITED(status));
   EXPECT_EQ(WEXITSTATUS(status), 3);
-  EXPECT_EQ(content(folder.path() / "output"), "out\nerr\n");
+  EXPECT_EQ(content_of(folder.path() / "output"), "out\nerr\n");
 }
 
 TEST(Child, EndsWithItsOwner) {
@@ -40,10 +31,10 @@ TEST(Child, EndsWithItsOwner) {
   const std::filesystem::path pid_file = folder.path() / "output";
   {
     Child child({"/bin/sh", "-c", "echo $$; exec sleep 1000"}, pid_file);
-    while (content(pid_file).find('\n') == std::string::npos) ::poll(nullptr, 0, 1);
+    while (content_of(pid_file).find('\n') == std::string::npos) ::poll(nullptr, 0, 1);
     EXPECT_FALSE(child.wait_status());
   }
-  EXPECT_EQ(::kill(std::stoi(content(pid_file)), 0), -1);
+  EXPECT_EQ(::kill(std::stoi(content_of(pid_file)), 0), -1);
 }
 
 // SIGKILL gives the parent no opportunity to clean up.
@@ -59,7 +50,7 @@ TEST(Child, DiesWithItsParentHoweverThatEnds) {
     ::pause();
   }
   ::close(alive[1]);
-  while (content(output).empty()) ::poll(nullptr, 0, 1);
+  while (content_of(output).empty()) ::poll(nullptr, 0, 1);
   ::kill(parent, SIGKILL);
   ::waitpid(parent, nullptr, 0);
   char byte = 0;

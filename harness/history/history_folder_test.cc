@@ -2,15 +2,13 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <unistd.h>
 
-#include <fstream>
-#include <sstream>
 #include <string>
 
 #include "checker/formats/history_stream.h"
 #include "harness/history/key_files.h"
 #include "harness/history/open_bytes.h"
+#include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::harness {
 namespace {
@@ -20,29 +18,17 @@ using testing::ElementsAre;
 
 class Folders : public testing::Test {
  protected:
-  Folders() { fs::create_directories(root_); }
-  ~Folders() override { fs::remove_all(root_); }
-
-  fs::path put(const std::string& name, const std::string& text) {
-    fs::create_directories((root_ / name).parent_path());
-    std::ofstream(root_ / name, std::ios::binary) << text;
-    return root_ / name;
-  }
-  static std::string content(const fs::path& file) {
-    std::ostringstream text;
-    text << std::ifstream(file, std::ios::binary).rdbuf();
-    return text.str();
-  }
-
-  fs::path root_ = fs::temp_directory_path() / ("ordeal-folders-" + std::to_string(::getpid()));
+  const nemesis::TemporaryFolder folder_;
+  const fs::path root_ = folder_.path();
 };
 
 TEST_F(Folders, OfJepsenHoldTheBestHistoryThatItWrote) {
-  const fs::path log = put("store/etcd/20260301T100000/jepsen.log", "INFO x - y\n");
+  const fs::path log = folder_.write("store/etcd/20260301T100000/jepsen.log", "INFO x - y\n");
   EXPECT_THAT(history_files_in(root_ / "store/etcd/20260301T100000"), ElementsAre(log));
-  const fs::path text = put("store/etcd/20260301T100000/history.txt", "0\t:invoke\t:read\tnil\n");
+  const fs::path text = folder_.write("store/etcd/20260301T100000/history.txt", "0\t:invoke\t:read\tnil\n");
   EXPECT_THAT(history_files_in(root_ / "store/etcd/20260301T100000"), ElementsAre(text));
-  const fs::path edn = put("store/etcd/20260301T100000/history.edn", "{:process 0, :type :invoke, :f :read}\n");
+  const fs::path edn =
+      folder_.write("store/etcd/20260301T100000/history.edn", "{:process 0, :type :invoke, :f :read}\n");
   EXPECT_THAT(history_files_in(root_ / "store/etcd/20260301T100000"), ElementsAre(edn));
 
   fs::create_directory_symlink("etcd/20260301T100000", root_ / "store/latest");
@@ -52,9 +38,9 @@ TEST_F(Folders, OfJepsenHoldTheBestHistoryThatItWrote) {
 }
 
 TEST_F(Folders, OfEtcdsTestsHoldTheOperationsOfAllClients) {
-  put("client-1/operations.json", "{\"ClientId\":1}\n");
-  put("client-2/watch.json", "{}\n");
-  put("client-10/operations.json", "{\"ClientId\":2}\n");
+  folder_.write("client-1/operations.json", "{\"ClientId\":1}\n");
+  folder_.write("client-2/watch.json", "{}\n");
+  folder_.write("client-10/operations.json", "{\"ClientId\":2}\n");
   const auto bytes = open_bytes(root_.string());
   for (int round = 0; round < 2; ++round, bytes->rewind()) {
     std::string all;
@@ -78,10 +64,11 @@ TEST_F(Folders, HoldAFileForEachKeyAsKnossosReadsIt) {
   files.write({.index = 7, .process = checker::nemesis_process, .type = checker::EventType::info, .f = "kill"});
   files.finish();
   EXPECT_EQ(files.keys(), 2U);
-  EXPECT_EQ(content(root_ / "keys/a%2f1.edn"),
+  EXPECT_EQ(nemesis::content_of(root_ / "keys/a%2f1.edn"),
             "{:index 4, :time 0, :process 2, :type :invoke, :f :write, :value 7}\n"
             "{:index 6, :time 0, :process 2, :type :ok, :f :write, :value nil}\n");
-  EXPECT_EQ(content(root_ / "keys/b.edn"), "{:index 5, :time 0, :process 3, :type :invoke, :f :read, :value nil}\n");
+  EXPECT_EQ(nemesis::content_of(root_ / "keys/b.edn"),
+            "{:index 5, :time 0, :process 3, :type :invoke, :f :read, :value nil}\n");
 }
 
 }  // namespace

@@ -5,7 +5,6 @@
 
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <random>
 
 #include "checker/formats/history_stream.h"
@@ -13,6 +12,7 @@
 #include "checker/testing/awkward_events.h"
 #include "harness/history/open_sink.h"
 #include "harness/history/raw_bytes.h"
+#include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,25 +36,16 @@ std::string lines(std::uint64_t events) {
 
 class Bytes : public testing::Test {
  protected:
-  Bytes() { fs::create_directories(folder_); }
-  ~Bytes() override { fs::remove_all(folder_); }
-
-  std::string file(const std::string& name) const { return (folder_ / name).string(); }
+  std::string file(const std::string& name) const { return (folder_.path() / name).string(); }
   void write(const std::string& name, std::string_view text) const {
     const auto sink = open_sink(file(name));
     sink->write(text.substr(0, text.size() / 2));
     sink->write(text.substr(text.size() / 2));
     sink->finish();
   }
-  std::string raw(const std::string& name) const {
-    std::ifstream in(file(name), std::ios::binary);
-    return {std::istreambuf_iterator<char>(in), {}};
-  }
-  void put_raw(const std::string& name, std::string_view bytes) const {
-    std::ofstream(file(name), std::ios::binary) << bytes;
-  }
+  std::string raw(const std::string& name) const { return nemesis::content_of(file(name)); }
 
-  fs::path folder_ = fs::path(testing::TempDir()) / ("open_bytes_" + std::to_string(::getpid()));
+  const nemesis::TemporaryFolder folder_;
 };
 
 TEST_F(Bytes, ComeBackWhateverTheCompressionAndAgainAfterARewind) {
@@ -82,7 +73,7 @@ TEST_F(Bytes, OfSeveralMembersAreOneText) {
     write(name, "one\n");
     const std::string one = raw(name);
     write(name, "two\n");
-    put_raw(name, one + raw(name));
+    folder_.write(name, one + raw(name));
     EXPECT_EQ(all_of(*open_bytes(file(name))), "one\ntwo\n") << name;
   }
 }
@@ -94,21 +85,18 @@ TEST_F(Bytes, ThatAreCutOrDamagedAreRefusedWithFileAndByte) {
     write(name, text);
     const std::string whole = raw(name);
     const std::string said = file(name) + ": byte ";
+    const auto read_all = [&] { all_of(*open_bytes(file(name))); };
     for (std::size_t size = 4; size < whole.size(); ++size) {
-      put_raw(name, std::string_view(whole).substr(0, size));
-      try {
-        all_of(*open_bytes(file(name)));
-        ADD_FAILURE() << name << " accepted when cut at " << size;
-      } catch (const checker::FormatError& error) {
-        EXPECT_EQ(error.what(), said + std::to_string(size) + " of the " + (name == "c.gz" ? "gzip" : "zstd") +
-                                    " data: the data ends in the middle; was the file cut?");
-      }
+      folder_.write(name, std::string_view(whole).substr(0, size));
+      const std::string message = said + std::to_string(size) + " of the " + (name == "c.gz" ? "gzip" : "zstd") +
+                                  " data: the data ends in the middle; was the file cut?";
+      EXPECT_THAT(read_all, testing::ThrowsMessage<checker::FormatError>(message));
     }
     for (std::size_t at = 30; at < whole.size(); at += 10) {
       std::string damaged = whole;
       damaged[at] = static_cast<char>(damaged[at] ^ 1);
-      put_raw(name, damaged);
-      EXPECT_THROW(all_of(*open_bytes(file(name))), checker::FormatError) << name << " " << at;
+      folder_.write(name, damaged);
+      EXPECT_THROW(read_all(), checker::FormatError) << name << " " << at;
     }
   }
 }
@@ -131,13 +119,9 @@ TEST_F(Bytes, OfAPipeAreKeptInMemoryOrInAFile) {
 }
 
 TEST_F(Bytes, ThatAreNotThereAreNamed) {
-  try {
-    open_bytes(file("nowhere"));
-    ADD_FAILURE();
-  } catch (const std::system_error& error) {
-    EXPECT_THAT(error.what(), testing::StartsWith(file("nowhere") + ": cannot be opened; check the path"));
-  }
-  EXPECT_THROW(open_bytes(folder_.string()), std::system_error);
+  EXPECT_THAT([&] { open_bytes(file("nowhere")); }, testing::ThrowsMessage<std::system_error>(testing::StartsWith(
+                                                        file("nowhere") + ": cannot be opened; check the path")));
+  EXPECT_THROW(open_bytes(folder_.path().string()), std::system_error);
   EXPECT_THROW(open_sink(file("no/folder")), std::system_error);
 }
 
