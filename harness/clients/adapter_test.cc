@@ -6,7 +6,6 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
-#include <fstream>
 #include <future>
 
 #include "harness/clients/adapter_client.h"
@@ -136,8 +135,7 @@ TEST_F(AdapterTest, IsStartedAgainWhenItEndsAndItsCallsAreIndeterminate) {
   EXPECT_EQ(invoke({"read", "7", Nil{}}).type, EventType::ok);
   EXPECT_EQ(adapter_->failure(), nullptr);
   EXPECT_THAT(adapter_->remarks(), ElementsAre(HasSubstr("ended by itself and was started again, 7 times")));
-  std::ifstream log(kept.log);
-  const std::string text{std::istreambuf_iterator<char>(log), {}};
+  const std::string text = content_of(kept.log);
   EXPECT_THAT(text, HasSubstr("this is how it ends"));
   EXPECT_THAT(text, HasSubstr("--- ordeal: the adapter ended: exit status 3"));
 }
@@ -147,12 +145,9 @@ TEST_F(AdapterTest, OneThatEndsAgainAndAgainWithoutAnAnswerIsAFailure) {
   while (!adapter_->failure()) {
     EXPECT_EQ(invoke({"read", "7", Nil{}}, 50ms).type, EventType::fail);
   }
-  try {
-    std::rethrow_exception(adapter_->failure());
-  } catch (const AdapterError& error) {
-    EXPECT_THAT(error.what(), HasSubstr("short-lived: ended 5 times in a row without an answer, the last time so: "
-                                        "exit status 4"));
-  }
+  EXPECT_THAT([&] { std::rethrow_exception(adapter_->failure()); },
+              testing::ThrowsMessage<AdapterError>(
+                  HasSubstr("short-lived: ended 5 times in a row without an answer, the last time so: exit status 4")));
   EXPECT_EQ(invoke({"write", "7", Value(1)}, 10ms), (Outcome{EventType::fail, Value(1), "adapter-busy"}));
 }
 
@@ -172,12 +167,7 @@ TEST_F(AdapterTest, OneThatDoesNotIntroduceItselfIsRefusedWithAReason) {
   };
   for (const auto& [command, message] : table) {
     Adapter adapter({.command = command, .log = {}, .introduced_within = command.back() == "dumb" ? 1000ms : 60000ms});
-    try {
-      adapter.start();
-      ADD_FAILURE() << message;
-    } catch (const AdapterError& error) {
-      EXPECT_THAT(error.what(), HasSubstr(message));
-    }
+    EXPECT_THAT([&] { adapter.start(); }, ::testing::ThrowsMessage<AdapterError>(HasSubstr(message)));
   }
 }
 

@@ -141,14 +141,8 @@ ClientOptions etcd_at(const std::string& address, const std::string& read_mode =
   return {.client = {ClientKind::etcd_v3}, .address = address, .read_mode = read_mode};
 }
 
-Script answers(int count, const std::string& body) {
-  Script script;
-  for (int i = 0; i < count; ++i) script.insert(script.end(), {ReceiveRequest{}, SendBytes{http_answer(200, body)}});
-  return script;
-}
-
 TEST(EtcdClient, SendsWhatTheGatewayUnderstands) {
-  ScriptedServer server({answers(4, R"({"header":{"revision":"9"}})")});
+  ScriptedServer server({answers_with(http_answer(200, R"({"header":{"revision":"9"}})"), 4)});
   Asker asker(etcd_at(server.address()));
   asker.ask(read_x);
   asker.ask({"write", "x", -7});
@@ -168,7 +162,7 @@ TEST(EtcdClient, SendsWhatTheGatewayUnderstands) {
 TEST(EtcdClient, AsksForSerializableReadsOnlyWhereAnOldAnswerWillDo) {
   for (const std::string mode : {"linearizable", "follower", "local"}) {
     SCOPED_TRACE(mode);
-    ScriptedServer server({answers(1, R"({"header":{"revision":"9"}})")});
+    ScriptedServer server({answers_with(http_answer(200, R"({"header":{"revision":"9"}})"))});
     Asker(etcd_at(server.address(), mode)).ask(read_x);
     const bool asks = server.received().at(0).find(R"({"key":"eA==","serializable":true})") != std::string::npos;
     EXPECT_EQ(asks, mode == "local");
@@ -202,8 +196,8 @@ TEST(EtcdClient, RunsATransactionInOneRequestAndShowsWhatItRead) {
   };
   for (const auto& [responses, outcome, read] : table) {
     SCOPED_TRACE(responses);
-    ScriptedServer server(
-        {answers(1, R"({"header":{"revision":"9"},"succeeded":true,"responses":)" + responses + "}")});
+    ScriptedServer server({answers_with(
+        http_answer(200, R"({"header":{"revision":"9"},"succeeded":true,"responses":)" + responses + "}"))});
     const Outcome got = Asker(etcd_at(server.address())).ask({"txn", "", asked});
     EXPECT_EQ(ended(got), outcome);
     EXPECT_EQ(to_string(got.value), read);
@@ -215,8 +209,8 @@ TEST(EtcdClient, RunsATransactionInOneRequestAndShowsWhatItRead) {
 
 TEST(EtcdClient, SetsSeveralKeysOrNone) {
   const Operation both{"cas-all", "", List{List{"x", 41, 42}, List{"y", Nil{}, 1}}};
-  ScriptedServer sets({answers(1, R"({"header":{"revision":"9"},"succeeded":true})")});
-  ScriptedServer refuses({answers(1, R"({"header":{"revision":"9"}})")});
+  ScriptedServer sets({answers_with(http_answer(200, R"({"header":{"revision":"9"},"succeeded":true})"))});
+  ScriptedServer refuses({answers_with(http_answer(200, R"({"header":{"revision":"9"}})"))});
   EXPECT_EQ(ended(Asker(etcd_at(sets.address())).ask(both)), "ok");
   EXPECT_EQ(ended(Asker(etcd_at(refuses.address())).ask(both)), "fail mismatch");
   EXPECT_THAT(sets.received().at(0),

@@ -2,6 +2,7 @@
 
 #include "harness/clients/raftd_client.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -21,6 +22,7 @@ using checker::EventType;
 using checker::List;
 using checker::Nil;
 using checker::Value;
+using testing::HasSubstr;
 using workloads::Operation;
 
 constexpr auto hasty = 50ms;  // reached in the tests of time-outs
@@ -48,9 +50,7 @@ std::vector<FailureCase> failure_cases() {
   const auto undecided = [](const std::string& error) {
     return Endings{"fail " + error, "info " + error, "info " + error};
   };
-  const auto answers = [](int status, const std::string& body) {
-    return Script{ReceiveRequest{}, SendBytes{http_answer(status, body)}};
-  };
+  const auto answers = [](int status, const std::string& body) { return answers_with(http_answer(status, body)); };
   const ReceiveRequest request;
   const std::string whole = http_answer(200, R"({"key":"x","value":"41","index":9})");
   return {
@@ -98,11 +98,8 @@ TEST(RaftdClient, SaysHonestlyHowAnOperationEndedWhateverTheServerDoes) {
 }
 
 TEST(RaftdClient, SendsWhatTheContractSays) {
-  Script three;
-  for (int i = 0; i < 3; ++i) {
-    three.insert(three.end(), {ReceiveRequest{}, SendBytes{http_answer(200, R"({"value":"1","index":9})")}});
-  }
-  three.insert(three.end(), {ReceiveRequest{}});
+  Script three = answers_with(http_answer(200, R"({"value":"1","index":9})"), 3);
+  three.push_back(ReceiveRequest{});
   ScriptedServer server({three});
   Asker asker({.address = server.address(), .read_mode = "local"});
   asker.ask({"read", "a b/ü", Nil{}});
@@ -131,7 +128,7 @@ TEST(RaftdClient, MakesANumberLongByZerosAndReadsItAsTheSame) {
   EXPECT_EQ(asker.ask(write_x).type, EventType::ok);
   EXPECT_EQ(asker.ask(read_x).value, Value(41));
   server.wait_until_played(0);
-  EXPECT_NE(server.received().front().find(R"({"value":"000041"})"), std::string::npos);
+  EXPECT_THAT(server.received().front(), HasSubstr(R"({"value":"000041"})"));
 }
 
 TEST(RaftdClient, GivesTheValueThatAReadSawAndTheArgumentOtherwise) {
@@ -180,9 +177,8 @@ TEST(RaftdClient, AsksForAllOfATransactionAtOnce) {
     SCOPED_TRACE(answer);
     ScriptedServer server({{ReceiveRequest{}, SendBytes{answer}}});
     EXPECT_EQ(Asker({.address = server.address()}).ask({"txn", "", asked}), outcome);
-    EXPECT_NE(server.received().front().find(
-                  R"({"then":[{"get":{"key":"3"}},{"put":{"key":"4","value":"17"}},{"get":{"key":"5"}}]})"),
-              std::string::npos);
+    EXPECT_THAT(server.received().front(),
+                HasSubstr(R"({"then":[{"get":{"key":"3"}},{"put":{"key":"4","value":"17"}},{"get":{"key":"5"}}]})"));
   }
 }
 
@@ -197,10 +193,9 @@ TEST(RaftdClient, SetsSeveralKeysOrNone) {
     SCOPED_TRACE(answer);
     ScriptedServer server({{ReceiveRequest{}, SendBytes{answer}}});
     EXPECT_EQ(Asker({.address = server.address()}).ask({"cas-all", "", both}), outcome);
-    EXPECT_NE(
-        server.received().front().find(R"({"compare":[{"key":"x","value":"41"},{"key":"y","absent":true}],)"
-                                       R"("then":[{"put":{"key":"x","value":"42"}},{"put":{"key":"y","value":"1"}}]})"),
-        std::string::npos);
+    EXPECT_THAT(server.received().front(),
+                HasSubstr(R"({"compare":[{"key":"x","value":"41"},{"key":"y","absent":true}],)"
+                          R"("then":[{"put":{"key":"x","value":"42"}},{"put":{"key":"y","value":"1"}}]})"));
   }
 }
 
@@ -235,8 +230,7 @@ TEST(RaftdClient, FailsWhenNoConnectionComesAboutInTime) {
 }
 
 TEST(RaftdClient, KeepsItsConnection) {
-  const SendBytes yes{put_answer(R"("index":9)")};
-  ScriptedServer server({{ReceiveRequest{}, yes, ReceiveRequest{}, yes, ReceiveRequest{}, yes}});
+  ScriptedServer server({answers_with(put_answer(R"("index":9)"), 3)});
   Asker asker({.address = server.address()});
   EXPECT_EQ(ended(asker.ask(write_x)), "ok");
   EXPECT_EQ(ended(asker.ask(write_x)), "ok");
@@ -309,12 +303,8 @@ TEST(RaftdClient, RefusesAnEndpointThatIsNoAddressAndPort) {
   const std::string cure = "': not an address and a port; write it like 10.77.0.1:8100 or [::1]:8100";
   for (const char* bad : {"", ":", "10.0.0.1", "10.0.0.1:", "10.0.0.1:0", "10.0.0.1:65536", "10.0.0.1:80x", "n1:80",
                           "10.0.0.1:-1", "[::1]", "256.0.0.1:80", "http://10.0.0.1:80"}) {
-    try {
-      Asker asker({.address = bad});
-      ADD_FAILURE() << bad << " was taken";
-    } catch (const std::invalid_argument& error) {
-      EXPECT_EQ(error.what(), "endpoint '" + std::string(bad) + cure);
-    }
+    EXPECT_THAT([&] { Asker asker({.address = bad}); },
+                ::testing::ThrowsMessage<std::invalid_argument>("endpoint '" + std::string(bad) + cure));
   }
   EXPECT_NO_THROW(Asker({.address = "[::1]:8100"}));
 }

@@ -89,11 +89,8 @@ TEST(RedirectedClient, GivesUpWhereNobodyLeadsOrTwoPointAtEachOther) {
   const Outcome refused = write_at(alone, "127.0.0.1:1", "");
   EXPECT_EQ(refused.type, EventType::fail);
   EXPECT_EQ(refused.error, not_leader);
-  const std::string to_n1 = http_answer(503, "the leader is n1"), to_n2 = http_answer(503, "the leader is n2");
-  ScriptedServer n1(
-      {{ReceiveRequest{}, SendBytes{to_n2}, ReceiveRequest{}, SendBytes{to_n2}, ReceiveRequest{}, SendBytes{to_n2}}});
-  ScriptedServer n2(
-      {{ReceiveRequest{}, SendBytes{to_n1}, ReceiveRequest{}, SendBytes{to_n1}, ReceiveRequest{}, SendBytes{to_n1}}});
+  ScriptedServer n1({answers_with(http_answer(503, "the leader is n2"), 3)});
+  ScriptedServer n2({answers_with(http_answer(503, "the leader is n1"), 3)});
   EXPECT_EQ(write_at(n1, n2.address(), "").error, not_leader);
   const auto asked = [](const ScriptedServer& node) {
     return std::ranges::count_if(node.received(), [](const std::string& one) { return one.starts_with("PUT"); });

@@ -39,10 +39,8 @@ Outcome ask(const Operation& operation, std::vector<std::string> addresses,
 }
 
 std::string text(const Outcome& outcome) {
-  const std::string type = outcome.type == EventType::ok     ? "ok " + to_string(outcome.value)
-                           : outcome.type == EventType::fail ? "fail"
-                                                             : "info";
-  return outcome.error.empty() ? type : type + " " + outcome.error;
+  if (outcome.type != EventType::ok) return ended(outcome);
+  return "ok " + to_string(outcome.value) + (outcome.error.empty() ? "" : " " + outcome.error);
 }
 
 const ReceiveRequest request;
@@ -166,9 +164,7 @@ TEST(ClientWithASession, UsesASerialAgainOnlyWhereNobodyAppliedIt) {
 
 TEST(ClientWithASession, NowAndThenTakesAnAnswerForLost) {
   ScriptedServer second({{request, mismatch}});
-  Script all_done;
-  for (int i = 0; i < 16; ++i) all_done.insert(all_done.end(), {request, done});
-  ScriptedServer answering({all_done});
+  ScriptedServer answering({answers_with(done.bytes, 16)});
   const std::vector<Outcome> outcomes =
       ask_all(std::vector<Operation>(16, cas), {answering.address(), second.address()}, "a");
   EXPECT_EQ(text(outcomes[14]), "ok [41, 42]");

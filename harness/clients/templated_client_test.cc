@@ -7,8 +7,6 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <string>
 #include <vector>
 
@@ -16,6 +14,7 @@
 #include "harness/clients/testing/asker.h"
 #include "harness/clients/testing/key_value_server.h"
 #include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/http_section.h"
 #include "workloads/set.h"
 
@@ -34,8 +33,7 @@ HttpTemplates templates_in(const std::string& yaml) {
 }
 
 HttpTemplates templates_of(const std::string& system) {
-  std::ifstream file(std::filesystem::path(TESTDATA) / (system + ".yaml"));
-  return templates_in({std::istreambuf_iterator<char>(file), {}});
+  return templates_in(content_of(std::filesystem::path(TESTDATA) / (system + ".yaml")));
 }
 
 // Says also what a read saw: "ok 3", "fail mismatch".

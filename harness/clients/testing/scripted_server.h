@@ -46,6 +46,13 @@ class ScriptedServer {
 // A whole HTTP answer with a JSON body.
 std::string http_answer(int status, const std::string& body);
 
+// Receives so many requests, and sends `answer` after each.
+inline Script answers_with(const std::string& answer, int times = 1) {
+  Script script;
+  for (int i = 0; i < times; ++i) script.insert(script.end(), {ReceiveRequest{}, SendBytes{answer}});
+  return script;
+}
+
 // A port of the loopback interface that is reserved, so that no other program gets it, and refuses every connection.
 class RefusingPort {
  public:
