@@ -3,31 +3,16 @@
 #include <gmock/gmock.h>
 
 #include <fstream>
-#include <iterator>
 
 #include "harness/cluster/testing/fake_cluster.h"
 
 namespace ordeal::harness {
 namespace {
 
-using testing::HasSubstr;
-
-std::string content_of(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
+using ::testing::HasSubstr;
 
 Question script(const std::string& text) {
   return {.way = Question::Way::command, .command = {"sh", "-c", text}};
-}
-
-std::string failure_of(FakeCluster& cluster, const Target& target) {
-  try {
-    bring_up(*cluster.processes, target);
-    return "none";
-  } catch (const ClusterError& error) {
-    return error.what();
-  }
 }
 
 TEST(BringUp, WritesFilesAndRunsCommandsBeforeEachNodesFirstStart) {
@@ -64,7 +49,7 @@ TEST(BringUp, GivesNodesTheirEnvironmentAndTheFirstItsOwnWords) {
   EXPECT_THAT(of_process("n2", "environ"), HasSubstr(std::string("ORDEAL_TEST_NODE=n2\0", 20)));
   EXPECT_THAT(of_process("n2", "environ"), HasSubstr("PATH="));
   EXPECT_THAT(of_process("n2", "cmdline"), HasSubstr("ignore-term"));
-  EXPECT_THAT(of_process("n1", "cmdline"), testing::Not(HasSubstr("ignore-term")));
+  EXPECT_THAT(of_process("n1", "cmdline"), ::testing::Not(HasSubstr("ignore-term")));
 }
 
 TEST(BringUp, DoesItsStepsInOrderUntilTheySucceed) {
@@ -86,23 +71,25 @@ TEST(BringUp, DoesItsStepsInOrderUntilTheySucceed) {
 TEST(BringUp, SaysWhichStepFailedAndHow) {
   struct Case {
     SetupStep step;
-    std::vector<std::string> said;
+    ::testing::Matcher<std::string> said;
   };
   const Case cases[] = {
       {{.question = script("echo no quorum; false"), .within = std::chrono::milliseconds(300)},
-       {"n1: the set-up has not succeeded within 0.3 s: sh -c echo no quorum; false: exit status 1: no quorum",
-        "see `setup`"}},
+       AllOf(
+           HasSubstr(
+               "n1: the set-up has not succeeded within 0.3 s: sh -c echo no quorum; false: exit status 1: no quorum"),
+           HasSubstr("see `setup`"))},
       {{.at_each = true, .question = question_at("http://${ip}:8101/"), .within = std::chrono::milliseconds(300)},
-       {"n1: the set-up has not succeeded", ":8101/: connection refused"}},
+       AllOf(HasSubstr("n1: the set-up has not succeeded"), HasSubstr(":8101/: connection refused"))},
       {{.when = SetupStep::When::before_start, .at_each = true, .question = script("echo bad disk; exit 4")},
-       {"n1: cannot be started: the command before its start failed", "exit status 4: bad disk"}},
+       AllOf(HasSubstr("n1: cannot be started: the command before its start failed"),
+             HasSubstr("exit status 4: bad disk"))},
   };
   for (const Case& one : cases) {
     Target target = fake_target();
     target.setup = {one.step};
     FakeCluster cluster(loopback_nodes(1), target);
-    const std::string failure = failure_of(cluster, target);
-    for (const std::string& part : one.said) EXPECT_THAT(failure, HasSubstr(part));
+    EXPECT_THAT([&] { bring_up(*cluster.processes, target); }, ::testing::ThrowsMessage<ClusterError>(one.said));
   }
 }
 

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <fstream>
 #include <string>
 
 #include "harness/cluster/testing/temporary_folder.h"
@@ -21,9 +20,7 @@ constexpr std::chrono::nanoseconds nine = seconds(1'798'102'800);  // 2026-12-24
 class LogExcerpt : public ::testing::Test {
  protected:
   void write(const std::string& node, const std::string& text, const std::string& file = "stderr.log") const {
-    const std::filesystem::path nodes = folder_.path() / "nodes" / node;
-    std::filesystem::create_directories(nodes);
-    std::ofstream(nodes / file, std::ios::binary) << text;
+    folder_.write("nodes/" + node + "/" + file, text);
   }
 
   std::vector<std::string> excerpt(const LogExcerptOptions& options) const {

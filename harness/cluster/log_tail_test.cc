@@ -1,22 +1,20 @@
 #include "harness/cluster/log_tail.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <fstream>
+
+#include "harness/cluster/testing/temporary_folder.h"
 
 namespace ordeal::harness {
 namespace {
 
-class LogTails : public testing::Test {
+class LogTails : public ::testing::Test {
  protected:
-  LogTails() { std::filesystem::create_directories(folder_); }
-  ~LogTails() override { std::filesystem::remove_all(folder_); }
   void append(const std::string& text) const { std::ofstream(file_, std::ios::app) << text; }
 
-  const std::filesystem::path folder_ =
-      std::filesystem::path(testing::TempDir()) / ("log-tail-" + std::to_string(getpid()));
-  const std::filesystem::path file_ = folder_ / "stderr.log";
+  const TemporaryFolder folder_;
+  const std::filesystem::path file_ = folder_.path() / "stderr.log";
 };
 
 TEST_F(LogTails, ALineCountsOnceAndOnlyWhenItIsWhole) {

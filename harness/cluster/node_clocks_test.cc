@@ -1,12 +1,7 @@
 // The clocks of nodes in a sandbox, as faults change them.
 
 #include <gtest/gtest.h>
-#include <linux/capability.h>
-#include <signal.h>
-#include <sys/syscall.h>
-#include <unistd.h>
 
-#include <array>
 #include <cmath>
 #include <ctime>
 #include <stdexcept>
@@ -35,9 +30,7 @@ void change_clocks() {
   const nemesis::Evidence injected = clocks->inject(1, jump, {.nodes = {"n1"}});
   EXPECT_EQ(off("n1"), -50);
   EXPECT_EQ(off("n2"), 0);
-  cluster.processes->expect_exit("n1");
-  kill_all(*cluster.processes, "n1", SIGKILL);
-  EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "signal 9");
+  EXPECT_EQ(cluster.kill_as_announced("n1"), "signal 9");
   cluster.start_again("n1");
   EXPECT_EQ(off("n1"), -50) << "the clock is the node's, not the process'";
   jump.by = std::chrono::hours(80);
@@ -53,22 +46,16 @@ void change_clocks() {
   EXPECT_EQ(off("n2"), 0);
 }
 
-TEST(NodeClocks, AreChangedAndHealed) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+using NodeClocks = testing::SkippedFor<testing::why_no_sandbox>;
+
+TEST_F(NodeClocks, AreChangedAndHealed) {
   EXPECT_EQ(0, testing::in_own_sandbox(change_clocks));
 }
 
-void drop_capabilities() {
-  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
-  std::array<__user_cap_data_struct, 2> none{};
-  if (::syscall(SYS_capset, &header, none.data()) != 0) throw std::runtime_error("capset");
-}
-
-TEST(NodeClocks, AreChangedWithoutRoot) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeClocks, AreChangedWithoutRoot) {
   EXPECT_EQ(0, testing::in_fresh_process([] {
               return testing::in_user_namespace(1000, [] {
-                drop_capabilities();
+                testing::drop_capabilities();
                 return run_in_sandbox([] {
                   change_clocks();
                   return ::testing::Test::HasFailure() ? 1 : 0;
@@ -78,14 +65,12 @@ TEST(NodeClocks, AreChangedWithoutRoot) {
 }
 
 // These nodes were not started with their clocks under control, so changing a clock must fail.
-TEST(NodeClocks, ThatAreNotUnderControlAreNotChangedSilently) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(0, testing::in_own_sandbox([] {
-              const Network network(1);
-              FakeCluster cluster(network.nodes());
-              cluster.start();
-              EXPECT_THROW(cluster.processes->set_clocks("n1", {}), std::runtime_error);
-            }));
+TEST_F(NodeClocks, ThatAreNotUnderControlAreNotChangedSilently) {
+  testing::in_network(1, [](const Network& network) {
+    FakeCluster cluster(network.nodes());
+    cluster.start();
+    EXPECT_THROW(cluster.processes->set_clocks("n1", {}), std::runtime_error);
+  });
 }
 
 }  // namespace

@@ -16,18 +16,10 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
-void kill_as_announced(FakeCluster& cluster) {
-  cluster.processes->expect_exit("n1");
-  kill_all(*cluster.processes, "n1", SIGKILL);
-  cluster.processes->await_exit("n1", long_enough);
-}
-
 TEST(NodeEnds, AnExitThatWasAnnouncedIsExpected) {
   FakeCluster cluster(loopback_nodes(2));
   cluster.start();
-  cluster.processes->expect_exit("n2");
-  kill_all(*cluster.processes, "n2", SIGKILL);
-  EXPECT_EQ(cluster.processes->await_exit("n2", long_enough), "signal 9");
+  EXPECT_EQ(cluster.kill_as_announced("n2"), "signal 9");
   EXPECT_THAT(cluster.processes->processes("n2"), IsEmpty());
   const std::vector<NodeExit> exits = cluster.processes->exits();
   ASSERT_THAT(exits, SizeIs(1));
@@ -74,7 +66,7 @@ TEST(NodeEnds, ACrashIsTheNodesOwnDoingEvenWhileItsExitIsWanted) {
 TEST(NodeEnds, AnAnnouncementDoesNotOutliveTheLifeItWasMadeFor) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();
-  kill_as_announced(cluster);
+  cluster.kill_as_announced("n1");
   cluster.processes->expect_exit("n1");  // has no effect, because the node has ended already
   cluster.start_again("n1");
   cluster.tell("n1", "/exit/3");
@@ -85,7 +77,7 @@ TEST(NodeEnds, AnAnnouncementDoesNotOutliveTheLifeItWasMadeFor) {
 TEST(NodeEnds, AServerThatWasRemovedWhileItWasDownMayEndWhenItLearnsOfThat) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();
-  kill_as_announced(cluster);
+  cluster.kill_as_announced("n1");
   cluster.processes->expect_removal("n1");
   cluster.start_again("n1");
   cluster.tell("n1", "/exit/2");

@@ -5,13 +5,10 @@
 #include <gmock/gmock.h>
 #include <grp.h>
 #include <gtest/gtest.h>
-#include <signal.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 #include <thread>
 
 #include "harness/cluster/testing/fake_cluster.h"
@@ -23,75 +20,71 @@
 namespace ordeal::harness {
 namespace {
 
+using ::testing::Contains;
+using ::testing::HasSubstr;
+using ::testing::Pair;
 using ::testing::SizeIs;
 
 std::string namespace_of(pid_t pid, const char* kind) {
   return std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/ns/" + kind);
 }
 
-TEST(NodeProcessesInSandbox, EachNodeHasANetworkAndAHostNameOfItsOwn) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(0, testing::in_own_sandbox([] {
-              const Network network(2);
-              FakeCluster cluster(network.nodes());
-              cluster.start();
-              EXPECT_EQ(cluster.processes->endpoint("n2"), "10.77.0.2:8100");
-              EXPECT_EQ(cluster.tell("n1", "/host").body, "n1");
-              EXPECT_EQ(cluster.tell("n2", "/host").body, "n2");
-              EXPECT_EQ(cluster.tell("n1", "/descriptors").body, "0");
-              const pid_t first = cluster.processes->processes("n1").at(0);
-              const pid_t second = cluster.processes->processes("n2").at(0);
-              for (const char* kind : {"net", "uts"}) {
-                SCOPED_TRACE(kind);
-                EXPECT_NE(namespace_of(first, kind), namespace_of(second, kind));
-                EXPECT_NE(namespace_of(first, kind), namespace_of(::getpid(), kind));
-              }
-            }));
+using NodeProcessesInSandbox = testing::SkippedFor<testing::why_no_sandbox>;
+
+TEST_F(NodeProcessesInSandbox, EachNodeHasANetworkAndAHostNameOfItsOwn) {
+  testing::in_network(2, [](const Network& network) {
+    FakeCluster cluster(network.nodes());
+    cluster.start();
+    EXPECT_EQ(cluster.processes->endpoint("n2"), "10.77.0.2:8100");
+    EXPECT_EQ(cluster.tell("n1", "/host").body, "n1");
+    EXPECT_EQ(cluster.tell("n2", "/host").body, "n2");
+    EXPECT_EQ(cluster.tell("n1", "/descriptors").body, "0");
+    const pid_t first = cluster.processes->processes("n1").at(0);
+    const pid_t second = cluster.processes->processes("n2").at(0);
+    for (const char* kind : {"net", "uts"}) {
+      SCOPED_TRACE(kind);
+      EXPECT_NE(namespace_of(first, kind), namespace_of(second, kind));
+      EXPECT_NE(namespace_of(first, kind), namespace_of(::getpid(), kind));
+    }
+  });
 }
 
-TEST(NodeProcessesInSandbox, ANodeIsKilledWithItsOrphansAndComesBackInItsNamespace) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(0, testing::in_own_sandbox([] {
-              const Network network(2);
-              FakeCluster cluster(network.nodes());
-              cluster.start();
-              cluster.tell("n1", "/lead/4");
-              EXPECT_TRUE(await([&] { return cluster.processes->leader() == "n1"; }));
-              cluster.tell("n1", "/child");
-              cluster.tell("n1", "/orphan");
-              EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(3));
-              cluster.processes->expect_exit("n1");
-              kill_all(*cluster.processes, "n1", SIGKILL);
-              EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "signal 9");
-              EXPECT_EQ(cluster.processes->leader(), std::nullopt);
-              cluster.start_again("n1");
-              EXPECT_EQ(cluster.tell("n1", "/host").body, "n1");
-              EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(1));
-              EXPECT_THAT(cluster.processes->stop_all(), SizeIs(0));
-              EXPECT_THAT(cluster.processes->exits(), SizeIs(3));
-            }));
+TEST_F(NodeProcessesInSandbox, ANodeIsKilledWithItsOrphansAndComesBackInItsNamespace) {
+  testing::in_network(2, [](const Network& network) {
+    FakeCluster cluster(network.nodes());
+    cluster.start();
+    cluster.tell("n1", "/lead/4");
+    EXPECT_TRUE(await([&] { return cluster.processes->leader() == "n1"; }));
+    cluster.tell("n1", "/child");
+    cluster.tell("n1", "/orphan");
+    EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(3));
+    EXPECT_EQ(cluster.kill_as_announced("n1"), "signal 9");
+    EXPECT_EQ(cluster.processes->leader(), std::nullopt);
+    cluster.start_again("n1");
+    EXPECT_EQ(cluster.tell("n1", "/host").body, "n1");
+    EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(1));
+    EXPECT_THAT(cluster.processes->stop_all(), SizeIs(0));
+    EXPECT_THAT(cluster.processes->exits(), SizeIs(3));
+  });
 }
 
 // PostgreSQL and some scripts start another program in a session of its own. If that did not count as part of the node,
 // it would go on, and a fault would hit nothing.
-TEST(NodeProcessesInSandbox, ADaemonBelongsToItsNodeThoughItLeftItsSession) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(0, testing::in_own_sandbox([] {
-              const Network network(2);
-              FakeCluster cluster(network.nodes());
-              cluster.start();
-              cluster.tell("n1", "/daemon");
-              while (cluster.processes->processes("n1").size() < 2) std::this_thread::yield();
-              EXPECT_THAT(cluster.processes->processes("n2"), SizeIs(1));
-              const auto kills = nemesis::make_injector(*cluster.processes);
-              kills->inject(1, nemesis::Kill{}, {.nodes = {"n1"}, .grudge = {}, .why_none = {}});
-              EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(0));
-            }));
+TEST_F(NodeProcessesInSandbox, ADaemonBelongsToItsNodeThoughItLeftItsSession) {
+  testing::in_network(2, [](const Network& network) {
+    FakeCluster cluster(network.nodes());
+    cluster.start();
+    cluster.tell("n1", "/daemon");
+    while (cluster.processes->processes("n1").size() < 2) std::this_thread::yield();
+    EXPECT_THAT(cluster.processes->processes("n2"), SizeIs(1));
+    const auto kills = nemesis::make_injector(*cluster.processes);
+    kills->inject(1, nemesis::Kill{}, {.nodes = {"n1"}});
+    EXPECT_THAT(cluster.processes->processes("n1"), SizeIs(0));
+  });
 }
 
 std::string file_of(const FakeCluster& cluster, const std::string& node) {
-  std::ifstream in(cluster.processes->data_folder(node) / "file");
-  return std::string(std::istreambuf_iterator<char>(in), {});
+  return content_of(cluster.processes->data_folder(node) / "file");
 }
 
 // The nodes whose exits were counted as their own doing.
@@ -114,8 +107,7 @@ void for_every_user(const std::function<void()>& body) {
   EXPECT_EQ(0, testing::in_fresh_process(as_nobody));
 }
 
-TEST(NodeProcessesInSandbox, APowerFailureTakesWhatWasNotSyncedAndNothingElse) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeProcessesInSandbox, APowerFailureTakesWhatWasNotSyncedAndNothingElse) {
   for_every_user([] {
     const Network network(2);
     FakeCluster cluster(network.nodes(), fake_target(), true);
@@ -127,12 +119,12 @@ TEST(NodeProcessesInSandbox, APowerFailureTakesWhatWasNotSyncedAndNothingElse) {
       cluster.tell(node, "/append/gone");
     }
     const nemesis::PowerFailure fault{.selector = {}, .torn = nemesis::Torn::no};
-    EXPECT_TRUE(disks->inject(1, fault, {.nodes = {"n1"}, .grudge = {}, .why_none = {}}).effect);
+    EXPECT_TRUE(disks->inject(1, fault, {.nodes = {"n1"}}).effect);
     EXPECT_EQ(file_of(cluster, "n1"), "safe");
     EXPECT_EQ(file_of(cluster, "n2"), "safegone");
     const nemesis::Evidence evidence = disks->heal(1);
     EXPECT_TRUE(evidence.effect);
-    EXPECT_THAT(evidence.counts, ::testing::Contains(::testing::Pair("bytes_dropped", 4)));
+    EXPECT_THAT(evidence.counts, Contains(Pair("bytes_dropped", 4)));
     cluster.processes->await_ready(long_enough);
     cluster.tell("n1", "/append/again");
     EXPECT_EQ(file_of(cluster, "n1"), "safeagain");
@@ -140,8 +132,7 @@ TEST(NodeProcessesInSandbox, APowerFailureTakesWhatWasNotSyncedAndNothingElse) {
   });
 }
 
-TEST(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsStartedAgain) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsStartedAgain) {
   for_every_user([] {
     const Network network(2);
     FakeCluster cluster(network.nodes(), fake_target(), true);
@@ -149,13 +140,13 @@ TEST(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsStart
     cluster.start();
     for (const bool has_child : {false, true}) {  // the child goes on when its parent ends
       if (has_child) cluster.tell("n1", "/child");
-      disks->inject(1, nemesis::IoError{}, {.nodes = {"n1"}, .grudge = {}, .why_none = {}});
+      disks->inject(1, nemesis::IoError{}, {.nodes = {"n1"}});
       cluster.tell("n1", "/append/x");
       cluster.tell("n1", "/sync");
       const nemesis::Evidence evidence = disks->heal(1);
       EXPECT_TRUE(evidence.effect);
-      EXPECT_THAT(evidence.counts, ::testing::Contains(::testing::Pair("calls_failed", 1)));
-      EXPECT_THAT(evidence.note, ::testing::HasSubstr("n1 ended after the error: exit status 5"));
+      EXPECT_THAT(evidence.counts, Contains(Pair("calls_failed", 1)));
+      EXPECT_THAT(evidence.note, HasSubstr("n1 ended after the error: exit status 5"));
       cluster.processes->await_ready(long_enough);
     }
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
@@ -165,28 +156,25 @@ TEST(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsStart
 }
 
 // The error may come even before the call that starts the node has returned.
-TEST(NodeProcessesInSandbox, ANodeWhoseFirstSyncFailsIsExpectedToEndHoweverEarlyThatIs) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(0, testing::in_own_sandbox([] {
-              const Network network(1);
-              Target target = fake_target();
-              target.files.push_back({.path = "${data}/made", .text = "x"});
-              target.command = {"/bin/sh", "-c", "sync ${data}/made || exit 3"};
-              FakeCluster cluster(network.nodes(), target, true);
-              const auto disks = nemesis::make_injector(*cluster.processes);
-              disks->inject(1, nemesis::IoError{}, {.nodes = {"n1"}});
-              constexpr std::size_t lives = 40;
-              for (std::size_t life = 0; life < lives; ++life) {
-                life == 0 ? start_all(*cluster.processes) : cluster.processes->start("n1");
-                EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 3");
-              }
-              EXPECT_THAT(cluster.processes->exits(), SizeIs(lives));
-              EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
-            }));
+TEST_F(NodeProcessesInSandbox, ANodeWhoseFirstSyncFailsIsExpectedToEndHoweverEarlyThatIs) {
+  testing::in_network(1, [](const Network& network) {
+    Target target = fake_target();
+    target.files.push_back({.path = "${data}/made", .text = "x"});
+    target.command = {"/bin/sh", "-c", "sync ${data}/made || exit 3"};
+    FakeCluster cluster(network.nodes(), target, true);
+    const auto disks = nemesis::make_injector(*cluster.processes);
+    disks->inject(1, nemesis::IoError{}, {.nodes = {"n1"}});
+    constexpr std::size_t lives = 40;
+    for (std::size_t life = 0; life < lives; ++life) {
+      life == 0 ? start_all(*cluster.processes) : cluster.processes->start("n1");
+      EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 3");
+    }
+    EXPECT_THAT(cluster.processes->exits(), SizeIs(lives));
+    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+  });
 }
 
-TEST(NodeProcessesInSandbox, ACrashLoopKillsANodeAfterEachStartKnowsWhetherItWasReadyAndLeavesItRunning) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeProcessesInSandbox, ACrashLoopKillsANodeAfterEachStartKnowsWhetherItWasReadyAndLeavesItRunning) {
   for_every_user([] {
     using std::chrono::milliseconds;
     const Network network(2);
@@ -211,16 +199,15 @@ TEST(NodeProcessesInSandbox, ACrashLoopKillsANodeAfterEachStartKnowsWhetherItWas
     wait_for([&] { return nodes.processes("n1").size() == 1; });
     const nemesis::Evidence healed = loops->heal(1);
     EXPECT_TRUE(healed.effect);
-    EXPECT_THAT(healed.counts, ::testing::Contains(::testing::Key("killed_when_ready")));
-    EXPECT_THAT(healed.counts, ::testing::Contains(::testing::Pair("nodes_started", 3)));
-    EXPECT_THAT(healed.note, ::testing::HasSubstr("n1 was killed after a start 2 times"));
+    EXPECT_THAT(healed.counts, Contains(::testing::Key("killed_when_ready")));
+    EXPECT_THAT(healed.counts, Contains(Pair("nodes_started", 3)));
+    EXPECT_THAT(healed.note, HasSubstr("n1 was killed after a start 2 times"));
     nodes.await_ready(long_enough);
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
   });
 }
 
-TEST(NodeProcessesInSandbox, ANodeThatStarvesIsSeenToStandStillAndAnswersAgainWhenItHeals) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeProcessesInSandbox, ANodeThatStarvesIsSeenToStandStillAndAnswersAgainWhenItHeals) {
   for_every_user([] {
     const Network network(2);
     FakeCluster cluster(network.nodes());
@@ -240,8 +227,7 @@ TEST(NodeProcessesInSandbox, ANodeThatStarvesIsSeenToStandStillAndAnswersAgainWh
   });
 }
 
-TEST(NodeProcessesInSandbox, AWipedNodeComesBackWithWhatIsMadeForItsFirstStartAndNothingElse) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeProcessesInSandbox, AWipedNodeComesBackWithWhatIsMadeForItsFirstStartAndNothingElse) {
   for_every_user([] {
     const Network network(3);
     Target target = fake_target();
@@ -256,9 +242,9 @@ TEST(NodeProcessesInSandbox, AWipedNodeComesBackWithWhatIsMadeForItsFirstStartAn
     const nemesis::CorruptFile wipe{.selector = {}, .kind = nemesis::CorruptKind::wipe};
     const nemesis::Evidence evidence = disks->inject(1, wipe, {.nodes = {"n1", "n2"}});
     EXPECT_TRUE(evidence.effect);
-    EXPECT_THAT(evidence.counts, ::testing::Contains(::testing::Pair("folders_wiped", 1)));
-    EXPECT_THAT(evidence.note, ::testing::HasSubstr("n1: its data folder was emptied of 2 files and folders"));
-    EXPECT_THAT(evidence.note, ::testing::HasSubstr("n2 is spared")) << "one of three is a minority";
+    EXPECT_THAT(evidence.counts, Contains(Pair("folders_wiped", 1)));
+    EXPECT_THAT(evidence.note, HasSubstr("n1: its data folder was emptied of 2 files and folders"));
+    EXPECT_THAT(evidence.note, HasSubstr("n2 is spared")) << "one of three is a minority";
     disks->heal(1);
     cluster.processes->await_ready(long_enough);
     EXPECT_EQ(file_of(cluster, "n1"), "");
@@ -286,45 +272,40 @@ void upgrade_nodes() {
   const auto upgrades = nemesis::make_injector(*cluster.processes);
   const nemesis::Evidence injected = upgrades->inject(1, nemesis::Upgrade{}, {.nodes = {"n1", "n3"}});
   EXPECT_TRUE(injected.effect);
-  EXPECT_THAT(injected.note,
-              ::testing::HasSubstr("n3 runs the other version: with as-n3, with PACE=2, without PACE=1"));
+  EXPECT_THAT(injected.note, HasSubstr("n3 runs the other version: with as-n3, with PACE=2, without PACE=1"));
   EXPECT_EQ(seen("n1"), "as-n1 1");
   EXPECT_EQ(seen("n2"), " 0");
   EXPECT_EQ(seen("n3"), "as-n3 1");
   EXPECT_EQ(cluster.tell("n3", "/host").body, "n3") << "it is ready";
   EXPECT_EQ(file_of(cluster, "n3"), "n3") << "and keeps its data";
-  EXPECT_THAT(upgrades->heal(1).counts, ::testing::Contains(::testing::Pair("nodes_turned_back", 2)));
+  EXPECT_THAT(upgrades->heal(1).counts, Contains(Pair("nodes_turned_back", 2)));
   for (const char* node : {"n1", "n2", "n3"}) EXPECT_EQ(seen(node), " 0");
   EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
 }
 
-TEST(NodeProcessesInSandbox, ARollTurnsNodesIntoTheOtherVersionAndBack) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(NodeProcessesInSandbox, ARollTurnsNodesIntoTheOtherVersionAndBack) {
   for_every_user(upgrade_nodes);
 }
 
-TEST(NodeProcessesInSandbox, TheOtherVersionMayBeAnotherProgram) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(
-      0, testing::in_own_sandbox([] {
-        const TemporaryFolder folder;
-        std::filesystem::copy_file(FAKE_NODE, folder.path() / "newer");
-        Target target = fake_target();
-        target.upgrade = OtherVersion{.binary = folder.path() / "newer"};
-        const Network network(1);
-        FakeCluster cluster(network.nodes(), target);
-        cluster.start();
-        const auto upgrades = nemesis::make_injector(*cluster.processes);
-        const auto executable = [&] {
-          return std::filesystem::path(nemesis::program_of(cluster.processes->processes("n1").at(0)).value().executable)
-              .filename();
-        };
-        EXPECT_EQ(executable(), "fake_node");
-        EXPECT_TRUE(upgrades->inject(1, nemesis::Upgrade{}, {.nodes = {"n1"}}).effect);
-        EXPECT_EQ(executable(), "newer");
-        upgrades->heal(1);
-        EXPECT_EQ(executable(), "fake_node");
-      }));
+TEST_F(NodeProcessesInSandbox, TheOtherVersionMayBeAnotherProgram) {
+  testing::in_network(1, [](const Network& network) {
+    const TemporaryFolder folder;
+    std::filesystem::copy_file(FAKE_NODE, folder.path() / "newer");
+    Target target = fake_target();
+    target.upgrade = OtherVersion{.binary = folder.path() / "newer"};
+    FakeCluster cluster(network.nodes(), target);
+    cluster.start();
+    const auto upgrades = nemesis::make_injector(*cluster.processes);
+    const auto executable = [&] {
+      return std::filesystem::path(nemesis::program_of(cluster.processes->processes("n1").at(0)).value().executable)
+          .filename();
+    };
+    EXPECT_EQ(executable(), "fake_node");
+    EXPECT_TRUE(upgrades->inject(1, nemesis::Upgrade{}, {.nodes = {"n1"}}).effect);
+    EXPECT_EQ(executable(), "newer");
+    upgrades->heal(1);
+    EXPECT_EQ(executable(), "fake_node");
+  });
 }
 
 }  // namespace

@@ -6,8 +6,6 @@
 #include <signal.h>
 
 #include <atomic>
-#include <fstream>
-#include <iterator>
 #include <thread>
 
 #include "harness/cluster/testing/fake_cluster.h"
@@ -22,11 +20,6 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::MatchesRegex;
 using ::testing::SizeIs;
-
-std::string content_of(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
 
 std::string message_of(const std::function<void()>& call) {
   try {
@@ -59,9 +52,7 @@ TEST(NodeProcesses, EachOutputGoesToItsFileAndIsKeptOverRestarts) {
   cluster.start();
   cluster.tell("n1", "/say/first");
   cluster.tell("n1", "/write/second");
-  cluster.processes->expect_exit("n1");
-  kill_all(*cluster.processes, "n1", SIGKILL);
-  ASSERT_EQ(cluster.processes->await_exit("n1", long_enough), "signal 9");
+  ASSERT_EQ(cluster.kill_as_announced("n1"), "signal 9");
   cluster.start_again("n1");
   cluster.tell("n1", "/say/third");
   const std::string where = loopback_nodes(1)[0].address + ":8100";
@@ -260,9 +251,7 @@ TEST(NodeProcesses, AllThreadsMayUseItAtOnce) {
   for (const std::string& node : cluster.processes->nodes())
     nemeses.emplace_back([&, node] {
       for (int round = 0; round < 10; ++round) {
-        cluster.processes->expect_exit(node);
-        kill_all(*cluster.processes, node, SIGKILL);
-        EXPECT_EQ(cluster.processes->await_exit(node, long_enough), "signal 9");
+        EXPECT_EQ(cluster.kill_as_announced(node), "signal 9");
         cluster.processes->start(node);
       }
     });

@@ -12,12 +12,12 @@ namespace ordeal::harness {
 namespace {
 
 using std::chrono::milliseconds;
-using testing::AllOf;
-using testing::EndsWith;
-using testing::HasSubstr;
-using testing::StartsWith;
+using ::testing::AllOf;
+using ::testing::EndsWith;
+using ::testing::HasSubstr;
+using ::testing::StartsWith;
 
-class AskedNode : public testing::Test {
+class AskedNode : public ::testing::Test {
  protected:
   AskedNode() : cluster_(loopback_nodes(1)) { cluster_.start(); }
 
@@ -58,12 +58,10 @@ TEST_F(AskedNode, EndsACommandThatHangsAndAllThatItStarted) {
 }
 
 TEST_F(AskedNode, ThatACommandIsNotThereIsSaid) {
-  try {
-    cluster_.processes->question("n1", {.way = Question::Way::command, .command = {"no-such-program-anywhere"}});
-    ADD_FAILURE() << "accepted";
-  } catch (const ClusterError& error) {
-    EXPECT_THAT(error.what(), AllOf(HasSubstr("no-such-program-anywhere is not there"), HasSubstr("install it")));
-  }
+  const Question question{.way = Question::Way::command, .command = {"no-such-program-anywhere"}};
+  EXPECT_THAT([&] { cluster_.processes->question("n1", question); },
+              ::testing::ThrowsMessage<ClusterError>(
+                  AllOf(HasSubstr("no-such-program-anywhere is not there"), HasSubstr("install it"))));
 }
 
 TEST_F(AskedNode, AnswersOverTcp) {

@@ -1,5 +1,6 @@
 #include "harness/cluster/probe.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/cluster/cluster_error.h"
@@ -27,7 +28,9 @@ TEST(ProbeUrl, SaysAddressPortAndTarget) {
 
 TEST(ProbeUrl, AnythingElseIsRefusedWithWhatWouldBeRight) {
   const std::string right = "; right is http://ADDRESS:PORT/PATH with a numeric address";
-  const std::pair<const char*, const char*> cases[] = {
+  const struct Case {
+    const char *url, *message;
+  } cases[] = {
       {"", ": a probe speaks http"},
       {"https://10.77.0.1/", "https://10.77.0.1/: a probe speaks http"},
       {"http://n1:80/", "http://n1:80/: the address is no IPv4 address"},
@@ -37,14 +40,8 @@ TEST(ProbeUrl, AnythingElseIsRefusedWithWhatWouldBeRight) {
       {"http://10.77.0.1:65536/", "http://10.77.0.1:65536/: the port is none"},
       {"http://10.77.0.1:80x/", "http://10.77.0.1:80x/: the port is none"},
   };
-  for (const auto& [url, message] : cases) {
-    SCOPED_TRACE(url);
-    try {
-      parse_probe_url(url);
-      ADD_FAILURE() << "accepted";
-    } catch (const ClusterError& error) {
-      EXPECT_EQ(error.what(), message + right);
-    }
+  for (const Case& c : cases) {
+    EXPECT_THAT([&] { parse_probe_url(c.url); }, ::testing::ThrowsMessage<ClusterError>(c.message + right)) << c.url;
   }
 }
 

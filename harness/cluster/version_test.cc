@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 
 #include <filesystem>
-#include <fstream>
 
-#include "harness/config/config_error.h"
+#include "harness/cluster/testing/temporary_folder.h"
+#include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,17 +36,12 @@ std::string refusal(const std::string& script, const std::string& at_least) {
   target.binary = "sh";
   target.install_hint = "apt-get install fake";
   target.version = VersionProbe{{"${binary}", "-c", script}, R"(version (\S+))", at_least};
-  try {
-    require_version(target, "/bin/sh");
-    return "";
-  } catch (const ConfigError& error) {
-    return error.what();
-  }
+  return refusal_by([&] { require_version(target, "/bin/sh"); });
 }
 
 TEST(Version, ThatIsNewEnoughIsAccepted) {
-  EXPECT_EQ(refusal("echo fake version 1.10.2", "1.9"), "");
-  EXPECT_EQ(refusal("echo fake version 1.9 >&2", "1.9"), "");
+  EXPECT_EQ(refusal("echo fake version 1.10.2", "1.9"), "accepted");
+  EXPECT_EQ(refusal("echo fake version 1.9 >&2", "1.9"), "accepted");
 }
 
 TEST(Version, ThatIsOlderIsRefusedWithWhatToDo) {
@@ -55,10 +50,8 @@ TEST(Version, ThatIsOlderIsRefusedWithWhatToDo) {
 }
 
 TEST(Version, AndTheChecksumOfTheProgramNameItsBuild) {
-  const std::filesystem::path folder = std::filesystem::path(::testing::TempDir()) / "build of";
-  std::filesystem::create_directories(folder);
-  const std::filesystem::path program = folder / "fake";
-  std::ofstream(program) << "#!/bin/sh\necho fake version 1.10.2\n";
+  const TemporaryFolder folder;
+  const std::filesystem::path program = folder.write("build of/fake", "#!/bin/sh\necho fake version 1.10.2\n");
   std::filesystem::permissions(program, std::filesystem::perms::owner_all);
   Target target;
   target.name = "fake";

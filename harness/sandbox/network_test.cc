@@ -21,15 +21,6 @@ namespace {
 using std::chrono::milliseconds;
 using testing::in_fresh_process;
 
-// Runs `body` with a network in a sandbox; a failed expectation inside fails the test outside.
-void with_network(int nodes, const std::function<void(const Network&)>& body) {
-  EXPECT_EQ(testing::in_own_sandbox([&] {
-              const Network network(nodes);
-              body(network);
-            }),
-            0);
-}
-
 std::string resolved(const std::string& name) {
   addrinfo *found = nullptr, hints{};
   hints.ai_family = AF_INET;
@@ -42,7 +33,7 @@ std::string resolved(const std::string& name) {
 
 TEST(Network, NamesResolve) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  with_network(12, [](const Network& network) {
+  testing::in_network(12, [](const Network& network) {
     for (const SandboxNode& node : network.nodes()) EXPECT_EQ(resolved(node.name), node.address);
     EXPECT_EQ(resolved("n12"), "10.77.0.12");
     EXPECT_EQ(resolved("ordeal"), Network::harness_address());
@@ -52,7 +43,7 @@ TEST(Network, NamesResolve) {
 
 TEST(Network, EveryNodeReachesEveryNodeItselfAndTheHarness) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  with_network(3, [](const Network& network) {
+  testing::in_network(3, [](const Network& network) {
     for (const SandboxNode& node : network.nodes()) testing::listener_in(node);
     for (const SandboxNode& from : network.nodes())
       for (const SandboxNode& to : network.nodes())
@@ -68,7 +59,7 @@ TEST(Network, EveryNodeReachesEveryNodeItselfAndTheHarness) {
 
 TEST(Network, LinksBetweenNodesHaveNoIpv6) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  with_network(1, [](const Network& network) {
+  testing::in_network(1, [](const Network& network) {
     const testing::InNode inside(network.nodes()[0]);
     std::ifstream addresses("/proc/thread-self/net/if_inet6");
     for (std::string line; std::getline(addresses, line);) EXPECT_NE(line.find(" lo"), std::string::npos) << line;
@@ -77,7 +68,7 @@ TEST(Network, LinksBetweenNodesHaveNoIpv6) {
 
 TEST(Network, ANodeHasItsNameAndItsInterfacesOnly) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  with_network(2, [](const Network& network) {
+  testing::in_network(2, [](const Network& network) {
     const pid_t child = fork();
     if (child == 0) {
       std::array<char, 64> name{};
@@ -95,7 +86,7 @@ TEST(Network, ANodeHasItsNameAndItsInterfacesOnly) {
 
 TEST(Network, ANodeLooksNamesUpInAFileOfItsOwn) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  with_network(2, [](const Network& network) {
+  testing::in_network(2, [](const Network& network) {
     const auto finds_n2_at = [&](const SandboxNode& node, const std::string& address) {
       const pid_t child = fork();
       if (child == 0) _exit(enter_node(node) == 0 && resolved("n2") == address ? 0 : 1);
@@ -113,7 +104,7 @@ TEST(Network, EnteringANodeThatIsNotThereReturnsTheError) {
 
 TEST(Network, AsManyNodesAsAddresses) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  with_network(250, [](const Network& network) {
+  testing::in_network(250, [](const Network& network) {
     testing::listener_in(network.nodes()[249]);
     EXPECT_TRUE(testing::connects(network.nodes()[0], "10.77.0.250", milliseconds(5000)));
   });

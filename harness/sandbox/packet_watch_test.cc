@@ -4,6 +4,7 @@
 #include "nemesis/inject/packet_watch.h"
 
 #include <arpa/inet.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -95,13 +96,9 @@ TEST(PacketWatch, WithoutThePortOfThePeersItSaysWhatIsMissing) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
   testing::in_network<testing::StruckNetwork>(2, [](testing::StruckNetwork& world) {
     const std::unique_ptr<nemesis::PacketWatch> watch = watch_packets_here(world.links);
-    try {
-      watch->begin(1, 3, [] {});
-      ADD_FAILURE() << "it began";
-    } catch (const std::runtime_error& error) {
-      EXPECT_STREQ(error.what(),
-                   "watching packets: the port of the peers is not known; write peer_port into the target's file");
-    }
+    EXPECT_THAT([&] { watch->begin(1, 3, [] {}); },
+                ::testing::ThrowsMessage<std::runtime_error>(
+                    "watching packets: the port of the peers is not known; write peer_port into the target's file"));
   });
 }
 

@@ -61,8 +61,9 @@ Packets fault_of(PacketKind kind, int percent = 20) {
   return fault;
 }
 
-TEST(PacketInjector, DelayedPacketsComeAllAndLate) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+using PacketInjector = testing::SkippedFor<testing::why_no_queue>;
+
+TEST_F(PacketInjector, DelayedPacketsComeAllAndLate) {
   in_world(2, [](World& world) {
     EXPECT_FALSE(world.strike(1, fault_of(PacketKind::delay)).effect);  // nothing was sent yet
     const auto sent = steady_clock::now();
@@ -79,8 +80,7 @@ TEST(PacketInjector, DelayedPacketsComeAllAndLate) {
   });
 }
 
-TEST(PacketInjector, WhatIsLostNeverComesAndIsCounted) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, WhatIsLostNeverComesAndIsCounted) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::loss, 50));
     world.send(200);
@@ -94,8 +94,7 @@ TEST(PacketInjector, WhatIsLostNeverComesAndIsCounted) {
   });
 }
 
-TEST(PacketInjector, DuplicatesComeTwice) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, DuplicatesComeTwice) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::duplicate, 100));
     world.send(3, 10);
@@ -106,8 +105,7 @@ TEST(PacketInjector, DuplicatesComeTwice) {
   });
 }
 
-TEST(PacketInjector, ReorderedPacketsOvertakeOthers) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, ReorderedPacketsOvertakeOthers) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::reorder, 50));
     world.send(200);
@@ -118,8 +116,7 @@ TEST(PacketInjector, ReorderedPacketsOvertakeOthers) {
   });
 }
 
-TEST(PacketInjector, ACorruptedPacketReachesTheProgramOnlyWithAMendedChecksum) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, ACorruptedPacketReachesTheProgramOnlyWithAMendedChecksum) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::corrupt, 100));
     world.send(5, 1000);
@@ -135,8 +132,7 @@ TEST(PacketInjector, ACorruptedPacketReachesTheProgramOnlyWithAMendedChecksum) {
   });
 }
 
-TEST(PacketInjector, ANarrowLinkTakesItsTime) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, ANarrowLinkTakesItsTime) {
   in_world(2, [](World& world) {
     Packets fault = fault_of(PacketKind::rate);
     fault.settings.kbit = 64;  // that is 8000 bytes a second; a datagram has 32 bytes with its headers
@@ -149,8 +145,7 @@ TEST(PacketInjector, ANarrowLinkTakesItsTime) {
   });
 }
 
-TEST(PacketInjector, FaultsOfTheSameLinkAddUpAndHealOneByOne) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, FaultsOfTheSameLinkAddUpAndHealOneByOne) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::duplicate, 100));
     world.strike(2, fault_of(PacketKind::delay));
@@ -163,8 +158,7 @@ TEST(PacketInjector, FaultsOfTheSameLinkAddUpAndHealOneByOne) {
   });
 }
 
-TEST(PacketInjector, APartitionDropsWhatComesOutOfTheQueue) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, APartitionDropsWhatComesOutOfTheQueue) {
   in_world(2, [](World& world) {
     const auto partitions = nemesis::make_injector(world.links);
     world.strike(1, fault_of(PacketKind::delay));
@@ -176,8 +170,7 @@ TEST(PacketInjector, APartitionDropsWhatComesOutOfTheQueue) {
   });
 }
 
-TEST(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::loss, 100), {{"n1", {"n2", "clients"}}, {"clients", {"n1"}}});
     world.send(5);
@@ -189,8 +182,7 @@ TEST(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
   });
 }
 
-TEST(PacketInjector, WhatIsHeldWhenItHealsStillComes) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, WhatIsHeldWhenItHealsStillComes) {
   in_world(2, [](World& world) {
     Packets fault = fault_of(PacketKind::delay);
     fault.settings.delay = std::chrono::seconds(2);
@@ -206,8 +198,7 @@ TEST(PacketInjector, WhatIsHeldWhenItHealsStillComes) {
   });
 }
 
-TEST(PacketInjector, TcpSurvivesEveryKindAtOnce) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, TcpSurvivesEveryKindAtOnce) {
   in_world(2, [](World& world) {
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
@@ -238,8 +229,7 @@ bool was_reset(int socket) {
   return recv(socket, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET;
 }
 
-TEST(PacketInjector, AResetEndsAConnectionAtBothEndsAndTheNextOneLives) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, AResetEndsAConnectionAtBothEndsAndTheNextOneLives) {
   in_world(2, [](World& world) {
     const int listener = testing::listener_in(world.network.nodes()[1]);
     const Connection old(world, listener);
@@ -259,8 +249,7 @@ TEST(PacketInjector, AResetEndsAConnectionAtBothEndsAndTheNextOneLives) {
   });
 }
 
-TEST(PacketInjector, WhatComesLateIsOvertakenByTheNextConnection) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, WhatComesLateIsOvertakenByTheNextConnection) {
   in_world(2, [](World& world) {
     const int listener = testing::listener_in(world.network.nodes()[1]);
     const Connection old(world, listener);
@@ -288,17 +277,12 @@ TEST(PacketInjector, WhatComesLateIsOvertakenByTheNextConnection) {
   });
 }
 
-TEST(PacketInjector, WithoutThePortOfThePeersThatScopeIsRefused) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_F(PacketInjector, WithoutThePortOfThePeersThatScopeIsRefused) {
   in_world(2, [](World& world) {
     Packets fault = fault_of(PacketKind::loss, 100);
     fault.scope = Scope::peers;
-    try {
-      world.strike(1, fault);
-      ADD_FAILURE() << "was not refused";
-    } catch (const std::runtime_error& error) {
-      EXPECT_THAT(error.what(), ::testing::HasSubstr("peer_port"));
-    }
+    EXPECT_THAT([&] { world.strike(1, fault); },
+                ::testing::ThrowsMessage<std::runtime_error>(::testing::HasSubstr("peer_port")));
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
     world.links.port = 7000;

@@ -55,8 +55,9 @@ void in_world(int nodes, const std::function<void(World&)>& body) {
 
 constexpr const char* all_of_three = "n1<n2 n1<n3 n2<n1 n2<n3 n3<n1 n3<n2";
 
-TEST(LinkInjector, APartitionDropsExactlyTheGrudgeAndHeals) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+using LinkInjector = testing::SkippedFor<testing::why_no_partition>;
+
+TEST_F(LinkInjector, APartitionDropsExactlyTheGrudgeAndHeals) {
   struct Case {
     const char* name;
     Grudge grudge;
@@ -86,8 +87,7 @@ TEST(LinkInjector, APartitionDropsExactlyTheGrudgeAndHeals) {
   });
 }
 
-TEST(LinkInjector, OverlappingPartitionsAreAUnionWithEvidenceOfEach) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, OverlappingPartitionsAreAUnionWithEvidenceOfEach) {
   in_world(3, [&](World& world) {
     world.warm_up(all_of_three);
     world.cut(1, {{"n1", {"n2"}}});
@@ -102,8 +102,7 @@ TEST(LinkInjector, OverlappingPartitionsAreAUnionWithEvidenceOfEach) {
   });
 }
 
-TEST(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
   in_world(3, [&](World& world) {
     world.cut(1, {{"n1", {"n2"}}});
     const Evidence evidence = world.injector->heal(1);
@@ -114,8 +113,7 @@ TEST(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
   });
 }
 
-TEST(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
   in_world(3, [&](World& world) {
     world.warm_up(all_of_three);
     world.cut(1, {{"n1", {"n2", "n3"}}});
@@ -124,8 +122,7 @@ TEST(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
   });
 }
 
-TEST(LinkInjector, TcpStopsAcrossAPartitionAndOnlyThere) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, TcpStopsAcrossAPartitionAndOnlyThere) {
   in_world(3, [&](World& world) {
     for (const SandboxNode& node : world.network.nodes()) testing::listener_in(node);
     const auto& nodes = world.network.nodes();
@@ -139,8 +136,7 @@ TEST(LinkInjector, TcpStopsAcrossAPartitionAndOnlyThere) {
   });
 }
 
-TEST(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
   in_world(2, [&](World& world) {
     world.warm_up("n1<n2 n2<n1");
     std::thread([&] {
@@ -155,24 +151,21 @@ TEST(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
   });
 }
 
-TEST(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
   in_world(2, [&](World& world) {
     world.warm_up("n1<n2 n2<n1");
-    try {
-      world.cut(5, {{"n1", {"n2"}}, {"n2", {"n1", "nonsense"}}});
-      ADD_FAILURE() << "n2 was not refused";
-    } catch (const std::runtime_error& error) {
-      EXPECT_THAT(error.what(), HasSubstr("partition 5: n2: "));
-    }
+    EXPECT_THAT(
+        [&] {
+          world.cut(5, {{"n1", {"n2"}}, {"n2", {"n1", "nonsense"}}});
+        },
+        ::testing::ThrowsMessage<std::runtime_error>(HasSubstr("partition 5: n2: ")));
     EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
     world.cut(5, {{"n1", {"n2"}}});  // the number 5 is free again
     EXPECT_EQ(world.heard(), "n2<n1");
   });
 }
 
-TEST(LinkInjector, APartitionOfTheirPortLeavesOtherPortsOpen) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, APartitionOfTheirPortLeavesOtherPortsOpen) {
   in_world(2, [](World& world) {
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
@@ -188,8 +181,7 @@ TEST(LinkInjector, APartitionOfTheirPortLeavesOtherPortsOpen) {
   });
 }
 
-TEST(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
   in_world(2, [](World& world) {
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
@@ -206,31 +198,21 @@ TEST(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
   });
 }
 
-void without_iptables(const char* path, const std::function<void(World&)>& body) {
-  in_world(1, [&](World& world) {
-    setenv("PATH", path, 1);
-    body(world);
-  });
-}
-
 TEST(Iptables, RefusedRulesNameTheNodeTheProgramAndWhatItSaid) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
-  without_iptables("", [](World& world) {  // iptables is found although an ordinary user's PATH lacks /usr/sbin
+  in_world(1, [](World& world) {
+    setenv("PATH", "", 1);  // iptables is found although an ordinary user's PATH lacks /usr/sbin
     nemesis::Iptables iptables;
-    try {
+    const auto restore = [&] {
       iptables.restore({{"n1", world.network.nodes()[0].network_namespace, "*filter\n-A NOWHERE -j DROP\nCOMMIT\n"}});
-      ADD_FAILURE() << "was not refused";
-    } catch (const std::runtime_error& error) {
-      EXPECT_THAT(error.what(), HasSubstr("n1: "));
-      EXPECT_THAT(error.what(), HasSubstr("sbin/iptables-restore: "));
-      EXPECT_THAT(error.what(), HasSubstr("sudo modprobe"));
-    }
+    };
+    EXPECT_THAT(restore, ::testing::ThrowsMessage<std::runtime_error>(AllOf(
+                             HasSubstr("n1: "), HasSubstr("sbin/iptables-restore: "), HasSubstr("sudo modprobe"))));
   });
 }
 
 // This tests no limit: it prints how long a partition takes.
-TEST(LinkInjector, PrintsHowLongAPartitionOfFiveNodesTakes) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
+TEST_F(LinkInjector, PrintsHowLongAPartitionOfFiveNodesTakes) {
   in_world(5, [&](World& world) {
     using Clock = std::chrono::steady_clock;
     const auto ms = [](Clock::duration d) { return std::chrono::duration<double, std::milli>(d).count(); };

@@ -3,13 +3,11 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <linux/capability.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -23,56 +21,49 @@
 #include <vector>
 
 #include "harness/sandbox/testing/world.h"
+#include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::harness {
 namespace {
 
+using nemesis::content_of;
 using testing::await_exit_code;
 using testing::eventually;
 using ::testing::HasSubstr;
 using testing::in_fresh_process;
 using testing::start_fresh_process;
 
-std::string content_of(const std::string& path) {
-  std::ifstream file(path);
-  return {std::istreambuf_iterator<char>(file), {}};
-}
-
 int in_sandbox(const std::function<int()>& inside) {
   return in_fresh_process([&] { return run_in_sandbox(inside); });
 }
 
-TEST(Sandbox, TheExitCodeOfTheInsidePassesThrough) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+using Sandbox = testing::SkippedFor<testing::why_no_sandbox>;
+
+TEST_F(Sandbox, TheExitCodeOfTheInsidePassesThrough) {
   for (const int code : {0, 1, 2, 254, 255}) EXPECT_EQ(in_sandbox([&] { return code; }), code);
 }
 
-TEST(Sandbox, ASignalThatKillsTheInsideIsReportedAs128PlusN) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, ASignalThatKillsTheInsideIsReportedAs128PlusN) {
   for (const int signal_number : {SIGKILL, SIGTERM, SIGINT, SIGSEGV, SIGUSR1}) {
     signal(signal_number, SIG_DFL);  // sanitizers catch some signals; the call fails for SIGKILL
     EXPECT_EQ(in_sandbox([&] { return raise(signal_number); }), 128 + signal_number);
   }
 }
 
-TEST(Sandbox, AnAssertionInsideEndsIt) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, AnAssertionInsideEndsIt) {
   EXPECT_EQ(in_sandbox([]() -> int { std::abort(); }), 128 + SIGABRT);
 }
 
-TEST(Sandbox, AnExceptionThatLeavesTheInsideIsAHarnessFailure) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, AnExceptionThatLeavesTheInsideIsAHarnessFailure) {
   EXPECT_EQ(in_sandbox([]() -> int { throw std::runtime_error("meant to be seen: thrown inside"); }), 255);
 }
 
-TEST(Sandbox, MayBeEnteredAgainByTheSameProcess) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, MayBeEnteredAgainByTheSameProcess) {
   EXPECT_EQ(in_fresh_process([] { return run_in_sandbox([] { return 3; }) + run_in_sandbox([] { return 4; }); }), 7);
 }
 
-TEST(Sandbox, TheInsideHasItsOwnProcessesMountsHostNameAndHostsFile) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(in_sandbox([] {
+TEST_F(Sandbox, TheInsideHasItsOwnProcessesMountsHostNameAndHostsFile) {
+  EXPECT_EQ(testing::in_own_sandbox([] {
               std::array<char, 64> name{};
               gethostname(name.data(), name.size());
               EXPECT_STREQ(name.data(), "ordeal");
@@ -85,13 +76,11 @@ TEST(Sandbox, TheInsideHasItsOwnProcessesMountsHostNameAndHostsFile) {
               EXPECT_THAT(content_of("/proc/self/mountinfo"), ::testing::Not(HasSubstr("shared:")));
               std::ofstream("/run/lock-file") << "x";
               EXPECT_EQ(content_of("/run/lock-file"), "x");
-              return ::testing::Test::HasFailure() ? 1 : 0;
             }),
             0);
 }
 
-TEST(Sandbox, TheMachineOutsideStaysAsItWas) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, TheMachineOutsideStaysAsItWas) {
   const auto look = [] {
     std::array<char, 64> name{};
     gethostname(name.data(), name.size());
@@ -108,8 +97,7 @@ TEST(Sandbox, TheMachineOutsideStaysAsItWas) {
   EXPECT_EQ(look(), before);
 }
 
-TEST(Sandbox, OrphansOfTheInsideAreReaped) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, OrphansOfTheInsideAreReaped) {
   EXPECT_EQ(in_sandbox([] {
               for (int i = 0; i < 20; ++i) {
                 const pid_t parent = fork();
@@ -195,8 +183,7 @@ struct Victim {
   pid_t (Waiting::*process)() const;
 };
 
-TEST(Sandbox, SigkillOfAnyOfItsThreeProcessesLeavesNothing) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, SigkillOfAnyOfItsThreeProcessesLeavesNothing) {
   const std::string mounts_before = content_of("/proc/self/mountinfo");
   for (const Victim victim : {Victim{"supervisor", &Waiting::supervisor}, Victim{"init", &Waiting::init},
                               Victim{"harness", &Waiting::harness}}) {
@@ -215,8 +202,7 @@ TEST(Sandbox, SigkillOfAnyOfItsThreeProcessesLeavesNothing) {
   }
 }
 
-TEST(Sandbox, SignalsToTheSupervisorReachTheInside) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, SignalsToTheSupervisorReachTheInside) {
   for (const int signal_number : {SIGINT, SIGTERM, SIGHUP}) {
     const Waiting sandbox([&] { signal(signal_number, SIG_DFL); });
     kill(sandbox.supervisor(), signal_number);
@@ -225,8 +211,7 @@ TEST(Sandbox, SignalsToTheSupervisorReachTheInside) {
   }
 }
 
-TEST(Sandbox, ASignalThatTheCallerIgnoresIsNotPassedOn) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, ASignalThatTheCallerIgnoresIsNotPassedOn) {
   const Waiting sandbox([] { signal(SIGHUP, SIG_IGN); });
   kill(sandbox.supervisor(), SIGHUP);
   kill(sandbox.supervisor(), SIGTERM);
@@ -236,8 +221,7 @@ TEST(Sandbox, ASignalThatTheCallerIgnoresIsNotPassedOn) {
 volatile sig_atomic_t interrupts = 0;
 
 // At a terminal, Ctrl+C sends the signal to the supervisor's whole process group.
-TEST(Sandbox, CtrlCReachesTheInsideOnce) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, CtrlCReachesTheInsideOnce) {
   std::array<int, 2> ready{};
   ASSERT_EQ(pipe2(ready.data(), O_CLOEXEC), 0);
   const pid_t supervisor = start_fresh_process([&] {
@@ -268,16 +252,6 @@ TEST(Sandbox, CtrlCReachesTheInsideOnce) {
   close(ready[1]);
 }
 
-void write_to(const char* path, const std::string& text) {
-  std::ofstream(path) << text;
-}
-
-void drop_capabilities() {
-  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
-  std::array<__user_cap_data_struct, 2> none{};
-  if (syscall(SYS_capset, &header, none.data()) != 0) throw std::runtime_error("capset");
-}
-
 // The error of run_in_sandbox() for a user with every capability, after `forbid` was called; "ran" if there is none.
 std::string refusal_after(const std::function<void()>& forbid) {
   std::array<int, 2> ends{};
@@ -299,31 +273,28 @@ std::string refusal_after(const std::function<void()>& forbid) {
   return {buffer.data(), length > 0 ? static_cast<std::size_t>(length) : 0};
 }
 
-TEST(Sandbox, WhereUserNamespacesAreForbiddenTheErrorNamesTheSysctl) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, WhereUserNamespacesAreForbiddenTheErrorNamesTheSysctl) {
   EXPECT_EQ(refusal_after([] {
-              write_to("/proc/sys/user/max_user_namespaces", "0");
-              drop_capabilities();
+              std::ofstream("/proc/sys/user/max_user_namespaces") << "0";
+              testing::drop_capabilities();
             }),
             "sandbox: cannot create user, mount, PID, network, UTS and IPC namespaces: No space left on device; "
             "sudo sysctl -w user.max_user_namespaces=15000, or run with sudo");
 }
 
-TEST(Sandbox, WhereNetworkNamespacesAreForbiddenTheErrorNamesTheSysctl) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  EXPECT_EQ(refusal_after([] { write_to("/proc/sys/user/max_net_namespaces", "0"); }),
+TEST_F(Sandbox, WhereNetworkNamespacesAreForbiddenTheErrorNamesTheSysctl) {
+  EXPECT_EQ(refusal_after([] { std::ofstream("/proc/sys/user/max_net_namespaces") << "0"; }),
             "sandbox: cannot create mount, PID, network, UTS and IPC namespaces: No space left on device; "
             "sudo sysctl -w user.max_net_namespaces=15000");
 }
 
 // In some containers parts of /proc are hidden, and then the kernel refuses to mount a new /proc.
-TEST(Sandbox, WhereASetUpStepIsRefusedTheErrorNamesItAndTheInsideDoesNotRun) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
+TEST_F(Sandbox, WhereASetUpStepIsRefusedTheErrorNamesItAndTheInsideDoesNotRun) {
   EXPECT_EQ(refusal_after([] {
               if (unshare(CLONE_NEWNS) != 0) throw std::runtime_error("no mount namespace");
               mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr);
               if (mount("tmpfs", "/proc/fs", "tmpfs", 0, nullptr) != 0) throw std::runtime_error("no mount");
-              drop_capabilities();
+              testing::drop_capabilities();
             }),
             "sandbox: cannot mount /proc: Operation not permitted; in a container, start it with --privileged; "
             "elsewhere run with sudo");

@@ -88,6 +88,13 @@ class FakeCluster {
     processes->await_ready(long_enough);
   }
 
+  // Announces the node's exit and kills it; returns how it ended.
+  std::optional<std::string> kill_as_announced(const std::string& node) {
+    processes->expect_exit(node);
+    kill_all(*processes, node, SIGKILL);
+    return processes->await_exit(node, long_enough);
+  }
+
   // Sends a request to the node; returns its answer, with status 0 if there is none.
   ProbeAnswer tell(const std::string& node, const std::string& path, std::chrono::milliseconds within = long_enough) {
     boost::asio::io_context loop;

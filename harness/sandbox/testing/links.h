@@ -12,11 +12,11 @@
 
 #include "harness/sandbox/sandbox.h"
 #include "harness/sandbox/testing/world.h"
-#include "nemesis/inject/cluster.h"
+#include "nemesis/inject/testing/inert_cluster.h"
 
 namespace ordeal::harness::testing {
 
-class Links final : public nemesis::Cluster {
+class Links final : public nemesis::InertCluster {
  public:
   explicit Links(const Network& network) : network_(network) {}
   std::vector<nemesis::Node> nodes() const override {
@@ -24,7 +24,6 @@ class Links final : public nemesis::Cluster {
     for (const SandboxNode& node : network_.nodes()) names.push_back(node.name);
     return names;
   }
-  std::optional<nemesis::Node> leader() const override { return std::nullopt; }
   std::string address(const nemesis::Node& node) const override {
     if (node == nemesis::clients_name) return Network::harness_address();
     return node == "nonsense" ? "10.77.0.999" : find(node).address;
@@ -33,15 +32,12 @@ class Links final : public nemesis::Cluster {
     return node == nemesis::clients_name ? own_namespace_ : find(node).network_namespace;
   }
   std::optional<std::uint16_t> peer_port() const override { return port; }
-  std::filesystem::path data_folder(const nemesis::Node&) const override { return ""; }
   std::filesystem::path hosts_file(const nemesis::Node& node) const override { return find(node).hosts; }
   std::vector<pid_t> processes(const nemesis::Node& node) const override {
     const auto found = running.find(node);
     return found == running.end() ? std::vector<pid_t>{} : std::vector{found->second};
   }
-  void expect_exit(const nemesis::Node&) override {}
   std::optional<std::string> await_exit(const nemesis::Node&, std::chrono::milliseconds) override { return ""; }
-  void start(const nemesis::Node&) override {}
 
   std::optional<std::uint16_t> port = std::nullopt;
   std::map<nemesis::Node, pid_t> running{};

@@ -2,8 +2,6 @@
 
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -26,16 +24,6 @@ struct StruckNetwork {
   std::unique_ptr<nemesis::Injector> injector;
   std::vector<int> sockets;
 };
-
-// Runs `body` with such a network in a sandbox of its own; a failed expectation there fails the test here.
-template <typename OneNetwork, typename Body>
-void in_network(int nodes, const Body& body) {
-  EXPECT_EQ(in_own_sandbox([&] {
-              OneNetwork network(nodes);
-              body(network);
-            }),
-            0);
-}
 
 inline std::int64_t count_of(const nemesis::Evidence& evidence, const std::string& name) {
   for (const auto& [counted, value] : evidence.counts) {

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -12,6 +13,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <cstdint>
@@ -92,6 +94,12 @@ int in_user_namespace(unsigned uid, const std::function<int()>& body) {
   return await_exit_code(static_cast<pid_t>(require(static_cast<int>(child), "clone")));
 }
 
+void drop_capabilities() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, 2> none{};
+  if (syscall(SYS_capset, &header, none.data()) != 0) throw std::runtime_error("capset");
+}
+
 int await_exit_code(pid_t child) {
   int status = 0;
   while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
@@ -155,8 +163,7 @@ std::set<std::string> namespaces_of(const std::vector<pid_t>& processes) {
   return found;
 }
 
-InNode::InNode(const SandboxNode& node)
-    : home_(require(open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC), "net")) {
+InNode::InNode(const SandboxNode& node) : home_(open_own_network()) {
   require(setns(node.network_namespace, CLONE_NEWNET), "setns");
 }
 

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <gtest/gtest.h>
 #include <sys/types.h>
 
 #include <chrono>
@@ -11,6 +12,9 @@
 #include <vector>
 
 #include "harness/sandbox/sandbox.h"
+
+#define ORDEAL_SKIP_UNLESS_POSSIBLE(why_not) \
+  if (const std::string reason = (why_not); !reason.empty()) GTEST_SKIP() << reason
 
 namespace ordeal::harness::testing {
 
@@ -23,9 +27,20 @@ int await_exit_code(pid_t child);  // 128 + n for signal n
 // Runs `body` in a sandbox of a new process. 0: no expectation failed there; the output says which ones did.
 int in_own_sandbox(const std::function<void()>& body);
 
+// Runs `body` with a network of so many nodes in a sandbox of its own; a failed expectation there fails the test here.
+template <typename OneNetwork = Network, typename Body>
+void in_network(int nodes, const Body& body) {
+  EXPECT_EQ(in_own_sandbox([&] {
+              OneNetwork network(nodes);
+              body(network);
+            }),
+            0);
+}
+
 // The same as in_fresh_process() in a new user namespace, where `body` runs as `uid`, has every capability, and may set
 // limits.
 int in_user_namespace(unsigned uid, const std::function<int()>& body);
+void drop_capabilities();
 
 // Why this machine or user cannot have a sandbox; empty: it can. Tests that need one skip with it.
 std::string why_no_sandbox();
@@ -33,6 +48,13 @@ std::string why_no_sandbox();
 std::string why_no_partition();
 // Why a node cannot have a queue of packets here; empty: it can.
 std::string why_no_queue();
+
+// The fixture of tests that are all skipped where one of these functions gives a reason.
+template <std::string (*WhyNot)()>
+class SkippedFor : public ::testing::Test {
+ protected:
+  void SetUp() override { ORDEAL_SKIP_UNLESS_POSSIBLE(WhyNot()); }
+};
 
 int open_own_network();  // a file descriptor of the network namespace that the thread is in
 
@@ -70,6 +92,3 @@ bool receives(int udp_socket, int content, std::chrono::milliseconds within);
 bool receive_udp(int udp_socket, int& content, std::chrono::milliseconds within);
 
 }  // namespace ordeal::harness::testing
-
-#define ORDEAL_SKIP_UNLESS_POSSIBLE(why_not) \
-  if (const std::string reason = (why_not); !reason.empty()) GTEST_SKIP() << reason
