@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include <fstream>
 #include <limits>
 
 #include "harness/cluster/testing/temporary_folder.h"
@@ -17,13 +16,11 @@ namespace fs = std::filesystem;
 class FrozenCopiesTest : public testing::Test {
  protected:
   FrozenCopiesTest() {
-    fs::create_directories(data_ / "wal");
-    write("nodes/n1/stdout.log", "out");
-    write("nodes/n1/stderr.log", "");
-    write("nodes/n1/data/state", "12345678");
-    write("nodes/n1/data/wal/1", "123456789a");
+    folder_.write("nodes/n1/stdout.log", "out");
+    folder_.write("nodes/n1/stderr.log", "");
+    folder_.write("nodes/n1/data/state", "12345678");
+    folder_.write("nodes/n1/data/wal/1", "123456789a");
   }
-  void write(const fs::path& file, const std::string& text) { std::ofstream(folder_.path() / file) << text; }
 
   FrozenNode copy(CopyBounds bounds = {}) { return FrozenCopies(folder_.path(), bounds).copy("n1", data_, status_); }
 
@@ -42,7 +39,7 @@ TEST_F(FrozenCopiesTest, HoldDataLogsAndStatusAndOutliveChanges) {
                               .bytes = 3 + 8 + 10,
                               .status = "asked",
                               .skipped = {}}));
-  write("nodes/n1/data/state", "changed");
+  folder_.write("nodes/n1/data/state", "changed");
   EXPECT_EQ(read_file(frozen_ / "stdout.log"), "out");
   EXPECT_EQ(read_file(frozen_ / "data/state"), "12345678");
   EXPECT_EQ(read_file(frozen_ / "data/wal/1"), "123456789a");
@@ -114,7 +111,7 @@ TEST_F(FrozenCopiesTest, SayWhatIsNotThere) {
 }
 
 TEST_F(FrozenCopiesTest, CountWhatIsLeftOutWhenThatIsALot) {
-  for (int i = 0; i < 100; ++i) write("nodes/n1/data/large" + std::to_string(i), "123456789abc");
+  for (int i = 0; i < 100; ++i) folder_.write("nodes/n1/data/large" + std::to_string(i), "123456789abc");
   const FrozenNode node = copy({.file_bytes = 11});
   ASSERT_EQ(node.skipped.size(), 51U);
   EXPECT_EQ(node.skipped.back(), "and 50 more");

@@ -1,5 +1,6 @@
 #include "harness/run/judge.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -55,66 +56,70 @@ TEST(Agreement, IsMissingWhenTheJudgementDoesNotConfirmWhatWasSeenOnline) {
   }
 }
 
-// A run folder whose history has an operation that the register model does not know.
-class BrokenHistory : public testing::Test {
+// A run folder whose history the test writes.
+struct WrittenRun {
+  void operation(const std::string& key, const std::string& f, const checker::Value& asked,
+                 const checker::Value& answer, checker::Process process = 1) {
+    recorder.record({.process = process, .type = checker::EventType::invoke, .f = f, .key = key, .value = asked});
+    recorder.record({.process = process, .type = checker::EventType::ok, .f = f, .key = key, .value = answer});
+  }
+  void end() { recorder.record(stage_event(stage::ended)); }
+  Results judged(const Plan& plan = plan_of_three(), const Target& target = {}) const {
+    return judge({.plan = plan, .target = target, .folder = folder}).results;
+  }
+
+  const TemporaryFolder temporary;
+  const RunFolder folder{temporary.path()};
+  Recorder recorder{folder.history()};
+};
+
+checker::Finding finding_of(const Results& results, const std::string& check) {
+  return *std::ranges::find(results.findings, check, &checker::Finding::check);
+}
+
+// Its history has an operation that the register model does not know.
+class BrokenHistory : public testing::Test, protected WrittenRun {
  protected:
   BrokenHistory() {
-    Recorder recorder(folder_.history());
     recorder.record(*status_event("n1", 0, R"({"role":"leader","term":4})"));
     recorder.record(*status_event("n2", 0, R"({"role":"leader","term":4})"));
-    recorder.record({.process = 1, .type = checker::EventType::invoke, .f = "multiply", .key = "0"});
-    recorder.record({.process = 1, .type = checker::EventType::ok, .f = "multiply", .key = "0"});
-    recorder.record(stage_event(stage::ended));
+    operation("0", "multiply", {}, {});
+    end();
     target_.status_path = "/status";
   }
 
-  static const checker::Finding& find(const Results& results, const std::string& check) {
-    return *std::ranges::find(results.findings, check, &checker::Finding::check);
-  }
-
-  const TemporaryFolder temporary_;
-  const RunFolder folder_{temporary_.path()};
   Target target_;
 };
 
 TEST_F(BrokenHistory, CostsTheCheckThatThrowsItsVerdictAndNoOther) {
-  const Results results = judge({.plan = plan_of_three(), .target = target_, .folder = folder_}).results;
-  EXPECT_EQ(find(results, "linearizable").verdict, Verdict::unknown);
-  EXPECT_NE(find(results, "linearizable").summary.find("the check itself failed: "), std::string::npos);
-  EXPECT_EQ(find(results, "status").verdict, Verdict::invalid);
+  const Results results = judged(plan_of_three(), target_);
+  EXPECT_EQ(finding_of(results, "linearizable").verdict, Verdict::unknown);
+  EXPECT_NE(finding_of(results, "linearizable").summary.find("the check itself failed: "), std::string::npos);
+  EXPECT_EQ(finding_of(results, "status").verdict, Verdict::invalid);
   EXPECT_EQ(results.verdict, Verdict::invalid);
 }
 
 TEST_F(BrokenHistory, IsAFailureOfOrdealByTheNameOfTheCheck) {
-  const Results results = judge({.plan = plan_of_three(), .target = target_, .folder = folder_}).results;
-  try {
-    require_agreement(results, folder_);
-    FAIL() << "accepted";
-  } catch (const std::runtime_error& error) {
-    EXPECT_TRUE(std::string(error.what()).starts_with("linearizable: the check itself failed: ")) << error.what();
-  }
+  const Results results = judged(plan_of_three(), target_);
+  EXPECT_THAT(
+      [&] { require_agreement(results, folder); },
+      ::testing::ThrowsMessage<std::runtime_error>(testing::StartsWith("linearizable: the check itself failed: ")));
 }
 
 // Two of three keys lose what was written to them.
 TEST(Judge, TellsOfEveryKeyThatFails) {
-  const TemporaryFolder temporary;
-  const RunFolder folder{temporary.path()};
-  Recorder recorder(folder.history());
-  const auto operation = [&](const std::string& key, const std::string& f, const checker::Value& said) {
-    recorder.record({.process = 1, .type = checker::EventType::invoke, .f = f, .key = key, .value = said});
-    recorder.record({.process = 1, .type = checker::EventType::ok, .f = f, .key = key, .value = said});
-  };
-  for (const char* key : {"a", "b", "c"}) operation(key, "write", 1);
-  operation("a", "read", 1);
-  operation("c", "read", {});
-  operation("b", "read", {});
-  recorder.record(stage_event(stage::ended));
-  const Results results = judge({.plan = plan_of_three(), .target = {}, .folder = folder}).results;
-  EXPECT_EQ(std::ranges::find(results.findings, "linearizable", &checker::Finding::check)->witness->key, "c");
+  WrittenRun run;
+  for (const char* key : {"a", "b", "c"}) run.operation(key, "write", 1, 1);
+  run.operation("a", "read", 1, 1);
+  run.operation("c", "read", {}, {});
+  run.operation("b", "read", {}, {});
+  run.end();
+  const Results results = run.judged();
+  EXPECT_EQ(finding_of(results, "linearizable").witness->key, "c");
   ASSERT_EQ(results.other_keys.size(), 1U);
   EXPECT_EQ(results.other_keys[0].witness->key, "b");
   EXPECT_EQ(results.other_keys[0].witness->completion.index, 11U);
-  EXPECT_EQ(results.folder, std::filesystem::canonical(temporary.path()).string());
+  EXPECT_EQ(results.folder, std::filesystem::canonical(run.temporary.path()).string());
 }
 
 // In each of two sets an acknowledged element is missing, and each of two counters is one too high.
@@ -127,22 +132,15 @@ TEST(Judge, TellsOfEveryKeyThatFailsAlsoWhereNoOrderIsSearched) {
                         {"counter", "increment", "applied twice", 2, 1}};
   for (const Case& c : cases) {
     SCOPED_TRACE(c.check);
-    const TemporaryFolder temporary;
-    const RunFolder folder{temporary.path()};
-    Recorder recorder(folder.history());
-    const auto operation = [&](const std::string& key, const std::string& f, const checker::Value& asked,
-                               const checker::Value& answer) {
-      recorder.record({.process = 1, .type = checker::EventType::invoke, .f = f, .key = key, .value = asked});
-      recorder.record({.process = 1, .type = checker::EventType::ok, .f = f, .key = key, .value = answer});
-    };
-    for (const char* key : {"a", "b", "c"}) operation(key, c.change, 1, 1);
-    operation("c", "read", {}, c.wrong);
-    operation("a", "read", {}, c.right);
-    operation("b", "read", {}, c.wrong);
-    recorder.record(stage_event(stage::ended));
+    WrittenRun run;
+    for (const char* key : {"a", "b", "c"}) run.operation(key, c.change, 1, 1);
+    run.operation("c", "read", {}, c.wrong);
+    run.operation("a", "read", {}, c.right);
+    run.operation("b", "read", {}, c.wrong);
+    run.end();
     Plan plan = plan_of_three();
     plan.checks = {c.check};
-    const Results results = judge({.plan = plan, .target = {}, .folder = folder}).results;
+    const Results results = run.judged(plan);
     EXPECT_EQ(results.findings.front().witness->key, "c");
     ASSERT_EQ(results.other_keys.size(), 1U);
     EXPECT_EQ(results.other_keys[0].witness->key, "b");
@@ -153,25 +151,15 @@ TEST(Judge, TellsOfEveryKeyThatFailsAlsoWhereNoOrderIsSearched) {
 
 // One stale read, judged by different promises.
 TEST(Promises, MakeADocumentedStaleReadValidAndStillTellIt) {
-  const TemporaryFolder temporary;
-  const RunFolder folder{temporary.path()};
-  {
-    Recorder recorder(folder.history());
-    const auto done = [&](checker::Process process, const char* f, checker::Value value) {
-      for (const auto type : {checker::EventType::invoke, checker::EventType::ok}) {
-        recorder.record({.process = process, .type = type, .f = f, .key = "0", .value = value});
-      }
-    };
-    done(1, "write", 1);
-    done(1, "write", 2);
-    done(2, "read", 1);
-    recorder.record(stage_event(stage::ended));
-  }
+  WrittenRun run;
+  run.operation("0", "write", 1, 1);
+  run.operation("0", "write", 2, 2);
+  run.operation("0", "read", 1, 1, /*process=*/2);
+  run.end();
   const auto judged = [&](const PromisesByRead& promises, const std::string& check) {
     Target target;
     target.promises = promises;
-    const Results results = judge({.plan = plan_of_three(), .target = target, .folder = folder}).results;
-    return *std::ranges::find(results.findings, check, &checker::Finding::check);
+    return finding_of(run.judged(plan_of_three(), target), check);
   };
   EXPECT_EQ(judged({}, "linearizable").verdict, Verdict::invalid);
   const checker::Finding late = judged({{"", {"sequential"}}}, "sequential");
@@ -184,27 +172,22 @@ TEST(Promises, MakeADocumentedStaleReadValidAndStillTellIt) {
 
 TEST(Promises, MakeWriteSkewValidWhereOnlySnapshotsArePromised) {
   using checker::List;
-  const TemporaryFolder temporary;
-  const RunFolder folder{temporary.path()};
-  {
-    Recorder recorder(folder.history());
-    for (const auto type : {checker::EventType::invoke, checker::EventType::ok}) {
-      const auto reads_and_writes = [&](checker::Process process, const char* read, const char* written) {
-        const List accesses{List{"r", read, checker::Nil{}}, List{"w", written, 1}};
-        recorder.record({.process = process, .type = type, .f = "txn", .value = accesses});
-      };
-      reads_and_writes(1, "x", "y");
-      reads_and_writes(2, "y", "x");
-    }
-    recorder.record(stage_event(stage::ended));
+  WrittenRun run;
+  for (const auto type : {checker::EventType::invoke, checker::EventType::ok}) {
+    const auto reads_and_writes = [&](checker::Process process, const char* read, const char* written) {
+      const List accesses{List{"r", read, checker::Nil{}}, List{"w", written, 1}};
+      run.recorder.record({.process = process, .type = type, .f = "txn", .value = accesses});
+    };
+    reads_and_writes(1, "x", "y");
+    reads_and_writes(2, "y", "x");
   }
+  run.end();
   const auto judged = [&](const std::vector<std::string>& promises) {
     Plan plan = plan_of_three();
     plan.workload = workloads::TxnSpec{};
     plan.checks = {"txn"};
     plan.promises = promises;
-    const Results results = judge({.plan = plan, .target = Target(), .folder = folder}).results;
-    return std::ranges::find(results.findings, "txn", &checker::Finding::check)->verdict;
+    return finding_of(run.judged(plan), "txn").verdict;
   };
   EXPECT_EQ(judged({}), Verdict::invalid);
   EXPECT_EQ(judged({"serializable"}), Verdict::invalid);
@@ -212,10 +195,9 @@ TEST(Promises, MakeWriteSkewValidWhereOnlySnapshotsArePromised) {
 }
 
 // n1 and n2 take the leadership from each other although nothing is wrong with either.
-class UnsteadyRun : public testing::Test {
+class UnsteadyRun : public testing::Test, protected WrittenRun {
  protected:
   UnsteadyRun() {
-    Recorder recorder(folder_.history());
     recorder.record(stage_event(stage::load_began));
     recorder.record({.process = 1, .type = checker::EventType::invoke, .f = "write", .key = "0", .value = 1});
     for (int term = 1; term < 6; ++term) {
@@ -224,15 +206,12 @@ class UnsteadyRun : public testing::Test {
       recorder.record(checker::leader_event({.node = leader, .leads = true, .term = term}));
     }
     recorder.record(stage_event(stage::load_ended));
-    recorder.record(stage_event(stage::ended));
+    end();
   }
-
-  const TemporaryFolder temporary_;
-  const RunFolder folder_{temporary_.path()};
 };
 
 TEST_F(UnsteadyRun, SaysHowThoroughItWasAndWhatItNeverReached) {
-  const RunCoverage coverage = judge({.plan = plan_of_three(), .target = {}, .folder = folder_}).results.coverage;
+  const RunCoverage coverage = judged().coverage;
   const auto row = [&](const std::string& name) {
     return *std::ranges::find(coverage.situations, name, &SituationSeen::name);
   };

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <functional>
 #include <map>
 #include <numeric>
@@ -17,7 +16,6 @@
 #include <vector>
 
 #include "harness/clients/testing/scripted_server.h"
-#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/run/testing/recorded_history.h"
 #include "harness/run/testing/register_stub.h"
 
@@ -34,12 +32,6 @@ using workloads::Operation;
 void wait_until(const std::function<bool()>& condition) {
   while (!condition()) std::this_thread::sleep_for(1ms);
 }
-
-class LoadTest : public testing::Test {
- protected:
-  std::filesystem::path file() const { return folder_.path() / "history.jsonl"; }
-  const TemporaryFolder folder_;
-};
 
 LoadOptions options_of(const std::vector<std::string>& addresses, int clients) {
   LoadOptions options;
@@ -123,29 +115,32 @@ std::ptrdiff_t rests(const History& history, std::chrono::nanoseconds length) {
   return std::ranges::count_if(calls, [&](auto since_the_last) { return since_the_last > length; });
 }
 
+class LoadTest : public RecordingTest {
+ protected:
+  static void run_until(Load& load, const std::function<bool()>& condition) {
+    load.start();
+    wait_until(condition);
+    load.stop();
+  }
+
+  Listening generator_;
+};
+
 TEST_F(LoadTest, RestsBetweenBursts) {
   RegisterStub stub;
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({stub.address()}, 3);
   options.bursts = Bursts{.lasting = {1ms, 5ms}, .apart = {40ms, 50ms}};
-  Load load(options, generator, recorder);
-  load.start();
-  wait_until([&] { return rests(recorded(recorder), 35ms) >= 3; });
-  load.stop();
-  EXPECT_EQ(contract_violation(recorded(recorder)), "");
+  Load load(options, generator_, recorder_);
+  run_until(load, [&] { return rests(recorded(recorder_), 35ms) >= 3; });
+  EXPECT_EQ(contract_violation(recorded(recorder_)), "");
 }
 
 TEST_F(LoadTest, TheHistoryObeysTheContractAndTheCountsAreTheHistorys) {
   RegisterStub stub({.forget_every = 7, .refuse_every = 11, .held_key = ""});
-  Recorder recorder(file());
-  Listening generator;
-  Load load(options_of({stub.address()}, 8), generator, recorder);
-  load.start();
-  wait_until([&] { return load.counts().ok > 500 && load.counts().info > 20; });
-  load.stop();
+  Load load(options_of({stub.address()}, 8), generator_, recorder_);
+  run_until(load, [&] { return load.counts().ok > 500 && load.counts().info > 20; });
 
-  History history = recorded(recorder);
+  History history = recorded(recorder_);
   EXPECT_EQ(contract_violation(history), "");
   EXPECT_EQ(load.counts(), counted(history));
   EXPECT_EQ(load.counts().open, 0U);
@@ -153,22 +148,18 @@ TEST_F(LoadTest, TheHistoryObeysTheContractAndTheCountsAreTheHistorys) {
   History returns;
   std::copy_if(history.begin(), history.end(), std::back_inserter(returns),
                [](const Event& event) { return event.type != EventType::invoke; });
-  EXPECT_EQ(generator.reported, returns) << "the generator is told every return, in the order of the history";
+  EXPECT_EQ(generator_.reported, returns) << "the generator is told every return, in the order of the history";
   EXPECT_EQ(load.next_process(), 8 + static_cast<Process>(load.counts().info));
 }
 
 TEST_F(LoadTest, ProcessNumbersAreTheFirstFreeOnesAndEachInfoTakesANewOne) {
   RegisterStub stub({.forget_every = 1, .refuse_every = 0, .held_key = ""});
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({stub.address()}, 3);
   options.first_process = 100;
-  Load load(options, generator, recorder);
-  load.start();
-  wait_until([&] { return load.counts().info > 10; });
-  load.stop();
+  Load load(options, generator_, recorder_);
+  run_until(load, [&] { return load.counts().info > 10; });
   std::set<Process> used;
-  for (const Event& event : recorded(recorder)) used.insert(event.process);
+  for (const Event& event : recorded(recorder_)) used.insert(event.process);
   EXPECT_EQ(*used.begin(), 100);
   EXPECT_GE(used.size(), load.counts().info);
   EXPECT_LT(*used.rbegin(), load.next_process());
@@ -176,31 +167,23 @@ TEST_F(LoadTest, ProcessNumbersAreTheFirstFreeOnesAndEachInfoTakesANewOne) {
 
 TEST_F(LoadTest, ClientsAreSpreadOverTheNodesAndStayThere) {
   RegisterStub first, second;
-  Recorder recorder(file());
-  Listening generator;
-  Load load(options_of({first.address(), second.address()}, 5), generator, recorder);
-  load.start();
-  wait_until([&] { return first.requests() > 100 && second.requests() > 100; });
-  load.stop();
+  Load load(options_of({first.address(), second.address()}, 5), generator_, recorder_);
+  run_until(load, [&] { return first.requests() > 100 && second.requests() > 100; });
   std::map<std::string, std::set<Process>> processes;
-  for (const Event& event : recorded(recorder)) processes[event.node].insert(event.process);
+  for (const Event& event : recorded(recorder_)) processes[event.node].insert(event.process);
   std::map<std::string, std::set<Process>> expected{{"n1", {0, 2, 4}}, {"n2", {1, 3}}};
   EXPECT_EQ(processes, expected);
 }
 
 TEST_F(LoadTest, TheClientsOfANodeReadInDifferentWays) {
   RegisterStub never_by_lease({.held_key = "read=lease"});
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({never_by_lease.address()}, 4);
   options.timeout = {1s, 1s};
   options.read_modes = {"linearizable", "lease"};
-  Load load(options, generator, recorder);
-  load.start();
-  wait_until([&] { return never_by_lease.requests() > 100; });
-  load.stop();
+  Load load(options, generator_, recorder_);
+  run_until(load, [&] { return never_by_lease.requests() > 100; });
   std::set<Process> answered;
-  for (const Event& event : recorded(recorder)) {
+  for (const Event& event : recorded(recorder_)) {
     if (event.type == EventType::ok && event.f == "read") answered.insert(event.process);
   }
   EXPECT_EQ(answered, (std::set<Process>{0, 2}));
@@ -208,9 +191,8 @@ TEST_F(LoadTest, TheClientsOfANodeReadInDifferentWays) {
 
 TEST_F(LoadTest, AKeyIsRetiredOnlyWhenNoOperationOnItIsOpen) {
   RegisterStub stub({.forget_every = 0, .refuse_every = 0, .held_key = "held"});
-  Recorder recorder(file());
   OneOperationPerKey generator;
-  Load load(options_of({stub.address()}, 2), generator, recorder);
+  Load load(options_of({stub.address()}, 2), generator, recorder_);
   load.start();
   std::vector<std::string> keys;
   auto take = [&] {
@@ -230,46 +212,36 @@ TEST_F(LoadTest, AKeyIsRetiredOnlyWhenNoOperationOnItIsOpen) {
 
 TEST_F(LoadTest, StopWaitsForTheOpenOperationsWhichEndWithinTheirTimeout) {
   RegisterStub stub({.forget_every = 0, .refuse_every = 0, .held_key = "/"});  // holds every request
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({stub.address()}, 4);
   options.timeout = {100ms, 100ms};
-  Load load(options, generator, recorder);
-  load.start();
-  wait_until([&] { return load.counts().open == 4; });
+  Load load(options, generator_, recorder_);
+  run_until(load, [&] { return load.counts().open == 4; });
   load.stop();
-  load.stop();
-  EXPECT_EQ(contract_violation(recorded(recorder)), "");
+  EXPECT_EQ(contract_violation(recorded(recorder_)), "");
   EXPECT_EQ(load.counts().open, 0U);
 }
 
 TEST_F(LoadTest, APatientClientStillWaitsWhereAnotherHasGivenUpAgainAndAgain) {
   RegisterStub stub({.forget_every = 0, .refuse_every = 0, .held_key = "/"});  // holds every request
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({stub.address()}, 2);
   options.timeout = {10ms, 1h};
-  Load load(options, generator, recorder);
+  Load load(options, generator_, recorder_);
   load.start();
   wait_until([&] { return load.counts().info + load.counts().fail >= 5; });
   stub.release();
   load.stop();
-  for (const Event& event : recorded(recorder)) {
+  for (const Event& event : recorded(recorder_)) {
     EXPECT_FALSE(event.process == 1 && event.error == "timeout");
   }
 }
 
 TEST_F(LoadTest, ARateIsNotExceeded) {
   RegisterStub stub;
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({stub.address()}, 4);
   options.rate = 200;
-  Load load(options, generator, recorder);
-  load.start();
-  wait_until([&] { return load.counts().ok + load.counts().fail >= 60; });
-  load.stop();
-  History history = recorded(recorder);
+  Load load(options, generator_, recorder_);
+  run_until(load, [&] { return load.counts().ok + load.counts().fail >= 60; });
+  History history = recorded(recorder_);
   // The load may make up for 20 ms of missed slots, and each of the 4 clients may have one slot in hand.
   std::chrono::nanoseconds took = history.back().time - history.front().time;
   EXPECT_GE(took, 5ms * (60 - 1 - 4 - 4));
@@ -277,26 +249,18 @@ TEST_F(LoadTest, ARateIsNotExceeded) {
 
 TEST_F(LoadTest, StopEndsAClientThatWaitsForItsSlot) {
   RegisterStub stub;
-  Recorder recorder(file());
-  Listening generator;
   LoadOptions options = options_of({stub.address()}, 2);
   options.rate = 1e-6;  // the second slot is eleven days away
-  Load load(options, generator, recorder);
-  load.start();
-  wait_until([&] { return load.counts().ok + load.counts().fail == 1; });
-  load.stop();
-  EXPECT_EQ(recorded(recorder).size(), 2U);
+  Load load(options, generator_, recorder_);
+  run_until(load, [&] { return load.counts().ok + load.counts().fail == 1; });
+  EXPECT_EQ(recorded(recorder_).size(), 2U);
 }
 
 TEST_F(LoadTest, ADeadNodeIsAskedAgainOnlyAfterAPause) {
   RefusingPort dead;
-  Recorder recorder(file());
-  Listening generator;
-  Load load(options_of({dead.address()}, 1), generator, recorder);
-  load.start();
-  wait_until([&] { return load.counts().fail >= 6; });
-  load.stop();
-  History history = recorded(recorder);
+  Load load(options_of({dead.address()}, 1), generator_, recorder_);
+  run_until(load, [&] { return load.counts().fail >= 6; });
+  History history = recorded(recorder_);
   EXPECT_EQ(history[1].error, "refused");
   for (std::size_t i = 2; i < history.size(); i += 2) EXPECT_GE(history[i].time - history[i - 1].time, 20ms);
   EXPECT_EQ(load.counts().info, 0U);
@@ -304,23 +268,18 @@ TEST_F(LoadTest, ADeadNodeIsAskedAgainOnlyAfterAPause) {
 
 TEST_F(LoadTest, AFullDiskStopsTheLoadAndSaysWhy) {
   RegisterStub stub;
-  Recorder recorder("/dev/full");
-  Listening generator;
-  Load load(options_of({stub.address()}, 3), generator, recorder);
-  load.start();
-  wait_until([&] { return load.failure() != nullptr; });
-  load.stop();
+  Recorder full("/dev/full");
+  Load load(options_of({stub.address()}, 3), generator_, full);
+  run_until(load, [&] { return load.failure() != nullptr; });
   EXPECT_THROW(std::rethrow_exception(load.failure()), std::system_error);
   EXPECT_EQ(stub.requests(), 0U) << "nothing may leave whose call is not recorded";
 }
 
 TEST_F(LoadTest, ALoadThatNeverStartedStopsAndAWrongAddressIsRefusedAtOnce) {
-  Recorder recorder(file());
-  Listening generator;
-  Load load(options_of({"127.0.0.1:1"}, 3), generator, recorder);
+  Load load(options_of({"127.0.0.1:1"}, 3), generator_, recorder_);
   load.stop();
   EXPECT_EQ(load.counts(), LoadCounts{});
-  EXPECT_THROW(Load(options_of({"n1:8100"}, 3), generator, recorder), std::invalid_argument);
+  EXPECT_THROW(Load(options_of({"n1:8100"}, 3), generator_, recorder_), std::invalid_argument);
 }
 
 }  // namespace

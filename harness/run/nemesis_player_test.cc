@@ -1,5 +1,6 @@
 #include "harness/run/nemesis_player.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -12,19 +13,20 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/run/fault_event.h"
 #include "harness/run/run_events.h"
 #include "harness/run/testing/recorded_history.h"
+#include "nemesis/inject/testing/inert_cluster.h"
 
 namespace ordeal::harness {
 namespace {
 
 using namespace std::chrono_literals;
 using nemesis::Evidence;
+using testing::ElementsAre;
 
 // Three nodes that exist only by name; n2 leads once the test says so.
-class NamedCluster final : public nemesis::Cluster {
+class NamedCluster final : public nemesis::InertCluster {
  public:
   std::vector<nemesis::Node> nodes() const override { return {"n1", "n2", "n3"}; }
   std::optional<nemesis::Node> leader() const override {
@@ -33,9 +35,6 @@ class NamedCluster final : public nemesis::Cluster {
     was_asked_.notify_all();
     return leader_;
   }
-  std::string address(const nemesis::Node&) const override { return ""; }
-  int network_namespace(const nemesis::Node&) const override { return -1; }
-  std::filesystem::path data_folder(const nemesis::Node&) const override { return {}; }
   std::vector<pid_t> processes(const nemesis::Node& node) const override {
     const std::lock_guard lock(mutex_);
     return down_.contains(node) ? std::vector<pid_t>{} : std::vector<pid_t>{1};
@@ -57,9 +56,6 @@ class NamedCluster final : public nemesis::Cluster {
     std::unique_lock lock(mutex_);
     return was_let_go_.wait_for(lock, 20s, [&] { return let_go_; });
   }
-  void expect_exit(const nemesis::Node&) override {}
-  std::optional<std::string> await_exit(const nemesis::Node&, std::chrono::milliseconds) override { return {}; }
-  void start(const nemesis::Node&) override {}
 
   std::filesystem::path folder{};  // of the nodes' logs
 
@@ -127,7 +123,7 @@ class Scribe final : public nemesis::Injector {
   std::vector<std::string> lines_;
 };
 
-class Nemesis : public testing::Test {
+class Nemesis : public RecordingTest {
  protected:
   // A player whose process injector is `scribe_`.
   std::unique_ptr<NemesisPlayer> player(nemesis::Schedule schedule, bool refuses = false) {
@@ -161,9 +157,7 @@ class Nemesis : public testing::Test {
     return {.target = nemesis::NodeChoice::named, .named = {node}};
   }
 
-  TemporaryFolder folder_;
   NamedCluster cluster_;
-  Recorder recorder_{folder_.path() / "history.jsonl"};
   Scribe* scribe_ = nullptr;  // owned by the player
 };
 
@@ -205,8 +199,7 @@ TEST_F(Nemesis, InjectsAndHealsOverlappingFaultsInTheOrderOfTheirTimes) {
   const auto player_ = player({pause(1, named("n1"), 1ms, 60ms), pause(2, named("n2"), 10ms, 10ms)});
   player_->start();
   scribe_->await_lines(4);
-  EXPECT_EQ(scribe_->lines(),
-            (std::vector<std::string>{"inject 1 pause [n1] n1", "inject 2 pause [n2] n2", "heal 2", "heal 1"}));
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 1 pause [n1] n1", "inject 2 pause [n2] n2", "heal 2", "heal 1"));
 }
 
 TEST_F(Nemesis, HealsEverythingAtOnceWhenItMustFinish) {
@@ -215,8 +208,7 @@ TEST_F(Nemesis, HealsEverythingAtOnceWhenItMustFinish) {
   player_->start();
   scribe_->await_lines(2);
   player_->finish();
-  EXPECT_EQ(scribe_->lines(),
-            (std::vector<std::string>{"inject 1 pause [n1] n1", "inject 2 pause [n2] n2", "heal 1", "heal 2"}));
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 1 pause [n1] n1", "inject 2 pause [n2] n2", "heal 1", "heal 2"));
   EXPECT_TRUE(player_->active().empty());
   EXPECT_FALSE(player_->failure());
 }
@@ -240,7 +232,7 @@ TEST_F(Nemesis, StrikesNobodyMoreOnceItHasCeasedAndHealsWhenItMustFinish) {
 }
 
 TEST_F(Nemesis, WaitsForALeaderWhenTheFaultNeedsOne) {
-  const auto player_ = player({pause(1, {.target = nemesis::NodeChoice::leader, .named = {}}, 0ms, 1h)});
+  const auto player_ = player({pause(1, {nemesis::NodeChoice::leader}, 0ms, 1h)});
   player_->start();
   cluster_.await_asked(2);
   cluster_.elect("n2");
@@ -252,7 +244,7 @@ TEST_F(Nemesis, ChoosesARunningNodeWhenAnyOneWillDo) {
   cluster_.take_down({"n1", "n3"});
   nemesis::Schedule schedule;
   for (std::uint64_t id = 1; id <= 8; ++id) {
-    schedule.push_back(pause(id, {.target = nemesis::NodeChoice::one, .named = {}}, std::chrono::milliseconds(id), 1h));
+    schedule.push_back(pause(id, {nemesis::NodeChoice::one}, std::chrono::milliseconds(id), 1h));
     schedule.back().draw = id << 50;
   }
   const auto player_ = player(std::move(schedule));
@@ -262,8 +254,7 @@ TEST_F(Nemesis, ChoosesARunningNodeWhenAnyOneWillDo) {
 }
 
 TEST_F(Nemesis, RecordsAFaultThatFoundNobodyToStrike) {
-  const auto player_ = player(
-      {pause(1, {.target = nemesis::NodeChoice::leader, .named = {}}, 0ms, 2ms), pause(2, named("n1"), 5ms, 1h)});
+  const auto player_ = player({pause(1, {nemesis::NodeChoice::leader}, 0ms, 2ms), pause(2, named("n1"), 5ms, 1h)});
   player_->start();
   scribe_->await_lines(1);
   player_->finish();
@@ -275,7 +266,7 @@ TEST_F(Nemesis, RecordsAFaultThatFoundNobodyToStrike) {
 
 TEST_F(Nemesis, RestsWhileAllNodesAreFrozen) {
   cluster_.elect("n2");
-  const auto player_ = player({pause(1, {.target = nemesis::NodeChoice::leader, .named = {}}, 0ms, 1h)});
+  const auto player_ = player({pause(1, {nemesis::NodeChoice::leader}, 0ms, 1h)});
   player_->freeze_all([&](const Evidence& stopped) {
     EXPECT_TRUE(stopped.effect);
     player_->start();
@@ -283,19 +274,18 @@ TEST_F(Nemesis, RestsWhileAllNodesAreFrozen) {
     EXPECT_EQ(scribe_->lines(), std::vector<std::string>{"inject 0 pause all n1 n2 n3"});
   });
   scribe_->await_lines(3);
-  EXPECT_EQ(scribe_->lines(),
-            (std::vector<std::string>{"inject 0 pause all n1 n2 n3", "heal 0", "inject 1 pause leader n2"}));
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 0 pause all n1 n2 n3", "heal 0", "inject 1 pause leader n2"));
 }
 
 TEST_F(Nemesis, LetsFrozenNodesGoOnWhateverHappensMeanwhile) {
   const auto player_ = player({});
   EXPECT_THROW(player_->freeze_all([](const Evidence&) { throw std::runtime_error("full"); }), std::runtime_error);
-  EXPECT_EQ(scribe_->lines(), (std::vector<std::string>{"inject 0 pause all n1 n2 n3", "heal 0"}));
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 0 pause all n1 n2 n3", "heal 0"));
 }
 
 TEST_F(Nemesis, AFaultThatWaitsForAnEventStrikesWhereItIsSeen) {
   cluster_.elect("n1");
-  const nemesis::Selector where{.target = nemesis::NodeChoice::event, .named = {}};
+  const nemesis::Selector where{nemesis::NodeChoice::event};
   const auto player_ = player({waiting(1, where, {{.kind = nemesis::EventKind::elected}}, 1h)});
   player_->start();
   cluster_.await_asked(3);
@@ -303,7 +293,7 @@ TEST_F(Nemesis, AFaultThatWaitsForAnEventStrikesWhereItIsSeen) {
   cluster_.elect("n3");
   scribe_->await_lines(1);
   player_->finish();
-  EXPECT_EQ(scribe_->lines(), (std::vector<std::string>{"inject 1 pause event n3", "heal 1"}));
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 1 pause event n3", "heal 1"));
   for (const checker::Event& event : recorded(recorder_)) {
     EXPECT_EQ(note_of(event).find("the event (elected 1) was seen at "), 0U) << note_of(event);
     EXPECT_NE(note_of(event).find(" s at n3"), std::string::npos) << note_of(event);
@@ -348,8 +338,7 @@ TEST_F(Nemesis, OtherFaultsGoOnWhileOneWaitsAndAnEventThatNeverCameIsNoFault) {
   player_->start();
   scribe_->await_lines(4);
   player_->finish();
-  EXPECT_EQ(scribe_->lines(),
-            (std::vector<std::string>{"inject 3 pause [n2] n2", "heal 3", "inject 4 pause [n3] n3", "heal 4"}));
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 3 pause [n2] n2", "heal 3", "inject 4 pause [n3] n3", "heal 4"));
   std::vector<std::string> notes;
   for (const checker::Event& event : recorded(recorder_)) {
     if (note_of(event).empty()) continue;

@@ -6,44 +6,37 @@
 #include <thread>
 
 #include "checker/formats/history_reader.h"
-#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/run/status_poller.h"
+#include "harness/run/testing/recorded_history.h"
 
 namespace ordeal::harness {
 namespace {
 
 using namespace std::chrono_literals;
-using checker::Event;
 using checker::EventType;
 using checker::List;
 using checker::Value;
 
-class OnlineCheckTest : public testing::Test {
+class OnlineCheckTest : public RecordingTest {
  protected:
   void operation(const char* f, const Value& argument, const Value& result) {
-    Event event;
-    event.process = 1;
-    event.f = f;
-    event.key = "0";
-    event.value = argument;
-    recorder_.record(event);
-    event.type = EventType::ok;
-    event.value = result;
-    recorder_.record(event);
+    recorder_.record({.process = 1, .type = EventType::invoke, .f = f, .key = "0", .value = argument});
+    recorder_.record({.process = 1, .type = EventType::ok, .f = f, .key = "0", .value = result});
   }
 
-  // The finding of `check` after it has seen the whole history.
-  checker::Finding violation_by(const std::string& check) {
-    OnlineCheck online(recorder_, {.checks = {check}, .linearizable = {}});
+  static checker::Finding await_violation(OnlineCheck& online, const std::vector<std::string>& retired_keys = {}) {
     while (!online.violation()) {
-      online.look({"0"});
+      online.look(retired_keys);
       std::this_thread::sleep_for(1ms);
     }
     return *online.violation();
   }
 
-  const TemporaryFolder folder_;
-  Recorder recorder_{folder_.path() / "history.jsonl"};
+  // The finding of `check` after it has seen the whole history.
+  checker::Finding violation_by(const std::string& check) {
+    OnlineCheck online(recorder_, {.checks = {check}, .linearizable = {}});
+    return await_violation(online, {"0"});
+  }
 };
 
 TEST_F(OnlineCheckTest, SeesALostElement) {
@@ -72,11 +65,7 @@ TEST_F(OnlineCheckTest, SeesABrokenPromiseThatIsWeakerThanLinearizability) {
   operation("read", {}, 7);
   OnlineCheck online(recorder_,
                      {.checks = {"linearizable"}, .linearizable = {}, .promised = {.registers = {"sequential"}}});
-  while (!online.violation()) {
-    online.look({});
-    std::this_thread::sleep_for(1ms);
-  }
-  EXPECT_EQ(online.violation()->check, "sequential");
+  EXPECT_EQ(await_violation(online).check, "sequential");
 }
 
 TEST_F(OnlineCheckTest, SeesTwoLeadersOfATerm) {
@@ -89,11 +78,7 @@ TEST_F(OnlineCheckTest, SeesARegisterOutOfOrderWhileItsKeyIsStillInUse) {
   operation("write", 1, 1);
   operation("read", {}, 2);
   OnlineCheck online(recorder_, {.checks = {"linearizable"}, .linearizable = {}});
-  while (!online.violation()) {
-    online.look({});
-    std::this_thread::sleep_for(1ms);
-  }
-  EXPECT_EQ(online.violation()->verdict, checker::Verdict::invalid);
+  EXPECT_EQ(await_violation(online).verdict, checker::Verdict::invalid);
   EXPECT_TRUE(online.violation()->witness) << online.violation()->summary;
 }
 
@@ -108,11 +93,7 @@ TEST_F(OnlineCheckTest, SeesARegisterOutOfOrderAlsoWhenItKeepsNoEvents) {
   for (int i = 1; i < 50; ++i) operation("write", i, i);
   operation("read", {}, 7);
   OnlineCheck online(recorder_, {.checks = {"linearizable"}, .linearizable = {}, .most_events = 20});
-  while (!online.violation()) {
-    online.look({});
-    std::this_thread::sleep_for(1ms);
-  }
-  EXPECT_EQ(online.violation()->summary, "not linearizable: key 0, at event 99");
+  EXPECT_EQ(await_violation(online).summary, "not linearizable: key 0, at event 99");
 }
 
 TEST_F(OnlineCheckTest, HandsOnWhyItCannotReadTheHistory) {
@@ -130,11 +111,7 @@ TEST_F(OnlineCheckTest, GoesOnWithTheOthersWhenACheckThrows) {
   recorder_.record(*status_event("n1", 0, R"({"role":"leader","term":4})"));
   recorder_.record(*status_event("n2", 0, R"({"role":"leader","term":4})"));
   OnlineCheck online(recorder_, {.checks = {"linearizable", "status"}, .linearizable = {}});
-  while (!online.violation()) {
-    online.look({"0"});
-    std::this_thread::sleep_for(1ms);
-  }
-  EXPECT_EQ(online.violation()->check, "status");
+  EXPECT_EQ(await_violation(online, {"0"}).check, "status");
   EXPECT_EQ(online.failure(), nullptr);
 }
 

@@ -8,7 +8,6 @@
 
 #include <csignal>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <sstream>
 #include <string>
@@ -36,30 +35,13 @@ class RecorderTest : public testing::Test {
 using RecorderDeathTest = RecorderTest;
 
 Event event_of(Process process, EventType type, const std::string& f = "write") {
-  Event event;
-  event.process = process;
-  event.type = type;
-  event.f = f;
-  event.key = "x";
-  event.value = process;
-  event.node = "n1";
+  Event event{.process = process, .type = type, .f = f, .key = "x", .value = process, .node = "n1"};
   if (type == EventType::info) event.error = "timeout";
   return event;
 }
 
 Event nemesis_event() {
-  Event event;
-  event.process = checker::nemesis_process;
-  event.type = EventType::info;
-  event.f = "kill";
-  return event;
-}
-
-std::string contents(const std::filesystem::path& file) {
-  std::ifstream stream(file, std::ios::binary);
-  std::stringstream text;
-  text << stream.rdbuf();
-  return text.str();
+  return {.process = checker::nemesis_process, .type = EventType::info, .f = "kill"};
 }
 
 std::string lines_of(const History& history) {
@@ -81,12 +63,12 @@ TEST_F(RecorderTest, EveryEventIsALineOfTheFileBeforeRecordReturns) {
   Recorder recorder(file());
   History returned;
   returned.push_back(recorder.record(event_of(0, EventType::invoke)));
-  EXPECT_EQ(contents(file()), lines_of(returned));
+  EXPECT_EQ(content_of(file()), lines_of(returned));
   returned.push_back(recorder.record(event_of(1, EventType::invoke, "read")));
   returned.push_back(recorder.record(nemesis_event()));
   returned.push_back(recorder.record(event_of(0, EventType::info)));
   returned.push_back(recorder.record(event_of(1, EventType::fail, "read")));
-  EXPECT_EQ(contents(file()), lines_of(returned));
+  EXPECT_EQ(content_of(file()), lines_of(returned));
   EXPECT_EQ(recorded(recorder), returned);
 }
 
@@ -117,7 +99,7 @@ TEST_F(RecorderTest, ThreadsMayRecordAtTheSameTimeAndTheFileHasTheirOneOrder) {
   for (int i = 0; i < 100; ++i) recorder.record(nemesis_event());
   for (std::thread& thread : threads) thread.join();
   EXPECT_EQ(recorded(recorder).size(), 4 * 500 * 2 + 100U);
-  EXPECT_EQ(contents(file()), lines_of(recorded(recorder)));
+  EXPECT_EQ(content_of(file()), lines_of(recorded(recorder)));
 }
 
 // Records for ever, and writes to the descriptor `acknowledged` how many calls of record() have returned.
@@ -144,7 +126,7 @@ TEST_F(RecorderTest, ASigkillLosesNoEventThatWasRecorded) {
   while (read(ends[0], &index, sizeof index) == sizeof index) last = index;
   close(ends[0]);
 
-  std::stringstream lines(contents(file()));
+  std::stringstream lines(content_of(file()));
   std::string line;
   for (std::uint64_t i = 0; i <= last; ++i) {
     ASSERT_TRUE(std::getline(lines, line) && !lines.eof()) << "event " << i << " of " << last << " is lost";
@@ -188,7 +170,7 @@ TEST_F(RecorderTest, AFullDiskLosesNothingThatWasRecordedAndLeavesNoCutLine) {
   EXPECT_NE(first.find(file().string()), std::string::npos) << first;
   EXPECT_EQ(first, second);
   EXPECT_GT(recorded(recorder).size(), 10U);
-  EXPECT_EQ(contents(file()), lines_of(recorded(recorder)));
+  EXPECT_EQ(content_of(file()), lines_of(recorded(recorder)));
   EXPECT_EQ(message_of([&] { recorder.record(event_of(5001, EventType::invoke)); }), first)
       << "nothing may be written behind a gap, even when there is space again";
 }
@@ -207,12 +189,12 @@ TEST_F(RecorderTest, ADiskThatRefusesIsNamedWithItsCure) {
 
 TEST_F(RecorderTest, AnEarlierHistoryIsNeverOverwritten) {
   Recorder(file()).record(nemesis_event());
-  std::string before = contents(file());
+  std::string before = content_of(file());
   EXPECT_EQ(message_of([&] { Recorder again(file()); }),
             fmt::format("history {}: holds events of an earlier run; a recorder begins a new file and overwrites none: "
                         "File exists",
                         file().string()));
-  EXPECT_EQ(contents(file()), before);
+  EXPECT_EQ(content_of(file()), before);
 }
 
 TEST_F(RecorderTest, AProcessThatReturnedCallsAgain) {

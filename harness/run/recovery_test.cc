@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <map>
 #include <set>
 #include <stdexcept>
@@ -15,7 +14,6 @@
 #include <vector>
 
 #include "harness/clients/testing/scripted_server.h"
-#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/http_section.h"
 #include "harness/run/testing/recorded_history.h"
 #include "harness/run/testing/register_stub.h"
@@ -31,11 +29,7 @@ using checker::Process;
 
 constexpr auto patient = 60s;  // never reached; only ends a test that hangs
 
-class RecoveryTest : public testing::Test {
- protected:
-  const TemporaryFolder folder_;
-  Recorder recorder_{folder_.path() / "history.jsonl"};
-};
+using RecoveryTest = RecordingTest;
 
 AskOptions options_of(std::vector<Endpoint> endpoints) {
   AskOptions options;
@@ -136,9 +130,7 @@ TEST_F(RecoveryTest, AFollowerThatLeavesReadsToItsLeaderNeedNotServeWhileThatOne
       "read: {url: \"/${key}\", value: text}\n"
       "write: {method: PUT, url: \"/${key}\", body: \"${value}\"}\n",
       "http.yaml");
-  const std::string refusal = http_answer(503, "ask somebody else");
-  Script refuses;
-  for (int i = 0; i < 1000; ++i) refuses.insert(refuses.end(), {ReceiveRequest{}, SendBytes{refusal}});
+  const Script refuses = answers_with(http_answer(503, "ask somebody else"), 1000);
   ScriptedServer leader({{ReceiveRequest{}, SendBytes{http_answer(200, "7")}}}), follower({refuses}), alone({refuses});
   AskOptions options = options_of({{"n1", follower.address()}, {"n2", leader.address()}});
   options.client.kind = ClientKind::http;

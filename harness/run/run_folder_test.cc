@@ -1,5 +1,6 @@
 #include "harness/run/run_folder.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -50,12 +51,8 @@ TEST(Paths, AreShownAsAPersonInTheWorkingDirectoryWouldTypeThem) {
 
 TEST_F(RunFolders, InAStoreThatIsAFileAreRefusedByName) {
   std::ofstream(store_ / "file") << "x";
-  try {
-    RunFolder::create(store_ / "file", "quickstart", 7, noon);
-    FAIL() << "no exception";
-  } catch (const std::system_error& error) {
-    EXPECT_NE(std::string(error.what()).find((store_ / "file").string()), std::string::npos) << error.what();
-  }
+  EXPECT_THAT([&] { RunFolder::create(store_ / "file", "quickstart", 7, noon); },
+              ::testing::ThrowsMessage<std::system_error>(testing::HasSubstr((store_ / "file").string())));
 }
 
 TEST_F(RunFolders, KeepTheOldFileWhenANewOneCannotBeWritten) {

@@ -80,23 +80,24 @@ TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
   }
 }
 
+checker::Event stage_at(std::string_view name, std::chrono::nanoseconds time) {
+  checker::Event event = stage_event(name);
+  event.time = time;
+  return event;
+}
+
 TEST(Completeness, IsMissingOfWhatWasCutShort) {
-  const auto at = [](std::string_view name, std::chrono::nanoseconds time) {
-    checker::Event event = stage_event(name);
-    event.time = time;
-    return event;
-  };
-  const checker::Event began = at(stage::load_began, 1s), ended = at(stage::load_ended, 61s);
+  const checker::Event began = stage_at(stage::load_began, 1s), ended = stage_at(stage::load_ended, 61s);
   struct Case {
     checker::History history;
     std::string said;  // empty: the history is complete
   };
   const Case cases[] = {
-      {{began, ended, at(stage::ended, 62s)}, ""},
-      {{began, at(stage::interrupted, 13s), at(stage::load_ended, 14s), at(stage::ended, 15s)},
+      {{began, ended, stage_at(stage::ended, 62s)}, ""},
+      {{began, stage_at(stage::interrupted, 13s), stage_at(stage::load_ended, 14s), stage_at(stage::ended, 15s)},
        "by a signal after 12.0 of 60.0 s of load"},
-      {{began, ended, at(stage::interrupted, 62s), at(stage::ended, 63s)}, "by a signal after the load"},
-      {{at(stage::interrupted, 1s), at(stage::ended, 2s)}, "by a signal before the load began"},
+      {{began, ended, stage_at(stage::interrupted, 62s), stage_at(stage::ended, 63s)}, "by a signal after the load"},
+      {{stage_at(stage::interrupted, 1s), stage_at(stage::ended, 2s)}, "by a signal before the load began"},
       {{began}, "by the end of ordeal itself under load"},
       {{began, ended}, "by the end of ordeal itself after the load"},
   };
@@ -132,13 +133,10 @@ TEST(Exits, ByTheSignalThatCutTheRunShortAreHeldAgainstNobody) {
       {"exit status 1", 3s, 7s, false}, {"exit status 1", 7s, 0s, false},
   };
   for (const auto& [status, exited, interrupted, expected] : table) {
-    const auto at = [](checker::Event event, std::chrono::nanoseconds time) {
-      event.time = time;
-      return event;
-    };
     checker::History history{
-        at(exit_event({.node = "n1", .time = exited, .expected = false, .status = status, .last_lines = {}}), exited)};
-    if (interrupted > 0s) history.push_back(at(stage_event(stage::interrupted), interrupted));
+        exit_event({.node = "n1", .time = exited, .expected = false, .status = status, .last_lines = {}})};
+    history[0].time = exited;
+    if (interrupted > 0s) history.push_back(stage_at(stage::interrupted, interrupted));
     const RunStages stages = stages_of(history);
     EXPECT_EQ(stages.exits.at(0).expected, expected) << status;
     std::vector<checker::Finding> findings(1);

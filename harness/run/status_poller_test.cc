@@ -6,7 +6,6 @@
 
 #include "checker/status/status_check.h"
 #include "harness/clients/testing/scripted_server.h"
-#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/run/testing/recorded_history.h"
 
 namespace ordeal::harness {
@@ -38,11 +37,7 @@ TEST(StatusEvent, LeavesOutWhatIsNotSaidAndWhatIsNoStatus) {
   for (const char* body : {"", "[]", "7", "{\"term\":", "leader"}) EXPECT_FALSE(status_event("n1", 0, body)) << body;
 }
 
-class StatusPollerTest : public testing::Test {
- protected:
-  const TemporaryFolder folder_;
-  Recorder recorder_{folder_.path() / "history.jsonl"};
-};
+using StatusPollerTest = RecordingTest;
 
 TEST_F(StatusPollerTest, AsksAgainAndAgainOnOneConnection) {
   const ReceiveRequest request;
