@@ -187,7 +187,7 @@ void check_lines(const fs::path& file, const std::string& path, const Folder& fo
 
 // The name of the type whose definition begins in a line such as `struct alignas(64) Stage {`; empty: there is none.
 std::string type_in(const std::string& line) {
-  if (line.starts_with(" ") || !line.ends_with("{")) return "";  // nested types do not clash
+  if (line.starts_with(" ") || line.find(" {") == std::string::npos) return "";  // nested types do not clash
   std::istringstream words(line);
   std::string word;
   words >> word;

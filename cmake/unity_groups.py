@@ -20,6 +20,7 @@ NAMESPACE = re.compile(r"namespace ([\w:]+) \{")
 RAW_STRING = re.compile(r'R"(\w*)\(.*?\)\1"', re.DOTALL)
 INCLUDE = re.compile(r'^#include "(.*)"', re.MULTILINE)
 USING = re.compile(r"using (?:[\w:]+::)?(\w+)(?: = .*)?;")
+FURTHER = re.compile(r", (\w+) = ")  # b in "constexpr int a = 1, b = 2;"
 MEMBER = re.compile(r"[^(=]*\w::~?\w+\(")  # the definition of a member, which declares no new name
 DECLARATIONS = (re.compile(r"(?:template <.*> )?(?:struct|class|enum class|enum) (?:alignas\(\w+\) )?(\w+)"),
                 re.compile(r"[^(=]*?\b(\w+) = "),
@@ -54,7 +55,8 @@ def declarations_in(file: Path) -> set[Declaration]:
         elif used := USING.match(line):
             found.add(Declaration(namespace, used[1], used[0], True))
         elif name := declared(line):
-            found.add(Declaration(namespace, name, "", anonymous or line.startswith("static ")))
+            names = [name, *(FURTHER.findall(line) if line.startswith("constexpr") else [])]
+            found |= {Declaration(namespace, one, "", anonymous or line.startswith("static ")) for one in names}
     return found
 
 

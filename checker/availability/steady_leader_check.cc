@@ -53,7 +53,7 @@ std::string fault_words(const Affected& fault) {
       if (everywhere && whom.empty()) whom = {end};
     }
   }
-  return fault_words(HealthProblem{.what = fault.words, .whom = whom});
+  return words_of(HealthProblem{.what = fault.words, .whom = whom});
 }
 
 std::string times(std::size_t count) {

@@ -178,7 +178,7 @@ JudgeGuess chosen(std::string_view name, std::string_view because) {
   return {.judge = judge_named(name), .why = fmt::format("{}, because {}", name, because)};
 }
 
-JudgeGuess none(std::string_view because) {
+JudgeGuess no_guess(std::string_view because) {
   return {.judge = nullptr, .why = fmt::format("no model, because {}; name one with --model", because)};
 }
 
@@ -192,7 +192,7 @@ JudgeGuess none_yet(std::string_view what) {
 JudgeGuess JudgeGuesser::guess_with_adds(const Functions& saw) const {
   if (saw(WordKind::write) || saw(WordKind::store) || saw(WordKind::append) || saw(WordKind::transaction) ||
       saw(WordKind::lock)) {
-    return none("none knows all of its operations together");
+    return no_guess("none knows all of its operations together");
   }
   if (saw(WordKind::count)) return chosen("counter", "it counts up");
   if ((read_.numbers || read_.strings) && !read_.lists) {
@@ -229,13 +229,13 @@ JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
   if (saw(WordKind::transfer)) return chosen("bank", "it transfers between accounts");
   if (saw(WordKind::queue)) {
     const bool is_all = std::count(std::begin(saw.kinds), std::end(saw.kinds), true) == 1;
-    return is_all ? chosen("queue", "it enqueues and dequeues") : none("none knows all of its operations together");
+    return is_all ? chosen("queue", "it enqueues and dequeues") : no_guess("none knows all of its operations together");
   }
   if (saw(WordKind::count) && (times_ || saw(WordKind::past))) {
     return chosen("monotonic", "it takes numbers that only grow, with their times");
   }
   if (saw(WordKind::add) && read_.rows) return chosen("monotonic", "it adds rows with numbers and their times");
-  if (saw(WordKind::past)) return none("none reads the past of these objects");
+  if (saw(WordKind::past)) return no_guess("none reads the past of these objects");
   if (saw(WordKind::add) || saw(WordKind::count)) return guess_with_adds(saw);
   const bool locks = saw(WordKind::lock), appends = saw(WordKind::append), stores = saw(WordKind::store);
   const bool transactions = saw(WordKind::transaction) || asked_.accesses || written_.accesses;
@@ -243,7 +243,7 @@ JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
   const bool only_reads_too = saw(WordKind::read) && !saw(WordKind::write) && !stores && !appends && !transactions;
   if (locks && tokens_ && only_reads_too) return chosen("lock", "it acquires, and reads the last fencing token");
   if ((locks ? 1 : 0) + (appends ? 1 : 0) + (transactions ? 1 : 0) > 1 || (locks && (stores || registers))) {
-    return none("none knows all of its operations together");
+    return no_guess("none knows all of its operations together");
   }
   if (locks && tokens_) {
     return chosen("mutex", "it acquires and releases; lock would also ask whether its fencing tokens rise");
@@ -260,13 +260,13 @@ JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
       std::none_of(std::begin(changes), std::end(changes), [&](Verb f) { return f < seen_.size() && seen_[f]; });
   if (only_reads && read_.balances && !asked_.maps) return chosen("bank", "it reads balances of accounts");
   if (only_reads && (read_.maps || read_.lists)) {
-    return none(fmt::format("there are only reads of {}, and a bank, a set or a register may answer so",
-                            read_.maps ? "maps" : "lists"));
+    return no_guess(fmt::format("there are only reads of {}, and a bank, a set or a register may answer so",
+                                read_.maps ? "maps" : "lists"));
   }
   const bool only_writes = saw(WordKind::write) && !(verb::cas < seen_.size() && seen_[verb::cas]);
   if (only_writes && read_.lists && !read_.mixed && written_.numbers && !written_.lists) {
     // Jepsen's test of dirty reads writes one value to all rows of a table, and reads them.
-    if (read_.alike) return none("there are reads of one value several times, and no set holds it twice");
+    if (read_.alike) return no_guess("there are reads of one value several times, and no set holds it twice");
     JudgeGuess guess = chosen("set", "it writes elements, and reads them all");
     guess.milder = "causal-reverse";
     return guess;

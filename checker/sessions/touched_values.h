@@ -15,15 +15,15 @@ namespace ordeal::checker {
 
 inline constexpr std::uint64_t never_seen = OperationPlace::nowhere;
 inline constexpr std::uint32_t initial_version = 0;
-inline constexpr std::uint32_t no_operation = no_version;
+inline constexpr std::uint32_t no_operation = not_a_version;
 
 // One value that the register held.
 struct HeldValue {
   Atom value;
   std::uint32_t writer = no_operation;
   bool took_effect = false;
-  std::uint32_t replaced_by = no_version;  // the value to which a cas changed it
-  bool is_swapped = false;                 // a cas wrote it
+  std::uint32_t replaced_by = not_a_version;  // the value to which a cas changed it
+  bool is_swapped = false;                    // a cas wrote it
   GraphNode node = 0;
   std::uint32_t place = 0;               // among the values of its node
   std::uint64_t seen = never_seen;       // when the first operation returned that read or wrote it,
@@ -32,8 +32,8 @@ struct HeldValue {
 
 // A version, and an operation that read or wrote it.
 struct Touch {
-  std::uint32_t version = no_version, operation = no_operation;
-  bool happened() const { return version != no_version; }
+  std::uint32_t version = not_a_version, operation = no_operation;
+  bool happened() const { return version != not_a_version; }
 };
 
 // Values that were touched one after the other, by one process or by all. A later value can be said to come after all

@@ -46,7 +46,7 @@ std::vector<std::uint32_t> way_back(const EdgesByNode& graph, const Components& 
     const GraphNode node = next.front();
     next.pop_front();
     for (const auto& [to, edge] : graph.edges(node)) {
-      if (components.of[to] != components.of[start] || came_by[to] != no_version) continue;
+      if (components.of[to] != components.of[start] || came_by[to] != not_a_version) continue;
       came_by[to] = edge;
       reached.push_back(to);
       next.push_back(to);
@@ -55,7 +55,7 @@ std::vector<std::uint32_t> way_back(const EdgesByNode& graph, const Components& 
       break;
     }
   }
-  for (const GraphNode node : reached) came_by[node] = no_version;
+  for (const GraphNode node : reached) came_by[node] = not_a_version;
   std::ranges::reverse(way);
   return way;
 }
@@ -73,20 +73,21 @@ std::vector<ValueEdge> ValueGraph::cycle(std::span<const GraphNode> preferred) {
   for (GraphNode node = 0; node < nodes_ && starts.size() < most_starts; ++node) {
     if (components.has_cycle(node)) starts.push_back(node);
   }
-  std::vector<std::uint32_t> came_by(nodes_, no_version), shortest;
+  std::vector<std::uint32_t> came_by(nodes_, not_a_version), shortest;
   for (const GraphNode start : starts) {
     std::vector<std::uint32_t> way = way_back(graph, components, start, edges_, came_by);
     if (shortest.empty() || way.size() < shortest.size()) shortest = std::move(way);
   }
   // Begin at a value, so that all edges between two values can be joined.
-  const auto begin = std::ranges::find_if(shortest, [&](std::uint32_t i) { return edges_[i].earlier != no_version; });
+  const auto begin =
+      std::ranges::find_if(shortest, [&](std::uint32_t i) { return edges_[i].earlier != not_a_version; });
   std::rotate(shortest.begin(), begin, shortest.end());
   std::vector<ValueEdge> joined;
   for (const std::uint32_t i : shortest) {
     const ValueEdge& edge = edges_[i];
-    if (edge.earlier != no_version) {
+    if (edge.earlier != not_a_version) {
       joined.push_back(edge);
-    } else if (edge.later != no_version) {
+    } else if (edge.later != not_a_version) {
       joined.back().to = edge.to;
       joined.back().later = edge.later;
       joined.back().second = edge.second;
@@ -111,8 +112,8 @@ GraphNode ValuesInRow::span(std::size_t level, std::size_t begin) {
   if (spans_.size() <= level) spans_.resize(level + 1);
   std::vector<GraphNode>& spans = spans_[level];
   const std::size_t place = begin >> level;
-  if (spans.size() <= place) spans.resize(place + 1, no_version);
-  if (spans[place] != no_version) return spans[place];
+  if (spans.size() <= place) spans.resize(place + 1, not_a_version);
+  if (spans[place] != not_a_version) return spans[place];
   const GraphNode node = spans[place] = graph_.add_node();
   for (std::size_t i = begin; i < begin + (std::size_t{1} << level); ++i) {
     ValueEdge edge = sources_[i];

@@ -18,13 +18,13 @@
 namespace ordeal::checker {
 
 using GraphNode = std::uint32_t;  // values that cas operations replaced by one another share one
-inline constexpr std::uint32_t no_version = std::numeric_limits<std::uint32_t>::max();
+inline constexpr std::uint32_t not_a_version = std::numeric_limits<std::uint32_t>::max();
 
 struct ValueEdge {
   GraphNode from = 0, to = 0;
   // The values at both ends, and the operations that touched them. An end that is an extra node has neither.
-  std::uint32_t earlier = no_version, later = no_version;
-  std::uint32_t first = no_version, second = no_version;
+  std::uint32_t earlier = not_a_version, later = not_a_version;
+  std::uint32_t first = not_a_version, second = not_a_version;
   Demand why = Demand::monotonic_reads;
 };
 

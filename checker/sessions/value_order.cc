@@ -67,7 +67,7 @@ class ValueOrderSearch {
   }
 
   void number_versions() {
-    written_.assign(operations_.size(), no_version);
+    written_.assign(operations_.size(), not_a_version);
     by_value_.reserve(operations_.size());
     by_value_.emplace(versions_[initial_version].value, initial_version);
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
@@ -81,7 +81,7 @@ class ValueOrderSearch {
 
   // Which version each operation found, if it took effect.
   void find_reads() {
-    found_.assign(operations_.size(), no_version);
+    found_.assign(operations_.size(), not_a_version);
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
       const RegisterOperation& operation = operations_[i];
       const bool is_there = !operation.left.is_absent() || returned(operation);
@@ -103,11 +103,11 @@ class ValueOrderSearch {
       see(found_[i], i);
     }
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
-      if (written_[i] == no_version) continue;
+      if (written_[i] == not_a_version) continue;
       const HeldValue& version = versions_[written_[i]];
       if (!version.took_effect) {
-        written_[i] = found_[i] = no_version;  // it may still come, or never
-      } else if (!operations_[i].found.is_absent() && found_[i] == no_version) {
+        written_[i] = found_[i] = not_a_version;  // it may still come, or never
+      } else if (!operations_[i].found.is_absent() && found_[i] == not_a_version) {
         blame(OrderFault::Kind::unwritten, i);
       } else if (version.seen < operations_[i].place.call) {
         blame(OrderFault::Kind::unwritten, version.seen_by);
@@ -117,21 +117,21 @@ class ValueOrderSearch {
 
   void see(std::uint32_t version, std::uint32_t by) {
     const std::uint64_t when = operations_[by].place.completion;
-    while (version != no_version && versions_[version].seen > when) {
+    while (version != not_a_version && versions_[version].seen > when) {
       versions_[version].took_effect = true;
       versions_[version].seen = when;
       versions_[version].seen_by = by;
       const std::uint32_t writer = versions_[version].writer;
-      version = writer == no_operation ? no_version : found_[writer];
+      version = writer == no_operation ? not_a_version : found_[writer];
     }
   }
 
   // Gives each version a node. Versions that cas operations replaced by one another share one.
   void join_swapped() {
     for (std::uint32_t i = 0; i < operations_.size() && asks(Demand::atomic_cas); ++i) {
-      if (written_[i] == no_version || found_[i] == no_version) continue;
+      if (written_[i] == not_a_version || found_[i] == not_a_version) continue;
       HeldValue& found = versions_[found_[i]];
-      if (found.replaced_by != no_version) {
+      if (found.replaced_by != not_a_version) {
         return blame(OrderFault::Kind::replaced_twice, versions_[found.replaced_by].writer, i);
       }
       found.replaced_by = written_[i];
@@ -141,7 +141,7 @@ class ValueOrderSearch {
       if (first.is_swapped) continue;
       std::uint32_t place = 0;
       first.node = graph_.add_node();
-      for (std::uint32_t at = first.replaced_by; at != no_version; at = versions_[at].replaced_by) {
+      for (std::uint32_t at = first.replaced_by; at != not_a_version; at = versions_[at].replaced_by) {
         versions_[at].node = first.node;
         versions_[at].place = ++place;
       }
@@ -247,8 +247,8 @@ class ValueOrderSearch {
     const HeldValue* newest = &versions_.front();
     std::uint64_t when = 0;
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
-      const std::uint32_t version = found_[i] != no_version ? found_[i] : written_[i];
-      if (version == no_version || !returned(operations_[i]) || operations_[i].place.completion < when) continue;
+      const std::uint32_t version = found_[i] != not_a_version ? found_[i] : written_[i];
+      if (version == not_a_version || !returned(operations_[i]) || operations_[i].place.completion < when) continue;
       when = operations_[i].place.completion;
       newest = &versions_[version];
     }

@@ -12,7 +12,7 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
+constexpr std::uint32_t no_vertex = std::numeric_limits<std::uint32_t>::max();
 
 enum class CycleKind : std::uint8_t { g0, g1c, g_single, g_nonadjacent, g2 };
 
@@ -39,7 +39,7 @@ class StateGraph {
 
   StateGraph(const TransactionLog& log, const Dependencies& dependencies, const std::vector<TransactionId>& members,
              const Pattern& pattern)
-      : log_(log), members_(members), pattern_(pattern), member_of_(log.size(), none) {
+      : log_(log), members_(members), pattern_(pattern), member_of_(log.size(), no_vertex) {
     for (std::uint32_t i = 0; i < members.size(); ++i) member_of_[members[i]] = i;
     layers_ = pattern.parts_rw() ? 2 : 1;
     if (pattern.order == PromisedOrder::real_time) sort_returned();
@@ -76,7 +76,7 @@ class StateGraph {
   void end_state() { first_.push_back(static_cast<std::uint32_t>(edges_.size())); }
 
   void add(TransactionId from, Dependency why) {
-    if (member_of_[from] != none) edges_.push_back({.to = state(from, why == Dependency::rw), .why = why});
+    if (member_of_[from] != no_vertex) edges_.push_back({.to = state(from, why == Dependency::rw), .why = why});
   }
 
   void add_transaction(const Dependencies& dependencies, std::uint32_t state) {
@@ -199,15 +199,15 @@ class Search {
   }
 
   struct Arrival {
-    std::uint32_t after = none;  // the state from which this one was reached
-    std::uint32_t length = 0;    // the number of transactions on the path
+    std::uint32_t after = no_vertex;  // the state from which this one was reached
+    std::uint32_t length = 0;         // the number of transactions on the path
     Dependency why = Dependency::meeting;
   };
 
   // Searches from `begin`, against the dependencies, for the transaction of `end`. `after_rw`: the last step of the
   // cycle is that `end` replaced what `begin` had read. Keeps the path if it is the shortest so far.
   void walk(std::uint32_t begin, std::uint32_t end, bool after_rw) {
-    const std::size_t most = best_ ? best_->steps.size() - 1 : none;
+    const std::size_t most = best_ ? best_->steps.size() - 1 : no_vertex;
     arrivals_.clear();
     arrivals_[begin] = {.length = after_rw ? 1U : 0U};
     std::deque<std::uint32_t> open{begin};
@@ -246,7 +246,7 @@ class Search {
     Cycle cycle{.anomaly = Anomaly::g0, .steps = {}};
     TransactionId from = graph_.transaction(end);
     Dependency why = closes;
-    for (std::uint32_t at = last; at != none; at = arrivals_[at].after) {
+    for (std::uint32_t at = last; at != no_vertex; at = arrivals_[at].after) {
       if (!graph_.is_transaction(at)) continue;
       cycle.steps.push_back({.from = from, .to = graph_.transaction(at), .why = why});
       from = graph_.transaction(at);

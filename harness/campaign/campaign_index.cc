@@ -52,7 +52,7 @@ RunRow run_of(const Statement& row) {
   for (std::string* text : {&run.plan, &run.workload, &run.build, &run.build_text, &run.target}) *text = row.text(at++);
   run.seed = static_cast<std::uint64_t>(row.number(at++));
   run.started = row.text(at++);
-  run.outcome = static_cast<Outcome>(row.number(at++));
+  run.outcome = static_cast<RunStatus>(row.number(at++));
   for (std::string* text : {&run.verdict, &run.fingerprint, &run.why, &run.folder}) *text = row.text(at++);
   run.kept = static_cast<Kept>(row.number(at++));
   run.bytes = static_cast<std::uint64_t>(row.number(at++));
@@ -118,7 +118,7 @@ void tell_results(const Results& results, RunRow& run) {
 bool matches(const RunFilter& filter, const RunRow& run) {
   const auto fits = [](const std::string& wanted, const std::string& is) { return wanted.empty() || wanted == is; };
   const bool verdict =
-      filter.verdict == any_failure ? run.outcome == Outcome::failed : fits(filter.verdict, run.verdict);
+      filter.verdict == any_failure ? run.outcome == RunStatus::failed : fits(filter.verdict, run.verdict);
   return verdict && fits(filter.plan, run.plan) && fits(filter.build, run.build) &&
          fits(filter.fingerprint, run.fingerprint);
 }
@@ -255,7 +255,7 @@ std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) 
   };
   if (filter.campaign != 0) sql += fmt::format(" AND campaign = {}", filter.campaign);
   if (filter.verdict == any_failure) {
-    sql += fmt::format(" AND outcome = {}", static_cast<int>(Outcome::failed));
+    sql += fmt::format(" AND outcome = {}", static_cast<int>(RunStatus::failed));
   } else {
     demand("verdict", filter.verdict);
   }

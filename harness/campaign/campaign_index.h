@@ -36,7 +36,7 @@ struct RunRow {
   std::string plan{}, workload{}, build{}, build_text{}, target{};
   std::uint64_t seed = 0;
   std::string started{};
-  Outcome outcome = Outcome::silent;
+  RunStatus outcome = RunStatus::silent;
   std::string verdict{};      // "harness failure" if there is none
   std::string fingerprint{};  // only for a failure
   std::string why{};          // the reason if it did not pass

@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-RunRow run(std::uint64_t number, Outcome outcome, const std::string& fingerprint = "") {
+RunRow run(std::uint64_t number, RunStatus outcome, const std::string& fingerprint = "") {
   return {.number = number,
           .plan = "swarm",
           .workload = "register",
@@ -21,7 +21,7 @@ RunRow run(std::uint64_t number, Outcome outcome, const std::string& fingerprint
           .outcome = outcome,
           .verdict = "valid",
           .fingerprint = fingerprint,
-          .why = outcome == Outcome::passed ? "" : "<script>`x`</script>",
+          .why = outcome == RunStatus::passed ? "" : "<script>`x`</script>",
           .folder = "campaigns/night/1/0000" + std::to_string(number),
           .kept = Kept::all,
           .bytes = 1000,
@@ -45,8 +45,8 @@ TEST_F(CampaignIndexTest, WhatEndedIsThereWhenItIsOpenedAgain) {
   {
     CampaignIndex index(folder_.path());
     const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
-    index.add_run(id, run(1, Outcome::passed), results);
-    index.add_run(id, run(2, Outcome::failed, "status/two-leaders/kill"), results);
+    index.add_run(id, run(1, RunStatus::passed), results);
+    index.add_run(id, run(2, RunStatus::failed, "status/two-leaders/kill"), results);
   }
   CampaignIndex index(folder_.path());
   const CampaignRow night = index.newest("night").value();
@@ -64,7 +64,7 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
   results.faults["kill one"] = {.injected = 3, .with_effect = 2};
   {
     CampaignIndex index(folder_.path());
-    index.add_run(begin(index, "2026-12-18T05:00:00Z"), run(1, Outcome::passed), results);
+    index.add_run(begin(index, "2026-12-18T05:00:00Z"), run(1, RunStatus::passed), results);
   }
   Database(folder_.path() / "campaigns.sqlite")
       .run_all(
@@ -82,7 +82,7 @@ TEST_F(CampaignIndexTest, ANightNamesTheSituationsThatFewRunsCameTo) {
                                  {.name = "invisible", .meaning = "", .visible = false}};
   CampaignIndex index(folder_.path());
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
-  for (std::uint64_t number = 1; number <= 10; ++number) index.add_run(id, run(number, Outcome::passed), results);
+  for (std::uint64_t number = 1; number <= 10; ++number) index.add_run(id, run(number, RunStatus::passed), results);
   EXPECT_EQ(thoroughness(night_of(index, index.campaign(id).value(), {}, "2026-12-18")),
             "More runs or other faults may find more: fewer than 10 runs came to never (0).");
 }
@@ -96,14 +96,14 @@ TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {
 TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   CampaignIndex index(folder_.path());
   begin(index, "2026-11-01T05:00:00Z");
-  index.add_run(begin(index, "2026-12-17T05:00:00Z"), run(1, Outcome::failed, "old/again"), {});
+  index.add_run(begin(index, "2026-12-17T05:00:00Z"), run(1, RunStatus::failed, "old/again"), {});
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
   std::uint64_t number = 1;
   for (const char* fingerprint : {"known/one", "known/one", "known/one", "old/again", "old/again", "quite/new"}) {
-    index.add_run(id, run(number++, Outcome::failed, fingerprint), {});
+    index.add_run(id, run(number++, RunStatus::failed, fingerprint), {});
   }
-  index.add_run(id, run(number++, Outcome::passed), {});
-  index.add_run(id, run(number++, Outcome::silent), {});
+  index.add_run(id, run(number++, RunStatus::passed), {});
+  index.add_run(id, run(number++, RunStatus::silent), {});
   const std::vector<KnownFailure> known{{.failure = "known/*", .link = "javascript:alert(1)", .until = {}},
                                         {.failure = "never/seen", .link = {}, .until = {}}};
   const Night night = night_of(index, index.campaign(id).value(), known, "2026-12-18");
@@ -143,7 +143,7 @@ TEST_F(CampaignIndexTest, AKnownFailureIsLongNotSeenWhenNoCampaignOfAMonthSawIt)
     begin(index, first_night);
     if (*seen_by != '\0') {
       const std::int64_t other = index.begin_campaign({.name = seen_by, .started = "2026-12-18T04:00:00Z"});
-      index.add_run(other, run(1, Outcome::failed, "known/one"), {});
+      index.add_run(other, run(1, RunStatus::failed, "known/one"), {});
     }
     const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
     const Night night = night_of(index, index.campaign(id).value(), {{.failure = "known/one"}}, "2026-12-18");

@@ -24,7 +24,7 @@ std::string month_before(const std::string& today) {
 std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs) {
   std::map<std::string, FailureGroup> groups;
   for (const RunRow& run : runs) {
-    if (run.outcome == Outcome::failed) groups[run.fingerprint].runs.push_back(run);
+    if (run.outcome == RunStatus::failed) groups[run.fingerprint].runs.push_back(run);
   }
   std::vector<FailureGroup> all;
   for (auto& [fingerprint, group] : groups) {
@@ -49,8 +49,8 @@ std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRo
   for (const RunRow& run : runs) {
     Sum& sum = builds[run.build];
     ++sum.row.runs;
-    sum.row.failed += run.outcome == Outcome::failed ? 1 : 0;
-    sum.row.silent += run.outcome == Outcome::silent ? 1 : 0;
+    sum.row.failed += run.outcome == RunStatus::failed ? 1 : 0;
+    sum.row.silent += run.outcome == RunStatus::silent ? 1 : 0;
     sum.row.longest_stall_s = std::max(sum.row.longest_stall_s, run.longest_stall_s);
     sum.load_s += run.load_s;
     sum.ok += run.ok_operations;
@@ -118,9 +118,11 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
   std::set<std::string> workloads;
   const std::vector<RunRow> runs = index.runs(campaign.id);
   for (const RunRow& run : runs) {
-    ++(run.outcome == Outcome::passed ? night.passed : run.outcome == Outcome::failed ? night.failed : night.silent);
+    ++(run.outcome == RunStatus::passed   ? night.passed
+       : run.outcome == RunStatus::failed ? night.failed
+                                          : night.silent);
     night.load_s += run.load_s;
-    if (run.outcome == Outcome::silent) night.silent_runs.push_back(run);
+    if (run.outcome == RunStatus::silent) night.silent_runs.push_back(run);
     if (!run.workload.empty()) workloads.insert(run.workload);
   }
   night.workloads = {workloads.begin(), workloads.end()};

@@ -21,7 +21,7 @@ const char* word_of(const FailureGroup& group) {
 
 // Markdown has no effect within backquotes, except that the text may contain backquotes itself.
 std::string code(const std::string& text) {
-  std::string quoted = printable(text);
+  std::string quoted = for_terminal(text);
   std::ranges::replace(quoted, '`', '\'');
   return "`" + quoted + "`";
 }
@@ -78,15 +78,15 @@ std::string thoroughness(const Night& night) {
 }
 
 std::string to_markdown(const Night& night, const std::string& folder) {
-  std::string text = fmt::format("**{}**: {}\n", printable(night.campaign.name), headline(night));
+  std::string text = fmt::format("**{}**: {}\n", for_terminal(night.campaign.name), headline(night));
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
     text += fmt::format("\n- {} {}, {}: {}\n", word_of(group), code(group.fingerprint),
                         counted(group.runs.size(), "run"), code(best.why));
-    if (!group.link.empty()) text += fmt::format("  - {}\n", printable(group.link));
+    if (!group.link.empty()) text += fmt::format("  - {}\n", for_terminal(group.link));
     if (best.replays.runs > 0) text += fmt::format("  - played again it failed {}\n", to_string(best.replays));
     if (is_shrunk(best)) {
-      text += fmt::format("  - shrunk to {}: {}\n", printable(best.shrunk_to),
+      text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),
                           code(fmt::format("{}/{}/{}", folder, folder_name(best), best.shrunk)));
     }
     if (best.kept != Kept::nothing) {
@@ -96,7 +96,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
   for (const KnownFailure& one : night.long_not_seen) {
     text += fmt::format("\n- known, but not seen for a month: {}\n", code(one.failure));
   }
-  if (night.failures.empty() && !night.situations.empty()) text += "\n" + printable(thoroughness(night)) + "\n";
+  if (night.failures.empty() && !night.situations.empty()) text += "\n" + for_terminal(thoroughness(night)) + "\n";
   return text + fmt::format("\nAll of it: {}\n", code(folder + "/campaign.html"));
 }
 

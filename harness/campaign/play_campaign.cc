@@ -202,7 +202,7 @@ class Player {
                .why = played.why,
                .folder = (fs::path(row_.folder) / folder_of(ended.id).filename()).string()};
     if (played.results) tell_results(*played.results, row);
-    const bool green = played.outcome == Outcome::passed;
+    const bool green = played.outcome == RunStatus::passed;
     row.bytes = bytes_of(folder);
     row.kept = !fs::exists(folder.path()) ? Kept::nothing : green ? Kept::results : Kept::all;
     if (!options_.scratch.empty() && row.kept != Kept::nothing) move_folder(folder.path(), folder_of(ended.id));
@@ -229,7 +229,7 @@ class Player {
     while (crew_.size() > 0) {
       for (const ChildCrew::Ended& ended : crew_.wait()) {
         const PlayedRun played = read_played_run(played_in(ended.id), ended.wait_status, output_of(ended.id));
-        if (played.outcome == Outcome::failed) store(ended);
+        if (played.outcome == RunStatus::failed) store(ended);
       }
     }
     for (const auto& [number, playing] : playing_) {

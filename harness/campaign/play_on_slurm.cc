@@ -208,7 +208,7 @@ class ClusterNight {
     CampaignIndex part(store_of(shard));
     if (const auto row = part.newest(row_.name)) {
       for (const RunRow& run : part.runs(row->id)) {
-        telling += run.outcome == Outcome::silent ? 0 : 1;
+        telling += run.outcome == RunStatus::silent ? 0 : 1;
         enough_ = enough_ || options_.is_enough(run);
       }
     }
@@ -263,7 +263,7 @@ class ClusterNight {
       constexpr std::string_view ours = "ordeal: ";
       const std::size_t begin =
           line.starts_with(ours) ? ours.size() : std::min(line.size(), line.find_first_not_of(' '));
-      options_.say(fmt::format("shard {}: {}", shard.number, printable(line.substr(begin))));
+      options_.say(fmt::format("shard {}: {}", shard.number, for_terminal(line.substr(begin))));
     }
   }
 

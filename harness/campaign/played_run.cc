@@ -15,25 +15,25 @@ namespace ordeal::harness {
 
 using checker::Verdict;
 
-Outcome counted_as(const Results& results) {
+RunStatus counted_as(const Results& results) {
   switch (results.verdict) {
     case Verdict::invalid:
     case Verdict::unavailable:  // a target is not blamed for its machine
-      return Outcome::failed;
+      return RunStatus::failed;
     case Verdict::unknown:
     case Verdict::not_exercised:
-      return Outcome::silent;
+      return RunStatus::silent;
     case Verdict::valid:
       break;
   }
   const bool starved = 4 * results.overloaded >= results.load_ended - results.load_began;
-  return results.overloaded.count() > 0 && starved ? Outcome::silent : Outcome::passed;
+  return results.overloaded.count() > 0 && starved ? RunStatus::silent : RunStatus::passed;
 }
 
 // The summary of the finding that determines the fingerprint; if there is none, of the first among the worst findings.
 std::string why_not_passed(const Results& results) {
   if (results.verdict == Verdict::valid) {
-    return counted_as(results) == Outcome::silent ? "the machine was overloaded" : "";
+    return counted_as(results) == RunStatus::silent ? "the machine was overloaded" : "";
   }
   const auto is_worst = [&](const checker::Finding& finding) {
     return finding.verdict == results.verdict && results.fingerprint.starts_with(finding.check);

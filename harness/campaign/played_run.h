@@ -12,15 +12,15 @@
 namespace ordeal::harness {
 
 // silent: the run proves nothing, because the machine was too slow for it, or because ordeal itself did not finish it.
-enum class Outcome : std::uint8_t { passed, failed, silent };
+enum class RunStatus : std::uint8_t { passed, failed, silent };
 
 struct PlayedRun {
-  Outcome outcome = Outcome::silent;
+  RunStatus outcome = RunStatus::silent;
   std::optional<Results> results{};  // nullopt: it produced none
   std::string why{};                 // for a failure its summary; for a silent run what went wrong
 };
 
-Outcome counted_as(const Results& results);          // pure
+RunStatus counted_as(const Results& results);        // pure
 std::string why_not_passed(const Results& results);  // pure; empty: it passed
 
 // `folder` is the run's folder, `wait_status` how its process ended, and `output` a file with what it printed.

@@ -61,7 +61,7 @@ class Replayer {
     at_work_.erase(ended.id);
     tally_.add(replay.run, options_.like);
     if (options_.ended) options_.ended(replay, tally_);
-    if (replay.run.outcome == Outcome::passed) remove(ended.id);
+    if (replay.run.outcome == RunStatus::passed) remove(ended.id);
   }
 
   const ReplayOptions& options_;
@@ -75,13 +75,13 @@ class Replayer {
 }  // namespace
 
 void ReplayTally::add(const PlayedRun& run, const std::string& like) {
-  if (run.outcome == Outcome::silent) {
+  if (run.outcome == RunStatus::silent) {
     ++silent;
     why_silent = run.why;
     return;
   }
   ++rate.runs;
-  if (run.outcome == Outcome::passed) return;
+  if (run.outcome == RunStatus::passed) return;
   ++fingerprints[run.results->fingerprint];
   if (like.empty() || same_failure(run.results->fingerprint, like)) ++rate.failed;
 }

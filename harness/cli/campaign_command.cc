@@ -134,7 +134,7 @@ void print_run(const RunRow& run) {
   const char* words[] = {"passed", "FAILED", "says nothing"};
   fmt::print(stderr, "{:>6}  {:<12}  {} on {}, seed {}{}{}\n", run.number, words[static_cast<int>(run.outcome)],
              run.plan, run.build, run.seed, run.fingerprint.empty() ? "" : "; " + run.fingerprint,
-             run.outcome == Outcome::silent ? "; " + run.why : "");
+             run.outcome == RunStatus::silent ? "; " + run.why : "");
 }
 
 void notify(const std::string& command, const std::string& text) {
@@ -178,7 +178,7 @@ int play_night(const CampaignFlags& flags) {
                           .ended = print_run,
                           .is_enough =
                               [&](const RunRow& run) {
-                                return flags.stop_on_failure && run.outcome == Outcome::failed &&
+                                return flags.stop_on_failure && run.outcome == RunStatus::failed &&
                                        find_known(known, run.fingerprint, today()) == nullptr;
                               },
                           .say = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); },

@@ -123,7 +123,7 @@ std::optional<fs::path> latest_run(const CompareFlags& flags, const Contestant& 
 
 struct Compared {
   ComparedRun run;
-  ExitCode code = ExitCode::valid;
+  int code = 0;
   std::string schedule{};  // the text of the schedule; empty: there is no run folder
 };
 

@@ -275,8 +275,8 @@ void leave_open_if_times_disagree(checker::LinearizableResult& result, const Che
   leave_open(finding, std::move(*contradiction));
 }
 
-Answer judged_as_it_stands(const CheckFlags& flags, checker::HistoryStream& history) {
-  Answer answer{.assumptions = assumed(flags, history), .result = {}};
+HistoryAnswer judged_as_it_stands(const CheckFlags& flags, checker::HistoryStream& history) {
+  HistoryAnswer answer{.assumptions = assumed(flags, history), .result = {}};
   answer.result = judged(answer.assumptions, history);
   leave_open_if_times_disagree(answer.result, flags, history);
   return answer;
@@ -285,7 +285,7 @@ Answer judged_as_it_stands(const CheckFlags& flags, checker::HistoryStream& hist
 }  // namespace
 
 // Clients of other programs go on under the same number after a timeout.
-Answer answer_to(const CheckFlags& flags, std::unique_ptr<checker::HistoryStream>& history) {
+HistoryAnswer answer_to(const CheckFlags& flags, std::unique_ptr<checker::HistoryStream>& history) {
   end_on_interrupt();
   try {
     return judged_as_it_stands(flags, *history);

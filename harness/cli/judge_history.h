@@ -29,13 +29,13 @@ struct Assumed {
   std::string read_as;                     // the format in which the file was read
 };
 
-struct Answer {
+struct HistoryAnswer {
   Assumed assumptions;
   checker::LinearizableResult result;
 };
 
 // An interrupt ends the check with what is known by then. If processes go on after an `info`, they get new numbers, and
 // `history` is replaced by that version.
-Answer answer_to(const CheckFlags& flags, std::unique_ptr<checker::HistoryStream>& history);
+HistoryAnswer answer_to(const CheckFlags& flags, std::unique_ptr<checker::HistoryStream>& history);
 
 }  // namespace ordeal::harness

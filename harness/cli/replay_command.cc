@@ -47,9 +47,9 @@ fs::path binary_for(const ReplayFlags& flags, const RecordedRun& run) {
 void print_replay(const Replay& replay) {
   const PlayedRun& run = replay.run;
   std::string text = "passed";
-  if (run.outcome == Outcome::failed) {
+  if (run.outcome == RunStatus::failed) {
     text = fmt::format("FAILED  {}; {}", run.results->fingerprint, as_typed(replay.folder));
-  } else if (run.outcome == Outcome::silent) {
+  } else if (run.outcome == RunStatus::silent) {
     text = "says nothing: " + run.why;
   }
   fmt::print(stderr, "{:>4}  {}\n", replay.number, text);

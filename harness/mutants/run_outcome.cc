@@ -62,7 +62,7 @@ RunOutcome outcome_of_search(const EndedRun& campaign, Seconds length) {
   for (const CampaignRow& night : index.nights("", 1)) {
     for (const RunRow& run : index.runs(night.id)) {
       const RunFolder folder(campaign.store / run.folder);
-      if (run.outcome != Outcome::failed || !fs::exists(folder.results())) continue;
+      if (run.outcome != RunStatus::failed || !fs::exists(folder.results())) continue;
       const RunOutcome one = outcome_of(results_in(folder));
       // If several runs had failed when the search ended, one that proves a bug is worth more than a crash.
       if (found.end == RunEnd::killed || one.end == RunEnd::undecided) continue;

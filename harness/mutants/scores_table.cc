@@ -19,7 +19,7 @@ std::string seconds_text(std::optional<double> seconds) {
 
 // The last line of a crash may be long; the JSON has all of it.
 std::string shortened(const std::string& text) {
-  return elided(printable(text), 80);
+  return elided(for_terminal(text), 80);
 }
 
 std::size_t longest_name(const Scores& scores) {

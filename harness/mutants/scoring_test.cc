@@ -132,7 +132,7 @@ TEST_F(Scoring, ASearchCountsForWhatItsFailedRunsProve) {
     const bool failed = end == std::string("killed");
     index.add_run(
         night,
-        {.number = failed ? 2U : 1U, .outcome = failed ? Outcome::failed : Outcome::passed, .folder = run.string()},
+        {.number = failed ? 2U : 1U, .outcome = failed ? RunStatus::failed : RunStatus::passed, .folder = run.string()},
         std::nullopt);
   }
   Trial trial = Scoring::trial("any");

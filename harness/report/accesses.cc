@@ -12,7 +12,7 @@ using checker::Value;
 
 std::string object_text(const Value& object) {
   const auto* name = object.get_if<std::string>();
-  return name == nullptr ? value_text(object) : elided(printable(*name), 30);
+  return name == nullptr ? value_text(object) : elided(for_terminal(*name), 30);
 }
 
 std::string read_text(const Value& value) {
@@ -37,7 +37,7 @@ std::vector<AccessText> accesses_of(const PairedOperation& operation) {
     if (*f == "r" || *f == "read") {
       texts.push_back({.call = "read " + object, .answer = is_answered ? read_text(access->back()) : ""});
     } else {
-      const std::string verb = *f == "w" ? "write" : elided(printable(*f), 30);
+      const std::string verb = *f == "w" ? "write" : elided(for_terminal(*f), 30);
       texts.push_back({.call = fmt::format("{} {} to {}", verb, value_text(access->back()), object), .answer = {}});
     }
   }

@@ -79,7 +79,7 @@ const Event* newest_change(const checker::Witness& witness) {
 }
 
 ClueFinder::ClueFinder(const checker::Witness& witness) : witness_(witness), newest_(newest_change(witness)) {
-  for (const PairedOperation& one : pair_operations(witness.operations)) {
+  for (const PairedOperation& one : paired_operations(witness.operations)) {
     if (newest_ != nullptr && one.completion == newest_) called_ = one.first().time;
   }
 }

@@ -16,7 +16,7 @@ using checker::Value;
 
 std::string printed(const Value& value) {
   const auto* text = value.get_if<std::string>();
-  return text != nullptr ? printable(*text) : value_text(value);
+  return text != nullptr ? for_terminal(*text) : value_text(value);
 }
 
 std::string field_text(const Value& map, const std::string& field) {
@@ -40,9 +40,9 @@ std::string grudge_text(const checker::Map& rows) {
     if (unheard.empty()) continue;
     const auto group = std::find_if(groups.begin(), groups.end(), [&](const auto& g) { return g.second == unheard; });
     if (group == groups.end()) {
-      groups.emplace_back(printable(row.first), unheard);
+      groups.emplace_back(for_terminal(row.first), unheard);
     } else {
-      group->first += " " + printable(row.first);
+      group->first += " " + for_terminal(row.first);
     }
   }
   const bool apart = groups.size() == 2 && groups[0].first == groups[1].second && groups[1].first == groups[0].second;
@@ -56,7 +56,7 @@ std::string grudge_text(const checker::Map& rows) {
 std::string links_text(const checker::Map& rows) {
   std::string text;
   for (const checker::Field& row : rows) {
-    text += (text.empty() ? "" : "; ") + joined(row.second, " ") + " > " + printable(row.first);
+    text += (text.empty() ? "" : "; ") + joined(row.second, " ") + " > " + for_terminal(row.first);
   }
   return text;
 }
@@ -96,7 +96,7 @@ std::string evidence_text(const Value& value) {
   if (counts == nullptr) return "";
   std::string text;
   for (const checker::Field& count : *counts) {
-    text += (text.empty() ? "" : ", ") + printable(count.first) + " " + printed(count.second);
+    text += (text.empty() ? "" : ", ") + for_terminal(count.first) + " " + printed(count.second);
   }
   return text;
 }
@@ -129,7 +129,7 @@ void FaultSpans::observe(const Event& event) {
     active_[*id] = spans_.size();
     FaultSpan& span = spans_.emplace_back();
     span.id = *id;
-    span.kind = span.fault = printable(event.f);
+    span.kind = span.fault = for_terminal(event.f);
     span.injected = event.time;
     span.began = std::chrono::nanoseconds(event.value.field_or("began_ns", event.time.count()));
     learn(span, event.value);

@@ -35,7 +35,7 @@ std::string explanation(const Finding& finding, const Results& results) {
     text += "\n" + finding.witness->explanation + "\n\n";
     checker::History events = evidence(*finding.witness);
     keep_nearest(events, *finding.witness, most_in_a_case);
-    for (const PairedOperation& operation : pair_operations(events)) {
+    for (const PairedOperation& operation : paired_operations(events)) {
       text += (is_impossible(operation, *finding.witness) ? "✗ " : "  ") +
               operation_line(operation, has_times(events)) + "\n";
     }

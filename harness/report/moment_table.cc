@@ -40,7 +40,7 @@ struct Window {
 void add_operations(const checker::Witness& witness, std::vector<Row>& rows) {
   checker::History events = evidence(witness);
   keep_nearest(events, witness, most_operations);
-  for (const PairedOperation& operation : pair_operations(events)) {
+  for (const PairedOperation& operation : paired_operations(events)) {
     const std::string process = process_text(operation.first().process);
     const std::string node = shown(operation.node(), 40), call = shown(call_text(operation), 100);
     if (operation.call != nullptr) {

@@ -138,7 +138,7 @@ const checker::Witness* first_witness(const Results& results) {
 }  // namespace
 
 std::string operation_explorer(const Results& results, const checker::History& events) {
-  const std::vector<PairedOperation> paired = pair_operations(events);
+  const std::vector<PairedOperation> paired = paired_operations(events);
   if (paired.empty() || !has_times(events)) return "";
   const std::span<const PairedOperation> operations = that_fit(paired);
   ExplorerWriter writer(results);

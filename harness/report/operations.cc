@@ -26,7 +26,7 @@ struct Writer {
   std::string operator()(std::int64_t value) const { return std::to_string(value); }
   std::string operator()(double value) const { return fmt::format("{}", value); }
   std::string operator()(const checker::LargeInteger& value) const { return value.digits; }
-  std::string operator()(const std::string& value) const { return "\"" + printable(value) + "\""; }
+  std::string operator()(const std::string& value) const { return "\"" + for_terminal(value) + "\""; }
   std::string operator()(const checker::List& list) const {
     std::string text = "[";
     for (const Value& element : list) {
@@ -40,7 +40,8 @@ struct Writer {
     std::string text = "{";
     for (const checker::Field& field : map) {
       if (text.size() > widest_value) break;
-      text += (text.size() > 1 ? ", " : "") + printable(field.first) + ": " + std::visit(*this, field.second.variant());
+      text +=
+          (text.size() > 1 ? ", " : "") + for_terminal(field.first) + ": " + std::visit(*this, field.second.variant());
     }
     return text + "}";
   }
@@ -57,7 +58,7 @@ std::string accesses_text(const std::vector<AccessText>& accesses, std::string A
 
 }  // namespace
 
-std::vector<PairedOperation> pair_operations(const checker::History& history) {
+std::vector<PairedOperation> paired_operations(const checker::History& history) {
   std::vector<PairedOperation> operations;
   operations.reserve(history.size() / 2 + 1);
   std::unordered_map<checker::Process, std::size_t> open;  // the position of each process' call
@@ -93,7 +94,7 @@ static std::optional<std::string> range_text(const Value& value) {
 
 std::string call_text(const PairedOperation& operation) {
   const Event& call = operation.first();
-  const std::string f = printable(call.f);
+  const std::string f = for_terminal(call.f);
   // What a return without a call carries is its result, not its argument.
   if (operation.call == nullptr && f == "read") return f;
   if (const auto accesses = accesses_of(operation); !accesses.empty())
@@ -132,7 +133,7 @@ std::string outcome_text(const PairedOperation& operation) {
     return takes || news ? value_text(completion.value) : "ok";
   }
   const std::string type = completion.type == EventType::fail ? "fail" : "info";
-  return completion.error.empty() ? type : type + ": " + printable(completion.error);
+  return completion.error.empty() ? type : type + ": " + for_terminal(completion.error);
 }
 
 std::string process_text(checker::Process process) {

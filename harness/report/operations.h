@@ -26,7 +26,7 @@ struct PairedOperation {                       // points into the history
 };
 
 // In the order of the calls. The nemesis' events are left out.
-std::vector<PairedOperation> pair_operations(const checker::History& history);
+std::vector<PairedOperation> paired_operations(const checker::History& history);
 
 std::string value_text(const checker::Value& value);         // "41", "nil", "[1, 2]", "\"a b\""; long ones are cut
 std::string call_text(const PairedOperation& operation);     // "read", "write 41", "cas 1 to 2"

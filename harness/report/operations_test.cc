@@ -22,7 +22,7 @@ TEST(Operations, PairsEachCallWithTheReturnOfItsProcess) {
   const checker::History history = {event(0, EventType::invoke, "write", 1), event(1, EventType::invoke, "read", Nil{}),
                                     event(checker::nemesis_process, EventType::info, "kill", Nil{}),
                                     event(0, EventType::ok, "write", 1), event(1, EventType::ok, "read", 1)};
-  const std::vector<PairedOperation> operations = pair_operations(history);
+  const std::vector<PairedOperation> operations = paired_operations(history);
   ASSERT_EQ(operations.size(), 2U);
   EXPECT_EQ(operations[0].call, &history[0]);
   EXPECT_EQ(operations[0].completion, &history[3]);
@@ -34,7 +34,7 @@ TEST(Operations, WhatTheCheckerWouldRefuseIsStillShown) {
                                     event(1, EventType::invoke, "write", 1),  // never returns:
                                     event(1, EventType::invoke, "write", 2),  // its process calls again
                                     event(1, EventType::ok, "write", 2)};
-  const std::vector<PairedOperation> operations = pair_operations(history);
+  const std::vector<PairedOperation> operations = paired_operations(history);
   ASSERT_EQ(operations.size(), 3U);
   EXPECT_EQ(operations[0].call, nullptr);
   EXPECT_EQ(operations[1].outcome(), EventType::info);

@@ -202,7 +202,7 @@ void draw_leaders(Svg& svg, const ChartFrame& frame, const std::vector<LeaderSpa
     const double deposed = std::max(frame.x(span.deposed), begin);
     const double top = y + leader_height * static_cast<double>(span.lane);
     const std::string term = span.term == 0 ? "" : fmt::format("term {}", span.term);
-    const std::string node = elided(printable(span.node), 12);
+    const std::string node = elided(for_terminal(span.node), 12);
     const std::string tooltip = fmt::format("{} took itself for the leader from {} to {}\n{}", node,
                                             duration_text(span.from), duration_text(span.to), term);
     svg.rect(begin, top, std::max(deposed - begin, 1.0), leader_height - 4, "leader", tooltip);

@@ -95,7 +95,7 @@ std::vector<std::string> status_lines(const Status& status, int columns) {
                               fault_list(status.faults)));
   lines.push_back(status.total > 0 ? "checked " + checked_text(status) : "not checking yet");
   const auto width = static_cast<std::size_t>(std::max(columns, narrowest));
-  for (std::string& line : lines) line = elided(printable(line), width);
+  for (std::string& line : lines) line = elided(for_terminal(line), width);
   return lines;
 }
 
@@ -106,7 +106,7 @@ std::string status_line(const Status& status) {
                   grouped(status.counts.info), status.leader.empty() ? "unknown" : status.leader);
   if (!status.faults.empty()) line += "; faults: " + fault_list(status.faults);
   if (status.total > 0) line += "; checked " + checked_text(status);
-  return printable(line);
+  return for_terminal(line);
 }
 
 StatusDisplay::StatusDisplay(Output output) : output_(std::move(output)) {}

@@ -42,7 +42,7 @@ class Page {
   // Wrapped to the page, every line behind `indent`, the first behind `lead` (as wide as `indent`).
   void paragraph(const std::string& lead, std::size_t indent, const std::string& text) {
     std::string margin = left_aligned(lead, indent);
-    for (const std::string& words : wrapped(printable(text), width - indent)) {
+    for (const std::string& words : wrapped(for_terminal(text), width - indent)) {
       line(margin + words);
       margin = std::string(indent, ' ');
     }
@@ -73,7 +73,7 @@ void write_operations(Page& page, const Witness& witness) {
   checker::History events = evidence(witness);
   const std::size_t left_out = keep_nearest(events, witness, most_in_summary);
   if (left_out > 0) page.line(fmt::format("      ({} more are in the report)", left_out));
-  for (const PairedOperation& operation : pair_operations(events)) {
+  for (const PairedOperation& operation : paired_operations(events)) {
     const std::string row = operation_line(operation, has_times(events));
     if (is_impossible(operation, witness)) {
       page.line(page.warning("    ✗ " + elided(row, width - 22) + "  ← impossible"));
@@ -87,7 +87,7 @@ void write_witness(Page& page, const Witness& witness) {
   page.gap();
   page.paragraph("", 4, witness.explanation);
   if (!evidence(witness).empty()) {
-    const std::string key = witness.key.has_value() ? " on key " + elided(printable(*witness.key), 40) : "";
+    const std::string key = witness.key.has_value() ? " on key " + elided(for_terminal(*witness.key), 40) : "";
     page.gap();
     page.line(fmt::format("    The operations that matter{}:", key));
     write_operations(page, witness);
@@ -110,9 +110,9 @@ struct Columns {
 // "  invalid  linearizable  Key 7: ...", the sentence wrapped behind its first word.
 void write_finding(Page& page, const Finding& finding, const Columns& columns) {
   const std::string verdict = left_aligned(checker::to_string(finding.verdict), columns.verdict);
-  const std::string check = left_aligned(elided(printable(finding.check), columns.check), columns.check);
+  const std::string check = left_aligned(elided(for_terminal(finding.check), columns.check), columns.check);
   const std::size_t indent = 2 + columns.verdict + 2 + columns.check + 2;
-  std::vector<std::string> sentence = wrapped(printable(finding.summary), width - indent);
+  std::vector<std::string> sentence = wrapped(for_terminal(finding.summary), width - indent);
   if (sentence.empty()) sentence.emplace_back();
   page.line("  " + page.painted(finding.verdict, verdict) + "  " + check + "  " + sentence.front());
   for (std::size_t at = 1; at < sentence.size(); ++at) page.line(std::string(indent, ' ') + sentence[at]);
@@ -144,7 +144,7 @@ void write_verdict(Page& page, const Results& results) {
   Columns columns;
   for (const Finding& finding : findings) {
     columns.verdict = std::max(columns.verdict, columns_of(checker::to_string(finding.verdict)));
-    columns.check = std::max(columns.check, std::min(columns_of(printable(finding.check)), widest_check));
+    columns.check = std::max(columns.check, std::min(columns_of(for_terminal(finding.check)), widest_check));
   }
   const auto witnessed = std::ranges::find_if(findings, [](const Finding& one) { return one.witness.has_value(); });
   const auto suspected = witnessed != findings.end() ? witnessed : findings.begin();
@@ -167,7 +167,7 @@ void write_run(Page& page, const Results& results) {
 
 void write_operations(Page& page, const Results& results) {
   const auto row = [&](const std::string& f, const OutcomeCounts& counts) {
-    page.line(fmt::format("  {}{:>14}{:>14}{:>12}{:>12}", left_aligned(elided(printable(f), 16), 16),
+    page.line(fmt::format("  {}{:>14}{:>14}{:>12}{:>12}", left_aligned(elided(for_terminal(f), 16), 16),
                           grouped(counts.total()), grouped(counts.ok), grouped(counts.fail), grouped(counts.info)));
   };
   page.line(fmt::format("{:<18}{:>14}{:>14}{:>12}{:>12}", "operations", "total", "ok", "fail", "info"));
@@ -193,7 +193,7 @@ void write_errors(Page& page, const Results& results) {
   const auto errors = most_frequent_first(results.errors);
   std::string text;
   for (std::size_t at = 0; at < std::min(errors.size(), 2 * most_lines); ++at) {
-    text += (text.empty() ? "" : ", ") + elided(printable(errors[at].first), 60) + " " + grouped(errors[at].second);
+    text += (text.empty() ? "" : ", ") + elided(for_terminal(errors[at].first), 60) + " " + grouped(errors[at].second);
   }
   if (errors.size() > 2 * most_lines) text += fmt::format(", and {} other kinds", errors.size() - 2 * most_lines);
   page.paragraph("errors", label_width, text);
@@ -209,7 +209,7 @@ void write_faults(Page& page, const Results& results) {
   page.line(fmt::format("{:<32}{:>14}{:>14}", "faults", "injected", "with effect"));
   for (const auto& [fault, counts] : results.faults) {
     const bool missed = counts.with_effect < counts.injected;
-    page.line(fmt::format("  {}{:>14}{:>14}{}", left_aligned(elided(printable(fault), 30), 30),
+    page.line(fmt::format("  {}{:>14}{:>14}{}", left_aligned(elided(for_terminal(fault), 30), 30),
                           grouped(counts.injected), grouped(counts.with_effect),
                           missed ? fmt::format("   {} without", grouped(counts.injected - counts.with_effect)) : ""));
   }
@@ -232,7 +232,7 @@ void write_exits(Page& page, const Results& results) {
     page.paragraph("", 2, fmt::format("{} after {}: {}", exit.node, duration_text(exit.time), exit.status));
     const std::size_t lines = exit.last_lines.size();
     for (std::size_t line = lines - std::min(lines, most_lines); line < lines; ++line) {
-      page.line("    | " + elided(printable(exit.last_lines[line]), width - 6));
+      page.line("    | " + elided(for_terminal(exit.last_lines[line]), width - 6));
     }
   }
   if (unexpected.size() > most_lines) page.line(fmt::format("  and {} more", unexpected.size() - most_lines));
@@ -282,8 +282,8 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   write_exits(page, results);
   write_frozen(page, results);
   page.gap();
-  if (!report_path.empty()) page.line(label("report") + printable(report_path));
-  if (!results.repeat_command.empty()) page.line(label("repeat") + printable(results.repeat_command));
+  if (!report_path.empty()) page.line(label("report") + for_terminal(report_path));
+  if (!results.repeat_command.empty()) page.line(label("repeat") + for_terminal(results.repeat_command));
   page.line(label("exit code") + std::to_string(static_cast<int>(exit_code_of(results.verdict))));
   return std::move(page).text();
 }

@@ -211,7 +211,7 @@ TEST(Summary, StaysNarrowAndFreeOfControlCharactersWhateverTheTargetSays) {
   std::istringstream lines(to_summary(results, "r", false));
   for (std::string line; std::getline(lines, line);) {
     EXPECT_LE(columns_of(line), 96U) << line;
-    EXPECT_EQ(printable(line), line);
+    EXPECT_EQ(for_terminal(line), line);
     EXPECT_FALSE(line.ends_with(' ')) << line;
   }
 }

@@ -40,7 +40,7 @@ std::optional<TimeInQuestion> time_of(const checker::Witness& witness) {
   if (!has_times(events)) return std::nullopt;
   TimeInQuestion time{.from = events.front().time, .to = witness.completion.time};
   const nanoseconds called = witness.call.f.empty() ? witness.completion.time : witness.call.time;
-  for (const PairedOperation& operation : pair_operations(events)) {
+  for (const PairedOperation& operation : paired_operations(events)) {
     if (is_impossible(operation, witness) || operation.outcome() != EventType::ok) continue;
     if (operation.completion->time <= called) time.from = std::max(time.from, operation.first().time);
   }

@@ -15,7 +15,7 @@ bool starts_character(char byte) {
 
 }  // namespace
 
-std::string printable(std::string_view text) {
+std::string for_terminal(std::string_view text) {
   const std::string valid = valid_utf8(text);
   std::string shown;
   shown.reserve(valid.size());

@@ -13,7 +13,7 @@ namespace ordeal::harness {
 
 // Valid UTF-8 without control characters, so that nothing can move the cursor or recolour the screen: newlines and tabs
 // become a space, the others an escape such as \x1b.
-std::string printable(std::string_view text);
+std::string for_terminal(std::string_view text);
 
 std::size_t columns_of(std::string_view text);
 

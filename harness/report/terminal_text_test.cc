@@ -6,12 +6,12 @@ namespace ordeal::harness {
 namespace {
 
 TEST(TerminalText, NothingPrintableMovesTheCursorOrRecoloursTheScreen) {
-  EXPECT_EQ(printable("red \x1b[31m, bell \a, del \x7f"), "red \\x1b[31m, bell \\x07, del \\x7f");
-  EXPECT_EQ(printable("two\nlines\tand a tab"), "two lines and a tab");
-  EXPECT_EQ(printable("\xC2\x9B"
-                      "31m"),
+  EXPECT_EQ(for_terminal("red \x1b[31m, bell \a, del \x7f"), "red \\x1b[31m, bell \\x07, del \\x7f");
+  EXPECT_EQ(for_terminal("two\nlines\tand a tab"), "two lines and a tab");
+  EXPECT_EQ(for_terminal("\xC2\x9B"
+                         "31m"),
             "\\x9b31m");  // U+009B is ESC [ in one character
-  EXPECT_EQ(printable("ü\xff"), "ü�");
+  EXPECT_EQ(for_terminal("ü\xff"), "ü�");
 }
 
 TEST(TerminalText, WhatIsTooLongEndsInAnEllipsisWithinItsColumns) {

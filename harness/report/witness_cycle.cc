@@ -17,7 +17,7 @@ constexpr double width = 420, box_left = 28, arrow = 48, way_back = 10, line_hei
 
 // Returns its lower edge.
 double draw_box(Svg& svg, std::size_t number, const PairedOperation& operation, const char* style, double top) {
-  const std::string node = operation.node().empty() ? "" : " at " + elided(printable(operation.node()), 16);
+  const std::string node = operation.node().empty() ? "" : " at " + elided(for_terminal(operation.node()), 16);
   std::vector<std::string> lines;
   for (const AccessText& access : accesses_of(operation)) {
     lines.push_back(access.answer.empty() ? access.call : access.call + " → " + access.answer);
@@ -40,7 +40,7 @@ double draw_box(Svg& svg, std::size_t number, const PairedOperation& operation, 
 // Returns where the next box may begin.
 double draw_reason(Svg& svg, const std::string& reason, double top) {
   double y = top + 4;
-  for (const std::string& line : wrapped(elided(printable(reason), 600), columns))
+  for (const std::string& line : wrapped(elided(for_terminal(reason), 600), columns))
     svg.text(arrow + 12, y += line_height, "bar-text", line);
   return y + 14;
 }
@@ -51,7 +51,7 @@ CyclePicture draw_cycle(const checker::Witness& witness, double above) {
   const std::size_t length = witness.cycle.size();
   if (length == 0 || length > witness.transactions.size() || witness.transactions.size() > most_boxes) return {};
   const checker::History events = evidence(witness);
-  const std::vector<PairedOperation> operations = pair_operations(events);
+  const std::vector<PairedOperation> operations = paired_operations(events);
   CyclePicture picture;
   Svg& svg = picture.svg;
   const double top = above + 4;
@@ -71,7 +71,8 @@ CyclePicture draw_cycle(const checker::Witness& witness, double above) {
                "arrow");
     }
     if (i < length)
-      picture.spoken += fmt::format("T{} before T{}: {}. ", i + 1, (i + 1) % length + 1, printable(witness.cycle[i]));
+      picture.spoken +=
+          fmt::format("T{} before T{}: {}. ", i + 1, (i + 1) % length + 1, for_terminal(witness.cycle[i]));
   }
   picture.width = width;
   picture.height = y;

@@ -51,7 +51,7 @@ TEST(WitnessCycle, KeepsTheNamesOfObjectsText) {
 TEST(TransactionInALine, IsItsAccessesAndWhatItsReadsSaw) {
   checker::History history = half_seen("y");
   history[3].value = List{List{"r", "x", List{1, 2, 3, 4, 5, 6, 7}}, List{"r", "y", List{}}};
-  const std::vector<PairedOperation> operations = pair_operations(history);
+  const std::vector<PairedOperation> operations = paired_operations(history);
   EXPECT_EQ(call_text(operations[0]), "txn append 1 to x, append 1 to y");
   EXPECT_EQ(outcome_text(operations[0]), "ok");
   EXPECT_EQ(call_text(operations[1]), "txn read x, read y");

@@ -81,7 +81,7 @@ std::string orders_text(const std::vector<checker::ObjectOrder>& orders) {
   std::string out;
   for (std::size_t at = 0; at < std::min(orders.size(), most_objects_in_text); ++at) {
     const checker::ObjectOrder& order = orders[at];
-    const std::string name = order.key.has_value() ? "key " + elided(printable(*order.key), 40) : "the history";
+    const std::string name = order.key.has_value() ? "key " + elided(for_terminal(*order.key), 40) : "the history";
     if (!order.verified) {
       out += fmt::format("{}: no order of its {} was found within the bounds; the verdict does not rest on one\n", name,
                          counted(order.operations, "operation"));
@@ -92,8 +92,8 @@ std::string orders_text(const std::vector<checker::ObjectOrder>& orders) {
     } else {
       out += fmt::format("{}: could have happened in this order, which was verified by replay\n", name);
       for (std::size_t i = 0; i < order.words.size(); ++i) {
-        out +=
-            fmt::format("  {}  {}\n", right_aligned(std::to_string(i + 1), 3), elided(printable(order.words[i]), 110));
+        out += fmt::format("  {}  {}\n", right_aligned(std::to_string(i + 1), 3),
+                           elided(for_terminal(order.words[i]), 110));
       }
     }
   }

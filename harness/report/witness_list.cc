@@ -16,7 +16,7 @@ std::string witness_list(const checker::History& events, const checker::Witness&
     return has_times(events) ? moment_text(event.time) : fmt::format("event {}", event.index);
   };
   std::string items;
-  for (const PairedOperation& operation : pair_operations(events)) {
+  for (const PairedOperation& operation : paired_operations(events)) {
     const bool impossible = is_impossible(operation, witness);
     const std::string node = operation.node().empty() ? "" : " at " + shown(operation.node(), 40);
     items += fmt::format("<li{}><strong>{} → {}{}</strong><br/>{}{}, from {}{}</li>\n",
@@ -30,7 +30,7 @@ std::string witness_list(const checker::History& events, const checker::Witness&
 
 std::string witness_table(const checker::History& events, const checker::Witness& witness) {
   std::string rows;
-  for (const PairedOperation& operation : pair_operations(events)) {
+  for (const PairedOperation& operation : paired_operations(events)) {
     const Event& first = operation.first();
     const std::string returned = operation.completion == nullptr ? "never" : moment_text(operation.completion->time);
     rows += fmt::format("<tr{}><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n",

@@ -47,7 +47,7 @@ std::string answer_text(const PairedOperation& operation, const Witness& witness
 }
 
 std::size_t keep_nearest(History& events, const Witness& witness, std::size_t most) {
-  const std::vector<PairedOperation> operations = pair_operations(events);
+  const std::vector<PairedOperation> operations = paired_operations(events);
   if (operations.size() <= most) return 0;
   const auto impossible = std::ranges::find_if(
       operations, [&](const PairedOperation& operation) { return is_impossible(operation, witness); });
@@ -72,7 +72,7 @@ bool has_times(const History& events) {
 std::string operation_line(const PairedOperation& operation, bool timed) {
   const Event& first = operation.first();
   const std::string who =
-      process_text(first.process) + (operation.node().empty() ? "" : " at " + printable(operation.node()));
+      process_text(first.process) + (operation.node().empty() ? "" : " at " + for_terminal(operation.node()));
   const std::string when = timed ? moment_text(first.time) : fmt::format("event {}", first.index);
   return fmt::format("{}  {}  {} → {}", right_aligned(when, 13), left_aligned(who, 16), call_text(operation),
                      outcome_text(operation));

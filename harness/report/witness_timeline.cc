@@ -201,7 +201,7 @@ Picture draw(const Witness& witness, double above) {
   Picture picture;
   picture.events = evidence(witness);
   const std::size_t left_out = keep_nearest(picture.events, witness, most_drawn);
-  picture.operations = pair_operations(picture.events);
+  picture.operations = paired_operations(picture.events);
   if (picture.operations.empty()) return picture;
   const Layout layout(picture.events, picture.operations, witness);
 
@@ -264,7 +264,7 @@ std::string witness_timeline(const Witness& witness, const std::string& id) {
 }
 
 std::string witness_svg(const Witness& witness) {
-  const std::string key = witness.key.has_value() ? "Key " + elided(printable(*witness.key), 40) : "The history";
+  const std::string key = witness.key.has_value() ? "Key " + elided(for_terminal(*witness.key), 40) : "The history";
   const double lines_top = 52;
   const CyclePicture cycle = draw_cycle(witness, lines_top);
   Picture picture = draw(witness, std::max(lines_top, cycle.height));
@@ -279,7 +279,7 @@ std::string witness_svg(const Witness& witness) {
   }
   double y = picture.height + 10;
   const auto paragraph = [&](const std::string& words, const char* style) {
-    for (const std::string& line : wrapped(printable(words), 140)) page.text(10, y += 17, style, line);
+    for (const std::string& line : wrapped(for_terminal(words), 140)) page.text(10, y += 17, style, line);
     y += 6;
   };
   paragraph(elided(witness.explanation, 4000), "words");

@@ -107,7 +107,7 @@ TEST(WitnessText, KeepsTheOperationsNearestBeforeTheImpossibleOne) {
   const Witness witness = long_story(100);
   checker::History events = evidence(witness);
   EXPECT_EQ(keep_nearest(events, witness, 3), 102U);
-  const std::vector<PairedOperation> kept = pair_operations(events);
+  const std::vector<PairedOperation> kept = paired_operations(events);
   ASSERT_EQ(kept.size(), 3U);
   EXPECT_TRUE(is_impossible(kept[2], witness));
   EXPECT_EQ(operation_line(kept[2], true), "  12.049000 s  process 3 at n4   read → 38");

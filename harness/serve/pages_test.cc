@@ -13,7 +13,7 @@ RunRow run(const std::string& started) {
   return {.plan = hostile,
           .build = hostile,
           .started = started,
-          .outcome = Outcome::failed,
+          .outcome = RunStatus::failed,
           .verdict = "invalid",
           .fingerprint = hostile,
           .why = hostile,

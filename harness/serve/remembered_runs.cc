@@ -66,7 +66,7 @@ std::vector<RememberedRun> RememberedRuns::load() {
       }
       one.stamp = static_cast<std::uint64_t>(rows.number(at++));
       run.seed = static_cast<std::uint64_t>(rows.number(at++));
-      run.outcome = static_cast<Outcome>(rows.number(at++));
+      run.outcome = static_cast<RunStatus>(rows.number(at++));
       for (double* real : {&run.load_s, &run.longest_stall_s, &run.first_verdict_s}) *real = rows.real(at++);
       run.ok_operations = static_cast<std::uint64_t>(rows.number(at));
       run.kept = Kept::all;

@@ -13,7 +13,7 @@ std::vector<RememberedRun> two_runs() {
                    .build = "raftd",
                    .seed = 7,
                    .started = "2026-12-24T09:00:00Z",
-                   .outcome = Outcome::failed,
+                   .outcome = RunStatus::failed,
                    .verdict = "invalid",
                    .fingerprint = "linearizable/stale/links",
                    .folder = "quick/a",
@@ -32,7 +32,7 @@ TEST(RememberedRuns, AreThereTheNextTime) {
   const RememberedRun& second = runs[0].run.folder == "quick/a" ? runs[1] : runs[0];
   EXPECT_EQ(first.stamp, UINT64_MAX);
   EXPECT_EQ(first.run.seed, 7U);
-  EXPECT_EQ(first.run.outcome, Outcome::failed);
+  EXPECT_EQ(first.run.outcome, RunStatus::failed);
   EXPECT_EQ(first.run.fingerprint, "linearizable/stale/links");
   EXPECT_EQ(first.run.first_verdict_s, 1.5);
   EXPECT_EQ(second.stamp, 3U);

@@ -75,7 +75,7 @@ std::optional<RunRow> SingleRuns::read(const std::string& folder) const {
     return row_of(results_from_json(store_.read(file, longest_results), file), folder);
   } catch (const std::exception& damaged) {
     return RunRow{.started = time_in(folder),
-                  .outcome = Outcome::silent,
+                  .outcome = RunStatus::silent,
                   .verdict = "unknown",
                   .why = damaged.what(),
                   .folder = folder,

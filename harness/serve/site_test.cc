@@ -35,7 +35,7 @@ class SiteTest : public testing::Test {
                      .plan = plan,
                      .build = "main",
                      .started = "2026-12-24T09:30:00Z",
-                     .outcome = Outcome::passed,
+                     .outcome = RunStatus::passed,
                      .verdict = "valid",
                      .folder = night_ + "/" + plan},
                     {});

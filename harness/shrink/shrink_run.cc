@@ -169,7 +169,7 @@ class Shrink {
     question.times = most_runs_a_question;
     question.enough = [&](const ReplayTally& tally) { return enough(tally.rate); };
     question.ended = [&](const Replay& replay, const ReplayTally&) {
-      if (replay.run.outcome != Outcome::failed || !replay.run.results) return;
+      if (replay.run.outcome != RunStatus::failed || !replay.run.results) return;
       const Results& results = *replay.run.results;
       slowest_failure_ = std::max(slowest_failure_, results.load_ended - results.load_began);
     };

@@ -154,7 +154,7 @@ Evidence CrashLoopInjector::heal(std::uint64_t id) {
 }  // namespace
 
 Injector& injector_of(KindTag<CrashLoop>, Injectors& all) {
-  return all.only<CrashLoopInjector>(all.cluster, injector_of(KindTag<Kill>{}, all));
+  return all.only<CrashLoopInjector>(all.cluster, injector_for<Kill>(all));
 }
 
 }  // namespace ordeal::nemesis

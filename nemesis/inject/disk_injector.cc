@@ -263,19 +263,19 @@ void DiskInjector::start_if_it_ended(std::uint64_t id, const Node& node, Finding
 }  // namespace
 
 Injector& injector_of(KindTag<PowerFailure>, Injectors& all) {
-  return all.only<DiskInjector>(all.cluster, all.control, injector_of(KindTag<Kill>{}, all), all.corruptible);
+  return all.only<DiskInjector>(all.cluster, all.control, injector_for<Kill>(all), all.corruptible);
 }
 Injector& injector_of(KindTag<IoError>, Injectors& all) {
-  return injector_of(KindTag<PowerFailure>{}, all);
+  return injector_for<PowerFailure>(all);
 }
 Injector& injector_of(KindTag<SlowDisk>, Injectors& all) {
-  return injector_of(KindTag<PowerFailure>{}, all);
+  return injector_for<PowerFailure>(all);
 }
 Injector& injector_of(KindTag<DiskFull>, Injectors& all) {
-  return injector_of(KindTag<PowerFailure>{}, all);
+  return injector_for<PowerFailure>(all);
 }
 Injector& injector_of(KindTag<CorruptFile>, Injectors& all) {
-  return injector_of(KindTag<PowerFailure>{}, all);
+  return injector_for<PowerFailure>(all);
 }
 
 }  // namespace ordeal::nemesis

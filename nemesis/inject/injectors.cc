@@ -8,8 +8,7 @@ namespace ordeal::nemesis {
 namespace {
 
 Injector& injector_for(const Fault& fault, Injectors& all) {
-  return std::visit([&]<typename OneKind>(const OneKind&) -> Injector& { return injector_of(KindTag<OneKind>{}, all); },
-                    fault);
+  return std::visit([&]<typename OneKind>(const OneKind&) -> Injector& { return injector_for<OneKind>(all); }, fault);
 }
 
 }  // namespace

@@ -58,16 +58,15 @@ Active take_out(std::map<std::uint64_t, Active>& active, std::uint64_t id) {
   return std::move(found.mapped());
 }
 
-// Declares one injector_of for each kind. Specializations of a template would not do, since each of them must be
-// declared before its first use, which takes a list. GCC's warning is for those who meant a template.
-#pragma GCC diagnostic push
-#ifndef __clang__
-#pragma GCC diagnostic ignored "-Wnon-template-friend"
-#endif
 template <typename OneKind>
-struct KindTag {
-  friend Injector& injector_of(KindTag, Injectors& all);
-};
-#pragma GCC diagnostic pop
+struct KindTag {};
+
+// Calls the injector_of that some source defines for this kind. Declaring it here spares a list of all of them. (A
+// friend of KindTag would do the same, but crashes GCC 12.)
+template <typename OneKind>
+Injector& injector_for(Injectors& all) {
+  extern Injector& injector_of(KindTag<OneKind>, Injectors&);
+  return injector_of(KindTag<OneKind>{}, all);
+}
 
 }  // namespace ordeal::nemesis

@@ -303,13 +303,13 @@ Injector& injector_of(KindTag<Kill>, Injectors& all) {
   return all.only<ProcessInjector>(all.cluster);
 }
 Injector& injector_of(KindTag<Stop>, Injectors& all) {
-  return injector_of(KindTag<Kill>{}, all);
+  return injector_for<Kill>(all);
 }
 Injector& injector_of(KindTag<Pause>, Injectors& all) {
-  return injector_of(KindTag<Kill>{}, all);
+  return injector_for<Kill>(all);
 }
 Injector& injector_of(KindTag<Starve>, Injectors& all) {
-  return injector_of(KindTag<Kill>{}, all);
+  return injector_for<Kill>(all);
 }
 
 }  // namespace ordeal::nemesis

@@ -181,7 +181,7 @@ void Cluster::set_version(const Node& node, bool /*other*/) {
 }
 
 Injector& injector_of(KindTag<Upgrade>, Injectors& all) {
-  return all.only<UpgradeInjector>(all.cluster, injector_of(KindTag<Stop>{}, all));
+  return all.only<UpgradeInjector>(all.cluster, injector_for<Stop>(all));
 }
 
 }  // namespace ordeal::nemesis
