@@ -14,9 +14,9 @@ struct Struck {
   std::size_t one = 0, other = 0;
 };
 
-class Search {
+class MajoritySearch {
  public:
-  Search(const Wholeness& whole, const std::vector<std::size_t>& voters) : left_(voters.begin(), voters.end()) {
+  MajoritySearch(const Wholeness& whole, const std::vector<std::size_t>& voters) : left_(voters.begin(), voters.end()) {
     for (const auto& [node, since] : whole.nodes) add({.since = since, .one = node, .other = node});
     for (const auto& [link, since] : whole.links) add({.since = since, .one = link.first, .other = link.second});
     // Of the same moment nodes come before links: a struck node leaves no choice of what to leave out.
@@ -78,7 +78,7 @@ class Search {
 }  // namespace
 
 std::optional<LastingMajority> lasting_majority(const Wholeness& whole, const std::vector<std::size_t>& voters) {
-  return Search(whole, voters).run();
+  return MajoritySearch(whole, voters).run();
 }
 
 }  // namespace ordeal::checker

@@ -18,14 +18,14 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::uint32_t no_operation = PreparedOperation::forever;
+constexpr std::uint32_t no_writer = PreparedOperation::forever;
 constexpr std::size_t most_operations = 64;  // in a core; nobody could follow an explanation of more
 
 // What the core tells about a value, or about a chain of values in which a cas made each from the one before.
 struct Block {
-  std::vector<StateId> values;                   // in the order of the chain
-  std::uint32_t first_to_return = no_operation;  // indices into key.prepared
-  std::uint32_t last_called = no_operation;
+  std::vector<StateId> values;                // in the order of the chain
+  std::uint32_t first_to_return = no_writer;  // indices into key.prepared
+  std::uint32_t last_called = no_writer;
 };
 
 class Blocks {
@@ -93,12 +93,12 @@ class Blocks {
     const auto concerns = [&](StateId state) { return state == at(i).needs || state == at(i).makes; };
     if (std::none_of(block.values.begin(), block.values.end(), concerns)) return;
     const std::uint32_t first = block.first_to_return, last = block.last_called;
-    if (first == no_operation || at(i).returned < at(first).returned) block.first_to_return = i;
-    if (last == no_operation || at(i).called > at(last).called) block.last_called = i;
+    if (first == no_writer || at(i).returned < at(first).returned) block.first_to_return = i;
+    if (last == no_writer || at(i).called > at(last).called) block.last_called = i;
   }
 
   bool before(std::uint32_t a, std::uint32_t b) const {
-    return a != no_operation && b != no_operation && at(a).returned < at(b).called;
+    return a != no_writer && b != no_writer && at(a).returned < at(b).called;
   }
 
   // Whether there is at most one write of this value before the position; the initial value must have none.

@@ -25,8 +25,8 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t few = 5;          // a witness that is this small is not cropped
-constexpr std::size_t most_crops = 64;  // places near the end where the history may be cropped
+constexpr std::size_t few_operations = 5;  // a witness that is this small is not cropped
+constexpr std::size_t most_crops = 64;     // places near the end where the history may be cropped
 constexpr std::size_t hopelessly_many = 1000;
 constexpr std::uint64_t steps_without_hope = 250'000;
 constexpr std::size_t most_to_supersede = 2000;  // each is compared with all others
@@ -52,7 +52,7 @@ class Shrinker {
     if (core_.operations.size() > hopelessly_many)
       budget_.limit_steps(std::min(budget_.steps_left(), steps_without_hope));
     make_small();
-    if (core_.operations.size() > few || core_.anchor != Core::nobody) {
+    if (core_.operations.size() > few_operations || core_.anchor != Core::nobody) {
       crop_core();
       make_small();
     }

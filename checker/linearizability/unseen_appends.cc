@@ -5,7 +5,7 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t few = 256;
+constexpr std::size_t few_appends = 256;
 
 std::size_t length(const Value& value) {
   if (const std::string* text = value.get_if<std::string>()) return text->size();
@@ -29,7 +29,7 @@ bool shows(const Value& read, std::size_t from, const Value& appended) {
 void leave_out_unseen_appends(const KeyHistory& key, StateId initial, std::vector<PreparedOperation>& operations,
                               std::vector<std::uint32_t>& given) {
   const bool appends = key.model->name == ModelName::kv_append || key.model->name == ModelName::list_append;
-  if (!appends || operations.size() > few) return;
+  if (!appends || operations.size() > few_appends) return;
   const bool any_put = std::any_of(operations.begin(), operations.end(),
                                    [](const PreparedOperation& operation) { return operation.overwrites(); });
   const std::size_t from = any_put ? 0 : length(key.known_states[initial]);

@@ -67,7 +67,7 @@ struct LockCall {
   bool held = false;          // the process held the lock then, by `last`
 };
 
-struct Violation {
+struct LockViolation {
   Key key;
   std::string anomaly;
   std::string sentence;  // without the name of the lock, which is put in front
@@ -76,7 +76,7 @@ struct Violation {
   std::vector<OperationPlace> others;
 };
 
-std::string said_of(const Violation& violation) {
+std::string said_of(const LockViolation& violation) {
   return lock_name(violation.key) + " " + violation.sentence;
 }
 
@@ -85,14 +85,14 @@ std::string said_of(const Violation& violation) {
 struct LockCheck::State {
   std::map<Key, Lock> locks;
   std::unordered_map<Process, LockCall> open;
-  std::vector<Violation> violations;  // at most one for each lock
+  std::vector<LockViolation> violations;  // at most one for each lock
   std::optional<std::string> first;
   std::uint64_t acquires = 0, overlaps = 0;
   bool began_free = false;  // the caller said so
   std::string began_with;   // empty: every lock was free
   std::size_t tokens = 0;   // how many are kept in memory
 
-  void complain(Lock& lock, Violation violation) {
+  void complain(Lock& lock, LockViolation violation) {
     lock.is_broken = true;
     if (!first) first = said_of(violation);
     violations.push_back(std::move(violation));
@@ -164,9 +164,9 @@ struct LockCheck::State {
     lock.is_held = true;
   }
 
-  static Violation overlap(const Key& key, const Grant& holder, const Grant& other,
-                           const std::optional<OperationPlace>& failed_release) {
-    Violation violation{
+  static LockViolation overlap(const Key& key, const Grant& holder, const Grant& other,
+                               const std::optional<OperationPlace>& failed_release) {
+    LockViolation violation{
         .key = key,
         .anomaly = "overlap",
         .sentence = fmt::format("was held {} at once: by process {} with token {}, and by process {} with token {}",
@@ -180,7 +180,7 @@ struct LockCheck::State {
     return violation;
   }
 
-  static Violation low_token(const Key& key, const Grant& before, const Grant& grant) {
+  static LockViolation low_token(const Key& key, const Grant& before, const Grant& grant) {
     const bool overtook = grant.acquire.call < before.acquire.completion;
     return {.key = key,
             .anomaly = "token",
@@ -214,12 +214,13 @@ struct LockCheck::State {
       if (began_with.empty()) began_with = fmt::format("held, as the release at event {} shows", release.index);
       return;
     }
-    Violation violation{.key = call.key,
-                        .anomaly = "no-holder",
-                        .sentence = fmt::format("was released by process {}, which did not hold it", release.process),
-                        .reason = "succeeded all the same",
-                        .culprit = place,
-                        .others = {}};
+    LockViolation violation{
+        .key = call.key,
+        .anomaly = "no-holder",
+        .sentence = fmt::format("was released by process {}, which did not hold it", release.process),
+        .reason = "succeeded all the same",
+        .culprit = place,
+        .others = {}};
     if (call.last) {
       violation.sentence +=
           fmt::format("; the last to get it was process {}, with token {}", call.last->process, call.last->token);
@@ -244,7 +245,7 @@ struct LockCheck::State {
                     .others = {call.last->acquire}});
   }
 
-  static std::string explanation(const Violation& violation, const History& history) {
+  static std::string explanation(const LockViolation& violation, const History& history) {
     std::string why = said_of(violation);
     why.front() = static_cast<char>(why.front() - 'a' + 'A');
     for (const OperationPlace& other : violation.others) {
@@ -275,7 +276,7 @@ struct LockCheck::State {
       for (std::size_t at = 1; at < std::min(violations.size(), most_details + 1); ++at) {
         finding.details.push_back(said_of(violations[at]));
       }
-      const Violation& worst = violations.front();
+      const LockViolation& worst = violations.front();
       finding.witness = witness_of(history, worst.key, worst.culprit, worst.others, explanation(worst, history));
     }
     return finding;

@@ -8,7 +8,7 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t enough_events = 100'000;
+constexpr std::size_t enough_to_guess = 100'000;
 
 constexpr Verb changes[] = {verb::write, verb::cas, verb::put, verb::remove};  // that change a register or key
 
@@ -280,12 +280,12 @@ JudgeGuess guess_judge(EventSource& source) {
   source.rewind();
   JudgeGuesser guesser;
   std::size_t seen = 0;
-  for (std::span<const CompactEvent> batch = source.next(); !batch.empty() && seen < enough_events;
+  for (std::span<const CompactEvent> batch = source.next(); !batch.empty() && seen < enough_to_guess;
        batch = source.next()) {
     for (const CompactEvent& event : batch) guesser.see(event, source.vocabulary());
     seen += batch.size();
     // Lists take long to read, and no later event makes another judge fit them.
-    if (seen >= enough_events / 10 && guesser.saw_appends_in_transactions()) break;
+    if (seen >= enough_to_guess / 10 && guesser.saw_appends_in_transactions()) break;
   }
   const JudgeGuess guess = guesser.guess(source.vocabulary());
   source.rewind();

@@ -8,7 +8,7 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::size_t enough_events = 100'000;
+constexpr std::size_t first_events = 100'000;
 
 // The kinds of values that the history reads and writes.
 struct Shapes {
@@ -30,7 +30,7 @@ Shapes shapes_in(EventSource& source) {
   Shapes shapes;
   std::size_t seen = 0;
   source.rewind();
-  for (auto batch = source.next(); !batch.empty() && seen < enough_events; batch = source.next()) {
+  for (auto batch = source.next(); !batch.empty() && seen < first_events; batch = source.next()) {
     for (const CompactEvent& event : batch) {
       shapes.note(event.value, source.vocabulary());
       shapes.note(event.second, source.vocabulary());

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t most_shown = 10;  // of many similar operations
 
-struct Teller {
+struct QueueTeller {
   const QueueFault& fault;
   const QueueRecord& queue;
   const QueueKey& key;
@@ -129,7 +129,7 @@ Witness witness_of(const QueueFault& fault, const QueueRecord& queue, const Queu
     add(queue.items[fault.also_missing[i]].enqueue);
   }
   for (std::size_t i = 0; i < std::min(most_shown, fault.unanswered.size()); ++i) add(fault.unanswered[i]);
-  const Teller teller{fault, queue, key, history};
+  const QueueTeller teller{fault, queue, key, history};
   std::string why = sentence(fault, queue, key) + ": " + teller.story() + "." + teller.about_unanswered();
   why.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(why.front())));
   return witness_of(history, key, fault.culprit, std::move(operations), std::move(why));

@@ -7,8 +7,6 @@
 namespace ordeal::checker {
 namespace {
 
-using Answer = OrderResult::Answer;
-
 struct Held {
   Atom value = {};
   Revision modified = 0;  // 0: the key does not exist
@@ -21,8 +19,8 @@ class Play {
     if (!plan.makers.empty()) find_kinds();
   }
 
-  Answer run() {
-    if (!observe(0, RevisionFacts::nobody)) return Answer::not_linearizable;
+  OrderResult::Answer run() {
+    if (!observe(0, RevisionFacts::nobody)) return OrderResult::Answer::not_linearizable;
     for (Revision revision = 1; revision <= facts_.last(); ++revision) {
       if (!facts_.is_gap(revision)) {
         if (make(facts_.certain[facts_.makers[revision]], revision) && observe(revision, RevisionFacts::nobody))
@@ -31,9 +29,10 @@ class Play {
         choices_.push_back({.gap = revision, .changes = changes_.size()});
       }
       revision = choose();
-      if (revision == 0) return steps_left_ == 0 ? Answer::not_applicable : Answer::not_linearizable;
+      if (revision == 0)
+        return steps_left_ == 0 ? OrderResult::Answer::not_applicable : OrderResult::Answer::not_linearizable;
     }
-    return Answer::linearizable;
+    return OrderResult::Answer::linearizable;
   }
 
  private:
@@ -180,7 +179,7 @@ bool Play::holds(const StoreObservation& seen) const {
 
 }  // namespace
 
-Answer play_revisions(const RevisionFacts& facts, const GapPlan& plan, std::uint64_t most_steps) {
+OrderResult::Answer play_revisions(const RevisionFacts& facts, const GapPlan& plan, std::uint64_t most_steps) {
   return Play(facts, plan, most_steps).run();
 }
 

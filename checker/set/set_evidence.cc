@@ -11,7 +11,7 @@
 namespace ordeal::checker {
 namespace {
 
-std::string name(const SetKey& key) {
+std::string set_name(const SetKey& key) {
   return key && !key->empty() ? "set " + *key : "the set";
 }
 
@@ -76,7 +76,7 @@ void SetElement::miss(OperationPlace read) {
 
 std::string sentence(const SetViolation& violation) {
   const std::string element = to_string(violation.element);
-  const std::string set = name(violation.key);
+  const std::string set = set_name(violation.key);
   switch (violation.kind) {
     case SetViolation::Kind::lost:
       return fmt::format("element {} was added to {} and is lost", element, set);

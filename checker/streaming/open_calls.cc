@@ -14,7 +14,7 @@ namespace {
 // more than the memory.
 constexpr std::size_t small_size = 64;
 
-std::string name(const Vocabulary& vocabulary, KeyId key) {
+std::string key_words(const Vocabulary& vocabulary, KeyId key) {
   const std::optional<std::string> text = vocabulary.key_name(key);
   return text ? fmt::format("key \"{}\"", *text) : "no key";
 }
@@ -123,8 +123,8 @@ void OpenCalls::refuse_completion(const Entry& entry, const CompactEvent& event)
     throw MalformedHistory(event.index,
                            fmt::format("process {} completes {} with {}, but the call of event {} was {} with {}; a "
                                        "completion repeats the f and the key of its call",
-                                       event.process, f, name(vocabulary_, event.key), call.index,
-                                       vocabulary_.verb_name(call.f), name(vocabulary_, call.key)));
+                                       event.process, f, key_words(vocabulary_, event.key), call.index,
+                                       vocabulary_.verb_name(call.f), key_words(vocabulary_, call.key)));
   }
   throw MalformedHistory(
       event.index,

@@ -139,10 +139,10 @@ class StateGraph {
 };
 
 // Looks for the shortest cycle that matches a pattern, starting from some transactions of each component.
-class Search {
+class CycleSearch {
  public:
-  Search(const TransactionLog& log, const Dependencies& dependencies, const std::vector<TransactionId>& members,
-         const Pattern& pattern)
+  CycleSearch(const TransactionLog& log, const Dependencies& dependencies, const std::vector<TransactionId>& members,
+              const Pattern& pattern)
       : pattern_(pattern), graph_(log, dependencies, members, pattern), components_(components_of(graph_)) {}
 
   std::optional<Cycle> shortest() {
@@ -318,7 +318,7 @@ Anomaly name_of(const std::vector<CycleStep>& steps) {
 
 std::vector<std::uint32_t> tangles(const TransactionLog& log, const Dependencies& dependencies) {
   const std::vector<TransactionId> all = all_that_happened(log);
-  const Search search(log, dependencies, all, {.kind = CycleKind::g2, .order = PromisedOrder::real_time});
+  const CycleSearch search(log, dependencies, all, {.kind = CycleKind::g2, .order = PromisedOrder::real_time});
   std::vector<std::uint32_t> tangles(log.size(), 0);
   for (const TransactionId id : all) tangles[id] = search.tangle(id);
   return tangles;
@@ -326,7 +326,7 @@ std::vector<std::uint32_t> tangles(const TransactionLog& log, const Dependencies
 
 std::vector<Cycle> find_cycles(const TransactionLog& log, const Dependencies& dependencies) {
   const auto members = [&](const std::vector<TransactionId>& among, PromisedOrder order) {
-    return Search(log, dependencies, among, {.kind = CycleKind::g2, .order = order}).members();
+    return CycleSearch(log, dependencies, among, {.kind = CycleKind::g2, .order = order}).members();
   };
   const std::vector<TransactionId> in_time = members(all_that_happened(log), PromisedOrder::real_time);
   const std::vector<TransactionId> alone = members(in_time, PromisedOrder::none);
@@ -338,7 +338,7 @@ std::vector<Cycle> find_cycles(const TransactionLog& log, const Dependencies& de
                                      [&](const Cycle& cycle) { return implies(cycle.anomaly, kind, order); });
       if (known) continue;
       const std::vector<TransactionId>& among = order == PromisedOrder::none ? alone : in_time;
-      std::optional<Cycle> cycle = Search(log, dependencies, among, {.kind = kind, .order = order}).shortest();
+      std::optional<Cycle> cycle = CycleSearch(log, dependencies, among, {.kind = kind, .order = order}).shortest();
       if (cycle) found.push_back(std::move(*cycle));
     }
   }

@@ -10,7 +10,7 @@ namespace {
 using Entry = TransactionLog::Entry;
 using Pair = VersionPair;
 
-constexpr std::uint64_t never = TransactionTimes::never;
+constexpr std::uint64_t never_returned = TransactionTimes::never;
 
 // What a transaction first found in a register, and what it last left there.
 struct Touch {
@@ -119,8 +119,8 @@ class ObjectOrder {
   }
 
   struct Zone {
-    std::uint64_t left = never;  // f: when the first transaction that left this value returned
-    std::uint64_t found = 0;     // s: when the last transaction that found it was called, counted from 1
+    std::uint64_t left = never_returned;  // f: when the first transaction that left this value returned
+    std::uint64_t found = 0;              // s: when the last transaction that found it was called, counted from 1
     Version version = 0;
   };
 
@@ -131,7 +131,7 @@ class ObjectOrder {
       const bool writes = versions_.writer(touch.left) == touch.transaction;
       if (sources_.by_writes_only && !writes) continue;
       Zone& left = zones[touch.left - first_];
-      if (log_.returned(touch.transaction) != never)
+      if (log_.returned(touch.transaction) != never_returned)
         left.left = std::min(left.left, log_.returned(touch.transaction) + 1);
       Zone& found = zones[(sources_.by_writes_only ? touch.left : touch.found) - first_];
       found.found = std::max(found.found, log_.called(touch.transaction) + 1);

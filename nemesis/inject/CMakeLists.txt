@@ -8,6 +8,7 @@ ordeal_library(nemesis_inject
           transfer_injector.cc corrupt_files.cc disk_filter.cc disk_injector.cc call_memory.cc call_paths.cc mapped_parts.cc node_call.cc node_disk.cc
           disk_decisions.cc disk_syncs.cc dns_injector.cc file_bytes.cc undo_log.cc unsynced_writes.cc vdso.cc
   LINK nemesis_plan ${netfilter_queue_library} ${mnl_library})
+target_compile_options(nemesis_inject PRIVATE ${quick_to_compile})  # its time goes to system calls
 # Its machine code is copied into other processes, where nothing is that it could call, and no vector register is free.
 # (clang refuses the standard library's headers without those registers, so it is only told to leave them alone.)
 set_source_files_properties(clock_routine.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS

@@ -7,7 +7,7 @@
 namespace ordeal::nemesis {
 namespace {
 
-Injector& injector_for(const Fault& fault, Injectors& all) {
+Injector& injector_of_fault(const Fault& fault, Injectors& all) {
   return std::visit([&]<typename OneKind>(const OneKind&) -> Injector& { return injector_for<OneKind>(all); }, fault);
 }
 
@@ -18,11 +18,11 @@ Injectors::~Injectors() {
 }
 
 Aim Injectors::aim(const ScheduledFault& fault, const ClusterView& view) {
-  return injector_for(fault.fault, *this).aim(fault, view);
+  return injector_of_fault(fault.fault, *this).aim(fault, view);
 }
 
 Evidence Injectors::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
-  Injector& injector = injector_for(fault, *this);
+  Injector& injector = injector_of_fault(fault, *this);
   const Evidence evidence = injector.inject(id, fault, aim);
   [[maybe_unused]] const bool is_new = active_.emplace(id, &injector).second;
   assert(is_new);
