@@ -13,7 +13,7 @@ namespace ordeal::harness {
 namespace {
 
 Campaign parsed(const std::string& yaml) {
-  return parse_campaign(yaml, "night.yaml", CONFIGS);
+  return parse_campaign(yaml, "night.yaml", ORDEAL_CONFIGS);
 }
 
 TEST(Campaign, NamesPlansAndScenariosAndWhatIsCompared) {
@@ -53,7 +53,7 @@ TEST(Campaign, PlaysAPlanUnderEachFaultThatItsTargetOffers) {
 
 TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFault) {
   std::set<std::size_t> played, struck;
-  for (const CampaignPlan& one : parsed(read_input_file(CONFIGS "/campaigns/night.yaml", "campaign")).plans) {
+  for (const CampaignPlan& one : parsed(read_input_file(ORDEAL_CONFIGS "/campaigns/night.yaml", "campaign")).plans) {
     if (one.is_scenario) continue;
     const Plan plan = load_plan(one.file, one.set);
     played.insert(plan.workload.index());

@@ -315,7 +315,7 @@ TEST(Plan, MayDemandThatAHealthyLeaderIsLeftAlone) {
 }
 
 TEST(Plan, OfTheQuickstartInjectsEveryKindOfFaultThatNeedsNothingOfTheTarget) {
-  const Plan plan = load_plan(fs::path(CONFIGS) / "quickstart.yaml", {});
+  const Plan plan = load_plan(fs::path(ORDEAL_CONFIGS) / "quickstart.yaml", {});
   EXPECT_EQ(plan.nodes, 5);
   EXPECT_EQ(plan.duration, seconds(30));
   EXPECT_EQ(plan.nemesis.faults.size(), 4U)

@@ -87,7 +87,7 @@ TEST(Target, IsStartedAndAskedInEveryWayThatItsFileSays) {
 }
 
 TEST(Target, IsLookedUpByNameInTheConfigFolder) {
-  const Target raftd = load_target("raftd", CONFIGS);
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
   EXPECT_EQ(raftd.name, "raftd");
   EXPECT_EQ(raftd.client.kind, ClientKind::raftd);
   EXPECT_TRUE(raftd.leader.has_value());
@@ -99,7 +99,7 @@ TEST(Target, ThatIsNotThereSaysWhatWasLookedFor) {
   const auto message = [](const std::string& name, const fs::path& folder) {
     return refusal_by([&] { load_target(name, folder); });
   };
-  const fs::path configs = CONFIGS;
+  const fs::path configs = ORDEAL_CONFIGS;
   fs::current_path(testing::TempDir());  // a folder without configs/targets/, which would be searched first
   EXPECT_EQ(
       message("rafd", configs),
@@ -152,19 +152,19 @@ TEST(Substitute, WritesOutListsOfNodes) {
 }
 
 TEST(TargetFile, SaysInWhatItDiffersFromTheOneThatItExtends) {
-  const Target raftd = load_target("raftd", CONFIGS);
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
   Target expected = raftd;
   expected.name = "raftd-snapshots";
   expected.command.insert(expected.command.end(), {"--snapshot-entries=50", "--log-tail=10"});
   expected.knobs.erase("snapshots");
-  const TargetFile file = load_target_file("raftd-snapshots", CONFIGS);
+  const TargetFile file = load_target_file("raftd-snapshots", ORDEAL_CONFIGS);
   EXPECT_EQ(file.target, expected);
   EXPECT_EQ(parse_target(file.yaml, "target.yaml"), expected);  // the run folder keeps it in this form
   EXPECT_THAT(file.yaml, Not(HasSubstr("extends")));
 }
 
 TEST(TargetFile, WithoutExtensionIsKeptAsItIs) {
-  EXPECT_THAT(load_target_file("raftd", CONFIGS).yaml, HasSubstr("# The bundled system"));
+  EXPECT_THAT(load_target_file("raftd", ORDEAL_CONFIGS).yaml, HasSubstr("# The bundled system"));
 }
 
 class TargetFiles : public testing::Test {
@@ -177,7 +177,7 @@ class TargetFiles : public testing::Test {
     return (folder_ / name).string();
   }
   std::string refusal(const std::string& file) const {
-    return refusal_by([&] { load_target(file, CONFIGS); });
+    return refusal_by([&] { load_target(file, ORDEAL_CONFIGS); });
   }
 
   const fs::path folder_ = fs::path(testing::TempDir()) / fmt::format("target-files-{}", ::getpid());
@@ -187,8 +187,9 @@ TEST_F(TargetFiles, ExtendOneBesideThemAndKnowWhereTheyAre) {
   write("base.yaml",
         "name: base\nbinary: x\ncommand: [\"${here}/start\", a]\nready: {http: \"http://${ip}:80/\", status: 204}\n"
         "client: raftd\nendpoint: ${ip}:80\ninstall: nowhere\n");
-  const Target target = load_target(
-      write("more.yaml", "extends: base.yaml\nname: more\nwords: [b]\nready: {status: 201}\ninstall: ~\n"), CONFIGS);
+  const Target target =
+      load_target(write("more.yaml", "extends: base.yaml\nname: more\nwords: [b]\nready: {status: 201}\ninstall: ~\n"),
+                  ORDEAL_CONFIGS);
   EXPECT_THAT(target.command, ElementsAre((folder_ / "start").lexically_normal().string(), "a", "b"));
   EXPECT_EQ(target.ready, (ReadyProbe{question_at("http://${ip}:80/"), 201}));
   EXPECT_EQ(target.install_hint, "");

@@ -38,7 +38,7 @@ TEST(Plan, WaitsForAnAnswerLongerThanItsPausesUnlessItSaysSo) {
 }
 
 TEST(Plan, ThatIsShippedWaitsLongerThanItsPauses) {
-  for (const auto& file : fs::recursive_directory_iterator(CONFIGS)) {
+  for (const auto& file : fs::recursive_directory_iterator(ORDEAL_CONFIGS)) {
     const std::string folder = file.path().parent_path().filename();
     if (file.path().extension() != ".yaml" || (folder != "configs" && folder != "mutants")) continue;
     SCOPED_TRACE(file.path());

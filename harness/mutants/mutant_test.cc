@@ -85,19 +85,19 @@ TEST(Mutant, EveryPatchOfTheRepositoryCanBeReadAndNamesAPlanThatExists) {
   EXPECT_GT(mutants.size(), 0U);
   for (const Mutant& mutant : mutants) {
     SCOPED_TRACE(mutant.name);
-    EXPECT_NO_THROW(find_mutant_plan(mutant.plan, CONFIGS));
+    EXPECT_NO_THROW(find_mutant_plan(mutant.plan, ORDEAL_CONFIGS));
   }
   EXPECT_NO_THROW(load_scores(MUTANTS));
 }
 
 TEST(Mutant, APlanIsANameAScenarioOrAPath) {
-  EXPECT_EQ(find_mutant_plan("kills", CONFIGS), std::filesystem::path(CONFIGS) / "mutants/kills.yaml");
-  EXPECT_EQ(find_mutant_plan("scenarios/split-brain", CONFIGS),
-            std::filesystem::path(CONFIGS) / "scenarios/split-brain.yaml");
-  EXPECT_TRUE(std::filesystem::equivalent(find_mutant_plan("configs/quickstart.yaml", CONFIGS),
-                                          std::filesystem::path(CONFIGS) / "quickstart.yaml"));
+  EXPECT_EQ(find_mutant_plan("kills", ORDEAL_CONFIGS), std::filesystem::path(ORDEAL_CONFIGS) / "mutants/kills.yaml");
+  EXPECT_EQ(find_mutant_plan("scenarios/split-brain", ORDEAL_CONFIGS),
+            std::filesystem::path(ORDEAL_CONFIGS) / "scenarios/split-brain.yaml");
+  EXPECT_TRUE(std::filesystem::equivalent(find_mutant_plan("configs/quickstart.yaml", ORDEAL_CONFIGS),
+                                          std::filesystem::path(ORDEAL_CONFIGS) / "quickstart.yaml"));
   for (const std::string unknown : {"kill", "scenarios/split", "configs/none.yaml"}) {
-    EXPECT_THROW(find_mutant_plan(unknown, CONFIGS), ConfigError) << unknown;
+    EXPECT_THROW(find_mutant_plan(unknown, ORDEAL_CONFIGS), ConfigError) << unknown;
   }
 }
 

@@ -22,8 +22,8 @@ using ::testing::SizeIs;
 
 TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSameForTheSameSeed) {
   constexpr std::uint64_t seeds = checker::fewer_if_sanitized(50U);
-  for (const std::string& name : yaml_files(std::filesystem::path(CONFIGS) / "targets")) {
-    const Target target = load_target(name, CONFIGS);
+  for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
+    const Target target = load_target(name, ORDEAL_CONFIGS);
     if (!target.leader) continue;
     std::set<std::string> different;
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -41,7 +41,7 @@ TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSa
 
 // A leader that is about to be deposed lists its members without one whose removal was never committed.
 TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
-  const Target target = load_target("etcd", CONFIGS);
+  const Target target = load_target("etcd", ORDEAL_CONFIGS);
   int doubts = 0;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     bool in_doubt = false;
@@ -59,7 +59,7 @@ TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
 }
 
 std::vector<std::string> directed() {
-  const std::filesystem::path scenarios = std::filesystem::path(CONFIGS) / "scenarios";
+  const std::filesystem::path scenarios = std::filesystem::path(ORDEAL_CONFIGS) / "scenarios";
   std::vector<std::string> texts;
   for (const std::string& name : yaml_files(scenarios)) {
     texts.push_back(read_input_file(scenarios / (name + ".yaml"), "scenario"));
@@ -68,7 +68,7 @@ std::vector<std::string> directed() {
 }
 
 TEST(VariedScenario, CanBePlayedAndDemandsNothingWhateverTheSeed) {
-  const Target raftd = load_target("raftd", CONFIGS);
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
   std::set<std::string> different, bases;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(seed);
@@ -88,7 +88,7 @@ TEST(VariedScenario, CanBePlayedAndDemandsNothingWhateverTheSeed) {
 }
 
 TEST(VariedScenario, SaysWhereNothingCanBeVaried) {
-  EXPECT_THROW(vary_scenario(1, {}, load_target("raftd", CONFIGS)), ConfigError);
+  EXPECT_THROW(vary_scenario(1, {}, load_target("raftd", ORDEAL_CONFIGS)), ConfigError);
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
-const std::filesystem::path scenarios = std::filesystem::path(CONFIGS) / "scenarios";
+const std::filesystem::path scenarios = std::filesystem::path(ORDEAL_CONFIGS) / "scenarios";
 
 std::string with_steps(const std::string& steps) {
   return "name: x\nteaches: nothing\nsteps:\n  - await: {leader: L, followers: [F, G]}\n" + steps;
@@ -58,7 +58,7 @@ TEST(ScenarioFiles, NameOnlyMutantsThatThereAre) {
 }
 
 TEST(ScenarioFiles, CanAllBePlayedOnRaftd) {
-  const Target raftd = load_target("raftd", CONFIGS);
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
   for (const std::string& name : yaml_files(scenarios)) {
     const Scenario scenario = shipped(name);
     EXPECT_THAT(why_not_playable(scenario, raftd), IsEmpty()) << name;
@@ -93,7 +93,7 @@ knobs: {elections: {usual: [], without-pre-vote: [x]}, snapshots: {usual: [], of
   EXPECT_THAT(playable_on(mute), SizeIs(::testing::Ge(25U)));
   EXPECT_THAT(playable_on(mute), Contains("leader-alone-has-it"));
   EXPECT_THAT(playable_on(mute), ::testing::Not(Contains("failed-hand-over-ends"))) << "nothing says how to hand over";
-  EXPECT_THAT(playable_on(load_target("etcd", CONFIGS)), SizeIs(::testing::Ge(30U)));
+  EXPECT_THAT(playable_on(load_target("etcd", ORDEAL_CONFIGS)), SizeIs(::testing::Ge(30U)));
 }
 
 TEST(Scenario, ATargetThatLacksSomethingForTheStepsPlaysTheOthers) {
@@ -102,17 +102,17 @@ TEST(Scenario, ATargetThatLacksSomethingForTheStepsPlaysTheOthers) {
       "otherwise: {knobs: {snapshots: often}, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}\n"
       "steps: [{await: {leader: L}}, {invoke: {at: L, increment: 1, session: s, serial: 1}}]\n",
       "x.yaml");
-  EXPECT_EQ(for_target(scenario, load_target("raftd", CONFIGS)).workload, ScenarioWorkload::counter);
-  const Scenario on_etcd = for_target(scenario, load_target("etcd", CONFIGS));
+  EXPECT_EQ(for_target(scenario, load_target("raftd", ORDEAL_CONFIGS)).workload, ScenarioWorkload::counter);
+  const Scenario on_etcd = for_target(scenario, load_target("etcd", ORDEAL_CONFIGS));
   EXPECT_EQ(on_etcd.workload, ScenarioWorkload::register_);
   EXPECT_EQ(on_etcd.knobs.at("snapshots"), "often");
-  EXPECT_THAT(why_not_playable(on_etcd, load_target("etcd", CONFIGS)), IsEmpty());
+  EXPECT_THAT(why_not_playable(on_etcd, load_target("etcd", ORDEAL_CONFIGS)), IsEmpty());
 }
 
 TEST(Scenario, AReadIsMadeInTheFirstModeThatClientsKnow) {
   const Scenario scenario = scenario_with("  - invoke: {at: L, read: [lease, linearizable]}\n");
   const auto mode_on = [&](const std::string& target) {
-    return std::get<Invoke>(for_target(scenario, load_target(target, CONFIGS)).steps[1].what).call.read_mode;
+    return std::get<Invoke>(for_target(scenario, load_target(target, ORDEAL_CONFIGS)).steps[1].what).call.read_mode;
   };
   EXPECT_EQ(mode_on("raftd"), "lease");
   EXPECT_EQ(mode_on("etcd"), "linearizable");
@@ -202,14 +202,14 @@ TEST(Scenario, NodesThatAreAddedMayHaveWordsOfTheirOwn) {
   const Scenario scenario = parse_scenario("spares: 1\njoining: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml");
   EXPECT_THAT(scenario.joining.at("raftd"), ElementsAre("--cluster-name=another"));
   EXPECT_THAT(scenario.arguments, IsEmpty());
-  EXPECT_THAT(why_not_playable(scenario, load_target("raftd", CONFIGS)), IsEmpty());
-  EXPECT_THAT(why_not_playable(scenario, load_target("etcd", CONFIGS)),
+  EXPECT_THAT(why_not_playable(scenario, load_target("raftd", ORDEAL_CONFIGS)), IsEmpty());
+  EXPECT_THAT(why_not_playable(scenario, load_target("etcd", ORDEAL_CONFIGS)),
               Contains(HasSubstr("`arguments` name none for etcd")));
   EXPECT_THROW(parse_scenario("joining: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml"), ConfigError);
 }
 
 TEST(Scenario, IsSkippedOnATargetThatCannotDoWhatItNeeds) {
-  Target target = load_target("raftd", CONFIGS);
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
   const Scenario waits = scenario_with("  - await: L.term > 1\n");
   const Scenario asserts = scenario_with("  - assert: L.term > 0\n");
   target.status_path.clear();

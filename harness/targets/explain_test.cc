@@ -9,7 +9,7 @@ using testing::AllOf;
 using testing::HasSubstr;
 
 TEST(Explain, SaysInWordsWhatTheFileOfRaftdSays) {
-  EXPECT_THAT(explain(load_target("raftd", CONFIGS)),
+  EXPECT_THAT(explain(load_target("raftd", ORDEAL_CONFIGS)),
               AllOf(HasSubstr("  program      raftd\n"), HasSubstr("--cluster=${nodes:{id}={ip}:7100}"),
                     HasSubstr("when GET http://${ip}:8100/status answers 200, within 10 s\n"),
                     HasSubstr("when in the answer of GET http://${ip}:8100/status role is leader; its term is term"),
@@ -19,7 +19,7 @@ TEST(Explain, SaysInWordsWhatTheFileOfRaftdSays) {
 }
 
 TEST(Explain, SaysHowTheProgramsOfANodeAreRecognised) {
-  EXPECT_THAT(explain(load_target("redis-sentinel", CONFIGS)),
+  EXPECT_THAT(explain(load_target("redis-sentinel", ORDEAL_CONFIGS)),
               HasSubstr("program      sentinel: what matches ^\\S*-sentinel ; when it was killed alone, something in "
                         "the node starts it again"));
 }
