@@ -3,10 +3,10 @@
 unity_groups.py ROOT FILE   FILE has a line for each program or library: its folder and its sources, "/x;a.cc;b.cc".
 For each of them it prints the numbers of the groups of its sources: "3 3 0 1 3", with 0 for those that stay alone.
 
-A name that a source declares for itself (in an anonymous namespace, by `using`, or static) must not have another meaning
-in the same namespace in the rest of its group, headers included. Nor may the rest call a function of that name from
-another namespace, since overloading might then choose another one in silence. Members and local variables do no harm:
-they hide the name. Names are found where clang-format puts them, at the beginning of a line.
+A name that a source declares for itself (in an anonymous namespace, by `using`, or static) must not have another
+meaning in the same namespace in the rest of its group, headers included. Nor may the rest call a function of that
+name from another namespace, since overloading might then choose another one in silence. Members and local variables
+do no harm: they hide the name. Names are found where clang-format puts them, at the beginning of a line.
 """
 import re
 import sys

@@ -169,8 +169,8 @@ int list_mutants(bool json) {
 
 Action declare_list(CLI::App& app) {
   static const std::map<std::string, std::vector<ListRow> (*)()> lists{
-      {"plan", shipped_plan_rows}, {"plans", shipped_plan_rows}, {"targets", target_rows}, {"workloads", workloads},
-      {"faults", fault_rows},      {"scenarios", scenario_rows}, {"models", models}};
+      {"plan", plan_rows},    {"plans", shipped_plan_rows}, {"targets", target_rows}, {"workloads", workloads},
+      {"faults", fault_rows}, {"scenarios", scenario_rows}, {"models", models}};
   auto what = std::make_shared<std::string>();
   auto json = std::make_shared<bool>(false);
   auto markdown = std::make_shared<bool>(false);
