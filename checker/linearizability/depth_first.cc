@@ -132,7 +132,7 @@ class Search {
   SearchResult result_;
 };
 
-bool Search::accepts(StateId state, const PreparedOperation& operation) const {
+inline bool Search::accepts(StateId state, const PreparedOperation& operation) const {
   if (operation.transforms) {
     return !(operation.refusable || operation.reads_only) || problem_.steps->step(state, operation.source) != no_state;
   }
@@ -248,16 +248,11 @@ std::optional<std::uint32_t> Search::hide_returning(const Configuration& at) {
   return 1;
 }
 
-// Linearizes an open required operation or an optional one.
+// Linearizes an open required operation or an optional one, which expand() has found possible.
 std::optional<std::uint32_t> Search::take(Choice choice, const Configuration& at) {
   const bool optional = choice.kind == Choice::Kind::take_optional;
   const std::uint32_t i = optional ? timeline_.optional[choice.which] : choice.which;
   const PreparedOperation& operation = timeline_.operations[i];
-  if (optional ? operation.called > next(at).position : operation.observes() || at.linearized(timeline_.slots[i])) {
-    return {};
-  }
-  if (!accepts(at.state(), operation)) return {};
-  if ((at.flags() & must_depend) != 0 && operation.overwrites()) return {};
   const bool is_returning = i == next(at).operation;
   const StateId before = at.state();
   const StateId after = result(before, operation);
@@ -301,12 +296,22 @@ void Search::expand() {
   const auto consider = [&](Choice choice) {
     if (const auto rank = follow(choice, at)) add_child(*rank, choice);
   };
+  const auto is_possible = [&](const PreparedOperation& operation) {
+    return accepts(at.state(), operation) && ((at.flags() & must_depend) == 0 || !operation.overwrites());
+  };
   consider({.kind = Choice::Kind::hide_returning});
-  for (const std::uint32_t i : open(next(at))) consider({.kind = Choice::Kind::take, .which = i});
+  for (const std::uint32_t i : open(next(at))) {
+    const PreparedOperation& operation = timeline_.operations[i];
+    if (operation.observes() || at.linearized(timeline_.slots[i]) || !is_possible(operation)) continue;
+    consider({.kind = Choice::Kind::take, .which = i});
+  }
   for (std::size_t kind = 0; kind + 1 < timeline_.class_begin.size(); ++kind) {
     std::uint32_t bit = timeline_.class_begin[kind];
     while (bit < timeline_.class_begin[kind + 1] && at.used(bit)) ++bit;  // by rule 7
-    if (bit < timeline_.class_begin[kind + 1]) consider({.kind = Choice::Kind::take_optional, .which = bit});
+    if (bit == timeline_.class_begin[kind + 1]) continue;
+    const PreparedOperation& operation = timeline_.operations[timeline_.optional[bit]];
+    if (operation.called > next(at).position || !is_possible(operation)) continue;
+    consider({.kind = Choice::Kind::take_optional, .which = bit});
   }
   push_children();
 }
