@@ -73,7 +73,7 @@ std::uint64_t PrefixIndex::begin_of(std::string_view text) {
 }
 
 PrefixIndex::PrefixIndex(const Vocabulary& vocabulary, std::span<const Atom> strings, std::pmr::memory_resource* memory)
-    : texts_(memory), sorted_(memory), shorter_(strings.size(), nothing, memory) {
+    : texts_(memory), sorted_(memory), shorter_(strings.size(), AppendValues::nothing, memory) {
   texts_.reserve(strings.size());
   sorted_.reserve(strings.size());
   for (const Atom atom : strings) {
@@ -88,20 +88,20 @@ PrefixIndex::PrefixIndex(const Vocabulary& vocabulary, std::span<const Atom> str
     // All strings that a text begins with are sorted before it, and lie on the chain of the string just before it.
     const std::string_view text = texts_[sorted_[i].string];
     std::uint32_t before = sorted_[i - 1].string;
-    while (before != nothing && !text.starts_with(texts_[before])) before = shorter_[before];
+    while (before != AppendValues::nothing && !text.starts_with(texts_[before])) before = shorter_[before];
     shorter_[sorted_[i].string] = before;
   }
 }
 
 std::uint32_t PrefixIndex::longest_within(std::string_view text) const {
-  if (sorted_.empty()) return nothing;
+  if (sorted_.empty()) return AppendValues::nothing;
   const std::uint64_t begin = begin_of(text);
   const auto after = std::upper_bound(sorted_.begin(), sorted_.end(), begin, [&](std::uint64_t b, const Entry& entry) {
     return b != entry.begin ? b < entry.begin : text < texts_[entry.string];
   });
-  if (after == sorted_.begin()) return nothing;
+  if (after == sorted_.begin()) return AppendValues::nothing;
   std::uint32_t found = (after - 1)->string;
-  while (found != nothing && !text.starts_with(texts_[found])) found = shorter_[found];
+  while (found != AppendValues::nothing && !text.starts_with(texts_[found])) found = shorter_[found];
   return found;
 }
 
