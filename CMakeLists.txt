@@ -37,6 +37,11 @@ if(CCACHE)  # which serves sources with precompiled headers only when it is told
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
 endif()
 
+find_program(LLD ld.lld)
+if(LLD)  # with debug information GNU's linker takes seven times as long
+  add_link_options($<$<CONFIG:Debug>:-fuse-ld=lld>)
+endif()
+
 if(ORDEAL_GROUPS)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
 endif()
