@@ -5,7 +5,7 @@
 find_package(SQLite3 REQUIRED)
 ordeal_library(harness_campaign PART_OF harness_waiting
   SOURCES campaign.cc campaign_index.cc database.cc drawn_run.cc kept_folders.cc known_failures.cc
-          make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc play_campaign.cc play_on_slurm.cc
+          machine_use.cc make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc play_campaign.cc play_on_slurm.cc
           played_run.cc rate.cc recorded_run.cc replay.cc shards.cc slurm.cc
   LINK harness_children harness_run harness_config harness_report harness_cluster nemesis_plan checker SQLite::SQLite3 Boost::json)
 ordeal_test(harness_campaign_test

@@ -5,13 +5,13 @@
 #include <fmt/ranges.h>
 #include <sys/wait.h>
 
-#include <fstream>
 #include <map>
 #include <set>
 #include <stdexcept>
 #include <thread>
 
 #include "harness/campaign/kept_folders.h"
+#include "harness/campaign/machine_use.h"
 #include "harness/campaign/moved_folder.h"
 #include "harness/campaign/throttle.h"
 #include "harness/children/crew.h"
@@ -38,18 +38,10 @@ std::string workload_of(const fs::path& plan_yaml) {
   return std::string(workloads::name_of(load_plan(plan_yaml, {}).workload));
 }
 
-// The share of the machine's memory that is still available; 1 if that is unknown.
-double free_memory() {
-  std::ifstream in("/proc/meminfo");
-  std::string name, unit;
-  double kilobytes = 0, all = 0;
-  while (in >> name >> kilobytes && std::getline(in, unit)) {
-    if (name == "MemTotal:") all = kilobytes;
-    if (name == "MemAvailable:" && all > 0) return kilobytes / all;
-  }
-  return 1;
-}
 constexpr double least_free_memory = 0.25;
+constexpr std::chrono::milliseconds idle_window{750};
+// When a campaign has what it looked for, how long the other runs may take to tell what they have found.
+constexpr std::chrono::seconds grace_when_enough{1};
 constexpr int most_failures_to_run = 8;  // as long as no run has come to a verdict
 
 class Player {
@@ -70,12 +62,13 @@ class Player {
       }
       if (end == CampaignEnd::done) end = start_more();
       if (crew_.size() == 0) break;
+      look_at_processors(static_cast<int>(crew_.size()));
       for (const ChildCrew::Ended& ended : crew_.wait()) store(ended);
       if (enough_) {
-        cut_short();
+        cut_short(Clock::now() + grace_when_enough);
         return CampaignEnd::enough;
       }
-      if (failed_to_run_ >= most_failures_to_run && !any_verdict_) {
+      if (failed_to_run_ >= most_failures_to_run && judged_ == 0) {
         cut_short();
         return CampaignEnd::hopeless;
       }
@@ -87,12 +80,13 @@ class Player {
   struct Playing {
     DrawnRun run;
     std::string started;
+    Throttle::Moment began = 0;
   };
 
   static Throttle throttle_for(const Campaign& campaign) {
     const int processors = static_cast<int>(std::max(1U, std::thread::hardware_concurrency()));
     if (campaign.at_once > 0) return {campaign.at_once, campaign.at_once, /*fixed=*/true};
-    return {2 * processors, 8 * processors};
+    return {2 * processors, 16 * processors};
   }
 
   fs::path folder_of(std::uint64_t number) const {
@@ -111,6 +105,16 @@ class Player {
     return campaign_.budget - before - (Clock::now() - began_);
   }
 
+  nanoseconds usual_length() const { return judged_length_ / std::max(judged_, 1); }
+
+  void look_at_processors(int running) {
+    if (Clock::now() < looked_at_ + idle_window) return;
+    const ProcessorTime now = processor_time();
+    throttle_.observe_idle(idle_share(processors_, now), running);
+    processors_ = now;
+    looked_at_ = Clock::now();
+  }
+
   void note_spent_time() {
     index_.spend(row_.id, row_.spent_s + std::chrono::duration<double>(Clock::now() - began_).count());
   }
@@ -127,7 +131,7 @@ class Player {
         ++next_;
       const std::optional<DrawnRun> run = drawn_run(campaign_, row_.seed, next_);
       // A run that would end long after the budget is not started, except for the first one.
-      if (!run || left() <= nanoseconds(0) || (longest_ > left() && !done_.empty())) break;
+      if (!run || left() <= nanoseconds(0) || (usual_length() > left() && !done_.empty())) break;
       if (crew_.size() > 0 && free_memory() < least_free_memory) break;  // until a run has ended
       if (!has_room()) return CampaignEnd::disk_full;
       start(*run);
@@ -157,7 +161,8 @@ class Player {
                  .words = command_of(run),
                  .output = output_of(run.number),
                  .patience = options_.patience[run.plan]});
-    playing_[run.number] = {.run = run, .started = utc_text(std::chrono::system_clock::now())};
+    playing_[run.number] = {
+        .run = run, .started = utc_text(std::chrono::system_clock::now()), .began = throttle_.now()};
   }
 
   std::vector<std::string> command_of(const DrawnRun& run) const {
@@ -210,23 +215,26 @@ class Player {
     note_spent_time();
     if (played.results) fs::remove(output_of(ended.id));
     done_.insert(ended.id);
-    any_verdict_ = any_verdict_ || played.results.has_value();
     const bool was_skipped =
         WIFEXITED(ended.wait_status) && WEXITSTATUS(ended.wait_status) == static_cast<int>(ExitCode::inconclusive);
     if (!played.results && !was_skipped) ++failed_to_run_;
     largest_ = std::max(largest_, row.bytes);
-    if (played.results) longest_ = std::max(longest_, std::chrono::duration_cast<nanoseconds>(played.results->ended));
-    throttle_.observe(played.results && played.results->overloaded.count() > 0);
+    if (played.results) {
+      ++judged_;
+      judged_length_ += played.results->ended;
+    }
+    throttle_.observe(playing.began, played.results && played.results->overloaded.count() > 0);
     if (!green) shrink_store(campaign_, options_.store, index_);
     options_.ended(row);
     enough_ = enough_ || options_.is_enough(row);
   }
 
   // Ends the running runs early. One that has already found a violation counts; the others will be repeated when the
-  // campaign is continued.
-  void cut_short() {
+  // campaign is continued. Those that have not ended by `deadline` are killed.
+  void cut_short(Clock::time_point deadline = Clock::time_point::max()) {
     crew_.ask_to_end();
     while (crew_.size() > 0) {
+      if (Clock::now() > deadline) crew_.kill();
       for (const ChildCrew::Ended& ended : crew_.wait()) {
         const PlayedRun played = read_played_run(played_in(ended.id), ended.wait_status, output_of(ended.id));
         if (played.outcome == RunStatus::failed) store(ended);
@@ -249,11 +257,13 @@ class Player {
   std::set<std::uint64_t> done_;
   std::uint64_t next_ = 1;
   bool enough_ = false;
-  bool any_verdict_ = false;
-  int failed_to_run_ = 0;      // how many runs came to no verdict
-  std::uint64_t largest_ = 0;  // size of the largest run folder so far
-  nanoseconds longest_{0};     // duration of the longest run so far
+  std::uint64_t largest_ = 0;     // size of the largest run folder so far
+  int failed_to_run_ = 0;         // how many runs came to no verdict
+  int judged_ = 0;                // how many came to one,
+  nanoseconds judged_length_{0};  // and how long these took together
   const Clock::time_point began_ = Clock::now();
+  Clock::time_point looked_at_ = began_;
+  ProcessorTime processors_ = processor_time();  // at that time
 };
 
 // Writes the report again, since the old one has links to files that are removed.

@@ -1,39 +1,66 @@
 // Decides how many runs the machine can bear at the same time. Pure; one thread.
 //
-// A run mostly waits: for elections, timeouts, the end of a fault. So after each round of runs without overload their
-// number is doubled, until a run reports that its nodes waited too long for a processor (harness/run/machine_strain.h).
-// From then on each such run lowers the number by one, and three quiet rounds raise it by one.
+// A run mostly waits: for elections, timeouts, the end of a fault. How much it needs of a processor differs by a factor
+// of ten between plans, so the number follows the processors: it rises while they have time to spare, and falls when
+// they have none, since more runs would only make each other late.
+//
+// A run also reports when its nodes waited too long (harness/run/machine_strain.h), which lowers the number by a
+// quarter. One bad second is reported by all runs that saw it, so those that began before the last lowering are not
+// heard. If the processors had time to spare during the whole run, the cause is one that they do not show, such as a
+// quota or the disk. Then the number stays down: only three rounds of quiet runs allow one more.
 
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 
 namespace ordeal::harness {
 
 class Throttle {
  public:
-  // At most `most` at the same time. `fixed`: the number never changes.
-  Throttle(int begin, int most, bool fixed = false) : limit_(std::clamp(begin, 1, most)), most_(most), fixed_(fixed) {}
+  // It begins with `usual`, and busy processors alone do not bring it below that. `fixed`: the number never changes.
+  Throttle(int usual, int most, bool fixed = false)
+      : usual_(std::clamp(usual, 1, most)), most_(most), fixed_(fixed), limit_(usual_), ceiling_(most) {}
 
   int limit() const { return limit_; }
 
-  // A run has ended.
-  void observe(bool overloaded) {
+  // Counts the observations; a run is known by the moment at which it began.
+  using Moment = std::uint64_t;
+  Moment now() const { return now_; }
+
+  // For a while `running` runs went on, and the processors were idle for this share of it.
+  void observe_idle(double share, int running) {
     if (fixed_) return;
+    ++now_;
+    if (share <= spare) last_busy_ = now_;
+    if (share < none && limit_ > usual_) --limit_;
+    if (share > spare && running >= limit_) limit_ = std::min(share > plenty ? 2 * limit_ : limit_ + 1, ceiling_);
+  }
+
+  // A run has ended.
+  void observe(Moment began, bool overloaded) {
+    if (fixed_) return;
+    ++now_;
     quiet_ = overloaded ? 0 : quiet_ + 1;
-    searching_ = searching_ && !overloaded;
-    if (overloaded) limit_ = std::max(1, limit_ - 1);
-    if (quiet_ < (searching_ ? 1 : 3) * limit_ || limit_ == most_) return;
-    limit_ = searching_ ? std::min(2 * limit_, most_) : limit_ + 1;
+    if (overloaded && began >= last_lowered_) {
+      last_lowered_ = now_;
+      limit_ = std::max(1, limit_ * 3 / 4);
+      if (last_busy_ <= began) ceiling_ = limit_;
+    }
+    if (quiet_ < 3 * limit_) return;
     quiet_ = 0;
+    ceiling_ = std::min(ceiling_ + 1, most_);
+    if (limit_ < usual_) ++limit_;
   }
 
  private:
-  int limit_;
-  const int most_;
+  static constexpr double none = 0.03, spare = 0.12, plenty = 0.6;  // shares of idle time
+
+  const int usual_, most_;
   const bool fixed_;
-  bool searching_ = true;  // there was no overload so far
-  int quiet_ = 0;          // runs without an overload since the last change
+  int limit_, ceiling_;
+  Moment now_ = 0, last_busy_ = 0, last_lowered_ = 0;
+  int quiet_ = 0;  // runs since the last overload, or since more were allowed
 };
 
 }  // namespace ordeal::harness

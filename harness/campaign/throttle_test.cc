@@ -6,10 +6,23 @@ namespace ordeal::harness {
 namespace {
 
 void observe(Throttle& throttle, int runs, bool overloaded) {
-  for (int run = 0; run < runs; ++run) throttle.observe(overloaded);
+  for (int run = 0; run < runs; ++run) throttle.observe(throttle.now(), overloaded);
 }
 
-TEST(Throttle, OneFewerAfterAnOverloadAndOneMoreAfterThreeQuietRounds) {
+TEST(Throttle, FollowsTheIdleTimeOfTheProcessorsBetweenTheUsualNumberAndTheMost) {
+  Throttle throttle(4, 16);
+  const struct {
+    double idle;
+    int running, limit;
+  } moments[] = {{0, 4, 4},    {0.9, 3, 4},  {0.9, 4, 8},  {0.3, 8, 9},
+                 {0.05, 9, 9}, {0.01, 9, 8}, {0.9, 9, 16}, {0.9, 16, 16}};
+  for (const auto& [idle, running, limit] : moments) {
+    throttle.observe_idle(idle, running);
+    EXPECT_EQ(throttle.limit(), limit) << "idle " << idle << " with " << running << " runs";
+  }
+}
+
+TEST(Throttle, AQuarterFewerAfterAnOverloadAndOneMoreAfterThreeQuietRounds) {
   Throttle throttle(4, 8);
   observe(throttle, 1, true);
   EXPECT_EQ(throttle.limit(), 3);
@@ -17,28 +30,34 @@ TEST(Throttle, OneFewerAfterAnOverloadAndOneMoreAfterThreeQuietRounds) {
   EXPECT_EQ(throttle.limit(), 3);
   observe(throttle, 1, false);
   EXPECT_EQ(throttle.limit(), 4);
-  observe(throttle, 1000, false);
-  EXPECT_EQ(throttle.limit(), 8) << "no more than that";
   observe(throttle, 1000, true);
   EXPECT_EQ(throttle.limit(), 1) << "one always goes on";
 }
 
-TEST(Throttle, TwiceAsManyAfterEachQuietRoundUntilItIsTooMuch) {
-  Throttle throttle(2, 16);
-  observe(throttle, 2, false);
-  EXPECT_EQ(throttle.limit(), 4);
-  observe(throttle, 4, false);
-  EXPECT_EQ(throttle.limit(), 8);
+TEST(Throttle, IdleProcessorsDoNotUndoAnOverloadThatCameWhileTheyWereIdle) {
+  Throttle throttle(4, 16);
+  throttle.observe_idle(0.9, 4);
   observe(throttle, 1, true);
+  throttle.observe_idle(0.9, 6);
+  EXPECT_EQ(throttle.limit(), 6);
+  observe(throttle, 18, false);
+  throttle.observe_idle(0.9, 6);
   EXPECT_EQ(throttle.limit(), 7);
-  observe(throttle, 20, false);
-  EXPECT_EQ(throttle.limit(), 7);
-  observe(throttle, 1, false);
-  EXPECT_EQ(throttle.limit(), 8);
+}
+
+TEST(Throttle, OneBusySecondCountsOnceHoweverManyRunsSawItAndIsOverWhenTheProcessorsAreIdle) {
+  Throttle throttle(8, 16);
+  const Throttle::Moment began = throttle.now();
+  throttle.observe_idle(0, 8);
+  for (int run = 0; run < 8; ++run) throttle.observe(began, /*overloaded=*/true);
+  EXPECT_EQ(throttle.limit(), 6);
+  throttle.observe_idle(0.9, 6);
+  EXPECT_EQ(throttle.limit(), 12);
 }
 
 TEST(Throttle, AFixedNumberStays) {
-  Throttle throttle(4, 4, /*fixed=*/true);
+  Throttle throttle(4, 8, /*fixed=*/true);
+  throttle.observe_idle(1, 4);
   observe(throttle, 10, true);
   EXPECT_EQ(throttle.limit(), 4);
 }

@@ -54,4 +54,8 @@ void ChildCrew::ask_to_end() {
   for (const auto& worker : workers_) worker->child.ask_to_end();
 }
 
+void ChildCrew::kill() {
+  for (const auto& worker : workers_) worker->child.kill();
+}
+
 }  // namespace ordeal::harness

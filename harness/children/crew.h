@@ -40,6 +40,7 @@ class ChildCrew {
   // Waits until a program has ended, but at most a quarter of a second.
   std::vector<Ended> wait();
   void ask_to_end();  // SIGTERM to all; wait() still has to be called for them
+  void kill();        // likewise, with SIGKILL
 
  private:
   struct Worker;

@@ -1,0 +1,33 @@
+#include "harness/campaign/machine_use.h"
+
+#include <fstream>
+#include <string>
+
+namespace ordeal::harness {
+
+double free_memory() {
+  std::ifstream in("/proc/meminfo");
+  std::string name, unit;
+  double kilobytes = 0, all = 0;
+  while (in >> name >> kilobytes && std::getline(in, unit)) {
+    if (name == "MemTotal:") all = kilobytes;
+    if (name == "MemAvailable:" && all > 0) return kilobytes / all;
+  }
+  return 1;
+}
+
+ProcessorTime processor_time() {
+  constexpr int idle_column = 3, columns = 8;  // the columns behind these count the time of guests a second time
+  std::ifstream in("/proc/stat");
+  std::string name;
+  in >> name;
+  ProcessorTime time;
+  std::uint64_t ticks = 0;
+  for (int column = 0; column < columns && in >> ticks; ++column) {
+    time.all += ticks;
+    if (column == idle_column) time.idle = ticks;
+  }
+  return time;
+}
+
+}  // namespace ordeal::harness
