@@ -24,13 +24,19 @@ struct NodeStatus {
   std::string role;
   std::string hash;
   std::optional<std::int64_t> server;  // tells servers apart where a new one may take over a node's name
-  std::optional<std::int64_t> term, commit, applied;
+  std::optional<std::int64_t> term, commit, applied, log_end;
 };
 
 struct Node {
   NodeStatus last;                    // since the node was last started
   NodeStatus term_began;              // the first answer with the present term since then
   std::optional<NodeStatus> durable;  // the one with the largest term that must survive a restart
+};
+
+// A follower's answer that waits to be compared with its leader's log.
+struct FollowersLog {
+  NodeStatus answer;
+  int answers_of_leader = 0;  // since then
 };
 
 std::optional<NodeStatus> answer_of(const Event& event) {
@@ -44,7 +50,8 @@ std::optional<NodeStatus> answer_of(const Event& event) {
                     .server = event.value.integer_at("server"),
                     .term = event.value.integer_at("term"),
                     .commit = event.value.integer_at("commit"),
-                    .applied = event.value.integer_at("applied")};
+                    .applied = event.value.integer_at("applied"),
+                    .log_end = event.value.integer_at("log_end")};
 }
 
 // "n2 at 3.125 s: leader in term 7, commit index 210, state 91ab at 209 (event 88)"
@@ -54,6 +61,7 @@ std::string evidence(const NodeStatus& answer) {
   if (answer.term) text += fmt::format(" in term {}", *answer.term);
   if (answer.commit) text += fmt::format(", commit index {}", *answer.commit);
   if (answer.applied) text += fmt::format(", applied index {}", *answer.applied);
+  if (answer.log_end) text += fmt::format(", log until {}", *answer.log_end);
   if (!answer.hash.empty()) text += fmt::format(", state hash {}", answer.hash);
   return text + fmt::format(", life {} (event {})", answer.life + 1, answer.event);
 }
@@ -94,6 +102,7 @@ struct StatusCheck::State {
   std::map<std::int64_t, std::chrono::nanoseconds> untold;
   std::unordered_map<std::int64_t, NodeStatus> states;     // by applied index: the first answer with a hash for it
   std::map<std::string, std::chrono::nanoseconds> agreed;  // when a node last had the state of another one
+  std::map<std::string, FollowersLog> uncompared;          // by node
   std::vector<Violation> violations;
   std::uint64_t violated = 0;
   std::uint64_t answers = 0;
@@ -118,6 +127,7 @@ struct StatusCheck::State {
     }
     check_leader(answer);
     check_state(answer);
+    check_log(answer);
     auto found = nodes.find(answer.node);
     if (found == nodes.end() || found->second.last.life < answer.life) {
       const bool forgot = emptied.erase(answer.node) > 0;
@@ -167,6 +177,38 @@ struct StatusCheck::State {
               .before = other,
               .now = answer,
               .since = std::min({agreed[other.node], agreed[answer.node], other.time})});
+  }
+
+  void check_log(const NodeStatus& answer) {
+    const auto leader = answer.term ? leaders.find(*answer.term) : leaders.end();
+    if (leader == leaders.end() || !leader->second.log_end || !answer.log_end) return;
+    if (answer.node != leader->second.node) {
+      const bool has_entry_of_term = answer.commit > leader->second.log_end;
+      if (has_entry_of_term && answer.log_end > answer.commit)
+        uncompared.try_emplace(answer.node, FollowersLog{answer});
+    } else if (answer.role == "leader") {
+      for (auto one = uncompared.begin(); one != uncompared.end();) {
+        one = compare_logs(one->second, answer, leader->second.time) ? uncompared.erase(one) : std::next(one);
+      }
+    }
+  }
+
+  // Returns whether the follower's answer is done with.
+  bool compare_logs(FollowersLog& log, const NodeStatus& leader, std::chrono::nanoseconds leads_since) {
+    const NodeStatus& follower = log.answer;
+    if (follower.term != leader.term) return follower.term < leader.term;
+    if (++log.answers_of_leader < 2) return false;
+    if (follower.log_end <= leader.log_end) return true;
+    complain(
+        {.kind = Kind::stale_entries,
+         .anomaly = "stale entries",
+         .sentence = fmt::format("{} follows {} in term {}, and keeps entries that it cannot have from it: its log "
+                                 "goes to {}, the leader's to {}",
+                                 follower.node, leader.node, *leader.term, *follower.log_end, *leader.log_end),
+         .before = leader,
+         .now = follower,
+         .since = leads_since});
+    return true;
   }
 
   void check_in_same_life(Node& node, const NodeStatus& answer) {

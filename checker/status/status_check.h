@@ -4,7 +4,8 @@
 // The harness asks every node for its status over and over, one question to a node at a time. It records each answer as
 // an event of the nemesis with f "status" and the value
 //
-//   {"node":"n2","life":1,"server":2,"role":"leader","term":7,"commit":210,"applied":209,"hash":"91ab..."}
+//   {"node":"n2","life":1,"server":2,"role":"leader","term":7,"commit":210,"applied":209,"hash":"91ab...",
+//    "log_end":214}
 //
 // `life` counts how often the node's process had ended before. Each answer is a consistent view of that node. Missing
 // fields are not judged. After the nemesis has emptied a node's data folder, the node is not bound by its past; an
@@ -14,7 +15,12 @@
 //   leader   at most one node says that it leads in a term
 //   commit   the commit index and the index of the last applied entry never fall within one life
 //   state    equal applied indexes have equal state hashes, across all nodes, lives and times
+//   log      a follower that has committed an entry of its leader's term has no entry that this leader lacks
 //   term     never falls, except that a restart may forget a term that was perhaps not durable yet
+//
+// An entry is known to be of the leader's term if it stands behind where its log ended when it first said that it
+// leads. The follower's log is compared with the leader's second answer after its own, which was certainly asked for
+// later.
 //
 // The last rule needs care: a node may report a new term a moment before it is on its disk, and be killed in between.
 // So a term must survive a restart only if the node led in it (others voted for it, so its own vote was durable), or if
@@ -40,6 +46,7 @@ struct StatusConflict {
   enum class Kind : std::uint8_t {
     two_leaders,     // in one term
     states_differ,   // after the same entries
+    stale_entries,   // behind one of the present leader
     fell,            // an index or the term, while the node ran
     term_forgotten,  // over a restart
   };

@@ -87,6 +87,38 @@ TEST(StatusCheck, AFolderThatWasEmptyBeforeTheFirstLifeExcusesNothingLater) {
   EXPECT_TRUE(check.violation().has_value());
 }
 
+TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks) {
+  struct Log {
+    const char *node, *role;
+    std::int64_t term, commit, end;
+  };
+  const Log elected{"n1", L, 2, 5, 6}, leads{"n1", L, 2, 7, 7}, longer{"n2", F, 2, 7, 9};
+  const struct {
+    const char* about;
+    std::vector<Log> logs;
+    bool is_wrong;
+  } cases[] = {
+      {"it keeps two", {elected, longer, leads, leads}, true},
+      {"the leader's first answer may be older than the follower's",
+       {elected, longer, leads, {"n1", L, 2, 7, 9}},
+       false},
+      {"what it has committed may be of an earlier term", {elected, {"n2", F, 2, 6, 9}, leads, leads}, false},
+      {"the leader was deposed meanwhile", {elected, longer, leads, {"n1", F, 2, 7, 7}}, false},
+      {"it leads again in a later term", {elected, longer, leads, {"n1", L, 4, 7, 7}, {"n1", L, 4, 7, 7}}, false},
+      {"the follower knows a later term", {elected, {"n2", F, 3, 7, 9}, leads, leads}, false},
+      {"the end of the log only repeats the commit index", {elected, {"n2", F, 2, 9, 9}, leads, leads}, false},
+  };
+  for (const auto& [about, logs, is_wrong] : cases) {
+    StatusCheck check;
+    for (const Log& log : logs) {
+      check.observe(of_nemesis(
+          1, status_observation,
+          {{"node", log.node}, {"role", log.role}, {"term", log.term}, {"commit", log.commit}, {"log_end", log.end}}));
+    }
+    EXPECT_EQ(check.anomaly(), is_wrong ? "stale entries" : "") << about;
+  }
+}
+
 struct Case {
   std::string about;
   std::vector<Answer> answers;

@@ -225,6 +225,13 @@ std::string known_bug(const StatusConflict& conflict, const TimeInQuestion& time
           "It looks as if {} does not save its term and its vote before it tells others, or does not read them again: "
           "what a process wrote survives its end, synced or not. To confirm it, play the same plan with `kill` alone.",
           node);
+    case StatusConflict::Kind::stale_entries:
+      return fmt::format(
+          "It looks as if {} did not drop all that followed a conflict in its log: when an entry or a snapshot "
+          "replaced "
+          "it, or when it read its log again after a restart. To confirm it, compare the terms of its last entries "
+          "with the leader's.",
+          node);
     case StatusConflict::Kind::two_leaders:
       if (last_that_took_from("", time, around) != nullptr) {
         // A power failure ends the process, too, so what it took need not be the cause.
