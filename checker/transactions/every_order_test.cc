@@ -27,7 +27,7 @@ class EveryOrder {
         ended_(history.transactions.size()),
         snapshot_(history.transactions.size()) {}
 
-  bool explains() { return go_on({}); }
+  bool explains() { return explains_from({}); }
 
  private:
   bool is_optional(std::size_t i) const { return history_.transactions[i].outcome == EventType::info; }
@@ -42,7 +42,7 @@ class EveryOrder {
     return true;
   }
 
-  bool go_on(const Store& store) {
+  bool explains_from(const Store& store) {
     bool done = true;
     for (std::size_t i = 0; i < begun_.size(); ++i) {
       if (ended_[i] || history_.transactions[i].outcome == EventType::fail) continue;
@@ -63,7 +63,7 @@ class EveryOrder {
     }
     begun_[i] = true;
     snapshot_[i] = store;
-    const bool found = snapshots_ ? go_on(store) : end(i, store);
+    const bool found = snapshots_ ? explains_from(store) : end(i, store);
     begun_[i] = false;
     return found;
   }
@@ -81,7 +81,7 @@ class EveryOrder {
       write(history_, after, access);
     }
     ended_[i] = true;
-    const bool found = go_on(after);
+    const bool found = explains_from(after);
     ended_[i] = false;
     return found;
   }

@@ -102,13 +102,13 @@ class Scanner {
   // Reads a line of the harness. If the node crashed, nothing in that life is excused, whatever was done to it.
   void read_mark(std::string_view mark) {
     if (mark.starts_with(starting_mark)) {
-      excuse_.clear();
+      permitted_because_.clear();
       life_began_ = found_.size();
     } else if (mark.ends_with(unexpected_mark)) {
-      for (std::size_t i = life_began_; i < found_.size(); ++i) found_[i].excuse.clear();
-      counted_ = static_cast<std::size_t>(std::ranges::count(found_, std::string(), &LogAlarm::excuse));
+      for (std::size_t i = life_began_; i < found_.size(); ++i) found_[i].permitted_because.clear();
+      counted_ = static_cast<std::size_t>(std::ranges::count(found_, std::string(), &LogAlarm::permitted_because));
     } else if (const std::size_t may_end = mark.find(may_end_mark); may_end != std::string_view::npos) {
-      excuse_ = mark.substr(may_end + may_end_mark.size());
+      permitted_because_ = mark.substr(may_end + may_end_mark.size());
     }
   }
 
@@ -119,16 +119,17 @@ class Scanner {
     for (const auto& pattern : patterns_) first = std::min(first, find_pattern(piece, *pattern));
     if (first == std::string_view::npos) return;
     line_found_ = true;
-    if (excuse_.empty()) ++counted_;
+    if (permitted_because_.empty()) ++counted_;
     // Excused alarms count after all if the node crashes before its next start; even then no more than these are
     // needed.
-    if (!excuse_.empty() && found_.size() - life_began_ >= at_most_) return;
+    if (!permitted_because_.empty() && found_.size() - life_began_ >= at_most_) return;
     constexpr std::size_t shown_before = 100;
     const std::size_t begin = first > shown_before ? first - shown_before : 0;
     const bool cut = begin > 0 || in_pieces_;
     std::string text = (cut ? "..." : "") + printable(piece.substr(begin));
     if (continues && !text.ends_with("...")) text += "...";
-    found_.push_back({.node = {}, .file = {}, .line = line_, .text = std::move(text), .excuse = excuse_});
+    found_.push_back(
+        {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
   }
 
   // A pattern's ^ must not match where a piece continues a line.
@@ -149,9 +150,9 @@ class Scanner {
   bool in_pieces_ = false;   // `pending_` continues a line whose first part was searched already
   bool line_found_ = false;  // a line counts only once
   std::vector<LogAlarm> found_;
-  std::size_t counted_ = 0;     // how many of found_ have no excuse
-  std::size_t life_began_ = 0;  // index in found_ of the first alarm in the node's present life
-  std::string excuse_;          // applies to what the node writes now
+  std::size_t counted_ = 0;        // how many of found_ are not permitted
+  std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
+  std::string permitted_because_;  // applies to what the node writes now
 };
 
 std::vector<LogAlarm> scan_file(const std::filesystem::path& file, Scanner scanner) {
@@ -193,7 +194,7 @@ std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const s
       for (LogAlarm& alarm : scan_file(run_folder / file, Scanner(alarms, patterns, left))) {
         alarm.node = node;
         alarm.file = file;
-        if (alarm.excuse.empty() && left-- == 0) break;
+        if (alarm.permitted_because.empty() && left-- == 0) break;
         all.push_back(std::move(alarm));
       }
     }

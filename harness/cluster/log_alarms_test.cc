@@ -87,7 +87,7 @@ TEST(LogAlarms, WhatANodeWritesWhenItWasFreeToEndIsExcusedUnlessItCrashes) {
     TemporaryFolder run;
     run.write("nodes/n1/stderr.log", one.log);
     std::vector<std::string> excuses;
-    for (const LogAlarm& alarm : scan_logs(run.path(), alarms)) excuses.push_back(alarm.excuse);
+    for (const LogAlarm& alarm : scan_logs(run.path(), alarms)) excuses.push_back(alarm.permitted_because);
     EXPECT_EQ(excuses, one.excuses);
   }
 }

@@ -7,7 +7,7 @@
 namespace ordeal::harness {
 namespace {
 
-using AnswerIfAny = std::optional<Clues::Answer>;
+using OptionalAnswer = std::optional<Clues::Answer>;
 
 constexpr std::chrono::seconds silent{1};  // a node that runs is asked, and says whether it leads, more often
 
@@ -18,11 +18,11 @@ struct Leader {
 };
 
 // nullopt: nobody led, or several did and no term tells which of them is the newest.
-std::optional<Leader> newest_leader(const Clues::Nodes& nodes, AnswerIfAny Clues::Around::*when) {
+std::optional<Leader> newest_leader(const Clues::Nodes& nodes, OptionalAnswer Clues::Around::*when) {
   std::optional<Leader> newest;
   bool tied = false;
   for (const auto& [node, around] : nodes) {
-    const AnswerIfAny& answer = around.*when;
+    const OptionalAnswer& answer = around.*when;
     if (!answer || !answer->leads || (newest && answer->term < newest->said.term)) continue;
     tied = newest && answer->term == newest->said.term;
     newest = {.node = node, .said = *answer};
@@ -35,7 +35,7 @@ Clues::Around said_by(const std::string& node, const Clues::Nodes& nodes) {
   return found == nodes.end() ? Clues::Around() : found->second;
 }
 
-bool leads_in(const AnswerIfAny& answer, std::int64_t term) {
+bool leads_in(const OptionalAnswer& answer, std::int64_t term) {
   return answer && answer->leads && answer->term == term;
 }
 

@@ -21,12 +21,12 @@ checker::Finding judge_logs(const Target& target, const RunFolder& folder, const
   for (LogAlarm& alarm : alarms) {
     const auto said = [&](const std::string& refusal) { return alarm.text.find(refusal) != std::string::npos; };
     const bool refuses = damaged.contains(alarm.node) && std::ranges::any_of(target.refusals, said);
-    if (refuses && alarm.excuse.empty()) alarm.excuse = "a file was damaged";
-    if (alarm.excuse.empty() || finding.details.size() >= most_alarms) continue;
+    if (refuses && alarm.permitted_because.empty()) alarm.permitted_because = "a file was damaged";
+    if (alarm.permitted_because.empty() || finding.details.size() >= most_alarms) continue;
     finding.details.push_back(
-        fmt::format("{}:{}: rightly, since {}: {}", alarm.file, alarm.line, alarm.excuse, alarm.text));
+        fmt::format("{}:{}: rightly, since {}: {}", alarm.file, alarm.line, alarm.permitted_because, alarm.text));
   }
-  std::erase_if(alarms, [](const LogAlarm& alarm) { return !alarm.excuse.empty(); });
+  std::erase_if(alarms, [](const LogAlarm& alarm) { return !alarm.permitted_because.empty(); });
   if (alarms.empty()) {
     finding.summary = "no node wrote a line that raises an alarm";
     return finding;

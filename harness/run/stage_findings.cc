@@ -23,7 +23,7 @@ constexpr std::uint64_t least_ok_operations = 100;
 constexpr std::string_view nothing_proven = "nothing is proven, since ";
 
 // Why a violation proves nothing against the target; empty: it does prove something.
-std::string_view excuse_in(const RunStages& stages) {
+std::string_view why_nothing_is_proven(const RunStages& stages) {
   if (stages.loss_permitted) {
     return stages.loss_permitted->majority ? "files of a majority had been damaged"
                                            : "a node came back without its data folder, and so without its votes";
@@ -200,14 +200,14 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
 }
 
 void permit_data_loss(const RunStages& stages, std::vector<Finding>& findings) {
-  const std::string_view excuse = excuse_in(stages);
-  if (excuse.empty()) return;
+  const std::string_view reason = why_nothing_is_proven(stages);
+  if (reason.empty()) return;
   for (Finding& finding : findings) {
     if (finding.verdict != Verdict::invalid && finding.verdict != Verdict::unavailable) continue;
     finding.verdict = Verdict::unknown;
     finding.details.insert(finding.details.begin(), finding.summary);
     if (stages.loss_permitted) finding.details.push_back(stages.loss_permitted->note);
-    finding.summary = fmt::format("{}{}: {}", nothing_proven, excuse, finding.summary);
+    finding.summary = fmt::format("{}{}: {}", nothing_proven, reason, finding.summary);
   }
 }
 

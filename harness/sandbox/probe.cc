@@ -39,9 +39,9 @@ constexpr int patience_ms = 3000;  // for a packet between two namespaces of thi
 using ProbeAttempt = std::function<std::string()>;  // returns how it works, or throws
 
 // Sends the result of a child process to its parent.
-class ChildsAnswer {
+class ProbeResultPipe {
  public:
-  explicit ChildsAnswer(const std::string& what) : what_(what) {
+  explicit ProbeResultPipe(const std::string& what) : what_(what) {
     if (!pipe_.is_open()) throw std::system_error(errno, std::generic_category(), "doctor: pipe");
   }
 
@@ -80,7 +80,7 @@ class ChildsAnswer {
 
 // Runs the attempt in a child process, which may change its namespaces.
 Probe in_child(const std::string& what, const ProbeAttempt& attempt) {
-  ChildsAnswer answer(what);
+  ProbeResultPipe answer(what);
   const pid_t child = fork();
   if (child == 0) {
     answer.say_how(attempt);
@@ -91,7 +91,7 @@ Probe in_child(const std::string& what, const ProbeAttempt& attempt) {
 
 // Runs the attempt in the harness of a sandbox.
 Probe in_sandbox(const std::string& what, const ProbeAttempt& attempt) {
-  ChildsAnswer answer(what);
+  ProbeResultPipe answer(what);
   const pid_t child = fork();
   if (child == 0) {
     try {

@@ -20,7 +20,7 @@ class StepWriter {
     std::vector<std::string> knobs;
     for (const auto& [knob, choice] : plan.knobs) knobs.push_back(fmt::format("{}: {}", knob, choice));
     yaml_ = fmt::format("nodes: {}\nknobs: {{{}}}\nsteps:\n", plan.nodes, fmt::join(knobs, ", "));
-    go_on();
+    write_and_read();
   }
 
   // False: no step does that.
@@ -30,14 +30,14 @@ class StepWriter {
     active.away = aim.nodes;
     if (aim.empty() || !std::visit([&](const auto& one) { return strike(one, aim, active); }, fault.fault))
       return false;
-    go_on();
+    write_and_read();
     return true;
   }
 
   void heal(const nemesis::ScheduledFault& fault) {
     for (const std::string& undo : active_.at(fault.id).undo) step("{}", undo);
     active_.erase(fault.id);
-    go_on();
+    write_and_read();
   }
 
   std::string finish() {
@@ -109,7 +109,7 @@ class StepWriter {
   bool leaves_a_majority(const nemesis::Nodes& gone) const { return 2 * gone.size() < nodes_; }
 
   // Whoever leads now is written to, and every node is read. A paused node answers when it is resumed.
-  void go_on() {
+  void write_and_read() {
     nemesis::Nodes away, paused;
     for (const auto& [id, active] : active_) {
       away.insert(active.away.begin(), active.away.end());

@@ -27,7 +27,7 @@ class Game {
     for (int turn = 0; turn < 20'000; ++turn) {
       Client& client = clients_[engine() % clients_.size()];
       if (!client.busy) begin(client, generator_.next(client.process));
-      go_on(client);
+      take_step(client);
     }
     for (Client& client : clients_) finish(client);
     for (const Operation& last : generator_.final_reads()) {
@@ -43,7 +43,7 @@ class Game {
     record(client, {EventType::invoke, client.operation.value, ""});
   }
 
-  void go_on(Client& client) {
+  void take_step(Client& client) {
     const Step step = client.operation.steps(client.operation, client.answers);
     if (const auto* request = std::get_if<Operation>(&step)) {
       client.answers.push_back(target_.answer(*request));
@@ -56,7 +56,7 @@ class Game {
   }
 
   void finish(Client& client) {
-    while (client.busy) go_on(client);
+    while (client.busy) take_step(client);
   }
 
   void record(const Client& client, const Outcome& outcome) {
