@@ -184,6 +184,12 @@ void ClusterSession::say(const std::string& line) {
   options_.print(fmt::format("{:8.3f} s  {}", std::chrono::duration<double>(recorder_.now()).count(), line));
 }
 
+void ClusterSession::tell_violation(const checker::Finding& violation, bool ends_load) {
+  say(fmt::format("violation: {}", violation.summary));
+  recorder_.record(
+      violation_event({.time = {}, .check = violation.check, .summary = violation.summary, .ended_load = ends_load}));
+}
+
 bool ClusterSession::interrupted() {
   if (!harness::interrupted()) return false;
   if (!std::exchange(interruption_recorded_, true)) {
@@ -230,6 +236,7 @@ void ClusterSession::node_exited(const NodeExit& exit) {
     recorder_.record(exit_event(exit));
   });
   if (exit.expected) return;
+  lost_a_node_ = true;
   say(fmt::format("{} ended by itself: {}", exit.node, exit.status));
   for (const std::string& line : exit.last_lines) spdlog::warn("{} | {}", exit.node, line);
 }

@@ -11,6 +11,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <exception>
 #include <filesystem>
 #include <functional>
@@ -68,11 +69,14 @@ class ClusterSession {
 
   // Writes a line to ordeal.log and to the terminal.
   void say(const std::string& line);
+  // Says and records what a check has seen while the run goes on.
+  void tell_violation(const checker::Finding& violation, bool ends_load);
   // Whether a signal asks for an early end. This is recorded once, in whatever phase it came, since it may have cut
   // short what that phase would have shown.
   bool interrupted();
   bool interruption_recorded() const { return interruption_recorded_; }
-  void rethrow_failures() const;  // of the threads that the session owns
+  bool lost_a_node() const { return lost_a_node_; }  // whether one has ended by itself, which no fault explains
+  void rethrow_failures() const;                     // of the threads that the session owns
 
   const Target& target() const { return target_; }  // with the running adapter of its client
   std::vector<Endpoint> endpoints() const;
@@ -93,6 +97,7 @@ class ClusterSession {
   const SessionOptions options_;
   mutable std::mutex cluster_failure_mutex_;
   std::exception_ptr cluster_failure_;  // what keeping_failure() caught; guarded by the mutex above
+  std::atomic<bool> lost_a_node_ = false;
   // In the order in which they are made; they are destroyed in reverse.
   const std::unique_ptr<Network> network_;  // nullptr: the hosts have their own
   Target target_;                           // never changes after construction

@@ -263,6 +263,13 @@ struct OnlineCheck::State {
   }
 };
 
+OnlineOptions online_options(const Plan& plan, const Target& target) {
+  OnlineOptions options{.checks = plan.checks, .linearizable = {}, .promised = promised_in(plan, target)};
+  options.linearizable.time_limit = std::chrono::seconds(5);
+  options.linearizable.memory_limit = plan.check_memory_limit / 4;
+  return options;
+}
+
 OnlineCheck::OnlineCheck(const Recorder& recorder, OnlineOptions options)
     : state_(std::make_unique<State>(recorder, std::move(options))) {
   state_->thread = std::thread([state = state_.get()] { state->run_until_failure(); });

@@ -15,6 +15,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <exception>
 #include <memory>
@@ -23,7 +24,9 @@
 #include <vector>
 
 #include "checker/linearizable.h"
+#include "harness/config/plan.h"
 #include "harness/config/promise_section.h"
+#include "harness/config/target.h"
 #include "harness/run/recorder.h"
 
 namespace ordeal::harness {
@@ -36,6 +39,11 @@ struct OnlineOptions {
   Promised promised = {};
   std::size_t most_events = 1'000'000;  // held at the same time, for keys that are still in use
 };
+
+// For a run of this plan.
+OnlineOptions online_options(const Plan& plan, const Target& target);
+
+inline constexpr std::chrono::milliseconds online_look_interval{250};  // between calls of look()
 
 class OnlineCheck {
  public:

@@ -30,8 +30,6 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto look_interval = 250ms;
-constexpr auto online_time_limit = 5s;  // for each key while the run goes on
 // Separates the random numbers for the schedule from those for the workload, so that the schedule of a seed does not
 // change when the workload draws one number more.
 constexpr std::uint64_t schedule_stream = 0x5c4ed01e;
@@ -85,11 +83,8 @@ class Run {
     const Clock::time_point began = Clock::now();
     load_.start();
     nemesis_.start();
-    OnlineOptions options{.checks = plan_.checks, .linearizable = {}, .promised = promised_in(plan_, request_.target)};
-    options.linearizable.time_limit = online_time_limit;
-    options.linearizable.memory_limit = plan_.check_memory_limit / 4;
-    OnlineCheck online(session_.recorder(), options);
-    const bool whole = go_on(online, "load", [&] { return Clock::now() - began >= plan_.duration; });
+    OnlineCheck online(session_.recorder(), online_options(plan_, request_.target));
+    const bool whole = load_until(online, "load", [&] { return Clock::now() - began >= plan_.duration; });
     if (!whole) load_.stop();
     show("healing");
     nemesis_.finish();
@@ -106,15 +101,15 @@ class Run {
   void await_write(OnlineCheck& online) {
     const std::uint64_t before = load_.counts().written;
     const Clock::time_point give_up = Clock::now() + plan_.availability_within + 1s;
-    go_on(online, "first write after healing",
-          [&] { return load_.counts().written > before || Clock::now() >= give_up; });
+    load_until(online, "first write after healing",
+               [&] { return load_.counts().written > before || Clock::now() >= give_up; });
   }
 
   // False: the load was cut short.
-  bool go_on(OnlineCheck& online, const std::string& phase, const std::function<bool()>& enough) {
+  bool load_until(OnlineCheck& online, const std::string& phase, const std::function<bool()>& enough) {
     while (!cut_short(online)) {
       if (enough()) return true;
-      std::this_thread::sleep_for(look_interval);
+      std::this_thread::sleep_for(online_look_interval);
       online.look(load_.take_retired_keys());
       const LoadCounts counts = load_.counts();
       const std::uint64_t returned = counts.ok + counts.fail + counts.info;
@@ -131,9 +126,7 @@ class Run {
     const std::optional<checker::Finding> violation = online.violation();
     if (!violation || std::exchange(violation_said_, true)) return false;
     if (!request_.keep_going) nemesis_.cease();
-    session_.say(fmt::format("violation: {}", violation->summary));
-    session_.recorder().record(violation_event(
-        {.time = {}, .check = violation->check, .summary = violation->summary, .ended_load = !request_.keep_going}));
+    session_.tell_violation(*violation, /*ends_load=*/!request_.keep_going);
     // The user wants no interruption; stopping all nodes for a copy would be a fault of its own.
     if (request_.keep_going) return false;
     violated_ = true;

@@ -4,6 +4,48 @@
 
 namespace ordeal::harness {
 
+// The leader is left with the largest minority, or with less, and goes on taking writes that nobody may ever see. The
+// others write fewer or more than that, and then its side must give up what it has, also across a restart.
+void DrawnSteps::depose() {
+  draw_.shuffle(followers_);
+  const std::size_t loyal = draw_.heads() ? voters_ - majority() - 1 : 0;
+  const auto border = followers_.begin() + static_cast<std::ptrdiff_t>(loyal);
+  Names side(followers_.begin(), border);
+  side.push_back(leader_);
+  if (!learner_.empty()) side.push_back(learner_);
+  const std::string old = leader_, cut = name('c');
+  invoke(old, /*reads=*/false);
+  step("cut: {{as: {}, between: {}, and: {}}}", cut, list(side), list({border, followers_.end()}));
+  for (int left = draw_.heads() ? 3 : 20; left > 0; --left) send(old, /*reads=*/false);
+  const std::string resume = draw_.heads() ? stop({old}, Blow::pause) : "";
+  jump_clocks({old});
+  away_.push_back({.nodes = side, .back = "heal: " + cut});
+  look();
+  for (std::uint64_t left = draw_.heads() ? 0 : 7; left > 0; --left) invoke(leader_, /*reads=*/false);
+  overtake(old, leader_);
+  if (!resume.empty()) step("{}", resume);
+  if (draw_.below(3) == 0) {
+    rely_on_the_returning();
+  } else {
+    wait(milliseconds(100), milliseconds(200));
+    bring_back(/*all=*/true);
+    wait(milliseconds(200), milliseconds(600));
+    invoke(leader_, /*reads=*/false);
+    if (draw_.heads()) step("{}", stop(side, Blow::restart));
+    wait(milliseconds(500), milliseconds(700));  // for several answers to the question for the status
+  }
+  bring_back(/*all=*/true);
+  look();
+}
+
+// In half of the cases, and mostly back: that prolongs whatever is measured by the wrong clock.
+void DrawnSteps::jump_clocks(const Names& nodes) {
+  if (!clocks_ || draw_.heads()) return;
+  const std::string jump = name('j');
+  step("clock: {{as: {}, nodes: {}, kind: jump, by: {}}}", jump, list(nodes), draw_.below(4) != 0 ? "-60s" : "60s");
+  away_.push_back({.nodes = {}, .back = "heal: " + jump});
+}
+
 // All messages between the followers take long when the leader goes. So they are candidates at the same time, votes
 // come in later terms, and the new leader is asked before it has committed anything.
 void DrawnSteps::elect_slowly() {
@@ -70,15 +112,15 @@ void DrawnSteps::lose_a_narrow_majority() {
   Names holders(followers_.begin(), border);
   holders.push_back(leader_);
   draw_.shuffle(holders);
-  const std::string keeper = holders.back(), cut = name('c'), slow = disks_ ? name('d') : "";
+  const std::string keeper = holders.back(), cut = name('c');
   step("cut: {{as: {}, between: {}, and: {}}}", cut, list(holders), list({border, followers_.end()}));
   if (draw_.below(4) == 0) write_much();
-  if (disks_) step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", slow, keeper, std::array{40, 150}[draw_.below(2)]);
+  const std::string trouble = disks_ ? trouble_disk(keeper) : "";
   invoke(leader_, /*reads=*/false, name('k'));
   const std::string restart = stop({keeper}, Blow::power_failure);
   holders.pop_back();
   away_.push_back({.nodes = holders, .back = stop(holders, Blow::kill)});
-  if (disks_) step("heal: {}", slow);
+  if (disks_) step("heal: {}", trouble);
   step("heal: {}", cut);
   step("{}", restart);
   // Of an even number of voters only half are left, who elect nobody.
@@ -87,6 +129,41 @@ void DrawnSteps::lose_a_narrow_majority() {
     invoke(leader_, /*reads=*/false);
   }
   bring_back(/*all=*/true);
+  look();
+}
+
+// Returns the name of the fault.
+std::string DrawnSteps::trouble_disk(const std::string& node) {
+  const std::string fault = name('d');
+  const std::uint64_t kind = draw_.below(8);
+  if (kind == 0) step("disk_full: {{as: {}, nodes: {}}}", fault, node);
+  if (kind == 1 || kind == 2)
+    step("io_error: {{as: {}, nodes: {}, call: {}, error: eio}}", fault, node, draw_.heads() ? "write" : "fsync");
+  if (kind > 2) step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", fault, node, draw_.heads() ? 40 : 150);
+  return fault;
+}
+
+// The same with a file that is damaged. That node may refuse to run from then on, so no episode may follow.
+void DrawnSteps::damage_a_narrow_majority() {
+  draw_.shuffle(followers_);
+  const auto border = followers_.begin() + static_cast<std::ptrdiff_t>(majority() - 1);
+  Names holders(followers_.begin(), border);
+  holders.push_back(leader_);
+  const std::string cut = name('c'), damage = name('d'), keeper = holders.front();
+  step("cut: {{as: {}, between: {}, and: {}}}", cut, list(holders), list({border, followers_.end()}));
+  invoke(leader_, /*reads=*/false, name('k'));
+  if (long_writes_left_ > 0) long_writes_left_ = 6;
+  write_long(leader_, 12);
+  invoke(leader_, /*reads=*/false, name('k'));
+  wait(milliseconds(100), milliseconds(200));
+  holders.erase(holders.begin());
+  const std::string back = stop(holders, Blow::kill);
+  step("corrupt: {{as: {}, nodes: {}}}", damage, keeper);
+  step("heal: [{}, {}]", cut, damage);
+  const std::string elected = name('L');
+  step("await: {{elected: {}, not: {}, within: 1500ms}}", elected, list(outsiders(holders)));
+  invoke(elected, /*reads=*/false);
+  step("{}", back);
   look();
 }
 
@@ -116,67 +193,63 @@ void DrawnSteps::answer_late() {
   look();
 }
 
-// Either a server joins, in half of the cases as a permanent learner; or one is removed without being told to stop.
-// All nodes must be present.
-void DrawnSteps::change_members() {
-  if (known_ == nodes_) {
-    const std::string joins = fmt::format("n{}", ++known_);
-    step("member: {{add: {}, ask: {}}}", joins, leader_);
-    if (target_.members->promote && draw_.heads()) {
-      learner_ = joins;
-    } else {
-      if (target_.members->promote) step("member: {{promote: {}, ask: {}}}", joins, leader_);
-      ++voters_;
-    }
-  } else if (voters_ > 3) {
-    remove(draw_.below(4) == 0 ? leader_ : followers_[draw_.below(followers_.size())]);
-    --voters_;
-  }
-  let_members_be_known();
-}
-
-// After a restart some servers (etcd's) know of a change of members only if another entry follows it in the log. Until
-// then a majority of the members that are left may not be enough for them.
-void DrawnSteps::let_members_be_known() {
-  look();
-  for (int left = 2; left > 0; --left) {
-    invoke(leader_, /*reads=*/false);
-    look();
-  }
-}
-
-// Removes servers while some nodes do not hear of it and others may be elected, so that the outcome is unknown.
-// Afterwards the removal is requested again until it is done.
-void DrawnSteps::change_in_trouble() {
-  if (voters_ < 4 || !learner_.empty()) return;
+// The successor does not hear the leader, is not heard, or is gone. The others must go on without it, and later with
+// it.
+void DrawnSteps::fail_to_hand_over() {
   draw_.shuffle(followers_);
-  const Names gone(followers_.begin(), followers_.begin() + (voters_ > 4 && draw_.heads() ? 2 : 1));
-  Names side{leader_}, others;
-  for (const std::string& node : followers_) (draw_.heads() ? side : others).push_back(node);
-  const std::string cut = others.empty() ? "" : name('c');
-  if (!cut.empty()) step("cut: {{as: {}, between: {}, and: {}}}", cut, list(side), list(others));
-  for (const std::string& node : gone)
-    step("member: {{remove: {}, ask: {}, expect: any, within: 100ms}}", node, leader_);
-  send(leader_, /*reads=*/false);
-  const bool dies = draw_.below(3) == 0;
-  if (dies) step("kill: {}", leader_);
-  pass_time();
-  for (const std::string& node : others) {
-    if (draw_.heads()) step("member: {{remove: {}, ask: {}, expect: any, within: 100ms}}", gone.front(), node);
-    if (draw_.heads()) send(node, draw_.heads());
+  const std::string successor = followers_.back();
+  followers_.pop_back();
+  const bool is_gone = draw_.heads();
+  if (is_gone) {
+    away_.push_back({.nodes = {successor}, .back = stop({successor}, draw_.heads() ? Blow::kill : Blow::pause)});
+  } else {
+    const std::string one_way = name('c');
+    const bool mute = draw_.below(4) != 0;
+    step("drop: {{as: {}, from: {}, to: {}}}", one_way, mute ? successor : leader_, mute ? list(present()) : successor);
+    away_.push_back({.nodes = {successor}, .back = "heal: " + one_way});
   }
-  pass_time();
-  if (dies) step("start: {}", leader_);
-  if (!cut.empty()) step("heal: {}", cut);
-  commit(leader_);  // until then a leader's list of members may show a removal that will be truncated
-  const std::string leads = name('L');
-  step("await: {{leader: {}, within: 60s}}", leads);
-  for (const std::string& node : gone) {
-    step("member: {{remove: {}, ask: {}, within: 60s}}", node, leads);
-    removed_.push_back(node);
-    --voters_;
+  step("transfer: {{from: {}, to: {}, expect: any, within: 100ms}}", leader_, successor);
+  // One that stands for election again and again may keep the others from writing, which Raft allows.
+  if (is_gone) commit(leader_);
+  wait(milliseconds(100), milliseconds(800));
+  invoke(leader_, /*reads=*/false);
+  rely_on_the_returning();
+  bring_back(/*all=*/true);
+  look();
+}
+
+// A majority hides what one of its nodes has got wrong. So when those that were away return, as many others go as may,
+// and the cluster depends on what they have made of their logs: while they catch up, or after it and a restart; as
+// followers, or with one of them as the leader.
+void DrawnSteps::rely_on_the_returning() {
+  Names returning = away(), leaving = present();
+  const bool learner_is_here = std::erase(returning, learner_) == 0 && !learner_.empty();
+  if (returning.empty()) return;
+  draw_.shuffle(leaving);
+  leaving.resize(voters_ - majority());
+  if (learner_is_here) leaving.push_back(learner_);
+  const std::string slow = draw_.below(4) == 0 ? name('l') : "", one = draw_.one_of(returning);
+  if (!slow.empty()) step("delay: {{as: {}, from: {}, to: {}, by: 60ms}}", slow, list(returning), list(present()));
+  const bool others_go_first = draw_.below(3) == 0;
+  std::string back = others_go_first ? stop(leaving, Blow::kill) : "";
+  if (others_go_first && draw_.heads()) {  // then nobody leads, and they must find a leader among themselves
+    Names staying = present();
+    std::erase_if(staying, [&](const std::string& node) { return std::ranges::count(leaving, node) > 0; });
+    step("{}", stop(staying, Blow::restart));
   }
-  let_members_be_known();
+  bring_back(/*all=*/true);
+  wait(milliseconds(50), milliseconds(800));
+  if (draw_.heads()) step("{}", stop(returning, Blow::restart));
+  if (!others_go_first) back = stop(leaving, Blow::kill);
+  if (!slow.empty()) step("heal: {}", slow);
+  away_.push_back({.nodes = leaving, .back = back});
+  look();
+  commit(leader_);
+  if (!target_.transfer || draw_.heads()) return;
+  step("transfer: {{from: {}, to: {}, expect: any, within: 500ms}}", leader_, one);
+  invoke(one, /*reads=*/true);
+  look();
+  commit(leader_);
 }
 
 // The nodes that the blow strikes, among those that are present.
@@ -234,6 +307,7 @@ void DrawnSteps::strike() {
       step("cut: {{as: {}, between: {}, and: {}}}", cut, list(side), list(deaf));
     }
   }
+  jump_clocks(side);
   for (std::uint64_t left = 1 + draw_.below(4); left > 0; --left) {
     const Names all = present();
     send(draw_.below(4) != 0 ? leader_ : all[draw_.below(all.size())], draw_.below(6) == 0);
@@ -264,7 +338,7 @@ void DrawnSteps::strike() {
   for (const std::string& fault : {slow, late, one_way, bridged}) {
     if (!fault.empty()) step("heal: {}", fault);
   }
-  go_on(cut, side, deaf);
+  leave_a_majority(cut, side, deaf);
 }
 
 // Some of the nodes that vote now, or have just voted, lose what they have not synced.
@@ -280,7 +354,7 @@ void DrawnSteps::disturb_election(const Names& struck) {
 
 // If one side of the cut is a majority, it goes on without the other. Otherwise the cut heals, and if that is not
 // enough, all nodes come back.
-void DrawnSteps::go_on(const std::string& cut, const Names& side, const Names& deaf) {
+void DrawnSteps::leave_a_majority(const std::string& cut, const Names& side, const Names& deaf) {
   const Names gone = away();
   const auto left = [&](const Names& nodes) {
     return static_cast<std::size_t>(std::ranges::count_if(nodes, [&](const std::string& node) {

@@ -32,29 +32,21 @@ DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), 
   const bool can_count = is_known && why_not_able(target.client, "increment", "").empty();
   counts_ = can_count && draw_.below(4) == 0;
   disks_ = draw_.heads();
+  clocks_ = offers(target, {nemesis::ClockSpec{}}) && draw_.heads();
+  patient_ = draw_.below(3) == 0;
+  if (!counts_ && writes_long_numbers(target.client) && draw_.below(3) == 0) long_writes_left_ = 12;
   read_modes_ = read_modes_of(workloads::RegisterSpec{.read = counts_ ? "linearizable" : "any"}, target.client);
 }
 
 std::string DrawnSteps::yaml(std::uint64_t seed) {
   look();
-  for (std::uint64_t left = 4 + draw_.below(13); left > 0 && has_room(); --left) {
-    if (target_.members && away_.empty() && draw_.below(4) == 0) draw_.heads() ? change_members() : change_in_trouble();
-    if (away_.empty() && voters_ > 2 && draw_.below(6) == 0) answer_late();
-    if (away_.empty() && voters_ > 2 && draw_.below(5) == 0) elect_slowly();
-    if (away_.empty() && voters_ > 2 && draw_.below(5) == 0) lose_a_narrow_majority();
-    if (away_.empty() && voters_ > 2 && target_.transfer && draw_.below(4) == 0) elect_unheard();
-    strike();
-    look();
-    use(2);
-    ask_the_overtaken();
-    if (!away_.empty() && draw_.below(4) == 0) write_much();
-    bring_back(draw_.heads());
-    if (draw_.heads()) pass_time();
-    look();
-  }
+  for (std::uint64_t left = patient_ ? 2 + draw_.below(3) : 3 + draw_.below(8); left > 0 && has_room(); --left)
+    play_round();
   bring_back(/*all=*/true);
   look();
   if (!learner_.empty()) remove(std::exchange(learner_, ""));  // it could be asked for reads, which it may refuse
+  const bool can_damage = disks_ && voters_ > 2 && !target_.corruptible.empty();
+  if (can_damage && (long_writes_left_ > 0 || draw_.below(4) == 0)) damage_a_narrow_majority();
   for (const std::string& call : unanswered_) step("answer: {{to: {}, {}}}", call, whatever);
   commit(leader_);
   for (const std::string& node : present()) invoke(node, /*reads=*/true);
@@ -66,9 +58,34 @@ std::string DrawnSteps::yaml(std::uint64_t seed) {
       steps_);
 }
 
+void DrawnSteps::play_round() {
+  const auto comes = [&](std::uint64_t once_in) { return away_.empty() && voters_ > 2 && draw_.below(once_in) == 0; };
+  if (patient_ && comes(1)) {
+    tug_of_war();
+    if (draw_.heads()) return;
+  }
+  if (target_.members && comes(3)) draw_.below(3) != 0 ? change_members() : change_in_trouble();
+  if (comes(2)) depose();
+  if (comes(6)) answer_late();
+  if (comes(5)) elect_slowly();
+  if (comes(4)) lose_a_narrow_majority();
+  if (target_.transfer && comes(4)) elect_unheard();
+  if (target_.transfer && comes(8)) fail_to_hand_over();
+  strike();
+  look();
+  use(2);
+  ask_the_overtaken();
+  if (!away_.empty() && draw_.below(3) == 0) write_much();
+  if (!away_.empty() && draw_.heads()) rely_on_the_returning();
+  bring_back(draw_.heads());
+  if (draw_.heads()) pass_time();
+  look();
+}
+
 Names DrawnSteps::knobs() {
   Names chosen;
   for (const auto& [knob, choice] : draw_knobs(target_.knobs, draw_)) {
+    if (patient_ && target_.knobs.at(knob).contains("fast")) continue;
     chosen.push_back(fmt::format("{}: {}", knob, choice));
   }
   return chosen;
@@ -96,14 +113,18 @@ Names DrawnSteps::some_of(const Names& names) {
   return some;
 }
 
+Names DrawnSteps::outsiders(Names also) const {
+  also.insert(also.end(), removed_.begin(), removed_.end());
+  if (!learner_.empty() && std::ranges::find(also, learner_) == also.end()) also.push_back(learner_);
+  return also;
+}
+
 void DrawnSteps::look() {
-  Names others = away();
-  others.insert(others.end(), removed_.begin(), removed_.end());
-  if (!learner_.empty() && std::ranges::find(others, learner_) == others.end()) others.push_back(learner_);
+  const Names others = outsiders(away());
   leader_ = name('L');
   followers_.clear();
   while (followers_.size() + others.size() + 1 < known_) followers_.push_back(name('F'));
-  step("await: {{leader: {}{}{}, within: 60s}}", leader_, others.empty() ? "" : ", not: " + list(others),
+  step("await: {{leader: {}{}{}, within: 30s}}", leader_, others.empty() ? "" : ", not: " + list(others),
        followers_.empty() ? "" : ", followers: " + list(followers_));
 }
 
@@ -144,7 +165,7 @@ void DrawnSteps::use(std::uint64_t most) {
 
 void DrawnSteps::commit(const std::string& at) {
   // Its client repeats an increment; a step repeats a write only if it must succeed.
-  const std::string patience = counts_ ? fmt::format("10s, {}", whatever) : "60s";
+  const std::string patience = counts_ ? fmt::format("10s, {}", whatever) : "30s";
   step("invoke: {{{}, timeout: {}}}", call(at, /*reads=*/false, name('k')), patience);
 }
 
@@ -152,14 +173,29 @@ void DrawnSteps::write_much() {
   const int writes = std::array{8, 20, 60}[draw_.below(3)];
   if (writes > writes_left_) return;
   writes_left_ -= writes;
+  write_long(leader_, 4);
   for (int left = writes; left > 1; --left) send(leader_, /*reads=*/false);
   invoke(leader_, /*reads=*/false);
+}
+
+void DrawnSteps::write_long(const std::string& at, std::uint64_t most) {
+  for (std::uint64_t left = draw_.below(most + 1); left > 0 && long_writes_left_ > 0; --left, --long_writes_left_) {
+    unanswered_.push_back(name('w'));
+    step("send: {{as: {}, {}, bytes: 700KiB, timeout: 2s}}", unanswered_.back(), call(at, /*reads=*/false, key(false)));
+  }
+}
+
+void DrawnSteps::read_in_all_modes(const std::string& at, const std::string& key) {
+  for (const std::string& mode : read_modes_) {
+    unanswered_.push_back(name('w'));
+    step("send: {{as: {}, at: {}, key: {}, read: {}, timeout: 2s}}", unanswered_.back(), at, key, mode);
+  }
 }
 
 void DrawnSteps::overtake(const std::string& old, const std::string& successor) {
   const std::string written = key(/*reads=*/false);
   invoke(successor, /*reads=*/false, written);
-  send(old, /*reads=*/true, written);
+  read_in_all_modes(old, written);
 }
 
 void DrawnSteps::ask_the_overtaken() {

@@ -39,6 +39,23 @@ TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSa
   }
 }
 
+// Otherwise fewer nodes run than the later steps count on, and they blame the target for having no leader.
+TEST(DrawnScenario, KillsNoNodeThatIsDownAndStartsAllThatItKilled) {
+  const Target target = load_target("raftd", ORDEAL_CONFIGS);
+  for (std::uint64_t seed = 1; seed <= checker::fewer_if_sanitized(100U); ++seed) {
+    std::set<std::string> down;
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+      const auto* act = std::get_if<Act>(&step.what);
+      if (act == nullptr || (act->action != ProcessAction::kill && act->action != ProcessAction::start)) continue;
+      for (const std::string& node : act->nodes) {
+        const bool changed = act->action == ProcessAction::kill ? down.insert(node).second : down.erase(node) > 0;
+        EXPECT_TRUE(changed) << "seed " << seed << ", line " << step.line << ": " << node;
+      }
+    }
+    EXPECT_THAT(down, IsEmpty()) << "seed " << seed;
+  }
+}
+
 // A leader that is about to be deposed lists its members without one whose removal was never committed.
 TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
   const Target target = load_target("etcd", ORDEAL_CONFIGS);

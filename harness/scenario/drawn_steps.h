@@ -49,12 +49,16 @@ class DrawnSteps {
   std::string name(char kind) { return fmt::format("{}{}", kind, ++names_); }
 
   Names knobs();
+  void play_round();
 
   std::size_t majority() const { return voters_ / 2 + 1; }
   Names present() const;
   Names away() const;
   // Chooses each of them with a probability of one half.
   Names some_of(const Names& names);
+
+  // Those that may not be taken for a leader or a follower, with `also`.
+  Names outsiders(Names also) const;
 
   // Waits for a leader, and binds new names to it and its followers.
   void look();
@@ -71,10 +75,14 @@ class DrawnSteps {
   void send(const std::string& at, bool reads, const std::string& key);
   void use(std::uint64_t most);  // invokes up to so many reads and writes
 
-  // Writes until it succeeds, which it must: all has healed.
+  // Writes until it succeeds, which it must: a majority is undisturbed.
   void commit(const std::string& at);
   // So many entries that whoever misses them may need a snapshot, or several messages.
   void write_much();
+  // Sends a read in each of the modes that the clients know.
+  void read_in_all_modes(const std::string& at, const std::string& key);
+  // Up to so many values of which two do not fit into one message, and a few fill a file. Only where they are drawn.
+  void write_long(const std::string& at, std::uint64_t most);
 
   // Writes at the successor, then reads the same key at the old leader, which may not know yet that it is one.
   void overtake(const std::string& old, const std::string& successor);
@@ -88,17 +96,32 @@ class DrawnSteps {
   std::string stop(const Names& nodes, Blow blow);
 
   // The episodes, and their parts (drawn_episodes.cc).
+  void depose();
   void elect_slowly();
   void elect_unheard();
   void lose_a_narrow_majority();
+  void jump_clocks(const Names& nodes);
+  std::string trouble_disk(const std::string& node);
+  void damage_a_narrow_majority();
   void answer_late();
-  void change_members();
-  void let_members_be_known();
-  void change_in_trouble();
+  void fail_to_hand_over();
+  void rely_on_the_returning();
   Names struck_by(Blow blow);
   void strike();
   void disturb_election(const Names& struck);
-  void go_on(const std::string& cut, const Names& side, const Names& deaf);
+  void leave_a_majority(const std::string& cut, const Names& side, const Names& deaf);
+
+  // Those that change the members (drawn_members.cc).
+  void change_members();
+  void change_in_trouble();
+  void ask_to_remove(const std::string& node, const std::string& asked);
+  void finish_removing(const Names& gone);
+  void let_members_be_known();
+
+  // Two camps that lead in turns (drawn_tug_of_war.cc).
+  struct Camps;
+  void tug_of_war();
+  void lead_camp(Camps& camps, std::size_t camp, const std::string& leader);
 
   nemesis::Draw draw_;
   const Target& target_;
@@ -109,10 +132,14 @@ class DrawnSteps {
   bool counts_ = false;  // uses counters instead of registers
   // Uses faults of disks, for which every system call of the nodes is watched, so everything takes longer.
   bool disks_ = false;
+  bool clocks_ = false;  // sets wall clocks
+  // Leaves the target its own timing, which is slow enough for steps to get between an election and the first entry.
+  bool patient_ = false;
+  int long_writes_left_ = 0;
   Names read_modes_;
   std::string steps_;
   int names_ = 0, written_ = 0;
-  int writes_left_ = 100;  // for write_much(), since a scenario has only so many steps
+  int writes_left_ = 150;  // for write_much(), since a scenario has only so many steps
   std::string leader_;
   Names followers_;
   std::vector<Away> away_;

@@ -68,16 +68,6 @@ void add_assertions(std::vector<Step>& steps, const Step& step, const Assert& as
   if (!others.empty()) add({.conditions = std::move(others)});
 }
 
-// Numbers are made long by leading zeros. That works where values are texts; in JSON they must stand in quotes.
-bool writes_long_numbers(const ClientSpec& client) {
-  if (client.kind == ClientKind::raftd) return true;
-  if (client.kind != ClientKind::http) return false;
-  const std::string& body = client.http.write.body;
-  const std::size_t value = body.find("${value");
-  if (value == std::string::npos) return false;
-  return !body.starts_with("{") || body[value - 1] == '"';
-}
-
 void choose_read_mode(Call& call, const Target& target) {
   if (call.f != "read" || why_not_able(target.client, call.f, call.read_mode).empty()) return;
   for (const std::string& mode : call.other_read_modes) {
@@ -106,6 +96,16 @@ void fit_steps(Scenario& scenario, const Target& target) {
 }
 
 }  // namespace
+
+// Numbers are made long by leading zeros. That works where values are texts; in JSON they must stand in quotes.
+bool writes_long_numbers(const ClientSpec& client) {
+  if (client.kind == ClientKind::raftd) return true;
+  if (client.kind != ClientKind::http) return false;
+  const std::string& body = client.http.write.body;
+  const std::size_t value = body.find("${value");
+  if (value == std::string::npos) return false;
+  return !body.starts_with("{") || body[value - 1] == '"';
+}
 
 Scenario for_target(Scenario scenario, const Target& target) {
   std::vector<Step> otherwise = std::exchange(scenario.otherwise, {});

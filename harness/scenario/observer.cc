@@ -86,7 +86,7 @@ std::map<std::string, Observer::Claim> Observer::claims_of(const std::set<std::s
 std::optional<std::string> Observer::leader(const std::set<std::string>& except) {
   std::set<std::string> asked;
   for (const std::string& node : cluster_.nodes()) {
-    if (!except.contains(node) && !cluster_.processes(node).empty()) asked.insert(node);
+    if (!except.contains(node)) asked.insert(node);
   }
   std::optional<std::string> leader;
   std::uint64_t largest = 0;
@@ -101,6 +101,12 @@ std::optional<std::string> Observer::leader(const std::set<std::string>& except)
         checker::leader_event({.node = *leader, .leads = true, .term = static_cast<std::int64_t>(largest)}));
   }
   return leader;
+}
+
+std::optional<std::string> Observer::new_leader(const std::set<std::string>& except) {
+  const std::uint64_t before = recorded_term_;
+  const std::optional<std::string> found = leader(except);
+  return recorded_term_ > before || recorded_term_ == 0 ? found : std::nullopt;
 }
 
 std::optional<std::map<std::string, Quantity>> status_fields(std::string_view body) {

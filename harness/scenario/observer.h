@@ -26,9 +26,11 @@ class Observer {
   // asks who leads: that shows each node's role, and the term of a leader.
   std::map<std::string, NodeView> look(const std::set<std::string>& nodes, bool status, bool metrics) const;
 
-  // Among the running nodes, without `except`, the one that claims to lead with the largest term; nullopt: none does.
+  // Among the nodes, without `except`, the one that claims to lead with the largest term; nullopt: none does.
   // Records the first leader that it sees in each term: steps act on it sooner than the regular questions show it.
   std::optional<std::string> leader(const std::set<std::string>& except);
+  // The same, but only if no leader of that term or a later one was seen before. Where terms are not told: any leader.
+  std::optional<std::string> new_leader(const std::set<std::string>& except);
 
  private:
   // What the nodes answer to the question who leads: the term of a leader, or the reason why there is no answer.

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdio>
+#include <optional>
 #include <vector>
 
 #include "harness/config/plan.h"
@@ -11,6 +12,7 @@
 #include "harness/run/before_start.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/interruption.h"
+#include "harness/run/online_check.h"
 #include "harness/run/run_events.h"
 #include "harness/run/run_life.h"
 #include "harness/scenario/player.h"
@@ -56,15 +58,46 @@ std::vector<workloads::Operation> reads_of(const std::vector<std::string>& keys)
   return reads;
 }
 
+// Judges the history while the steps are played. One thread.
+class ViolationWatch {
+ public:
+  ViolationWatch(ClusterSession& session, const Plan& plan)
+      : session_(session), online_(session.recorder(), online_options(plan, session.target())) {}
+
+  // Whether a violation was seen so far. Says and records the first.
+  bool look() {
+    if (seen_) return true;
+    if (const std::exception_ptr failure = online_.failure()) std::rethrow_exception(failure);
+    if (const auto now = std::chrono::steady_clock::now(); now >= next_look_) {
+      next_look_ = now + online_look_interval;
+      online_.look(/*retired_keys=*/{});
+    }
+    const std::optional<checker::Finding> violation = online_.violation();
+    if (violation) session_.tell_violation(*violation, /*ends_load=*/true);
+    return seen_ = violation.has_value();
+  }
+
+ private:
+  ClusterSession& session_;
+  OnlineCheck online_;
+  std::chrono::steady_clock::time_point next_look_;
+  bool seen_ = false;
+};
+
 // Everything that happens inside the sandbox.
 int play(const Scenario& scenario, const SessionOptions& options, bool compact) {
   ClusterSession session(options);
+  // A directed test goes on to the step that fails, which tells more than the history does.
+  std::optional<ViolationWatch> watch;
+  if (scenario.searches()) watch.emplace(session, options.plan);
+  const auto is_violated = [&] { return watch && watch->look(); };
   ScenarioPlayer player({.target = session.target(),
                          .cluster = session.cluster(),
                          .control = session.control(),
                          .recorder = session.recorder(),
                          .say = [&](const std::string& line) { session.say(line); },
-                         .interrupted = interrupted});
+                         .interrupted = interrupted,
+                         .has_failed = [&] { return is_violated() || (watch && session.lost_a_node()); }});
   session.start();
   session.recorder().record(stage_event(stage::load_began));
   player.play(scenario);
@@ -72,7 +105,13 @@ int play(const Scenario& scenario, const SessionOptions& options, bool compact) 
   player.finish();
   session.restart_ended_nodes();
   const std::vector<workloads::Operation> reads = reads_of(player.keys());
-  session.await_recovery(reads.empty() ? reads_of({"x"}).front() : reads.front(), player.next_process());
+  const workloads::Operation probe = reads.empty() ? reads_of({"x"}).front() : reads.front();
+  if (is_violated()) {
+    session.await_majority(probe, player.next_process());
+  } else {
+    session.await_recovery(probe, player.next_process());
+  }
+  watch.reset();
   session.read_at_the_end(reads);
   session.stop();
   return judge_and_report({.plan = options.plan, .target = session.target(), .folder = options.folder},

@@ -17,11 +17,6 @@ using namespace std::chrono_literals;
 using checker::Verdict;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto look_again_after = 5ms;
-// Each look costs a connection to every node. A directed test needs its stages at once; a search gains more from the
-// processor time, which goes to other clusters.
-constexpr auto look_again_in_a_search = 30ms;
-
 std::string evidence_text(const nemesis::Evidence& evidence) {
   std::string text;
   for (const auto& [name, count] : evidence.counts) {
@@ -56,7 +51,7 @@ ScenarioPlayer::ScenarioPlayer(World world)
 }
 
 void ScenarioPlayer::play(const Scenario& scenario) {
-  searches_ = scenario.explores || !scenario.demands;
+  searches_ = scenario.searches();
   if (watches_wire(scenario, world_.target)) wire_.emplace(world_.cluster, world_.cluster.all_nodes());
   for (const Step& step : scenario.steps) {
     const std::string skip = why_skipped(step, world_.target);
@@ -65,6 +60,7 @@ void ScenarioPlayer::play(const Scenario& scenario) {
     StepOutcome outcome = skip.empty()         ? play(step)
                           : begins_stage(step) ? passed("what comes on the wire from now on counts")
                                                : skipped(skip);
+    if (world_.has_failed()) return;  // the step may have been cut short, so its outcome says nothing
     if (inferred_) outcome = after_inferred_stage(std::move(outcome));
     if (!scenario.demands && outcome.result == StepResult::failed) outcome = passed(outcome.detail);
     if (scenario.explores && outcome.verdict == Verdict::not_exercised) outcome = passed(outcome.detail);
@@ -121,25 +117,41 @@ StepOutcome ScenarioPlayer::play(const Step& step) {
 
 StepOutcome ScenarioPlayer::play_one(const Await& await) {
   const Clock::time_point began = Clock::now(), deadline = began + await.within;
-  const auto longest_pause = searches_ ? look_again_in_a_search : look_again_after;
   for (;;) {
     const Judged judged = std::visit([&](const auto& what) { return look_for(what, began); }, await.what);
-    const bool over = Clock::now() > deadline || world_.interrupted();
+    const bool over = Clock::now() > deadline || must_end();
     if (judged.holds.value_or(false) || !judged.lacking.empty() || over) return judge_waiting(judged, await);
-    std::this_thread::sleep_for(
-        std::clamp<Clock::duration>((Clock::now() - began) / 4, look_again_after, longest_pause));
+    pause_in_step(began);
   }
+}
+
+// Each look costs a connection to every node, and that is most of what a scenario costs. What has not come at once
+// mostly waits for a timeout, so the pauses grow. A directed test needs its stages soon; a search gains more from the
+// processor time, which goes to other clusters.
+void ScenarioPlayer::pause_in_step(Clock::time_point began) const {
+  const Clock::duration waited = Clock::now() - began;
+  std::this_thread::sleep_for(searches_ ? std::clamp<Clock::duration>(waited / 3, 5ms, 40ms)
+                                        : std::clamp<Clock::duration>(waited / 10, 5ms, 15ms));
 }
 
 Judged ScenarioPlayer::look_for(const AwaitLeader& await, WireTime /*since*/) {
   const std::set<std::string> except = nodes(await.except);
-  const std::optional<std::string> leader = observer_.leader(except);
-  if (!leader) return {.holds = false, .seen = "nobody leads"};
-  known_.nodes[await.leader] = *leader;
-  std::string seen = fmt::format("{} is {}", await.leader, *leader);
+  const std::optional<std::string> leader =
+      await.newly_elected ? observer_.new_leader(except) : observer_.leader(except);
+  if (leader) return bind(await, *leader, except);
+  if (!await.newly_elected) return {.holds = false, .seen = "nobody leads"};
+  const std::vector<std::string> all = world_.cluster.nodes();
+  const auto any = std::ranges::find_if(all, [&](const std::string& one) { return !except.contains(one); });
+  bind(await, any == all.end() ? all.front() : *any, except);
+  return {.holds = false, .seen = "nobody was elected"};
+}
+
+Judged ScenarioPlayer::bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except) {
+  known_.nodes[await.leader] = leader;
+  std::string seen = fmt::format("{} is {}", await.leader, leader);
   auto name = await.followers.begin();
   for (const std::string& other : world_.cluster.nodes()) {
-    if (other == *leader || except.contains(other) || name == await.followers.end()) continue;
+    if (other == leader || except.contains(other) || name == await.followers.end()) continue;
     seen += fmt::format(", {} is {}", *name, other);
     known_.nodes[*name++] = other;
   }
@@ -226,7 +238,7 @@ void ScenarioPlayer::send(const std::string& as, const Call& call) {
 
 StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
   const std::string as = "by " + invoke.call.by;  // no name in a scenario contains a blank
-  const Clock::time_point deadline = Clock::now() + invoke.call.timeout;
+  const Clock::time_point began = Clock::now(), deadline = began + invoke.call.timeout;
   Call call = invoke.call;
   // A search does not know who will still lead, so it waits at no single node for long.
   const bool asks_any_leader = searches_ && call.f == "write" && world_.target.leader;
@@ -234,13 +246,13 @@ StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
   for (int attempts = 1;; ++attempts) {
     send(as, call);
     const checker::Event completion = callers_.answer(as);
-    if (!is_asked_again(invoke.expectation, completion, attempts, Clock::now() > deadline) || world_.interrupted()) {
+    if (!is_asked_again(invoke.expectation, completion, attempts, Clock::now() > deadline) || must_end()) {
       return judge_return(invoke.expectation, completion);
     }
     if (completion.error == not_leader || asks_any_leader) {
       call.at = observer_.leader({}).value_or(node(invoke.call.at));
     }
-    std::this_thread::sleep_for(look_again_after);
+    pause_in_step(began);
   }
 }
 
@@ -279,15 +291,16 @@ StepOutcome ScenarioPlayer::play_one(const Heal& heal) {
 
 StepOutcome ScenarioPlayer::play_one(const Act& act) {
   std::string text;
+  std::optional<StepOutcome> first_failure;  // a search goes on after it, and counts on the other nodes
   for (const std::string& name : act.nodes) {
     const StepOutcome outcome = act_on(act.action, node(name));
-    if (outcome.result == StepResult::failed) return outcome;
+    if (outcome.result == StepResult::failed && !first_failure) first_failure = outcome;
     text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", node(name), outcome.detail);
   }
-  if (!act.lasting) return passed(text);
+  if (!act.lasting) return first_failure.value_or(passed(text));
   std::this_thread::sleep_for(*act.lasting);  // the duration is part of the step
   for (const std::string& name : act.nodes) faults_.resume(node(name));
-  return passed(text);
+  return first_failure.value_or(passed(text));
 }
 
 StepOutcome ScenarioPlayer::act_on(ProcessAction action, const std::string& at) {

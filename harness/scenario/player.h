@@ -1,8 +1,9 @@
 // Plays the steps of a scenario on a running cluster, one after the other, and records the outcome of each. Ends at the
-// first step that fails. One thread.
+// first step that fails, or when the run has failed otherwise. One thread.
 
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
@@ -31,6 +32,7 @@ class ScenarioPlayer {
     Recorder& recorder;
     std::function<void(const std::string&)> say;
     std::function<bool()> interrupted;  // called while a step waits
+    std::function<bool()> has_failed;   // likewise. True: the verdict is certain, so further steps would only delay it
   };
   explicit ScenarioPlayer(World world);
 
@@ -63,6 +65,8 @@ class ScenarioPlayer {
   Judged look_for(const AwaitConditions& await, WireTime since);
   Judged look_for(const AwaitLine& await, WireTime since);
   Judged look_for(const Stage& stage, WireTime since);
+  Judged bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except);
+  void pause_in_step(std::chrono::steady_clock::time_point began) const;  // before it looks or asks again
   void look(const Mentioned& mentioned);
   void send(const std::string& as, const Call& call);
   StepOutcome act_on(ProcessAction action, const std::string& node);
@@ -70,6 +74,7 @@ class ScenarioPlayer {
   std::optional<std::string> await_successor(const std::string& from, std::chrono::milliseconds within);
   nemesis::Reply ask_for(const Member& member, const std::string& asked, std::chrono::milliseconds within);
 
+  bool must_end() const { return world_.interrupted() || world_.has_failed(); }
   std::string node(const std::string& name) const;
   std::set<std::string> nodes(const Names& names) const;
   void bind_anyone(const Step& step);

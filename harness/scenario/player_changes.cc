@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 
 #include "harness/scenario/player.h"
 
@@ -14,7 +13,6 @@ using namespace std::chrono_literals;
 using checker::Verdict;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto ask_again_after = 5ms;
 constexpr std::chrono::milliseconds change_within{2000};  // for a single request, when the change is wanted
 // After the target has answered: the time until another node leads.
 constexpr std::chrono::milliseconds seen_within{5000};
@@ -49,7 +47,7 @@ nemesis::Reply ScenarioPlayer::ask_for(const Member& member, const std::string& 
 
 StepOutcome ScenarioPlayer::play_one(const Member& member) {
   const bool done_wanted = member.expect == ChangeReply::done;
-  const Clock::time_point deadline = Clock::now() + member.within;
+  const Clock::time_point began = Clock::now(), deadline = began + member.within;
   const auto within = std::chrono::duration_cast<std::chrono::milliseconds>(member.within);
   std::string asked = node(member.ask);
   for (;;) {
@@ -67,9 +65,9 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
     if (reply.accepted) return passed(reply.said);
     // Some systems refuse a change that is impossible now, others let it wait. Only doing it would be wrong.
     if (!done_wanted) return passed(reply.said);
-    if (Clock::now() > deadline || world_.interrupted()) return failed(Verdict::unavailable, reply.said);
+    if (Clock::now() > deadline || must_end()) return failed(Verdict::unavailable, reply.said);
     asked = observer_.leader({}).value_or(asked);  // another node may lead by now
-    std::this_thread::sleep_for(ask_again_after);
+    pause_in_step(began);
   }
 }
 
@@ -91,17 +89,17 @@ StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {
     // Raft does not promise that one hand-over succeeds: a third node may win, or the old leader go on and be asked
     // again.
     if (leader != from) return failed(Verdict::not_exercised, seen);
-    if (Clock::now() > deadline || world_.interrupted()) return failed(Verdict::unavailable, seen);
+    if (Clock::now() > deadline || must_end()) return failed(Verdict::unavailable, seen);
   }
 }
 
 // Waits until a node other than `from` leads, and returns the leader at that time or at the end of the wait.
 std::optional<std::string> ScenarioPlayer::await_successor(const std::string& from, std::chrono::milliseconds within) {
-  const Clock::time_point deadline = Clock::now() + within;
+  const Clock::time_point began = Clock::now(), deadline = began + within;
   for (;;) {
     std::optional<std::string> leader = observer_.leader({});
     if ((leader && leader != from) || Clock::now() > deadline) return leader;
-    std::this_thread::sleep_for(ask_again_after);
+    pause_in_step(began);
   }
 }
 

@@ -31,6 +31,9 @@ struct AwaitLeader {
   std::string leader;
   Names except{};
   Names followers{};
+  // Only a leader of a term that is later than all seen so far counts. Until there is one, the name is bound to some
+  // node outside of `except`, so that a scenario which explores can go on without.
+  bool newly_elected = false;
 };
 struct AwaitConditions {
   std::vector<Condition> conditions;
@@ -159,6 +162,8 @@ struct Scenario {
   // registers.
   std::vector<Step> otherwise{};
   std::map<std::string, std::string> knobs_otherwise{};
+
+  bool searches() const { return explores || !demands; }  // it is no directed test
 };
 
 // Throws ConfigError (file:line:column: ...) for anything invalid, and for names that no step has bound.
@@ -169,6 +174,9 @@ inline constexpr const char* other_targets = "others";
 // The scenario as this target can play it: only the steps that are meant for it, with reads in a mode that its clients
 // know. Where stages can only be seen on the wire, the names of keys begin with marked_keys (harness/scenario/stage.h).
 Scenario for_target(Scenario scenario, const Target& target);
+
+// Whether its clients can pad the numbers that they write (Call::bytes).
+bool writes_long_numbers(const ClientSpec& client);
 
 // Whether the scenario waits for stages that this target does not tell, so that they must be seen on the wire.
 bool watches_wire(const Scenario& scenario, const Target& target);

@@ -85,6 +85,43 @@ TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
   EXPECT_EQ(text_of(kept), text_of(copy));
 }
 
+TEST_F(ScenarioCommand, OneThatExploresEndsAsSoonAsTheRunHasFailed) {
+  const std::string waits_for_ever = folder_.write("lost.yaml", R"(name: lost
+teaches: nothing
+explores: true
+steps:
+  - invoke: {at: n1, write: 1, timeout: 10s}
+  - invoke: {at: n2, read: linearizable, timeout: 10s, expect: [ok, fail, info]}
+  - await: {needs: now < 0, within: 1h}
+)");
+  const struct {
+    const char *command, *instead, *said;
+  } targets[] = {{"--cluster=${nodes:{id}={ip}:7100}", "--cluster=${id}=${ip}:7100", "violation: "},
+                 {"  - ${binary}\n", "  - timeout\n  - 3s\n  - ${binary}\n", "ended by itself"}};
+  const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
+  for (const auto& [command, instead, said] : targets) {
+    const std::string target = folder_.write("broken.yaml", replaced(raftd, command, instead));
+    const EndedProgram ended = ordeal({"scenario", waits_for_ever, "--target", target, "--steps"});
+    EXPECT_EQ(ended.exit_code, 1) << ended.output;
+    EXPECT_THAT(ended.output, HasSubstr(said));
+  }
+}
+
+TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOnWithout) {
+  const std::string steps = R"(
+  - await: {leader: L}
+  - pause: L
+  - await: {elected: M, not: L}
+  - await: {elected: N, not: L, within: 1ms}
+  - invoke: {at: N, write: 1, expect: [ok, fail, info]}
+)";
+  const EndedProgram directed = ordeal({"scenario", scenario("twice", steps)});
+  EXPECT_EQ(directed.exit_code, 2) << directed.output;
+  EXPECT_THAT(directed.output, AllOf(HasSubstr("elected: N"), HasSubstr("nobody was elected")));
+  const EndedProgram explores = ordeal({"scenario", scenario("twice", steps + "explores: true\n")});
+  EXPECT_EQ(explores.exit_code, 0) << explores.output;
+}
+
 TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTheRestIsPlayed) {
   const std::string without = raftd_without_status();
   const EndedProgram asserts = ordeal({"scenario", two_writes_that_show("2"), "--target", without});

@@ -41,11 +41,15 @@ AwaitLeader await_leader(const Section& section, const Setting& leader, Scope& s
 
 What read_await(const Setting& body, Scope& scope) {
   if (body.node.kind != YamlNode::Kind::map) return Await{.what = AwaitConditions{conditions_of(body, scope)}};
-  const Section section(body, {"leader", "not", "followers", "that", "needs", "line", "in", "within"});
+  const Section section(body, {"leader", "elected", "not", "followers", "that", "needs", "line", "in", "within"});
   Await await{.what = AwaitConditions{}};
   if (const auto within = section.find("within")) await.within = duration_of(*within);
   if (const auto leader = section.find("leader")) {
     await.what = await_leader(section, *leader, scope);
+  } else if (const auto elected = section.find("elected")) {
+    AwaitLeader successor = await_leader(section, *elected, scope);
+    successor.newly_elected = await.is_a_stage = true;
+    await.what = std::move(successor);
   } else if (const auto line = section.find("line")) {
     await.what = AwaitLine{.node = node_of(section.require("in", "write the node whose output it is"), scope),
                            .line = text_of(*line)};

@@ -1,0 +1,78 @@
+// The episodes of a drawn scenario that change the members.
+
+#include "harness/scenario/drawn_steps.h"
+
+namespace ordeal::harness {
+
+// Either a server joins, in half of the cases as a permanent learner; or one is removed without being told to stop.
+// All nodes must be present.
+void DrawnSteps::change_members() {
+  if (known_ == nodes_) {
+    const std::string joins = fmt::format("n{}", ++known_);
+    step("member: {{add: {}, ask: {}}}", joins, leader_);
+    if (target_.members->promote && draw_.heads()) {
+      learner_ = joins;
+    } else {
+      if (target_.members->promote) step("member: {{promote: {}, ask: {}}}", joins, leader_);
+      ++voters_;
+    }
+  } else if (voters_ > 3) {
+    remove(draw_.below(4) == 0 ? leader_ : followers_[draw_.below(followers_.size())]);
+    --voters_;
+  }
+  let_members_be_known();
+}
+
+// After a restart some servers (etcd's) know of a change of members only if another entry follows it in the log. Until
+// then a majority of the members that are left may not be enough for them.
+void DrawnSteps::let_members_be_known() {
+  look();
+  for (int left = 2; left > 0; --left) {
+    invoke(leader_, /*reads=*/false);
+    look();
+  }
+}
+
+// Removes servers while some nodes do not hear of it and others may be elected, so that the outcome is unknown.
+// Afterwards the removal is requested again until it is done.
+void DrawnSteps::change_in_trouble() {
+  if (voters_ < 4 || !learner_.empty()) return;
+  draw_.shuffle(followers_);
+  const Names gone(followers_.begin(), followers_.begin() + (voters_ > 4 && draw_.heads() ? 2 : 1));
+  Names side{leader_}, others;
+  for (const std::string& node : followers_) (draw_.heads() ? side : others).push_back(node);
+  const std::string cut = others.empty() ? "" : name('c');
+  if (!cut.empty()) step("cut: {{as: {}, between: {}, and: {}}}", cut, list(side), list(others));
+  for (const std::string& node : gone) ask_to_remove(node, leader_);
+  send(leader_, /*reads=*/false);
+  const bool dies = draw_.below(3) == 0;
+  if (dies) step("kill: {}", leader_);
+  pass_time();
+  for (const std::string& node : others) {
+    if (draw_.heads()) ask_to_remove(gone.front(), node);
+    if (draw_.heads()) send(node, draw_.heads());
+  }
+  pass_time();
+  if (dies) step("start: {}", leader_);
+  if (!cut.empty()) step("heal: {}", cut);
+  finish_removing(gone);
+}
+
+void DrawnSteps::ask_to_remove(const std::string& node, const std::string& asked) {
+  step("member: {{remove: {}, ask: {}, expect: any, within: 100ms}}", node, asked);
+}
+
+// All must have healed.
+void DrawnSteps::finish_removing(const Names& gone) {
+  commit(leader_);  // until then a leader's list of members may show a removal that will be truncated
+  const std::string leads = name('L');
+  step("await: {{leader: {}, within: 60s}}", leads);
+  for (const std::string& node : gone) {
+    step("member: {{remove: {}, ask: {}, within: 60s}}", node, leads);
+    removed_.push_back(node);
+    --voters_;
+  }
+  let_members_be_known();
+}
+
+}  // namespace ordeal::harness
