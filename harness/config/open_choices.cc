@@ -39,7 +39,7 @@ bool is_able(const workloads::WorkloadSpec& workload, const std::string& read_mo
   });
 }
 
-// Beside the usual ones, each workload that the clients can do takes part in half of the mixes.
+// Beside the usual ones, each workload that the clients can do takes part in three mixes of four.
 struct DrawnMix {
   workloads::MixedSpec& mixed;
   const Target& target;
@@ -51,7 +51,7 @@ struct DrawnMix {
     if (!is_able(mixed, "linearizable", target)) mixed.counter_share = 0;
     for (const auto& one : shares) {
       int& share = mixed.*one.share;
-      if (share > 0 || draw.heads()) continue;
+      if (share > 0 || draw.below(4) == 0) continue;
       share = 1;
       if (!is_able(mixed, "linearizable", target)) share = 0;
     }
@@ -68,11 +68,11 @@ std::vector<workloads::WorkloadSpec> possible_workloads(const Plan& plan, const 
   workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
     Spec spec;
     if constexpr (requires { spec.readers; }) spec.readers = readers;
-    std::size_t times = std::is_same_v<Spec, workloads::WatchSpec> ? 4 : 1;  // no mix has watches
+    std::size_t times = std::is_same_v<Spec, workloads::WatchSpec> ? 8 : 1;  // no mix has watches
     if constexpr (std::is_same_v<Spec, workloads::MixedSpec>) {
       DrawnMix drawn{spec, target, draw};
       Spec::describe(drawn);
-      times = 12;
+      times = 20;
     }
     possible.insert(possible.end(), times, spec);
   });
