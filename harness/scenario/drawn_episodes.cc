@@ -193,6 +193,27 @@ void DrawnSteps::answer_late() {
   look();
 }
 
+// Between the leader and one follower, messages arrive after those that were sent later, while clients write. Then the
+// others go, so that nobody repairs what the last of them do to the receiver.
+void DrawnSteps::reorder_messages() {
+  draw_.shuffle(followers_);
+  const std::string late = name('l');
+  std::string sender = leader_, receiver = followers_.front();
+  if (draw_.below(4) == 0) std::swap(sender, receiver);
+  step("delay: {{as: {}, from: {}, to: {}, by: 600ms, overtaken: yes}}", late, sender, receiver);
+  for (int left = 10; left > 0; --left) {
+    invoke(leader_, /*reads=*/false);
+    wait(milliseconds(20), milliseconds(40));
+  }
+  Names others = present();
+  std::erase(others, receiver);
+  const std::string back = stop(others, Blow::kill);
+  wait(milliseconds(700), milliseconds(800));
+  step("heal: {}", late);
+  step("{}", back);
+  look();
+}
+
 // The successor does not hear the leader, is not heard, or is gone. The others must go on without it, and later with
 // it.
 void DrawnSteps::fail_to_hand_over() {

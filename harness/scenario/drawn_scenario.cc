@@ -67,6 +67,7 @@ void DrawnSteps::play_round() {
   if (target_.members && comes(3)) draw_.below(3) != 0 ? change_members() : change_in_trouble();
   if (comes(2)) depose();
   if (comes(6)) answer_late();
+  if (comes(8)) reorder_messages();
   if (comes(5)) elect_slowly();
   if (comes(4)) lose_a_narrow_majority();
   if (target_.transfer && comes(4)) elect_unheard();
@@ -171,7 +172,7 @@ void DrawnSteps::commit(const std::string& at) {
 
 void DrawnSteps::write_much() {
   const int writes = std::array{8, 20, 60}[draw_.below(3)];
-  if (writes > writes_left_) return;
+  if (writes > writes_left_ || !has_room(600)) return;
   writes_left_ -= writes;
   write_long(leader_, 4);
   for (int left = writes; left > 1; --left) send(leader_, /*reads=*/false);

@@ -44,8 +44,10 @@ class DrawnSteps {
   void step(fmt::format_string<Parts...> format, Parts&&... parts) {
     steps_ += "  - " + fmt::format(format, std::forward<Parts>(parts)...) + "\n";
   }
-  // For another round, within the thousand steps that a scenario may have.
-  bool has_room() const { return std::ranges::count(steps_, '\n') + std::ssize(unanswered_) < 500; }
+  // For another round, or a part of one, within the thousand steps that a scenario may have.
+  bool has_room(std::ptrdiff_t most = 500) const {
+    return std::ranges::count(steps_, '\n') + std::ssize(unanswered_) < most;
+  }
   std::string name(char kind) { return fmt::format("{}{}", kind, ++names_); }
 
   Names knobs();
@@ -104,6 +106,7 @@ class DrawnSteps {
   std::string trouble_disk(const std::string& node);
   void damage_a_narrow_majority();
   void answer_late();
+  void reorder_messages();
   void fail_to_hand_over();
   void rely_on_the_returning();
   Names struck_by(Blow blow);

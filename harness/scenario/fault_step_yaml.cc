@@ -21,12 +21,13 @@ What read_drop(const Setting& body, bool both, Scope& scope) {
 }
 
 What read_delay(const Setting& body, Scope& scope) {
-  const Section section(body, {"as", "from", "to", "by"});
+  const Section section(body, {"as", "from", "to", "by", "overtaken"});
   const Setting as = section.require("as", "write a name, by which a later step heals it");
   Delay delay{.as = text_of(as), .from = {}, .to = {}};
   delay.from = nodes_of(section.require("from", "write the nodes, or clients"), scope, true);
   delay.to = nodes_of(section.require("to", "write the nodes, or clients"), scope, true);
   delay.by = duration_of(section.require("by", "write how much later packets come"));
+  if (const auto overtaken = section.find("overtaken")) delay.overtaken = truth_of(*overtaken, "answer");
   scope.begin_fault(as, delay.as);
   return delay;
 }

@@ -81,11 +81,11 @@ Evidence ScenarioFaults::drop(const std::string& as, const Grudge& grudge) {
   return inject(kind, {.grudge = grudge}, named_, as);
 }
 
-Evidence ScenarioFaults::delay(const std::string& as, const Grudge& links, std::chrono::nanoseconds by) {
-  nemesis::Packets kind{.kind = nemesis::PacketKind::delay};
-  kind.settings.delay = by;
+Evidence ScenarioFaults::delay(const Delay& delay, const Grudge& links) {
+  nemesis::Packets kind{.kind = delay.overtaken ? nemesis::PacketKind::late : nemesis::PacketKind::delay};
+  (delay.overtaken ? kind.settings.period : kind.settings.delay) = delay.by;
   kind.settings.jitter = std::chrono::nanoseconds(0);
-  return inject(kind, {.links = links}, named_, as);
+  return inject(kind, {.links = links}, named_, delay.as);
 }
 
 Evidence ScenarioFaults::strike(const std::string& as, const Fault& fault, const nemesis::Nodes& nodes) {

@@ -25,7 +25,7 @@ class ScenarioFaults {
   // These return what was observed. Names are those of nodes (n1, ...) or `clients`.
   nemesis::Evidence drop(const std::string& as, const nemesis::Grudge& grudge);
   // Delays each packet on these links, which have the form of a grudge.
-  nemesis::Evidence delay(const std::string& as, const nemesis::Grudge& links, std::chrono::nanoseconds by);
+  nemesis::Evidence delay(const Delay& delay, const nemesis::Grudge& links);
   // For faults of power, disks and clocks. The nodes must be watched, or their clocks under control (NodeProcesses).
   nemesis::Evidence strike(const std::string& as, const nemesis::Fault& fault, const nemesis::Nodes& nodes);
   nemesis::Evidence heal(const std::string& as);  // ends any of the above

@@ -101,6 +101,8 @@ void ScenarioPlayer::finish() {
   for (const std::string& node : faults_.down()) faults_.start(node);
   for (const std::string& node : removed_) world_.control.retire(node);
   callers_.await_all();
+  // A learner need not serve, and a search may have left out the step that promotes or removes it.
+  if (searches_) doubtful_.merge(learners_);
   for (const std::string& node : doubtful_) settle(node);
 }
 
@@ -271,7 +273,7 @@ StepOutcome ScenarioPlayer::play_one(const Drop& drop) {
 
 StepOutcome ScenarioPlayer::play_one(const Delay& delay) {
   const nemesis::Grudge links = grudge_of(nodes(delay.from), nodes(delay.to), /*both=*/false);
-  return passed(evidence_text(faults_.delay(delay.as, links, delay.by)));
+  return passed(evidence_text(faults_.delay(delay, links)));
 }
 
 StepOutcome ScenarioPlayer::play_one(const Inject& inject) {

@@ -72,6 +72,7 @@ class ScenarioPlayer {
   StepOutcome act_on(ProcessAction action, const std::string& node);
 
   std::optional<std::string> await_successor(const std::string& from, std::chrono::milliseconds within);
+  void note_change(Change change, const std::string& changed);
   nemesis::Reply ask_for(const Member& member, const std::string& asked, std::chrono::milliseconds within);
 
   bool must_end() const { return world_.interrupted() || world_.has_failed(); }
@@ -90,6 +91,7 @@ class ScenarioPlayer {
   std::map<std::string, WireTime> noted_;  // when each note was taken
   bool inferred_ = false;                  // a stage was only seen on the wire
   std::set<std::string> doubtful_;         // nodes for which it is unknown whether they were added or removed
+  std::set<std::string> learners_;         // nodes that were added, and wait to be promoted
   std::set<std::string> removed_;          // nodes that are no longer members but still run
   bool searches_ = false;                  // the scenario is no directed test
 };

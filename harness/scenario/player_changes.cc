@@ -45,6 +45,12 @@ nemesis::Reply ScenarioPlayer::ask_for(const Member& member, const std::string& 
   return world_.control.promote(asked, *found, within);
 }
 
+void ScenarioPlayer::note_change(Change change, const std::string& changed) {
+  learners_.erase(changed);
+  if (change == Change::add && world_.target.members->promote) learners_.insert(changed);
+  if (change == Change::remove) removed_.insert(changed);
+}
+
 StepOutcome ScenarioPlayer::play_one(const Member& member) {
   const bool done_wanted = member.expect == ChangeReply::done;
   const Clock::time_point began = Clock::now(), deadline = began + member.within;
@@ -52,7 +58,7 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
   std::string asked = node(member.ask);
   for (;;) {
     const nemesis::Reply reply = ask_for(member, asked, done_wanted ? std::min(within, change_within) : within);
-    if (reply.accepted && member.change == Change::remove) removed_.insert(node(member.node));
+    if (reply.accepted) note_change(member.change, node(member.node));
     if (!reply.accepted && member.expect == ChangeReply::any && member.change != Change::promote) {
       doubtful_.insert(node(member.node));
     }

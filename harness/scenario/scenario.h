@@ -100,6 +100,7 @@ struct Delay {  // packets from `from` reach `to` later
   std::string as;
   Names from, to;
   std::chrono::nanoseconds by{0};
+  bool overtaken = false;  // only what one connection carries is late, and the sender's next connection is not
 };
 struct Inject {  // a fault of power, disks or clocks, on all `nodes` at once
   std::string as;

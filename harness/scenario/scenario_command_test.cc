@@ -107,6 +107,15 @@ steps:
   }
 }
 
+TEST_F(ScenarioCommand, ALearnerThatASearchLeavesBehindNeedNotServe) {
+  const std::string name = scenario("stranger",
+                                    "  - await: {leader: L, not: n4}\n  - invoke: {at: L, write: 1}\n"
+                                    "  - member: {add: n4, ask: L}\n"
+                                    "demands: no\nspares: 1\njoining: {raftd: [--cluster-name=another]}\n");
+  const EndedProgram ended = ordeal({"scenario", name});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+}
+
 TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOnWithout) {
   const std::string steps = R"(
   - await: {leader: L}
