@@ -122,6 +122,24 @@ Knobs knobs_of(const Setting& setting) {
   return knobs;
 }
 
+// The knobs must have been read. A time without its choice is no mistake: a target may have taken that choice away from
+// one that it extends.
+void read_election_timeouts(const Setting& setting, Target& target) {
+  const auto add = [&](const std::string& choice, const Setting& value) {
+    const std::chrono::nanoseconds timeout = duration_of(value);
+    if (timeout < std::chrono::milliseconds(1) || timeout > std::chrono::minutes(1)) {
+      refuse(value, "is no election timeout; write one from 1ms to 1m");
+    }
+    target.election_timeouts[choice] = timeout;
+  };
+  if (setting.node.kind != YamlNode::Kind::map) return add("", setting);
+  const auto timing = target.knobs.find(std::string(timing_knob));
+  for (const Entry& choice : entries_of(setting, "write a time for choices of knobs.timing, such as fast: 60ms")) {
+    const bool exists = timing != target.knobs.end() && timing->second.contains(choice.key);
+    if (exists) add(choice.key, setting_of(setting, choice));
+  }
+}
+
 // For "${id}=${ip}:7100" the result is 7100; nullopt if the text does not end with a colon and a number.
 std::optional<std::uint16_t> port_in(const std::string& member) {
   const std::size_t colon = member.rfind(':');
@@ -228,11 +246,12 @@ void read_start(const Section& section, Target& target) {
 
 Target read_target(const Setting& setting) {
   const Section section(
-      setting, {"name",        "binary",   "install", "version",    "command",  "words_of_first", "words_of_others",
-                "environment", "files",    "setup",   "member",     "ready",    "leader",         "status",
-                "metrics",     "client",   "http",    "adapter",    "endpoint", "elects_within",  "peer_port",
-                "transfer",    "members",  "knobs",   "log_alarms", "disk",     "stop_signal",    "words",
-                "upgrade",     "promises", "programs"});
+      setting,
+      {"name",        "binary",   "install",  "version",         "command",  "words_of_first", "words_of_others",
+       "environment", "files",    "setup",    "member",          "ready",    "leader",         "status",
+       "metrics",     "client",   "http",     "adapter",         "endpoint", "elects_within",  "peer_port",
+       "transfer",    "members",  "knobs",    "log_alarms",      "disk",     "stop_signal",    "words",
+       "upgrade",     "promises", "programs", "election_timeout"});
   if (const auto words = section.find("words")) {
     refuse(*words, "adds to the command of another target; write extends: with its name, or put them into command");
   }
@@ -274,6 +293,7 @@ Target read_target(const Setting& setting) {
   if (const auto members = section.find("members")) target.members = members_of(*members);
   if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade);
   if (const auto knobs = section.find("knobs")) target.knobs = knobs_of(*knobs);
+  if (const auto timeout = section.find("election_timeout")) read_election_timeouts(*timeout, target);
   if (const auto promises = section.find("promises")) target.promises = promises_by_read_of(*promises);
   if (const auto alarms = section.find("log_alarms")) read_alarms(*alarms, target);
   if (const auto disk = section.find("disk")) read_disk(*disk, target);

@@ -85,6 +85,8 @@ struct NodeProgram {
   bool operator==(const NodeProgram&) const = default;
 };
 
+inline constexpr std::string_view timing_knob = "timing";
+
 struct Target {
   std::string name;
   std::string binary;        // looked up beside `ordeal`, then on PATH; or a path
@@ -103,6 +105,9 @@ struct Target {
   std::chrono::nanoseconds ready_within = std::chrono::seconds(10);
   // How long clients may wait after a fault although a majority is healthy: elections may fail once or twice.
   std::chrono::nanoseconds elects_within = std::chrono::seconds(15);
+  // The silence of a leader after which the first node stands for election, by the choices of the knob `timing`; by ""
+  // where no choice is made. Empty: not told.
+  std::map<std::string, std::chrono::nanoseconds> election_timeouts{};
   std::optional<LeaderProbe> leader;
   // Where a node reports its status, relative to its endpoint: "/status"; by TCP: the text that is sent. Empty:
   // nowhere.

@@ -92,7 +92,8 @@ bool add_run(SeedScore& score, const RunOutcome& run) {
   ++score.runs;
   score.load += run.load;
   score.length += run.length;
-  if (run.verdict > score.worst || (score.detail.empty() && run.end != RunEnd::undecided)) score.detail = run.detail;
+  const bool tells_more = run.end == RunEnd::killed || (score.detail.empty() && run.end != RunEnd::undecided);
+  if (tells_more || run.verdict > score.worst) score.detail = run.detail;
   score.worst = checker::worse(score.worst, run.verdict);
   score.failed |= run.end == RunEnd::failed;
   if (run.end == RunEnd::undecided) return false;

@@ -123,6 +123,14 @@ TEST(SeedScore, IsDecidedByTheFirstRunThatIsNotUndecided) {
   EXPECT_EQ(score.load, Seconds(27));
 }
 
+TEST(SeedScore, TellsOfTheProofIfASearchGoesOnAfterACrashAndFindsOne) {
+  SeedScore score;
+  add_run(score, {.end = RunEnd::broken, .verdict = checker::Verdict::invalid, .by = "", .detail = "n1 ended"});
+  add_run(score, {.end = RunEnd::killed, .verdict = checker::Verdict::invalid, .by = "set", .detail = "7 is lost"});
+  EXPECT_EQ(score.status, MutantStatus::killed);
+  EXPECT_EQ(score.detail, "7 is lost");
+}
+
 TEST(SeedScore, GivesEveryRunASeedOfItsOwn) {
   EXPECT_EQ(seed_of_run(1, 0), 1U);
   EXPECT_EQ(seed_of_run(1, 2), 2001U);

@@ -45,11 +45,12 @@ class Playing {
     child_.reset();
     const EndedRun ended{.store = store(), .output = output(), .wait_status = *status};
     const bool searched = plan().kind == ScoredPlan::Kind::campaign;
-    const bool decided =
-        add_run(score_, searched ? outcome_of_search(ended, Clock::now() - began_) : outcome_of(ended));
-    if (decided) return true;
-    if (score_.worst == checker::Verdict::valid) fs::remove_all(run_folder());
-    if (searched || !more_to_run()) return true;  // a search uses up the budget in one run
+    const RunOutcome outcome = searched ? outcome_of_search(ended, Clock::now() - began_) : outcome_of(ended);
+    const bool decided = add_run(score_, outcome);
+    // A search ends at its first failure. If that was a crash, the rest of the budget may still bring a proof.
+    const bool goes_on = searched ? outcome.end == RunEnd::broken : !decided;
+    if (!decided && score_.worst == checker::Verdict::valid) fs::remove_all(run_folder());
+    if (!goes_on || !more_to_run()) return true;
     start();
     return false;
   }

@@ -28,7 +28,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr std::chrono::milliseconds interval{150};
 constexpr std::chrono::milliseconds poll_within{1000};
 
 // A node with its connection. Used by one coroutine.
@@ -107,7 +106,7 @@ struct StatusPoller::State {
 
   asio::awaitable<void> ask_again_and_again(Asked& node) {
     while (!stopping) {
-      node.timer.expires_after(interval);
+      node.timer.expires_after(status_interval);
       const std::int64_t life = life_of(node.endpoint.node);
       const HttpAnswer answer = co_await exchange(node, request, poll_within);
       if (answer.reach == Reach::answered && answer.status == 200 && life == life_of(node.endpoint.node)) {

@@ -27,6 +27,8 @@
 
 namespace ordeal::harness {
 
+inline constexpr std::chrono::milliseconds status_interval{150};  // between two questions to a node
+
 // What a node reported about itself, and when.
 struct StatusAnswer {
   std::string node;

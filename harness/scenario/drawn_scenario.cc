@@ -10,230 +10,168 @@
 #include "harness/config/client_abilities.h"
 #include "harness/config/input_file.h"
 #include "harness/config/open_choices.h"
-#include "harness/scenario/drawn_steps.h"
+#include "harness/scenario/drawn/steps.h"
 #include "workloads/register.h"
 
 namespace ordeal::harness {
-namespace {
 
-constexpr std::string_view whatever = "expect: [ok, fail, info]";
+struct DrawnSteps::Episode {
+  enum class Wish : std::uint8_t { none, welcome, needed };
 
-}  // namespace
+  std::string_view name;
+  void (DrawnSteps::*play)();
+  int rounds = 4;         // of a scenario whose theme it is
+  std::size_t nodes = 0;  // of such a scenario; 0: any number
+  // The shortest election timeout that leaves its steps the time to get between the stages.
+  milliseconds least_timeout{0};
+  Wish disks = Wish::none, long_writes = Wish::none, snapshots = Wish::none;
+  bool hands_over = false, changes_members = false;
+  bool damages = false;  // a file, at the end, since that node may refuse to run from then on
+};
 
-std::string DrawnSteps::list(const Names& names) {
-  return fmt::format("[{}]", fmt::join(names, ", "));
+// One that stands here twice is twice as likely.
+std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
+  using enum Episode::Wish;
+  using Steps = DrawnSteps;
+  constexpr Episode deposed{.name = "deposed leaders", .play = &Steps::depose, .snapshots = welcome};
+  static constexpr Episode all[]{
+      {.name = "strikes", .play = &Steps::strike_and_go_on, .rounds = 6},
+      {.name = "a tug of war", .play = &Steps::tug_of_war, .rounds = 1, .least_timeout = 200ms, .long_writes = welcome},
+      deposed,
+      {.name = "narrow majorities", .play = &Steps::lose_a_narrow_majority, .rounds = 6, .disks = welcome},
+      {.name = "changes of members", .play = &Steps::change_members, .changes_members = true},
+      {.name = "unheard winners",
+       .play = &Steps::elect_unheard,
+       .rounds = 3,
+       .least_timeout = 200ms,
+       .disks = welcome,
+       .hands_over = true},
+      {.name = "leaders that hear late", .play = &Steps::hear_late, .least_timeout = 300ms, .hands_over = true},
+      {.name = "crashes at work", .play = &Steps::crash_at_work, .rounds = 2, .disks = needed, .snapshots = welcome},
+      {.name = "late votes", .play = &Steps::vote_late, .least_timeout = 100ms, .hands_over = true},
+      {.name = "catching up",
+       .play = &Steps::catch_up_under_two_leaders,
+       .rounds = 2,
+       .long_writes = needed,
+       .snapshots = needed},
+      {.name = "late answers", .play = &Steps::answer_late, .rounds = 3},
+      {.name = "messages out of order", .play = &Steps::reorder_messages, .rounds = 3},
+      {.name = "slow elections", .play = &Steps::elect_slowly},
+      {.name = "failed hand-overs", .play = &Steps::fail_to_hand_over, .rounds = 3, .hands_over = true},
+      {.name = "a damaged file",
+       .play = &Steps::lose_a_narrow_majority,
+       .rounds = 1,
+       .disks = needed,
+       .long_writes = needed,
+       .damages = true},
+      {.name = "a tug of war among four", .play = &Steps::tug_of_war, .rounds = 1, .nodes = 4, .least_timeout = 200ms},
+      deposed,
+  };
+  return all;
 }
 
-DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), target_(target) {
-  nodes_ = std::array<std::size_t, 6>{3, 3, 4, 5, 5, 5}[draw_.below(6)];
+bool DrawnSteps::target_allows(const Episode& episode) const {
+  return (!episode.hands_over || target_.transfer) && (!episode.changes_members || target_.members) &&
+         (!episode.damages || !target_.corruptible.empty());
+}
+
+DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), target_(target), seed_(seed) {
+  std::vector<const Episode*> themes;
+  for (const Episode& episode : episodes()) {
+    if (target_allows(episode)) themes.push_back(&episode);
+  }
+  theme_ = themes[seed % themes.size()];  // so that consecutive seeds come to all of them
+  const auto granted = [&](Episode::Wish wish, std::uint64_t once_in) {
+    if (wish == Episode::Wish::none) return draw_.below(once_in) == 0;
+    return wish == Episode::Wish::needed || draw_.below(4) != 0;
+  };
+  nodes_ = theme_->nodes > 0 ? theme_->nodes : draw_.one_of(std::array<std::size_t, 5>{3, 3, 4, 5, 5});
   voters_ = known_ = nodes_;
+  disks_ = granted(theme_->disks, 3);
+  clocks_ = offers(target, {nemesis::ClockSpec{}}) && draw_.heads();
+  if (writes_long_numbers(target.client) && granted(theme_->long_writes, 8)) long_writes_left_ = 36;
   // For an adapter that was not asked what it can do, only registers are certain.
   const bool is_known = target.client.kind != ClientKind::adapter || !target.client.operations.empty();
   const bool can_count = is_known && why_not_able(target.client, "increment", "").empty();
-  counts_ = can_count && draw_.below(4) == 0;
-  disks_ = draw_.heads();
-  clocks_ = offers(target, {nemesis::ClockSpec{}}) && draw_.heads();
-  patient_ = draw_.below(3) == 0;
-  if (!counts_ && writes_long_numbers(target.client) && draw_.below(3) == 0) long_writes_left_ = 12;
+  counts_ = can_count && long_writes_left_ == 0 && draw_.below(4) == 0;
   read_modes_ = read_modes_of(workloads::RegisterSpec{.read = counts_ ? "linearizable" : "any"}, target.client);
-}
-
-std::string DrawnSteps::yaml(std::uint64_t seed) {
-  look();
-  for (std::uint64_t left = patient_ ? 2 + draw_.below(3) : 3 + draw_.below(8); left > 0 && has_room(); --left)
-    play_round();
-  bring_back(/*all=*/true);
-  look();
-  if (!learner_.empty()) remove(std::exchange(learner_, ""));  // it could be asked for reads, which it may refuse
-  const bool can_damage = disks_ && voters_ > 2 && !target_.corruptible.empty();
-  if (can_damage && (long_writes_left_ > 0 || draw_.below(4) == 0)) damage_a_narrow_majority();
-  for (const std::string& call : unanswered_) step("answer: {{to: {}, {}}}", call, whatever);
-  commit(leader_);
-  for (const std::string& node : present()) invoke(node, /*reads=*/true);
-  return fmt::format(
-      "name: {}\nteaches: what nobody thought of; seed {}\nexplores: true\nnodes: {}\nspares: {}\nworkload: "
-      "{}\nknobs: {{{}}}\n"
-      "steps:\n{}",
-      drawn_scenario, seed, nodes_, target_.members ? 1 : 0, counts_ ? "counter" : "register", fmt::join(knobs(), ", "),
-      steps_);
-}
-
-void DrawnSteps::play_round() {
-  const auto comes = [&](std::uint64_t once_in) { return away_.empty() && voters_ > 2 && draw_.below(once_in) == 0; };
-  if (patient_ && comes(1)) {
-    tug_of_war();
-    if (draw_.heads()) return;
-  }
-  if (target_.members && comes(3)) draw_.below(3) != 0 ? change_members() : change_in_trouble();
-  if (comes(2)) depose();
-  if (comes(6)) answer_late();
-  if (comes(8)) reorder_messages();
-  if (comes(5)) elect_slowly();
-  if (comes(4)) lose_a_narrow_majority();
-  if (target_.transfer && comes(4)) elect_unheard();
-  if (target_.transfer && comes(8)) fail_to_hand_over();
-  strike();
-  look();
-  use(2);
-  ask_the_overtaken();
-  if (!away_.empty() && draw_.below(3) == 0) write_much();
-  if (!away_.empty() && draw_.heads()) rely_on_the_returning();
-  bring_back(draw_.heads());
-  if (draw_.heads()) pass_time();
-  look();
-}
-
-Names DrawnSteps::knobs() {
-  Names chosen;
-  for (const auto& [knob, choice] : draw_knobs(target_.knobs, draw_)) {
-    if (patient_ && target_.knobs.at(knob).contains("fast")) continue;
-    chosen.push_back(fmt::format("{}: {}", knob, choice));
-  }
-  return chosen;
-}
-
-Names DrawnSteps::present() const {
-  Names all{leader_};
-  all.insert(all.end(), followers_.begin(), followers_.end());
-  return all;
-}
-
-Names DrawnSteps::away() const {
-  Names all;
-  for (const Away& one : away_) {
-    for (const std::string& node : one.nodes) {
-      if (std::ranges::find(all, node) == all.end()) all.push_back(node);
+  knobs_ = draw_knobs(target.knobs, draw_);
+  const auto snapshots = target.knobs.find("snapshots");
+  if (snapshots != target.knobs.end() && granted(theme_->snapshots, 8)) {
+    for (const char* choice : {"often", "always"}) {
+      if (snapshots->second.contains(choice)) knobs_[snapshots->first] = choice;
     }
   }
-  return all;
+  draw_timing();
 }
 
-Names DrawnSteps::some_of(const Names& names) {
-  Names some;
-  std::ranges::copy_if(names, std::back_inserter(some), [&](const std::string&) { return draw_.heads(); });
-  return some;
-}
-
-Names DrawnSteps::outsiders(Names also) const {
-  also.insert(also.end(), removed_.begin(), removed_.end());
-  if (!learner_.empty() && std::ranges::find(also, learner_) == also.end()) also.push_back(learner_);
-  return also;
-}
-
-void DrawnSteps::look() {
-  const Names others = outsiders(away());
-  leader_ = name('L');
-  followers_.clear();
-  while (followers_.size() + others.size() + 1 < known_) followers_.push_back(name('F'));
-  step("await: {{leader: {}{}{}, within: 30s}}", leader_, others.empty() ? "" : ", not: " + list(others),
-       followers_.empty() ? "" : ", followers: " + list(followers_));
-}
-
-void DrawnSteps::wait(milliseconds least, milliseconds most) {
-  const std::string began = name('t');
-  const auto time = std::chrono::duration_cast<milliseconds>(draw_.spread(least, most));
-  step("note: {{{}: now}}", began);
-  step("await: now > {} + {}", began, time.count());
-}
-
-std::string DrawnSteps::key(bool reads) {
-  if (!reads && draw_.below(3) == 0) return name('k');
-  return draw_.below(3) == 0 ? "y" : "x";
-}
-
-std::string DrawnSteps::call(const std::string& at, bool reads, const std::string& key) {
-  const std::string where = fmt::format("at: {}, key: {}", at, key);
-  if (reads) return fmt::format("{}, read: {}", where, read_modes_[draw_.below(read_modes_.size())]);
-  if (!counts_) return fmt::format("{}, write: {}", where, ++written_);
-  return fmt::format("{}, increment: 1, session: {}, serial: 1, retry_at: {}", where, name('s'), list(present()));
-}
-
-void DrawnSteps::invoke(const std::string& at, bool reads, const std::string& key) {
-  step("invoke: {{{}, timeout: 500ms, {}}}", call(at, reads, key), whatever);
-}
-
-void DrawnSteps::send(const std::string& at, bool reads, const std::string& key) {
-  unanswered_.push_back(name('w'));
-  step("send: {{as: {}, {}, timeout: 2s}}", unanswered_.back(), call(at, reads, key));
-}
-
-void DrawnSteps::use(std::uint64_t most) {
-  for (std::uint64_t left = draw_.below(most + 1); left > 0; --left) {
-    const Names all = present();
-    invoke(draw_.heads() ? leader_ : all[draw_.below(all.size())], draw_.heads());
+// Mostly the quickest timing that the theme bears. Where the target's file tells no timeout it is guessed, and the
+// guess is right in some of the scenarios.
+void DrawnSteps::draw_timing() {
+  std::vector<std::pair<std::chrono::nanoseconds, std::string>> timings;
+  for (const auto& [choice, timeout] : target_.election_timeouts) timings.emplace_back(timeout, choice);
+  if (timings.empty()) {
+    if (theme_->least_timeout > 0ms) std::erase_if(knobs_, [](const auto& knob) { return knob.second == "fast"; });
+    election_timeout_ = draw_.one_of(std::array{150ms, 300ms, 1000ms});
+    return;
   }
+  std::ranges::sort(timings);
+  while (timings.size() > 1 && timings.front().first < theme_->least_timeout) timings.erase(timings.begin());
+  const auto& [timeout, choice] = draw_.below(4) == 0 ? draw_.one_of(timings) : timings.front();
+  election_timeout_ = std::chrono::ceil<milliseconds>(timeout);
+  knobs_.erase(std::string(timing_knob));
+  if (!choice.empty()) knobs_.emplace(timing_knob, choice);
 }
 
-void DrawnSteps::commit(const std::string& at) {
-  // Its client repeats an increment; a step repeats a write only if it must succeed.
-  const std::string patience = counts_ ? fmt::format("10s, {}", whatever) : "30s";
-  step("invoke: {{{}, timeout: {}}}", call(at, /*reads=*/false, name('k')), patience);
-}
-
-void DrawnSteps::write_much() {
-  const int writes = std::array{8, 20, 60}[draw_.below(3)];
-  if (writes > writes_left_ || !has_room(600)) return;
-  writes_left_ -= writes;
-  write_long(leader_, 4);
-  for (int left = writes; left > 1; --left) send(leader_, /*reads=*/false);
-  invoke(leader_, /*reads=*/false);
-}
-
-void DrawnSteps::write_long(const std::string& at, std::uint64_t most) {
-  for (std::uint64_t left = draw_.below(most + 1); left > 0 && long_writes_left_ > 0; --left, --long_writes_left_) {
-    unanswered_.push_back(name('w'));
-    step("send: {{as: {}, {}, bytes: 700KiB, timeout: 2s}}", unanswered_.back(), call(at, /*reads=*/false, key(false)));
+std::string DrawnSteps::yaml() {
+  look();
+  for (int left = theme_->rounds; left > 0 && has_room(); --left) {
+    play(*theme_);
+    if (theme_->changes_members || draw_.below(3) == 0) play_any();
+    if (draw_.below(3) == 0) strike_and_go_on();
   }
-}
-
-void DrawnSteps::read_in_all_modes(const std::string& at, const std::string& key) {
-  for (const std::string& mode : read_modes_) {
-    unanswered_.push_back(name('w'));
-    step("send: {{as: {}, at: {}, key: {}, read: {}, timeout: 2s}}", unanswered_.back(), at, key, mode);
+  come_together();
+  if (!learner_.empty()) remove(std::exchange(learner_, ""));  // it could be asked for reads, which it may refuse
+  const bool can_damage = disks_ && voters_ > 2 && !target_.corruptible.empty();
+  if (can_damage && (theme_->damages || long_writes_left_ > 2)) {
+    damage_a_narrow_majority();
+    look();
   }
+  await_answers();
+  commit(leader_);
+  for (const std::string& node : present()) invoke(node, /*reads=*/true);
+  Names knobs;
+  for (const auto& [knob, choice] : knobs_) knobs.push_back(fmt::format("{}: {}", knob, choice));
+  return fmt::format(
+      "name: {}\nteaches: what nobody thought of, mostly by {}; seed {}\nexplores: true\nnodes: {}\nspares: {}\n"
+      "workload: {}\nknobs: {{{}}}\nsteps:\n{}",
+      drawn_scenario, theme_->name, seed_, nodes_, target_.members ? 1 : 0, counts_ ? "counter" : "register",
+      fmt::join(knobs, ", "), steps_);
 }
 
-void DrawnSteps::overtake(const std::string& old, const std::string& successor) {
-  const std::string written = key(/*reads=*/false);
-  invoke(successor, /*reads=*/false, written);
-  read_in_all_modes(old, written);
+void DrawnSteps::play(const Episode& episode) {
+  if (!has_room()) return;
+  // Only a strike copes with nodes that are away, and with two voters, of which none may fail.
+  if (episode.play == &DrawnSteps::strike_and_go_on || voters_ <= 2) return strike_and_go_on();
+  if (!away_.empty()) come_together();
+  (this->*episode.play)();
+  come_together();
+  let_all_catch_up();
 }
 
-void DrawnSteps::ask_the_overtaken() {
-  for (const Away& one : away_) {
-    if (one.answers && draw_.heads()) overtake(one.nodes[draw_.below(one.nodes.size())], leader_);
-  }
+void DrawnSteps::play_any() {
+  const Episode& episode = draw_.one_of(episodes());
+  const bool suits = election_timeout_ >= episode.least_timeout && (disks_ || episode.disks != Episode::Wish::needed);
+  play(target_allows(episode) && suits ? episode : episodes().front());
 }
 
-void DrawnSteps::remove(const std::string& node) {
-  step("member: {{remove: {}, ask: {}}}", node, leader_);
-  removed_.push_back(node);
-}
-
-void DrawnSteps::bring_back(bool all) {
-  while (!away_.empty() && (all || draw_.heads())) {
-    const auto one = away_.begin() + static_cast<std::ptrdiff_t>(draw_.below(away_.size()));
-    step("{}", one->back);
-    away_.erase(one);
-  }
-}
-
-std::string DrawnSteps::stop(const Names& nodes, Blow blow) {
-  if (blow == Blow::pause) {
-    step("pause: {}", list(nodes));
-    return "resume: " + list(nodes);
-  }
-  if (disks_ && (blow == Blow::power_failure || (blow != Blow::kill && draw_.heads()))) {
-    const std::string failure = name('p');
-    step("power_failure: {{as: {}, nodes: {}, torn: {}}}", failure, list(nodes), draw_.heads() ? "yes" : "no");
-    return "heal: " + failure;
-  }
-  step("kill: {}", list(nodes));
-  return "start: " + list(nodes);
+void DrawnSteps::come_together() {
+  bring_back(/*all=*/true);
+  look();
 }
 
 std::string draw_scenario(std::uint64_t seed, const Target& target) {
-  return DrawnSteps(seed, target).yaml(seed);
+  return DrawnSteps(seed, target).yaml();
 }
 
 }  // namespace ordeal::harness

@@ -50,7 +50,7 @@ ScenarioPlayer::ScenarioPlayer(World world)
   known_.nodes[std::string(nemesis::clients_name)] = nemesis::clients_name;
 }
 
-void ScenarioPlayer::play(const Scenario& scenario) {
+bool ScenarioPlayer::play(const Scenario& scenario) {
   searches_ = scenario.searches();
   if (watches_wire(scenario, world_.target)) wire_.emplace(world_.cluster, world_.cluster.all_nodes());
   for (const Step& step : scenario.steps) {
@@ -60,7 +60,7 @@ void ScenarioPlayer::play(const Scenario& scenario) {
     StepOutcome outcome = skip.empty()         ? play(step)
                           : begins_stage(step) ? passed("what comes on the wire from now on counts")
                                                : skipped(skip);
-    if (world_.has_failed()) return;  // the step may have been cut short, so its outcome says nothing
+    if (world_.has_failed()) return true;  // the step may have been cut short, so its outcome says nothing
     if (inferred_) outcome = after_inferred_stage(std::move(outcome));
     if (!scenario.demands && outcome.result == StepResult::failed) outcome = passed(outcome.detail);
     if (scenario.explores && outcome.verdict == Verdict::not_exercised) outcome = passed(outcome.detail);
@@ -70,8 +70,9 @@ void ScenarioPlayer::play(const Scenario& scenario) {
             .result = outcome.result,
             .verdict = outcome.verdict,
             .detail = outcome.detail});
-    if (outcome.result == StepResult::failed) return;
+    if (outcome.result == StepResult::failed) return false;
   }
+  return true;
 }
 
 // Binds the names of a step to some node or number beforehand, so that later steps can use them even if it fails.

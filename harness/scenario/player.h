@@ -36,7 +36,7 @@ class ScenarioPlayer {
   };
   explicit ScenarioPlayer(World world);
 
-  void play(const Scenario& scenario);
+  bool play(const Scenario& scenario);  // false: a step has failed
   // Ends what the steps left active: drops, pauses, nodes that are down. Then waits for open operations.
   void finish();
 

@@ -1,12 +1,12 @@
 // The episodes of a drawn scenario that change the members.
 
-#include "harness/scenario/drawn_steps.h"
+#include "harness/scenario/drawn/steps.h"
 
 namespace ordeal::harness {
 
 // Either a server joins, in half of the cases as a permanent learner; or one is removed without being told to stop.
-// All nodes must be present.
 void DrawnSteps::change_members() {
+  if (voters_ > 3 && learner_.empty() && draw_.heads()) return change_in_trouble();
   if (known_ == nodes_) {
     const std::string joins = fmt::format("n{}", ++known_);
     step("member: {{add: {}, ask: {}}}", joins, leader_);
@@ -36,13 +36,12 @@ void DrawnSteps::let_members_be_known() {
 // Removes servers while some nodes do not hear of it and others may be elected, so that the outcome is unknown.
 // Afterwards the removal is requested again until it is done.
 void DrawnSteps::change_in_trouble() {
-  if (voters_ < 4 || !learner_.empty()) return;
   draw_.shuffle(followers_);
   const Names gone(followers_.begin(), followers_.begin() + (voters_ > 4 && draw_.heads() ? 2 : 1));
   Names side{leader_}, others;
   for (const std::string& node : followers_) (draw_.heads() ? side : others).push_back(node);
   const std::string cut = others.empty() ? "" : name('c');
-  if (!cut.empty()) step("cut: {{as: {}, between: {}, and: {}}}", cut, list(side), list(others));
+  if (!cut.empty()) separate(cut, side, others);
   for (const std::string& node : gone) ask_to_remove(node, leader_);
   send(leader_, /*reads=*/false);
   const bool dies = draw_.below(3) == 0;

@@ -9,7 +9,10 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <map>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -18,11 +21,13 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 class DrawnSteps {
  public:
   DrawnSteps(std::uint64_t seed, const Target& target);
 
-  std::string yaml(std::uint64_t seed);
+  std::string yaml();  // may be called once
 
  private:
   using milliseconds = std::chrono::milliseconds;
@@ -39,6 +44,8 @@ class DrawnSteps {
     bool answers = false;  // at once, or when they are resumed
   };
 
+  static constexpr std::string_view whatever = "expect: [ok, fail, info]";
+
   static std::string list(const Names& names);
   template <typename... Parts>
   void step(fmt::format_string<Parts...> format, Parts&&... parts) {
@@ -50,8 +57,16 @@ class DrawnSteps {
   }
   std::string name(char kind) { return fmt::format("{}{}", kind, ++names_); }
 
-  Names knobs();
-  void play_round();
+  // Which episodes a scenario has (drawn_scenario.cc).
+  struct Episode;
+  static std::span<const Episode> episodes();
+  bool target_allows(const Episode& episode) const;
+  void draw_timing();
+  void play(const Episode& episode);
+  void play_any();
+  void come_together();
+
+  // What episodes are made of (steps.cc).
 
   std::size_t majority() const { return voters_ / 2 + 1; }
   Names present() const;
@@ -65,8 +80,22 @@ class DrawnSteps {
   // Waits for a leader, and binds new names to it and its followers.
   void look();
 
-  void pass_time() { wait(milliseconds(10), milliseconds(400)); }
+  // Demands that the followers learn of all that the leader has committed. Only where the target tells that.
+  void let_all_catch_up();
+  // Returns the name of a leader of a new term; if none comes in time, that of some node. It is none of `others`.
+  std::string await_election(const Names& others, milliseconds within);
+
+  milliseconds timeouts(int percent) const { return std::max(election_timeout_ * percent / 100, 1ms); }
+  // How long a step waits for what must come, since a majority is undisturbed.
+  milliseconds patience() const { return std::chrono::ceil<milliseconds>(2 * target_.elects_within) + timeouts(500); }
+  void pass_time() { wait(timeouts(10), timeouts(200)); }
   void wait(milliseconds least, milliseconds most);
+  void let_status_be_seen(int answers);  // of each node, by the check `status`
+
+  void separate(const std::string& as, const Names& some, const Names& others);
+  void delay(const std::string& as, const Names& from, const Names& to, milliseconds by);
+  // Asks the leader for it, and waits so long for the answer, whatever that is.
+  void hand_over(const std::string& successor, milliseconds within);
 
   // A later write hides the loss of an earlier one. So some keys are written only once, and read at the end.
   std::string key(bool reads);
@@ -75,6 +104,7 @@ class DrawnSteps {
   void invoke(const std::string& at, bool reads, const std::string& key);
   void send(const std::string& at, bool reads) { send(at, reads, key(reads)); }
   void send(const std::string& at, bool reads, const std::string& key);
+  void await_answers();          // to all that was sent
   void use(std::uint64_t most);  // invokes up to so many reads and writes
 
   // Writes until it succeeds, which it must: a majority is undisturbed.
@@ -83,8 +113,9 @@ class DrawnSteps {
   void write_much();
   // Sends a read in each of the modes that the clients know.
   void read_in_all_modes(const std::string& at, const std::string& key);
-  // Up to so many values of which two do not fit into one message, and a few fill a file. Only where they are drawn.
-  void write_long(const std::string& at, std::uint64_t most);
+  // Values of which two do not fit into one message, and a few fill a file. Only where they are drawn. `once`: each to
+  // a key of its own, so that the state grows.
+  void write_long(const std::string& at, std::uint64_t writes, bool once = false);
 
   // Writes at the successor, then reads the same key at the old leader, which may not know yet that it is one.
   void overtake(const std::string& old, const std::string& successor);
@@ -97,37 +128,60 @@ class DrawnSteps {
   // Stops the nodes, and returns the step that brings them back.
   std::string stop(const Names& nodes, Blow blow);
 
-  // The episodes, and their parts (drawn_episodes.cc).
-  void depose();
-  void elect_slowly();
-  void elect_unheard();
-  void lose_a_narrow_majority();
+  void restart(const Names& nodes) { step("{}", stop(nodes, Blow::restart)); }
   void jump_clocks(const Names& nodes);
-  std::string trouble_disk(const std::string& node);
-  void damage_a_narrow_majority();
-  void answer_late();
-  void reorder_messages();
-  void fail_to_hand_over();
-  void rely_on_the_returning();
-  Names struck_by(Blow blow);
+
+  // The episodes, by their files. But for a strike, each begins with all nodes present and at least three voters, and
+  // may leave nodes away.
+
+  // strike.cc
+  void strike_and_go_on();
   void strike();
+  Names struck_by(Blow blow);
   void disturb_election(const Names& struck);
   void leave_a_majority(const std::string& cut, const Names& side, const Names& deaf);
 
-  // Those that change the members (drawn_members.cc).
+  // returns.cc
+  void depose();
+  void fail_to_hand_over();
+  void catch_up_under_two_leaders();
+  void rely_on_the_returning();
+
+  // elections.cc
+  void elect_slowly();
+  void elect_unheard();
+  void vote_late();
+
+  // messages.cc
+  void hear_late();
+  void answer_late();
+  void reorder_messages();
+
+  // disks.cc
+  Names narrow_the_majority(const std::string& cut);
+  void lose_a_narrow_majority();
+  std::string trouble_disk(const std::string& node);
+  void damage_a_narrow_majority();
+  void crash_at_work();
+
+  // members.cc
   void change_members();
   void change_in_trouble();
   void ask_to_remove(const std::string& node, const std::string& asked);
   void finish_removing(const Names& gone);
   void let_members_be_known();
 
-  // Two camps that lead in turns (drawn_tug_of_war.cc).
+  // tug_of_war.cc
   struct Camps;
+  enum class Heard : std::uint8_t { nothing, some, all };  // of a leader's log, by the pivots
   void tug_of_war();
-  void lead_camp(Camps& camps, std::size_t camp, const std::string& leader);
+  void part(Camps& camps, std::size_t camp);
+  void lead_camp(Camps& camps, std::size_t camp, const std::string& leader, Heard heard);
 
   nemesis::Draw draw_;
   const Target& target_;
+  std::uint64_t seed_;
+  const Episode* theme_ = nullptr;
   std::size_t nodes_ = 3;               // at the start
   std::size_t known_ = 3, voters_ = 3;  // at present; `known_` counts all that ever ran
   std::string learner_;
@@ -136,8 +190,8 @@ class DrawnSteps {
   // Uses faults of disks, for which every system call of the nodes is watched, so everything takes longer.
   bool disks_ = false;
   bool clocks_ = false;  // sets wall clocks
-  // Leaves the target its own timing, which is slow enough for steps to get between an election and the first entry.
-  bool patient_ = false;
+  std::map<std::string, std::string> knobs_;
+  milliseconds election_timeout_{0};  // with these knobs
   int long_writes_left_ = 0;
   Names read_modes_;
   std::string steps_;
