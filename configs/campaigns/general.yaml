@@ -4,6 +4,6 @@ name: general
 budget: 10m
 plans:
   - {plan: general, weight: 2}
-  - {scenario: drawn, weight: 4}
-  - {scenario: varied, weight: 2}
-  - {scenario: all, weight: 4, times: 1}  # once each, since a directed test does the same every time
+  - {scenario: drawn, weight: 6}
+  - {scenario: varied, weight: 1}
+  - {scenario: all, weight: 3, times: 1}  # once each, since a directed test does the same every time

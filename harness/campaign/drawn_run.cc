@@ -5,10 +5,16 @@
 #include <limits>
 #include <vector>
 
+#include "harness/config/input_file.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {
 namespace {
+
+struct Turn {
+  std::size_t plan = 0;
+  std::uint64_t before = 0;  // how often that plan has come
+};
 
 // Each plan gets equally spaced times, according to its weight, with a random phase. Sorted by time, these give the
 // order of the runs. For three plans with the weights 1, 1 and 2:
@@ -17,7 +23,7 @@ namespace {
 //
 // So each plan comes as often as its weight says, and each of a hundred directed tests comes within a hundred runs. A
 // plan that has come as many times as it may leaves its later places to the others. nullopt: all have.
-std::optional<std::size_t> plan_at(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t place) {
+std::optional<Turn> turn_at(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t place) {
   nemesis::Draw draw(campaign_seed);
   std::vector<double> phases;
   double most = 0;  // how many runs there are in all
@@ -51,7 +57,8 @@ std::optional<std::size_t> plan_at(const Campaign& campaign, std::uint64_t campa
   for (std::size_t i = 1; i < phases.size(); ++i) {
     if (distance(i) < distance(found)) found = i;
   }
-  return found;
+  const double before_it = std::round(time * campaign.plans[found].weight - phases[found]);
+  return Turn{.plan = found, .before = static_cast<std::uint64_t>(before_it)};
 }
 
 }  // namespace
@@ -67,10 +74,14 @@ std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campai
   }
   constexpr std::uint64_t odd = 0x9e3779b97f4a7c15;  // makes the seeds of neighbouring runs independent
   nemesis::Draw draw(campaign_seed + odd * round);
-  const std::optional<std::size_t> plan = plan_at(campaign, campaign_seed, round);
-  if (!plan) return std::nullopt;
-  run.plan = *plan;
-  run.seed = draw.below(std::uint64_t{1} << 53);
+  const std::optional<Turn> turn = turn_at(campaign, campaign_seed, round);
+  if (!turn) return std::nullopt;
+  run.plan = turn->plan;
+  run.seed = draw.next_seed();
+  // Consecutive seeds of a drawn scenario come to each of its themes before one comes again.
+  if (campaign.plans[run.plan].file == drawn_scenario) {
+    run.seed = nemesis::Draw(campaign_seed - odd * (run.plan + 1)).next_seed() / 2 + turn->before;
+  }
   return run;
 }
 

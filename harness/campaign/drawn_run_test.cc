@@ -44,6 +44,18 @@ TEST(DrawnRun, PlansComeAsOftenAsTheyWeigh) {
   EXPECT_EQ(seeds.size(), static_cast<std::size_t>(runs));
 }
 
+TEST(DrawnRun, DrawnScenariosGetConsecutiveSeeds) {
+  Campaign searching = campaign({2, 5, 1}, 1);
+  searching.plans[1].file = "drawn";
+  std::vector<std::uint64_t> seeds;
+  for (std::uint64_t number = 1; number <= 80; ++number) {
+    const DrawnRun run = drawn_run(searching, 3, number).value();
+    if (run.plan == 1) seeds.push_back(run.seed);
+  }
+  ASSERT_EQ(seeds.size(), 50U);
+  for (std::size_t i = 0; i < seeds.size(); ++i) EXPECT_EQ(seeds[i], seeds.front() + i);
+}
+
 TEST(DrawnRun, NoPlanComesTwiceBeforeEachOfThatWeightCameOnce) {
   const Campaign equal = campaign(std::vector<double>(54, 0.05), 1);
   for (const std::uint64_t seed : {1U, 2U, 3U}) {

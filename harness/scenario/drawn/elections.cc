@@ -8,11 +8,12 @@ namespace ordeal::harness {
 // come in later terms, and the new leader is asked before it has committed anything.
 void DrawnSteps::elect_slowly() {
   const std::string slow = name('l'), written = key(/*reads=*/false);
-  delay(slow, present(), followers_, timeouts(draw_.between(10, 50)));
+  delay(slow, present(), followers_, timeouts(draw_.between(10, 30)));
   invoke(leader_, /*reads=*/false, written);
   const std::string unheard = name('c');
   separate(unheard, {leader_}, followers_);
-  for (int left = 6; left > 0; --left) {
+  if (draw_.below(4) != 0) read_in_all_modes(await_election({leader_}, 500ms + timeouts(600)), written);
+  for (int left = 3; left > 0; --left) {
     wait(timeouts(20), timeouts(120));
     for (const std::string& node : some_of(followers_)) send(node, /*reads=*/true, written);
   }

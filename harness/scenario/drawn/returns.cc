@@ -26,6 +26,7 @@ void DrawnSteps::depose() {
   if (!resume.empty()) step("{}", resume);
   let_status_be_seen(1);
   for (std::uint64_t left = draw_.below(8); left > 0; --left) invoke(leader_, /*reads=*/false);
+  if (draw_.below(3) != 0) restart(side);  // or what was sent to them meanwhile may still arrive
   if (draw_.below(3) == 0) {
     rely_on_the_returning();
   } else {
