@@ -39,6 +39,37 @@ TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSa
   }
 }
 
+TEST(DrawnScenario, ComesToEveryThemeInConsecutiveSeeds) {
+  const Target target = load_target("raftd", ORDEAL_CONFIGS);
+  const auto themes = [&](std::uint64_t first, std::uint64_t seeds) {
+    std::set<std::string> found;
+    for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+      const std::string teaches = parse_scenario(draw_scenario(seed, target), "drawn.yaml").teaches;
+      found.insert(teaches.substr(0, teaches.find(';')));
+    }
+    return found;
+  };
+  EXPECT_EQ(themes(1'000'003, 17), themes(1, 40));
+}
+
+TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
+  using namespace std::chrono_literals;
+  const auto longest_delay = [](std::chrono::nanoseconds election_timeout) {
+    Target target = load_target("etcd", ORDEAL_CONFIGS);
+    target.election_timeouts = {{"", election_timeout}};
+    std::chrono::nanoseconds longest{0};
+    for (std::uint64_t seed = 1; seed <= 17; ++seed) {
+      for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+        if (const auto* delay = std::get_if<Delay>(&step.what)) longest = std::max(longest, delay->by);
+      }
+    }
+    return static_cast<double>(longest.count()) / static_cast<double>(election_timeout.count());
+  };
+  for (const std::chrono::nanoseconds timeout : {500ms, 5000ms}) {
+    EXPECT_THAT(longest_delay(timeout), ::testing::AllOf(::testing::Gt(2), ::testing::Lt(6)));
+  }
+}
+
 // Otherwise fewer nodes run than the later steps count on, and they blame the target for having no leader.
 TEST(DrawnScenario, KillsNoNodeThatIsDownAndStartsAllThatItKilled) {
   const Target target = load_target("raftd", ORDEAL_CONFIGS);
@@ -102,6 +133,22 @@ TEST(VariedScenario, CanBePlayedAndDemandsNothingWhateverTheSeed) {
   }
   EXPECT_THAT(different, SizeIs(100));
   EXPECT_GT(bases.size(), 30U);
+}
+
+// The second would be a retry, which a correct server does not apply.
+TEST(VariedScenario, NeverSendsAnIncrementTwiceUnderOneSerial) {
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
+  const std::string base = R"(name: counts
+teaches: nothing
+workload: counter
+steps:
+  - await: {leader: L}
+  - invoke: {at: L, increment: 1, session: s, serial: 1}
+)";
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    const std::string yaml = vary_scenario(seed, {base}, raftd);
+    EXPECT_EQ(yaml.find("serial: 1"), yaml.rfind("serial: 1")) << yaml;
+  }
 }
 
 TEST(VariedScenario, SaysWhereNothingCanBeVaried) {

@@ -21,14 +21,6 @@ std::string untold(const Mentioned& mentioned, const Target& target) {
   return mentioned.metrics && target.metrics_path.empty() ? "no metrics" : "";
 }
 
-// The operation that a step asks for; nullptr: none.
-template <typename SomeStep>
-auto call_in(SomeStep& step) -> decltype(&std::get<Invoke>(step.what).call) {
-  if (auto* invoke = std::get_if<Invoke>(&step.what)) return &invoke->call;
-  auto* send = std::get_if<Send>(&step.what);
-  return send == nullptr ? nullptr : &send->call;
-}
-
 // What this step needs and the target lacks; empty: nothing.
 std::string need_of(const Step& step, const Target& target) {
   if (std::holds_alternative<TransferTo>(step.what) && !target.transfer) return "no transfer";

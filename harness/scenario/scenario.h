@@ -143,6 +143,14 @@ struct Step {
       what;
 };
 
+// The operation that a step asks for; nullptr: none.
+template <typename SomeStep>
+auto call_in(SomeStep& step) -> decltype(&std::get<Invoke>(step.what).call) {
+  if (auto* invoke = std::get_if<Invoke>(&step.what)) return &invoke->call;
+  auto* send = std::get_if<Send>(&step.what);
+  return send == nullptr ? nullptr : &send->call;
+}
+
 enum class ScenarioWorkload : std::uint8_t { register_, counter };
 
 struct Scenario {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -166,6 +167,18 @@ bool bears_changes(const Scenario& scenario) {
   });
 }
 
+// A server takes an increment whose serial it knows for a retry, and rightly answers as before. The history would show
+// two operations, of which one was lost.
+bool has_rising_serials(const Scenario& scenario) {
+  std::map<std::string, std::int64_t> last;  // by session
+  return std::ranges::all_of(scenario.steps, [&](const Step& step) {
+    const Call* call = call_in(step);
+    if (call == nullptr || call->f != "increment") return true;
+    const std::int64_t serial = call->value.integer_at("serial").value_or(0);
+    return std::exchange(last[call->value.text_at("session")], serial) < serial;
+  });
+}
+
 // Leaves out the steps for targets that cannot play the others: only the others are changed.
 std::string without_otherwise(const std::string& yaml) {
   const std::size_t begin = yaml.find("\notherwise:");
@@ -199,7 +212,8 @@ std::string vary_scenario(std::uint64_t seed, const std::vector<std::string>& di
       Variation changed = variation;
       how(changed);
       const auto scenario = parsed(changed.yaml(seed, name), std::string(varied_scenario));
-      if (!scenario || !why_not_playable(for_target(*scenario, target), target).empty()) continue;
+      if (!scenario || !has_rising_serials(*scenario)) continue;
+      if (!why_not_playable(for_target(*scenario, target), target).empty()) continue;
       variation = std::move(changed);
       return;
     }
