@@ -17,7 +17,9 @@ std::string coverage_words(const Results& results) {
                                  grouped(coverage.a_minute));
   if (hidden > 0) text += fmt::format("; {} cannot be seen", hidden);
   const SituationSeen& first = coverage.situations.front();
-  const bool proves = results.verdict == checker::Verdict::invalid;  // a violation is one, however short the run
+  // A violation is one, however short the run, and a scenario proves what its steps say.
+  const bool proves = results.verdict == checker::Verdict::invalid ||
+                      std::ranges::count(results.findings, "steps", &checker::Finding::check) > 0;
   if (first.times == 0 && first.visible && !proves)
     return "this run proves little, since no leader was elected under load; " + text;
   return text;

@@ -222,9 +222,9 @@ Judgement judge(const JudgeInput& input) {
       findings.push_back(std::move(*steady));
     }
     findings.push_back(judge_exercise(plan, pass.digest.under_load(), stages));
-    results.coverage =
-        coverage_of_run(pass.coverage.judged(), plan, input.target, results.load_ended - results.load_began);
   }
+  results.coverage = coverage_of_run(pass.coverage.judged(), scenario ? nullptr : &plan, input.target,
+                                     results.load_ended - results.load_began);
   if (auto disagreement = judge_agreement(results.seen_online, findings)) findings.push_back(std::move(*disagreement));
   permit_data_loss(stages, findings);
   results.suspects = find_suspects(results, pass.digest, pass.status.conflict(), input.folder.history());

@@ -53,7 +53,7 @@ std::string why_never(const Situation& situation, const checker::Coverage& cover
 
 }  // namespace
 
-RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan& plan, const Target& target,
+RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan, const Target& target,
                             std::chrono::nanoseconds load) {
   RunCoverage run;
   std::uint64_t times = 0;
@@ -68,7 +68,8 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan& plan,
     if (seen.times > 0) continue;
     row.why_never = why_hidden(situation.needs, coverage.reported(), target);
     row.visible = row.why_never.empty();
-    if (row.visible) row.why_never = why_never(situation, coverage, plan, load);
+    if (row.visible)
+      row.why_never = plan == nullptr ? "no step led to it" : why_never(situation, coverage, *plan, load);
   }
   const double minutes = std::chrono::duration<double, std::ratio<60>>(load).count();
   if (minutes > 0) run.a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));

@@ -11,7 +11,8 @@
 
 namespace ordeal::harness {
 
-RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan& plan, const Target& target,
+// `plan`: nullptr for a scenario, whose faults are its steps.
+RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan, const Target& target,
                             std::chrono::nanoseconds load);
 
 }  // namespace ordeal::harness

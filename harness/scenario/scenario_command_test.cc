@@ -8,7 +8,9 @@
 
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
+#include "harness/report/results.h"
 #include "harness/report/testing/text_parts.h"
+#include "harness/run/run_folder.h"
 
 namespace ordeal::harness {
 namespace {
@@ -83,6 +85,18 @@ TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
   const EndedProgram again = ordeal({"scenario", copy.string()});
   EXPECT_EQ(again.exit_code, 0) << again.output;
   EXPECT_EQ(text_of(kept), text_of(copy));
+}
+
+TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {
+  const EndedProgram ended = ordeal({"scenario", "split-brain"});
+  ASSERT_EQ(ended.exit_code, 0) << ended.output;
+  const RunCoverage coverage = results_in(RunFolder(folder_.path() / "store/latest")).coverage;
+  const auto row = [&](const std::string& name) {
+    return *std::ranges::find(coverage.situations, name, &SituationSeen::name);
+  };
+  ASSERT_FALSE(coverage.situations.empty());
+  EXPECT_GT(row("write-unanswered").times, 0U);
+  EXPECT_EQ(row("members-changed-under-load").why_never, "no step led to it");
 }
 
 TEST_F(ScenarioCommand, OneThatExploresEndsAsSoonAsTheRunHasFailed) {
