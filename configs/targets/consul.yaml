@@ -16,6 +16,7 @@ command:  # as many servers make the cluster as there are words that name one
   - ${nodes words:-retry-join={ip}}
 ready: {http: "http://${ip}:8500/v1/status/leader", matches: ':8300"', within: 60s}
 leader: {http: "http://${ip}:8500/v1/agent/self", field: /Stats/raft/state, equals: Leader, term: /Stats/raft/term}
+election_timeout: 1s
 client: http
 endpoint: ${ip}:8500
 http:

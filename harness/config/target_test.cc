@@ -195,6 +195,18 @@ TEST_F(TargetFiles, ExtendOneBesideThemAndKnowWhereTheyAre) {
   EXPECT_EQ(target.install_hint, "");
 }
 
+TEST_F(TargetFiles, TellElectionTimeoutsForTheTimingsThatTheyHave) {
+  using namespace std::chrono_literals;
+  const auto timeouts = [&](const std::string& line) {
+    return load_target(write("mine.yaml", "extends: etcd\n" + line), ORDEAL_CONFIGS).election_timeouts;
+  };
+  EXPECT_THAT(timeouts("election_timeout: 2s"), ElementsAre(Pair("", 2s)));
+  EXPECT_THAT(timeouts("knobs: {timing: {slow: ~}}"), ElementsAre(Pair("fast", 200ms), Pair("usual", 1s)));
+  EXPECT_THAT(timeouts("knobs: ~"), testing::IsEmpty());
+  EXPECT_THAT(refusal(write("long.yaml", "extends: etcd\nelection_timeout: {fast: 2h}")),
+              HasSubstr("long.yaml:2:26: election_timeout.fast: is no election timeout; write one from 1ms to 1m"));
+}
+
 TEST_F(TargetFiles, AreRefusedWithThePlaceOfWhatIsWrong) {
   const std::string circle = write("circle.yaml", "extends: circle.yaml\n");
   EXPECT_EQ(refusal(circle), circle +

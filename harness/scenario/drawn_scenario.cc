@@ -39,7 +39,7 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
       {.name = "a tug of war", .play = &Steps::tug_of_war, .rounds = 1, .least_timeout = 200ms, .long_writes = welcome},
       deposed,
       {.name = "narrow majorities", .play = &Steps::lose_a_narrow_majority, .rounds = 6, .disks = welcome},
-      {.name = "changes of members", .play = &Steps::change_members, .changes_members = true},
+      {.name = "changes of members", .play = &Steps::change_members, .nodes = 5, .changes_members = true},
       {.name = "unheard winners",
        .play = &Steps::elect_unheard,
        .rounds = 3,

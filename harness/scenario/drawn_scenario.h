@@ -1,8 +1,7 @@
 // Draws a scenario from a seed, to find bugs that nobody has thought of. Pure; any thread.
 //
-// The directed tests of configs/scenarios differ in a few aspects: which nodes hear the leader while clients write,
-// what happens to the leader, with which nodes the others go on, and which come back when. A drawn scenario combines
-// these at random, again and again on the same cluster:
+// A scenario is a row of episodes on one cluster. Each is a short program in which it is drawn who hears the leader
+// while clients write, what happens to it, with which nodes the others go on, and which come back when:
 //
 //   cut: {as: c1, between: [L1, F1], and: [F2, F3, F4]}    some hear the leader, some do not
 //   send: {as: w1, at: L1, write: 1}                       clients do not wait for the answer
@@ -11,8 +10,12 @@
 //   invoke: {at: L2, read: linearizable, ...}
 //   heal: c1                                               or the cut lasts a while longer
 //
-// No particular answers are demanded, except that a write succeeds when all has healed. Whatever they are, the
-// history is judged.
+// A bug needs one episode together with the right settings, and independent draws would seldom bring these together. So
+// the seed picks a theme: an episode that comes several times, among others, with the settings that suit it. Times are
+// multiples of the target's election timeout.
+//
+// No particular answers are demanded, except that a write succeeds and the followers catch up when all has healed.
+// Whatever they are, the history is judged.
 
 #pragma once
 

@@ -6,7 +6,7 @@ namespace ordeal::harness {
 
 // Either a server joins, in half of the cases as a permanent learner; or one is removed without being told to stop.
 void DrawnSteps::change_members() {
-  if (voters_ > 3 && learner_.empty() && draw_.heads()) return change_in_trouble();
+  if (voters_ > 3 && learner_.empty() && draw_.below(3) != 0) return change_in_trouble();
   if (known_ == nodes_) {
     const std::string joins = fmt::format("n{}", ++known_);
     step("member: {{add: {}, ask: {}}}", joins, leader_);
@@ -37,13 +37,18 @@ void DrawnSteps::let_members_be_known() {
 // Afterwards the removal is requested again until it is done.
 void DrawnSteps::change_in_trouble() {
   draw_.shuffle(followers_);
-  const Names gone(followers_.begin(), followers_.begin() + (voters_ > 4 && draw_.heads() ? 2 : 1));
+  const Names gone(followers_.begin(), followers_.begin() + (voters_ > 4 && draw_.below(4) != 0 ? 2 : 1));
   Names side{leader_}, others;
-  for (const std::string& node : followers_) (draw_.heads() ? side : others).push_back(node);
+  // Mostly the leader keeps the largest minority, and removes servers beyond it: that brings it closest to a majority.
+  const bool keeps_a_minority = draw_.below(3) != 0;
+  for (std::size_t i = 0; i < followers_.size(); ++i) {
+    const bool is_loyal = keeps_a_minority ? i >= majority() : draw_.heads();
+    (is_loyal ? side : others).push_back(followers_[i]);
+  }
   const std::string cut = others.empty() ? "" : name('c');
   if (!cut.empty()) separate(cut, side, others);
   for (const std::string& node : gone) ask_to_remove(node, leader_);
-  send(leader_, /*reads=*/false);
+  send(leader_, /*reads=*/false, name('k'));
   const bool dies = draw_.below(3) == 0;
   if (dies) step("kill: {}", leader_);
   pass_time();
@@ -51,7 +56,11 @@ void DrawnSteps::change_in_trouble() {
     if (draw_.heads()) ask_to_remove(gone.front(), node);
     if (draw_.heads()) send(node, draw_.heads());
   }
-  pass_time();
+  if (others.size() >= majority()) {
+    invoke(await_election(side, 500ms + timeouts(400)), /*reads=*/false);
+  } else {
+    pass_time();
+  }
   if (dies) step("start: {}", leader_);
   if (!cut.empty()) step("heal: {}", cut);
   finish_removing(gone);
