@@ -15,6 +15,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 struct DrawnSteps::Episode {
   enum class Wish : std::uint8_t { none, welcome, needed };
 

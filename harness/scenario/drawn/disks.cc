@@ -4,6 +4,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 // Cuts off all but the smallest majority, and returns that, with the leader as its last.
 Names DrawnSteps::narrow_the_majority(const std::string& cut) {
   draw_.shuffle(followers_);
@@ -48,7 +50,8 @@ std::string DrawnSteps::trouble_disk(const std::string& node) {
   return fault;
 }
 
-// The same with a file that is damaged. That node may refuse to run from then on, so no episode may follow.
+// The smallest majority falls apart, and a file of the one that is left is damaged. That node may refuse to run from
+// then on, so no episode may follow.
 void DrawnSteps::damage_a_narrow_majority() {
   const std::string cut = name('c'), damage = name('d');
   Names holders = narrow_the_majority(cut);

@@ -4,6 +4,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 // All messages between the followers take long when the leader goes. So they are candidates at the same time, votes
 // come in later terms, and the new leader is asked before it has committed anything.
 void DrawnSteps::elect_slowly() {

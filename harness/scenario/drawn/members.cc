@@ -4,6 +4,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 // Either a server joins, in half of the cases as a permanent learner; or one is removed without being told to stop.
 void DrawnSteps::change_members() {
   if (voters_ > 3 && learner_.empty() && draw_.below(3) != 0) return change_in_trouble();

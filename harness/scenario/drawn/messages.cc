@@ -4,6 +4,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 // What the followers say takes so long that the leader only just goes on leading. So it lives in the past: when it has
 // handed over, it hears for a while what they said and asked while it still led.
 void DrawnSteps::hear_late() {

@@ -5,6 +5,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 // The leader is left with the largest minority, or with less, and goes on taking writes that nobody may ever see. The
 // others write fewer or more than that, and then its side must give up what it has, also across a restart.
 void DrawnSteps::depose() {

@@ -2,11 +2,13 @@
 
 #include <fmt/ranges.h>
 
+#include "harness/run/status_poller.h"
 #include "harness/scenario/drawn/steps.h"
 #include "harness/scenario/stage.h"
-#include "harness/run/status_poller.h"
 
 namespace ordeal::harness {
+
+using namespace std::chrono_literals;
 
 std::string DrawnSteps::list(const Names& names) {
   return fmt::format("[{}]", fmt::join(names, ", "));
@@ -57,7 +59,8 @@ void DrawnSteps::let_all_catch_up() {
   step("note: {{{}: {}.commit_index}}", committed, leader_);
   commit(leader_);
   Names conditions;
-  for (const std::string& node : followers_) conditions.push_back(fmt::format("{}.commit_index >= {}", node, committed));
+  for (const std::string& node : followers_)
+    conditions.push_back(fmt::format("{}.commit_index >= {}", node, committed));
   step("await: {{that: {}, within: {}ms}}", list(conditions), patience().count());
 }
 
@@ -69,7 +72,8 @@ std::string DrawnSteps::await_election(const Names& others, milliseconds within)
 
 void DrawnSteps::wait(milliseconds least, milliseconds most) {
   const std::string began = name('t');
-  const auto time = std::chrono::duration_cast<milliseconds>(draw_.spread(std::max(least, 1ms), std::max({least, most, 1ms})));
+  const auto time =
+      std::chrono::duration_cast<milliseconds>(draw_.spread(std::max(least, 1ms), std::max({least, most, 1ms})));
   step("note: {{{}: now}}", began);
   step("await: now > {} + {}", began, time.count());
 }
@@ -126,7 +130,7 @@ void DrawnSteps::use(std::uint64_t most) {
 void DrawnSteps::commit(const std::string& at) {
   // Its client repeats an increment; a step repeats a write only if it must succeed.
   step("invoke: {{{}, timeout: {}ms{}}}", call(at, /*reads=*/false, name('k')), patience().count(),
- counts_ ? fmt::format(", {}", whatever) : "");
+       counts_ ? fmt::format(", {}", whatever) : "");
 }
 
 void DrawnSteps::write_much() {
@@ -142,8 +146,9 @@ void DrawnSteps::write_much() {
 void DrawnSteps::write_long(const std::string& at, std::uint64_t writes, bool once) {
   for (std::uint64_t left = writes; left > 0 && long_writes_left_ > 0; --left, --long_writes_left_) {
     unanswered_.push_back(name('w'));
-    step("send: {{as: {}, {}, bytes: {}KiB, timeout: 2s}}", unanswered_.back(), call(at, /*reads=*/false, once ? name('k') : key(false)), left == writes ? 16 : 1020);
-if (left == writes) wait(5ms, 5ms);
+    step("send: {{as: {}, {}, bytes: {}KiB, timeout: 2s}}", unanswered_.back(),
+         call(at, /*reads=*/false, once ? name('k') : key(false)), left == writes ? 16 : 1020);
+    if (left == writes) wait(5ms, 5ms);
   }
 }
 

@@ -21,8 +21,6 @@
 
 namespace ordeal::harness {
 
-using namespace std::chrono_literals;
-
 class DrawnSteps {
  public:
   DrawnSteps(std::uint64_t seed, const Target& target);
@@ -85,7 +83,7 @@ class DrawnSteps {
   // Returns the name of a leader of a new term; if none comes in time, that of some node. It is none of `others`.
   std::string await_election(const Names& others, milliseconds within);
 
-  milliseconds timeouts(int percent) const { return std::max(election_timeout_ * percent / 100, 1ms); }
+  milliseconds timeouts(int percent) const { return std::max(election_timeout_ * percent / 100, milliseconds(1)); }
   // How long a step waits for what must come, since a majority is undisturbed.
   milliseconds patience() const { return std::chrono::ceil<milliseconds>(2 * target_.elects_within) + timeouts(500); }
   void pass_time() { wait(timeouts(10), timeouts(200)); }

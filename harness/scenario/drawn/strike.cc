@@ -4,6 +4,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 // The nodes that the blow strikes, among those that are present.
 Names DrawnSteps::struck_by(Blow blow) {
   Names struck = some_of(followers_);

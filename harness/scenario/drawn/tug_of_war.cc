@@ -18,6 +18,8 @@
 
 namespace ordeal::harness {
 
+using namespace std::chrono_literals;
+
 struct DrawnSteps::Camps {
   std::array<Names, 2> nodes;
   Names pivots;
