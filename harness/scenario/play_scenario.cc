@@ -100,13 +100,13 @@ int play(const Scenario& scenario, const SessionOptions& options, bool compact) 
                          .has_failed = [&] { return is_violated() || (watch && session.lost_a_node()); }});
   session.start();
   session.recorder().record(stage_event(stage::load_began));
-  const bool has_failed = !player.play(scenario);
+  const bool a_step_failed = !player.play(scenario);
   session.recorder().record(stage_event(stage::load_ended));
   player.finish();
   session.restart_ended_nodes();
   const std::vector<workloads::Operation> reads = reads_of(player.keys());
   const workloads::Operation probe = reads.empty() ? reads_of({"x"}).front() : reads.front();
-  if (is_violated() || (watch && has_failed)) {
+  if (is_violated() || (scenario.searches() && a_step_failed)) {
     session.await_majority(probe, player.next_process());
   } else {
     session.await_recovery(probe, player.next_process());

@@ -32,8 +32,7 @@ void DrawnSteps::elect_unheard() {
   const std::string elected = voters.back(), slow = name('l'), cut = name('c'), asked = name('t'), written = name('k');
   voters.pop_back();
   const milliseconds lag = timeouts(draw_.between(30, 60));
-  invoke(leader_, /*reads=*/false);
-  wait(20ms, 40ms);  // until all are level
+  level_the_logs();
   delay(slow, {elected}, voters, lag);
   const std::string apart = draw_.below(3) == 0 ? "" : name('c');
   if (!apart.empty()) {
@@ -68,8 +67,7 @@ void DrawnSteps::vote_late() {
   draw_.shuffle(followers_);
   const std::string candidate = followers_.back(), late = name('l'), deaf = name('c'), mute = name('c');
   followers_.pop_back();
-  invoke(leader_, /*reads=*/false);
-  wait(20ms, 40ms);  // until all are level
+  level_the_logs();
   const milliseconds lag = timeouts(draw_.between(150, 250));
   // The leader must be heard when it hands over, so its own vote is lost instead.
   delay(late, followers_, {candidate}, lag);

@@ -133,6 +133,11 @@ void DrawnSteps::commit(const std::string& at) {
        counts_ ? fmt::format(", {}", whatever) : "");
 }
 
+void DrawnSteps::level_the_logs() {
+  invoke(leader_, /*reads=*/false);
+  wait(20ms, 40ms);
+}
+
 void DrawnSteps::write_much() {
   const int writes = std::array{8, 20, 60}[draw_.below(3)];
   if (writes > writes_left_ || !has_room(600)) return;
