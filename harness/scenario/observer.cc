@@ -83,14 +83,26 @@ std::map<std::string, Observer::Claim> Observer::claims_of(const std::set<std::s
   return claims;
 }
 
-std::optional<std::string> Observer::leader(const std::set<std::string>& except) {
-  std::set<std::string> asked;
+std::set<std::string> Observer::all_but(const std::set<std::string>& except) const {
+  std::set<std::string> nodes;
   for (const std::string& node : cluster_.nodes()) {
-    if (!except.contains(node)) asked.insert(node);
+    if (!except.contains(node)) nodes.insert(node);
   }
+  return nodes;
+}
+
+std::vector<std::string> Observer::silent(const std::set<std::string>& except) const {
+  std::vector<std::string> nodes;
+  for (const auto& [node, claim] : claims_of(all_but(except))) {
+    if (!claim.silent.empty()) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+std::optional<std::string> Observer::leader(const std::set<std::string>& except) {
   std::optional<std::string> leader;
   std::uint64_t largest = 0;
-  for (const auto& [node, claim] : claims_of(asked)) {
+  for (const auto& [node, claim] : claims_of(all_but(except))) {
     if (!claim.term || (leader && *claim.term <= largest)) continue;
     leader = node;
     largest = *claim.term;

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/cluster/node_processes.h"
 #include "harness/config/target.h"
@@ -31,6 +32,8 @@ class Observer {
   std::optional<std::string> leader(const std::set<std::string>& except);
   // The same, but only if no leader of that term or a later one was seen before. Where terms are not told: any leader.
   std::optional<std::string> new_leader(const std::set<std::string>& except);
+  // Those of the nodes, without `except`, that do not answer the question who leads.
+  std::vector<std::string> silent(const std::set<std::string>& except) const;
 
  private:
   // What the nodes answer to the question who leads: the term of a leader, or the reason why there is no answer.
@@ -39,6 +42,7 @@ class Observer {
     std::string silent{};
   };
   std::map<std::string, Claim> claims_of(const std::set<std::string>& nodes) const;
+  std::set<std::string> all_but(const std::set<std::string>& except) const;
 
   const Target& target_;
   const NodeProcesses& cluster_;

@@ -122,10 +122,27 @@ StepOutcome ScenarioPlayer::play_one(const Await& await) {
   const Clock::time_point began = Clock::now(), deadline = began + await.within;
   for (;;) {
     const Judged judged = std::visit([&](const auto& what) { return look_for(what, began); }, await.what);
-    const bool over = Clock::now() > deadline || must_end();
-    if (judged.holds.value_or(false) || !judged.lacking.empty() || over) return judge_waiting(judged, await);
+    if (judged.holds.value_or(false) || !judged.lacking.empty() || must_end()) return judge_waiting(judged, await);
+    if (Clock::now() > deadline) return judge_waiting(look_for_a_silent_leader(await).value_or(judged), await);
     pause_in_step(began);
   }
+}
+
+// Some servers (Consul's) do not tell their state while they wait for a peer that is stopped, and lead all the same. A
+// search blames a cluster only for what its clients would notice, so it takes a silent node that serves for the leader.
+std::optional<Judged> ScenarioPlayer::look_for_a_silent_leader(const Await& await) {
+  const auto* wanted = std::get_if<AwaitLeader>(&await.what);
+  if (!searches_ || wanted == nullptr || wanted->newly_elected) return std::nullopt;
+  const std::set<std::string> except = nodes(wanted->except);
+  for (const std::string& silent : observer_.silent(except)) {
+    const std::string as = "at " + silent;  // no name in a scenario contains a blank
+    send(as, {.by = as, .at = silent, .f = "read"});
+    if (callers_.answer(as).type != checker::EventType::ok) continue;
+    Judged judged = bind(*wanted, silent, except);
+    judged.seen += fmt::format("; {} serves without saying who leads", silent);
+    return judged;
+  }
+  return std::nullopt;
 }
 
 // Each look costs a connection to every node, and that is most of what a scenario costs. What has not come at once

@@ -130,6 +130,23 @@ TEST_F(ScenarioCommand, ALearnerThatASearchLeavesBehindNeedNotServe) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
 }
 
+TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLeads) {
+  const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
+  const std::string silent = folder_.write(
+      "silent.yaml", replaced(raftd, "leader: {http: \"http://${ip}:8100", "leader: {http: \"http://${ip}:8101"));
+  const struct {
+    const char *before, *said;
+    int exit_code;
+  } cases[] = {{"invoke: {at: n1, write: 1, timeout: 20s}", "serves without saying who leads", 0},
+               {"kill: [n2, n3]", "nobody leads", 1}};
+  for (const auto& [before, said, exit_code] : cases) {
+    const std::string steps = std::string("  - ") + before + "\n  - await: {leader: L, within: 1ms}\nexplores: true\n";
+    const EndedProgram ended = ordeal({"scenario", scenario("asked", steps), "--target", silent, "--steps"});
+    EXPECT_EQ(ended.exit_code, exit_code) << ended.output;
+    EXPECT_THAT(ended.output, HasSubstr(said));
+  }
+}
+
 TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOnWithout) {
   const std::string steps = R"(
   - await: {leader: L}
