@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <optional>
@@ -33,6 +34,8 @@ Plan plan_of(const Scenario& scenario, const Target& target, std::uint64_t seed)
     plan.workload = workloads::CounterSpec{};
     plan.checks = {"counter", "liveness", "log-alarms", "status"};
   }
+  plan.availability_within = std::max(plan.availability_within, target.elects_within);
+  plan.recovery_within = std::max(plan.recovery_within, target.elects_within);
   plan.check_time_limit = std::chrono::minutes(1);
   return plan;
 }

@@ -147,6 +147,15 @@ TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLead
   }
 }
 
+TEST_F(ScenarioCommand, ClientsMayWaitForAsLongAsTheTargetSaysThatItElects) {
+  const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
+  const std::string slow = folder_.write("slow.yaml", replaced(raftd, "elects_within: 5s", "elects_within: 40s"));
+  const EndedProgram ended = ordeal({"scenario", two_writes_that_show("2"), "--target", slow});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(text_of(folder_.path() / "store/latest/plan.yaml"),
+              AllOf(HasSubstr("availability: {within: 40s}"), HasSubstr("recovery: {within: 40s}")));
+}
+
 TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOnWithout) {
   const std::string steps = R"(
   - await: {leader: L}
