@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -38,6 +39,11 @@ struct Flags {
   std::uint64_t log_tail = 1000;  // how many entries before a snapshot are kept for slow followers
 
   std::string log_level = "info";
+
+  // The log is freed in whole segments. So several of them fit between two snapshots, however close these are.
+  std::uint64_t segment_bytes() const {
+    return std::clamp(snapshot_bytes / 4, std::uint64_t{256}, std::uint64_t{16} << 20);
+  }
 };
 
 // There is nothing to run: print `text` and exit.

@@ -64,6 +64,13 @@ TEST(Flags, SwitchTheProtocolAndSetTheSnapshots) {
   EXPECT_EQ(flags.cluster_name, "other");
 }
 
+TEST(Flags, ASegmentOfTheLogIsAQuarterOfWhatMakesASnapshotDueUpTo16MiB) {
+  const std::pair<const char*, std::uint64_t> sizes[] = {{"1KiB", 256}, {"8MiB", 2 << 20}, {"1GiB", 16 << 20}};
+  for (const auto& [snapshot, segment] : sizes) {
+    EXPECT_EQ(std::get<Flags>(parse(good({"--snapshot-bytes", snapshot}))).segment_bytes(), segment) << snapshot;
+  }
+}
+
 TEST(Flags, BadOnesSayWhatWouldBeRight) {
   struct Case {
     std::vector<const char*> more;

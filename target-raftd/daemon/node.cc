@@ -55,6 +55,14 @@ raft::Configuration bootstrap(const Flags& flags) {
   return configuration;
 }
 
+storage::DataFolder::Options folder_options(const Flags& flags) {
+  return {.folder = flags.data,
+          .cluster_name = flags.cluster_name,
+          .node = flags.id,
+          .bootstrap = bootstrap(flags),
+          .segment_bytes = flags.segment_bytes()};
+}
+
 kv::Store store_of(const raft::Snapshot& snapshot, const Flags& flags) {
   if (snapshot.meta.position.index == 0) return kv::Store();
   std::optional<kv::Store> store = kv::Store::restore(*snapshot.data);
@@ -94,8 +102,7 @@ struct Node::Ticker {
 Node::Node(asio::io_context& loop, const Flags& flags, std::function<void(std::string)> on_failure)
     : loop_(loop),
       flags_(flags),
-      folder_(std::make_unique<storage::DataFolder>(storage::DataFolder::Options{
-          .folder = flags.data, .cluster_name = flags.cluster_name, .node = flags.id, .bootstrap = bootstrap(flags)})),
+      folder_(std::make_unique<storage::DataFolder>(folder_options(flags))),
       requests_(max_requests, flags.deadline),
       reads_(random_number()),
       snapshot_policy_(flags.snapshot_entries, flags.snapshot_bytes),

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <bit>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -83,7 +84,9 @@ class PosixFile : public File {
   // overwrites some of them at once; that is simple, and rare.
   void lengthen(std::uintmax_t needed) {
     static const std::string zeros(zeros_step, '\0');
-    const std::uintmax_t length = (needed / zeros_step + 1) * zeros_step;
+    // A short file doubles, since it may belong to a log whose segments stay short.
+    const std::uintmax_t step = std::clamp<std::uintmax_t>(std::bit_ceil(needed), 4096, zeros_step);
+    const std::uintmax_t length = (needed / step + 1) * step;
     while (length_ < length) {
       const std::uintmax_t piece = std::min<std::uintmax_t>(length - length_, zeros_step);
       write_at(std::string_view(zeros).substr(0, piece), length_);
