@@ -132,6 +132,18 @@ void name_programs(nemesis::NemesisSpec& spec, const Target& target) {
   for (nemesis::FaultSpec& fault : spec.faults) std::visit(name_all, fault.what);
 }
 
+// Where the target tells the election timeout of the timing that the plan has chosen.
+void scale_delays(Plan& plan, const Target& target) {
+  const auto timing = plan.knobs.find(std::string(timing_knob));
+  const auto timeout = target.election_timeouts.find(timing == plan.knobs.end() ? "" : timing->second);
+  if (timeout == target.election_timeouts.end()) return;
+  for (nemesis::FaultSpec& fault : plan.nemesis.faults) {
+    auto* packets = std::get_if<nemesis::PacketsSpec>(&fault.what);
+    if (packets != nullptr)
+      packets->scale(timeout->second, std::max<std::chrono::nanoseconds>(plan.duration / 3, std::chrono::seconds(1)));
+  }
+}
+
 void draw_swarm(Plan& plan, const Target& target) {
   std::vector<nemesis::FaultSpec> possible =
       nemesis::all_faults({plan.duration, plan.nodes, plan.spares, names_of_programs(target)});
@@ -146,6 +158,7 @@ void draw_swarm(Plan& plan, const Target& target) {
                                      *plan.seed ^ faults_stream);
   nemesis::Draw draw(*plan.seed ^ knobs_stream);
   plan.knobs.merge(draw_knobs(target.knobs, draw));  // keeps the choices that the plan makes itself
+  scale_delays(plan, target);
 }
 
 }  // namespace

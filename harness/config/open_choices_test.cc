@@ -50,6 +50,27 @@ TEST(DrawOpenChoices, TheDrawnPlanIsWrittenOutAndReadsBackAsTheSameRun) {
   }
 }
 
+TEST(DrawOpenChoices, PacketsComeUpToThreeElectionTimeoutsLate) {
+  using namespace std::chrono_literals;
+  Target target;
+  target.knobs = {{"timing", {{"fast", {}}, {"slow", {}}}}};
+  target.election_timeouts = {{"fast", 30ms}, {"slow", 1500ms}};
+  std::map<std::string, std::chrono::nanoseconds> longest;
+  for (std::uint64_t seed = 0; seed < 400; ++seed) {
+    Plan plan = swarm_plan(seed);
+    draw_open_choices(plan, target);
+    ASSERT_EQ(parse_plan(to_yaml(plan), "plan.yaml", {}), plan) << to_yaml(plan);
+    for (const nemesis::FaultSpec& fault : plan.nemesis.faults) {
+      const auto* packets = std::get_if<nemesis::PacketsSpec>(&fault.what);
+      std::chrono::nanoseconds& so_far = longest[plan.knobs.at("timing")];
+      if (packets != nullptr) so_far = std::max(so_far, packets->settings.delay);
+    }
+  }
+  for (const auto& [timing, timeout] : target.election_timeouts) {
+    EXPECT_THAT(longest[timing], testing::AllOf(testing::Gt(2 * timeout), testing::Lt(4 * timeout))) << timing;
+  }
+}
+
 TEST(DrawOpenChoices, WhatTheTargetCannotBeAskedIsNotDrawn) {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     Plan plan = swarm_plan(seed);

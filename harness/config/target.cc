@@ -9,6 +9,7 @@
 #include "harness/config/plain_text.h"
 #include "harness/config/question_section.h"
 #include "harness/config/reader.h"
+#include "harness/config/suggestion.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -123,7 +124,7 @@ Knobs knobs_of(const Setting& setting) {
 }
 
 // The knobs must have been read. A time without its choice is no mistake: a target may have taken that choice away from
-// one that it extends.
+// one that it extends. It is a typing error, though, where a choice of nearly that name is left without a time.
 void read_election_timeouts(const Setting& setting, Target& target) {
   const auto add = [&](const std::string& choice, const Setting& value) {
     const std::chrono::nanoseconds timeout = duration_of(value);
@@ -133,10 +134,18 @@ void read_election_timeouts(const Setting& setting, Target& target) {
     target.election_timeouts[choice] = timeout;
   };
   if (setting.node.kind != YamlNode::Kind::map) return add("", setting);
+  const auto& times = entries_of(setting, "write a time for choices of knobs.timing, such as fast: 60ms");
   const auto timing = target.knobs.find(std::string(timing_knob));
-  for (const Entry& choice : entries_of(setting, "write a time for choices of knobs.timing, such as fast: 60ms")) {
-    const bool exists = timing != target.knobs.end() && timing->second.contains(choice.key);
-    if (exists) add(choice.key, setting_of(setting, choice));
+  if (timing == target.knobs.end()) return;
+  for (const Entry& time : times) {
+    if (timing->second.contains(time.key)) add(time.key, setting_of(setting, time));
+  }
+  for (const auto& [choice, words] : timing->second) {
+    if (target.election_timeouts.contains(choice)) continue;
+    for (const Entry& time : times) {
+      if (timing->second.contains(time.key) || edit_distance(time.key, choice) > 1) continue;
+      refuse(setting_of(setting, time), fmt::format("is no choice of knobs.timing; did you mean {}?", choice));
+    }
   }
 }
 

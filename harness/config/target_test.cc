@@ -205,6 +205,8 @@ TEST_F(TargetFiles, TellElectionTimeoutsForTheTimingsThatTheyHave) {
   EXPECT_THAT(timeouts("knobs: ~"), testing::IsEmpty());
   EXPECT_THAT(refusal(write("long.yaml", "extends: etcd\nelection_timeout: {fast: 2h}")),
               HasSubstr("long.yaml:2:26: election_timeout.fast: is no election timeout; write one from 1ms to 1m"));
+  EXPECT_THAT(refusal(write("typo.yaml", "extends: etcd\nelection_timeout: {fast: ~, fsat: 1s}")),
+              HasSubstr("election_timeout.fsat: is no choice of knobs.timing; did you mean fast?"));
 }
 
 TEST_F(TargetFiles, AreRefusedWithThePlaceOfWhatIsWrong) {

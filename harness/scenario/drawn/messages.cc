@@ -45,15 +45,16 @@ void DrawnSteps::reorder_messages() {
   const std::string late = name('l');
   std::string sender = leader_, receiver = followers_.front();
   if (draw_.below(4) == 0) std::swap(sender, receiver);
-  step("delay: {{as: {}, from: {}, to: {}, by: 600ms, overtaken: yes}}", late, sender, receiver);
+  const milliseconds lag = timeouts(200);
+  step("delay: {{as: {}, from: {}, to: {}, by: {}ms, overtaken: yes}}", late, sender, receiver, lag.count());
   for (int left = 10; left > 0; --left) {
     invoke(leader_, /*reads=*/false);
-    wait(20ms, 40ms);
+    wait(lag / 30, lag / 15);
   }
   Names others = present();
   std::erase(others, receiver);
   const std::string back = stop(others, Blow::kill);
-  wait(700ms, 800ms);
+  wait(lag + 100ms, lag + 200ms);
   step("heal: {}", late);
   step("{}", back);
 }

@@ -1,5 +1,7 @@
 #include "nemesis/plan/faults/packets.h"
 
+#include <algorithm>
+
 #include "nemesis/plan/targets.h"
 
 namespace ordeal::nemesis {
@@ -60,7 +62,7 @@ bool PacketsSpec::fit(const ClusterView& view) {
   return !kinds.empty();
 }
 
-// A message that arrives after an election timeout usually belongs to an earlier term. That timeout is unknown here, so
+// A message that arrives after an election timeout usually belongs to an earlier term. That timeout may be unknown, so
 // a delay of 5 ms is as likely as one of a second.
 std::optional<DurationRange> PacketsSpec::vary(Draw& draw) {
   using std::chrono::milliseconds;
@@ -70,6 +72,15 @@ std::optional<DurationRange> PacketsSpec::vary(Draw& draw) {
   settings.percent = draw.between(5, 64);
   if (draw.heads()) scope = Scope::nodes;
   return std::nullopt;
+}
+
+void PacketsSpec::scale(std::chrono::nanoseconds election_timeout, std::chrono::nanoseconds longest) {
+  using std::chrono::milliseconds;
+  const double factor = election_timeout / std::chrono::duration<double, std::milli>(300);  // up to three timeouts
+  for (std::chrono::nanoseconds* time : {&settings.delay, &settings.period}) {
+    *time = std::min<std::chrono::nanoseconds>(std::chrono::ceil<milliseconds>(*time * factor), longest);
+  }
+  settings.jitter = settings.delay / 4;
 }
 
 }  // namespace ordeal::nemesis

@@ -111,6 +111,8 @@ struct PacketsSpec {  // every kind is equally likely with every choice of links
   std::vector<Demand> demands() const { return demands_of(scope); }
   static PacketsSpec widest(const RunSize&) { return {.links = values_of<LinkChoice>()}; }
   std::optional<DurationRange> vary(Draw& draw);
+  // Fits the times that vary() has drawn to a target whose election timeout is known; none gets longer than `longest`.
+  void scale(std::chrono::nanoseconds election_timeout, std::chrono::nanoseconds longest);
 };
 
 }  // namespace ordeal::nemesis
