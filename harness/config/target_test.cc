@@ -195,6 +195,18 @@ TEST_F(TargetFiles, ExtendOneBesideThemAndKnowWhereTheyAre) {
   EXPECT_EQ(target.install_hint, "");
 }
 
+TEST(RaftdsFile, SetsNoOptionByAKnobAndForTheOtherVersionSinceRaftdRefusesOneThatComesTwice) {
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
+  for (const std::string& word : raftd.upgrade->words) {
+    const std::string option = word.substr(0, word.find('=')) + "=";
+    for (const auto& [knob, choices] : raftd.knobs) {
+      for (const auto& [choice, words] : choices) {
+        EXPECT_THAT(words, testing::Not(testing::Contains(testing::StartsWith(option)))) << knob << ": " << choice;
+      }
+    }
+  }
+}
+
 TEST_F(TargetFiles, TellElectionTimeoutsForTheTimingsThatTheyHave) {
   using namespace std::chrono_literals;
   const auto timeouts = [&](const std::string& line) {
