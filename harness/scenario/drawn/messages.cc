@@ -15,7 +15,10 @@ void DrawnSteps::hear_late() {
   const milliseconds lag = timeouts(draw_.between(50, 80));
   delay(late, followers_, {old}, lag);
   send(followers_.back(), /*reads=*/true);
-  if (draw_.below(3) == 0) send(draw_.one_of(present()), draw_.heads());
+  if (draw_.below(3) == 0) {
+    const bool reads = draw_.heads();
+    send(draw_.one_of(present()), reads);
+  }
   wait(lag, 3 * lag);
   hand_over(followers_.front(), 20ms);
   overtake(old, await_election({old}, lag));

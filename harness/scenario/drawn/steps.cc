@@ -123,7 +123,8 @@ void DrawnSteps::await_answers() {
 void DrawnSteps::use(std::uint64_t most) {
   for (std::uint64_t left = draw_.below(most + 1); left > 0; --left) {
     const Names all = present();
-    invoke(draw_.heads() ? leader_ : all[draw_.below(all.size())], draw_.heads());
+    const bool reads = draw_.heads();  // not as an argument: compilers differ in the order in which they draw those
+    invoke(draw_.heads() ? leader_ : all[draw_.below(all.size())], reads);
   }
 }
 

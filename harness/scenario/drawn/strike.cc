@@ -62,7 +62,8 @@ void DrawnSteps::strike() {
   jump_clocks(side);
   for (std::uint64_t left = 1 + draw_.below(4); left > 0; --left) {
     const Names all = present();
-    send(draw_.below(4) != 0 ? leader_ : all[draw_.below(all.size())], draw_.below(6) == 0);
+    const bool reads = draw_.below(6) == 0;
+    send(draw_.below(4) != 0 ? leader_ : all[draw_.below(all.size())], reads);
   }
   if (draw_.below(8) == 0) write_much();
   if (draw_.below(4) != 0) pass_time();
