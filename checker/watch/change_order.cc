@@ -189,9 +189,11 @@ void ChangeOrder::join(const Watch& watch) {
                       has_missed ? watch.place : known->by, {has_missed ? known->by : watch.place});
     }
     if (!std::ranges::equal(piece, reported_at(*known))) {
+      const auto written = &ReportedChange::written;
+      const bool same_writes = std::ranges::equal(piece, reported_at(*known), {}, written, written);
       return complain("disagreement",
-                      fmt::format("processes {} and {} were told of different changes in revision {}", known->process,
-                                  watch.process, revision),
+                      fmt::format("processes {} and {} were told of different {} in revision {}", known->process,
+                                  watch.process, same_writes ? "previous values" : "changes", revision),
                       watch.place, {known->by});
     }
     rest = rest.subspan(piece.size());

@@ -115,6 +115,20 @@ TEST(Watch, IsComparedWithTheOthers) {
               HasSubstr("compare process 3's watch (events 12 to 13) with process 1's watch (events 5 to 6)"));
 }
 
+TEST(Watch, ThatDisagreesWithAnotherSaysWhetherOnlyThePreviousValuesDiffer) {
+  const std::pair<Value, std::string> cases[] = {{reported(5, "a", 2, {}), "previous values"},
+                                                 {reported(5, "a", 1, 1), "changes"}};
+  for (const auto& [told, different] : cases) {
+    std::vector<Line> lines = two_changes();
+    lines.insert(lines.end(), {{1, call, "watch", from(0)},
+                               {1, ok, "watch", List{first, second, with_it}},
+                               {2, call, "watch", from(3)},
+                               {2, ok, "watch", List{told, with_it}}});
+    EXPECT_EQ(finding_of(history_of(lines)).summary,
+              "processes 1 and 2 were told of different " + different + " in revision 5");
+  }
+}
+
 TEST(Watch, ThatBeginsFurtherOnWaitsForTheOthersAndIsJudgedWithoutThemAtTheEnd) {
   const std::vector<Line> changes = two_changes();
   const std::vector<Line> later{{1, call, "watch", from(3)}, {1, ok, "watch", List{second, with_it}}};
