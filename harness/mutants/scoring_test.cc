@@ -24,7 +24,7 @@ here=$(dirname "$0")
 binary=$(basename "$4"); store=$6; seed=$8
 echo "$1 $binary $(basename "$2") $seed ${10}" >>"$here/calls"
 [ "$1" = campaign ] && {
-  echo "begins ${12}" >>"$here/searches"; cp -r "$here/searched" "$store"; echo ends >>"$here/searches"; exit 1
+  echo "begins ${12}" >>"$here/searches"; cp -r "$here/searched-$seed" "$store"; echo ends >>"$here/searches"; exit 1
 }
 mkdir -p "$store/run"; ln -sfn run "$store/latest"
 end=$binary
@@ -69,6 +69,21 @@ class Scoring : public testing::Test {
     trial.seed = seed;
     trial.budget = 50s;
     return trial;
+  }
+
+  // What the search with this seed leaves: a run for each of these ends.
+  void let_search_find(std::uint64_t seed, const std::vector<std::string>& ends) {
+    const fs::path store = folder_.path() / ("searched-" + std::to_string(seed));
+    CampaignIndex index(store);
+    const std::int64_t night = index.begin_campaign({.name = "general", .folder = "night"});
+    std::uint64_t number = 0;
+    for (const std::string& end : ends) {
+      const fs::path run = fs::path("night") / end;
+      fs::create_directories(store / run);
+      fs::copy_file(folder_.path() / (end + ".json"), store / run / "results.json");
+      const RunStatus outcome = end == "valid" ? RunStatus::passed : RunStatus::failed;
+      index.add_run(night, {.number = ++number, .outcome = outcome, .folder = run.string()}, std::nullopt);
+    }
   }
 
   std::vector<std::optional<SeedScore>> played(const std::vector<Trial>& trials, int jobs = 1) {
@@ -123,18 +138,7 @@ TEST_F(Scoring, AScenarioIsPlayedAgainAndAgainWithASeedForWhatItDrawsAndNoDurati
 }
 
 TEST_F(Scoring, ASearchCountsForWhatItsFailedRunsProve) {
-  CampaignIndex index(folder_.path() / "searched");
-  const std::int64_t night = index.begin_campaign({.name = "general", .folder = "night"});
-  for (const char* end : {"valid", "killed"}) {
-    const fs::path run = fs::path("night") / end;
-    fs::create_directories(folder_.path() / "searched" / run);
-    fs::copy_file(folder_.path() / (end + std::string(".json")), folder_.path() / "searched" / run / "results.json");
-    const bool failed = end == std::string("killed");
-    index.add_run(
-        night,
-        {.number = failed ? 2U : 1U, .outcome = failed ? RunStatus::failed : RunStatus::passed, .folder = run.string()},
-        std::nullopt);
-  }
+  let_search_find(1, {"valid", "killed"});
   Trial trial = Scoring::trial("any");
   trial.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .without = {"a", "b"}, .patience = 1min}};
   const SeedScore score = played({trial}).at(0).value();
@@ -143,9 +147,21 @@ TEST_F(Scoring, ASearchCountsForWhatItsFailedRunsProve) {
   EXPECT_EQ(calls(), "campaign any general 1 --budget\n");
 }
 
+TEST_F(Scoring, ASearchThatEndedAtACrashGoesOnForAProof) {
+  Results crashed;
+  crashed.exits.push_back({.node = "n1", .time = 1s, .expected = false, .status = "signal 6", .last_lines = {}});
+  folder_.write("crashed.json", to_json(crashed));
+  let_search_find(1, {"crashed"});
+  let_search_find(1001, {"killed"});
+  Trial search = trial("any");
+  search.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .patience = 1min}};
+  const SeedScore score = played({search}).at(0).value();
+  EXPECT_EQ(score.status, MutantStatus::killed);
+  EXPECT_EQ(score.runs, 2);
+}
+
 TEST_F(Scoring, SearchesGoOnOneAfterAnotherEachWithAllTheRunsAtOnce) {
-  fs::create_directories(folder_.path() / "searched");
-  CampaignIndex(folder_.path() / "searched").begin_campaign({.name = "general", .folder = "night"});
+  let_search_find(1, {});
   Trial search = trial("any");
   search.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .patience = 1min}};
   played({search, search, search}, 4);
