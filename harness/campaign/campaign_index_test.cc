@@ -87,6 +87,18 @@ TEST_F(CampaignIndexTest, ANightNamesTheSituationsThatFewRunsCameTo) {
             "More runs or other faults may find more: fewer than 10 runs came to never (0).");
 }
 
+TEST_F(CampaignIndexTest, ANightsPageSaysWhichSituationsItsTargetDoesNotShow) {
+  Results results;
+  results.coverage.situations = {{.name = "leader-struck", .meaning = ""},
+                                 {.name = "entries-truncated", .meaning = "", .visible = false}};
+  CampaignIndex index(folder_.path());
+  const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
+  index.add_run(id, run(1, RunStatus::passed), results);
+  const std::string page = to_html(night_of(index, index.campaign(id).value(), {}, "2026-12-18"));
+  EXPECT_THAT(page, testing::HasSubstr("whether a node gave up entries of its log"));
+  EXPECT_THAT(page, testing::Not(testing::HasSubstr("whether a fault struck the leader")));
+}
+
 TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {
   { const CampaignIndex created(folder_.path()); }
   Database(folder_.path() / "campaigns.sqlite").run_all("PRAGMA user_version = 1000");

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "checker/coverage/situations.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/report/escape.h"
 #include "harness/report/quantities.h"
@@ -44,7 +45,7 @@ std::string failure_part(const FailureGroup& group, const char* run_page) {
   std::string text =
       fmt::format("<div class=\"finding\">\n<h3><span class=\"badge {}</span> <code>{}</code></h3>\n<p>{}</p>\n", badge,
                   shown(group.fingerprint), shown(best.why, 2000));
-  text += fmt::format("<p>{} on {}, the first by the plan {}: {}.</p>\n", counted(group.runs.size(), "run"),
+  text += fmt::format("<p>{} (build: {}), the first by the plan {}: {}.</p>\n", counted(group.runs.size(), "run"),
                       shown(builds_of(group)), shown(best.plan), links);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
   if (web) text += fmt::format("<p>Known: <a href=\"{0}\">{0}</a></p>\n", escape_markup(group.link));
@@ -88,10 +89,20 @@ std::string situations_table(const std::vector<CoverageRow>& counts, const char*
       rows);
 }
 
+// A run leaves out of the index what its target does not show.
+std::string unseen_situations(const Night& night) {
+  std::vector<std::string_view> unseen;
+  for (const checker::Situation& one : checker::situations()) {
+    if (std::ranges::count(night.situations, one.name, &CoverageRow::what) == 0) unseen.push_back(one.words);
+  }
+  if (unseen.empty() || night.situations.empty()) return "";
+  return fmt::format("<p>The target does not tell enough to see whether {}.</p>\n", fmt::join(unseen, "; whether "));
+}
+
 std::string coverage(const Night& night) {
-  return fmt::format("<p>Workloads: {}. {}</p>\n<div class=\"columns\"><div>{}{}</div><div>{}</div></div>\n",
+  return fmt::format("<p>Workloads: {}. {}</p>\n{}<div class=\"columns\"><div>{}{}</div><div>{}</div></div>\n",
                      shown(fmt::format("{}", fmt::join(night.workloads, ", "))), shown(thoroughness(night), 1000),
-                     situations_table(night.situations, "situation", "came up", "in runs"),
+                     unseen_situations(night), situations_table(night.situations, "situation", "came up", "in runs"),
                      situations_table(night.operations, "operation", "called", "ok"),
                      situations_table(night.faults, "fault", "injected", "with effect"));
 }
@@ -122,8 +133,8 @@ std::string silent_runs(const Night& night, const char* run_page) {
   std::string rows;
   for (std::size_t at = 0; at < std::min(night.silent_runs.size(), most); ++at) {
     const RunRow& run = night.silent_runs[at];
-    rows += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n", run_link(run, run_page),
-                        shown(run.plan), shown(run.build), shown(run.why));
+    rows += fmt::format("<tr><td class=\"short\">{}</td><td>{}</td><td class=\"short\">{}</td><td>{}</td></tr>\n",
+                        run_link(run, run_page), shown(run.plan), shown(run.build), shown(run.why));
   }
   return table("<th>run</th><th>plan</th><th>build</th><th>why</th>", rows);
 }
@@ -140,7 +151,7 @@ std::string to_sections(const Night& night, const char* run_page, const std::str
              colour, shown(night.campaign.name), headline(night), shown(night.campaign.started),
              seconds_text(night.load_s), night.campaign.seed) +
          first + section("Failures", failures(night, run_page)) + section("Known failures", known) +
-         section("Runs that say nothing", silent_runs(night, run_page)) + section("What was covered", coverage(night)) +
+         section("What was covered", coverage(night)) + section("Runs that say nothing", silent_runs(night, run_page)) +
          section("The last nights", trend(night));
 }
 

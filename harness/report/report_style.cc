@@ -43,7 +43,7 @@ header p { font-size: 17px; margin: 2px 0; max-width: none; } header .run { font
 table { border-collapse: collapse; width: 100%; font-size: 14px; margin: 4px 0 10px; }
 caption { text-align: left; padding-bottom: 4px; } th { text-align: left; white-space: nowrap; color: var(--soft); font-weight: 600; font-size: 13px; }
 th, td { padding: 4px 10px 4px 0; border-bottom: 1px solid var(--edge); vertical-align: top; overflow-wrap: anywhere; }
-td.number, th.number { text-align: right; } td.number { font-variant-numeric: tabular-nums; white-space: nowrap; overflow-wrap: normal; }
+td.short { white-space: nowrap; } td.number, th.number { text-align: right; } td.number { font-variant-numeric: tabular-nums; white-space: nowrap; overflow-wrap: normal; }
 tr.sum td { font-weight: 600; } tr.bad td { color: var(--red); } tr.weak td { color: var(--soft); }
 .columns { display: grid; grid-template-columns: repeat(auto-fit, minmax(300px, 1fr)); gap: 4px 40px; }
 details { margin: 8px 0; } summary { cursor: pointer; color: var(--soft); } .logs { columns: 3 220px; padding-left: 18px; }
