@@ -3,7 +3,8 @@ name: consul
 binary: consul
 install: micromamba create -p ~/consul -c conda-forge consul=1.7.3, then PATH=~/consul/bin:$PATH
 version: {command: ["${binary}", version], pattern: 'Consul v(\d\S*)', at-least: 1.7}
-files: {"${folder}/consul.hcl": 'disable_update_check = true performance { raft_multiplier = 1 }'}
+files:  # left to itself it removes a server that is silent for ten seconds, and a majority of the nodes is none of its voters
+  "${folder}/consul.hcl": disable_update_check = true performance { raft_multiplier = 1 } autopilot { cleanup_dead_servers = false }
 setup:  # its own node-id is not synced, and after a power failure it would not start with what is left of it
   - {when: before-start, command: [sh, -c, "printf 00000000-0000-0000-0000-%012d ${id} >${data}/node-id"]}
 command:  # as many servers make the cluster as there are words that name one
