@@ -1,5 +1,6 @@
 #include "harness/campaign/campaign_index.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/campaign/night.h"
