@@ -63,6 +63,7 @@ struct Bound {
   std::chrono::nanoseconds within;
   std::chrono::nanoseconds timeout;  // for each request
   std::size_t missing;               // how many nodes must still answer
+  std::function<bool(const std::string& node)> has_ended;
 
   std::chrono::nanoseconds passed() const { return Clock::now() - began; }
   bool is_over() const { return missing == 0 || passed() >= within; }
@@ -94,6 +95,7 @@ asio::awaitable<void> read_until_served(RecordedClient& client, Process process,
     if (!was_cut_short(completion, remaining < bound.timeout) || recovery.last_error.empty()) {
       recovery.last_error = completion.error;
     }
+    if (bound.has_ended && bound.has_ended(recovery.node)) co_return;
     co_await pause(timer);
   }
 }
@@ -149,7 +151,7 @@ RecoveryReport await_recovery(const AskOptions& options, const workloads::Operat
     clients.push_back(client_of(options, endpoint, tasks.io(), recorder));
     report.nodes.push_back({endpoint.node, std::nullopt, 0, ""});
   }
-  Bound bound{Clock::now(), within, options.timeout, enough.value_or(clients.size())};
+  Bound bound{Clock::now(), within, options.timeout, enough.value_or(clients.size()), options.has_ended};
   for (std::size_t i = 0; i < clients.size(); ++i) {
     tasks.add(read_until_served(clients[i], report.next_process++, read, bound, report.nodes[i], report.nodes));
   }

@@ -22,6 +22,8 @@ struct AskOptions {
   ClientSpec client{};
   std::chrono::nanoseconds timeout = std::chrono::seconds(2);  // for each request
   checker::Process first_process = 0;                          // this number and all larger ones must be unused
+  // Whether nothing runs at the node any more, so that waiting for it is in vain. Empty: nobody knows.
+  std::function<bool(const std::string& node)> has_ended{};
 };
 
 struct NodeRecovery {
@@ -41,8 +43,8 @@ struct RecoveryReport {
   checker::Process next_process = 0;  // the first number that is still unused
 };
 
-// Does `read` at every node, all at the same time, again and again until the node serves, or says that another one
-// leads while some node serves. Ends after `within`, or as soon as `enough` nodes have recovered; nullopt: all must.
+// Does `read` at every node, all at the same time, again and again until the node serves, has ended, or says that
+// another one leads while some node serves. Ends after `within`, or as soon as `enough` nodes have recovered; nullopt: all must.
 RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
                               std::chrono::nanoseconds within, Recorder& recorder,
                               std::optional<std::size_t> enough = std::nullopt);

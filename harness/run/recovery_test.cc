@@ -91,6 +91,17 @@ TEST_F(RecoveryTest, ANodeThatDoesNotAnswerWithinTheBoundIsNamedWithItsLastAnswe
   EXPECT_EQ(report.nodes[3].last_error, "no_leader");
 }
 
+TEST_F(RecoveryTest, ANodeThatHasEndedIsNotWaitedFor) {
+  RefusingPort dead;
+  AskOptions options = options_of({{"n1", dead.address()}});
+  int asked = 0;
+  options.has_ended = [&](const std::string& node) { return node == "n1" && ++asked == 3; };
+  const RecoveryReport report = await_recovery(options, read_of("x"), patient, recorder_);
+  EXPECT_FALSE(report.nodes[0].after.has_value());
+  EXPECT_EQ(report.nodes[0].attempts, 3U);
+  EXPECT_EQ(report.nodes[0].last_error, "refused");
+}
+
 TEST_F(RecoveryTest, AReadThatTheBoundCutShortDoesNotHideWhatTheNodeAnsweredBefore) {
   const std::string no_leader = http_answer(503, R"({"code":"no_leader","message":"m","definite":true})");
   ScriptedServer server({{ReceiveRequest{}, SendBytes{no_leader}, ReceiveRequest{}}});

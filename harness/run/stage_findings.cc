@@ -120,6 +120,7 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
           recovery.node, duration_text(plan.recovery_within), recovery.last_error));
     }
   }
+  const bool asked_some = stages.recoveries.size() < static_cast<std::size_t>(plan.nodes);
   if (!missing.empty()) {
     finding.verdict = Verdict::unavailable;
     finding.summary = missing.front();
@@ -130,9 +131,10 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
   } else if (!stages.ended) {
     finding.verdict = Verdict::unknown;
     finding.summary = "the run was cut short before recovery could be judged";
-  } else if (stages.seen_online && stages.seen_online->ended_load &&
-             stages.recoveries.size() < static_cast<std::size_t>(plan.nodes)) {
+  } else if (asked_some && stages.seen_online && stages.seen_online->ended_load) {
     finding.summary = "not judged: a violation had ended the run";
+  } else if (asked_some && std::ranges::count(stages.steps, StepResult::failed, &PlayedStep::result) > 0) {
+    finding.summary = "not judged: a step had failed";
   } else {
     finding.summary = fmt::format("all {} nodes served a linearizable read again within {} of healing",
                                   stages.recoveries.size() - excused.size(), duration_text(slowest));

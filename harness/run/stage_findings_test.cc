@@ -57,6 +57,13 @@ TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
   EXPECT_EQ(finding.summary, "not judged: a violation had ended the run");
 }
 
+TEST(Liveness, IsNotClaimedOfAllNodesWhereOnlyAMajorityWasAwaitedAfterAFailedStep) {
+  const checker::Event failed = step_event({.text = "await", .result = StepResult::failed, .detail = ""});
+  const checker::Finding finding = judge_liveness(
+      plan_of_three(), stages_of({failed, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
+  EXPECT_EQ(finding.summary, "not judged: a step had failed");
+}
+
 TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
   const checker::Event strained = machine_event({.wait = 400ms, .late = 1ms});
   struct Case {
