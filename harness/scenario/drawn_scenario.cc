@@ -28,18 +28,17 @@ struct DrawnSteps::Episode {
   milliseconds least_timeout{0};
   Wish disks = Wish::none, long_writes = Wish::none, snapshots = Wish::none;
   bool hands_over = false, changes_members = false;
+  bool sets_clocks = false;  // at every occasion, if the target allows it
   bool damages = false;  // a file, at the end, since that node may refuse to run from then on
 };
 
-// One that stands here twice is twice as likely.
 std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
   using enum Episode::Wish;
   using Steps = DrawnSteps;
-  constexpr Episode deposed{.name = "deposed leaders", .play = &Steps::depose, .snapshots = welcome};
   static constexpr Episode all[]{
       {.name = "strikes", .play = &Steps::strike_and_go_on, .rounds = 6},
       {.name = "a tug of war", .play = &Steps::tug_of_war, .rounds = 1, .least_timeout = 200ms, .long_writes = welcome},
-      deposed,
+      {.name = "deposed leaders", .play = &Steps::depose, .snapshots = welcome},
       {.name = "narrow majorities", .play = &Steps::lose_a_narrow_majority, .rounds = 6, .disks = welcome},
       {.name = "changes of members", .play = &Steps::change_members, .nodes = 5, .changes_members = true},
       {.name = "unheard winners",
@@ -67,7 +66,7 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .long_writes = needed,
        .damages = true},
       {.name = "a tug of war among four", .play = &Steps::tug_of_war, .rounds = 1, .nodes = 4, .least_timeout = 200ms},
-      deposed,
+      {.name = "deposed leaders with wrong clocks", .play = &Steps::depose, .snapshots = welcome, .sets_clocks = true},
   };
   return all;
 }
@@ -90,7 +89,7 @@ DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), 
   nodes_ = theme_->nodes > 0 ? theme_->nodes : draw_.one_of(std::array<std::size_t, 5>{3, 3, 4, 5, 5});
   voters_ = known_ = nodes_;
   disks_ = granted(theme_->disks, 3);
-  clocks_ = offers(target, {nemesis::ClockSpec{}}) && draw_.heads();
+  if (offers(target, {nemesis::ClockSpec{}})) clock_jumps_in_ = theme_->sets_clocks ? 1 : draw_.below(3) == 0 ? 2 : 0;
   if (writes_long_numbers(target.client) && granted(theme_->long_writes, 8)) long_writes_left_ = 36;
   // For an adapter that was not asked what it can do, only registers are certain.
   const bool is_known = target.client.kind != ClientKind::adapter || !target.client.operations.empty();

@@ -63,7 +63,7 @@ void DrawnSteps::fail_to_hand_over() {
   if (is_gone) commit(leader_);
   wait(timeouts(30), timeouts(250));
   invoke(leader_, /*reads=*/false);
-  rely_on_the_returning();
+  rely_on_the_returning(/*leaderless=*/draw_.below(3) != 0);  // terms differ now, and only an election minds that
 }
 
 // Followers miss so much that they need many messages or a snapshot. While that is under way on a slow link, another
@@ -93,8 +93,8 @@ void DrawnSteps::catch_up_under_two_leaders() {
 
 // A majority hides what one of its nodes has got wrong. So when those that were away return, as many others go as may,
 // and the cluster depends on what they have made of their logs: while they catch up, or after it and a restart; as
-// followers, or with one of them as the leader.
-void DrawnSteps::rely_on_the_returning() {
+// followers, or with one of them as the leader. `leaderless`: they must find a leader among themselves.
+void DrawnSteps::rely_on_the_returning(bool leaderless) {
   Names returning = away(), leaving = present();
   const bool learner_is_here = std::erase(returning, learner_) == 0 && !learner_.empty();
   if (returning.empty()) return;
@@ -103,9 +103,9 @@ void DrawnSteps::rely_on_the_returning() {
   if (learner_is_here) leaving.push_back(learner_);
   const std::string slow = draw_.below(4) == 0 ? name('l') : "", one = draw_.one_of(returning);
   if (!slow.empty()) delay(slow, returning, present(), 60ms);
-  const bool others_go_first = draw_.below(3) == 0;
+  const bool others_go_first = leaderless || draw_.below(5) == 0;
   std::string back = others_go_first ? stop(leaving, Blow::kill) : "";
-  if (others_go_first && draw_.heads()) {  // then nobody leads, and they must find a leader among themselves
+  if (leaderless) {
     Names staying = present();
     std::erase_if(staying, [&](const std::string& node) { return std::ranges::count(leaving, node) > 0; });
     restart(staying);

@@ -204,9 +204,9 @@ std::string DrawnSteps::stop(const Names& nodes, Blow blow) {
   return "start: " + list(nodes);
 }
 
-// In half of the cases, and mostly back: that prolongs whatever is measured by the wrong clock.
+// Mostly back: that prolongs whatever is measured by the wrong clock.
 void DrawnSteps::jump_clocks(const Names& nodes) {
-  if (!clocks_ || draw_.heads()) return;
+  if (clock_jumps_in_ == 0 || draw_.below(clock_jumps_in_) != 0) return;
   const std::string jump = name('j');
   step("clock: {{as: {}, nodes: {}, kind: jump, by: {}}}", jump, list(nodes), draw_.below(4) != 0 ? "-60s" : "60s");
   away_.push_back({.nodes = {}, .back = "heal: " + jump});

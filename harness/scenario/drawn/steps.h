@@ -145,7 +145,8 @@ class DrawnSteps {
   void depose();
   void fail_to_hand_over();
   void catch_up_under_two_leaders();
-  void rely_on_the_returning();
+  void rely_on_the_returning(bool leaderless);
+  void rely_on_the_returning() { rely_on_the_returning(/*leaderless=*/draw_.below(6) == 0); }
 
   // elections.cc
   void elect_slowly();
@@ -189,7 +190,7 @@ class DrawnSteps {
   bool counts_ = false;  // uses counters instead of registers
   // Uses faults of disks, for which every system call of the nodes is watched, so everything takes longer.
   bool disks_ = false;
-  bool clocks_ = false;  // sets wall clocks
+  std::uint64_t clock_jumps_in_ = 0;  // wall clocks are set at one of so many occasions; 0: never
   std::map<std::string, std::string> knobs_;
   milliseconds election_timeout_{0};  // with these knobs
   int long_writes_left_ = 0;
