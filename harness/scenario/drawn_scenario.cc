@@ -28,8 +28,10 @@ struct DrawnSteps::Episode {
   milliseconds least_timeout{0};
   Wish disks = Wish::none, long_writes = Wish::none, snapshots = Wish::none;
   bool hands_over = false, changes_members = false;
+  // It asks for more than Raft's safety does, which a knob may give up on purpose: it is played without those.
+  bool needs_defaults = false;
   bool sets_clocks = false;  // at every occasion, if the target allows it
-  bool damages = false;  // a file, at the end, since that node may refuse to run from then on
+  bool damages = false;      // a file, at the end, since that node may refuse to run from then on
 };
 
 std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
@@ -67,6 +69,14 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .damages = true},
       {.name = "a tug of war among four", .play = &Steps::tug_of_war, .rounds = 1, .nodes = 4, .least_timeout = 200ms},
       {.name = "deposed leaders with wrong clocks", .play = &Steps::depose, .snapshots = welcome, .sets_clocks = true},
+      {.name = "leaders that lead again",
+       .play = &Steps::lead_again,
+       .rounds = 3,
+       .nodes = 3,
+       .least_timeout = 200ms,
+       .disks = needed,
+       .hands_over = true},
+      {.name = "bridges", .play = &Steps::depose_over_a_bridge, .rounds = 2, .nodes = 4, .needs_defaults = true},
   };
   return all;
 }
@@ -96,7 +106,7 @@ DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), 
   const bool can_count = is_known && why_not_able(target.client, "increment", "").empty();
   counts_ = can_count && long_writes_left_ == 0 && draw_.below(4) == 0;
   read_modes_ = read_modes_of(workloads::RegisterSpec{.read = counts_ ? "linearizable" : "any"}, target.client);
-  knobs_ = draw_knobs(target.knobs, draw_);
+  if (!theme_->needs_defaults) knobs_ = draw_knobs(target.knobs, draw_);
   const auto snapshots = target.knobs.find("snapshots");
   if (snapshots != target.knobs.end() && granted(theme_->snapshots, 8)) {
     for (const char* choice : {"often", "always"}) {
@@ -162,7 +172,8 @@ void DrawnSteps::play(const Episode& episode) {
 
 void DrawnSteps::play_any() {
   const Episode& episode = draw_.one_of(episodes());
-  const bool suits = election_timeout_ >= episode.least_timeout && (disks_ || episode.disks != Episode::Wish::needed);
+  const bool suits = election_timeout_ >= episode.least_timeout && (disks_ || episode.disks != Episode::Wish::needed) &&
+                     (theme_->needs_defaults || !episode.needs_defaults);
   play(target_allows(episode) && suits ? episode : episodes().front());
 }
 

@@ -49,7 +49,7 @@ TEST(DrawnScenario, ComesToEveryThemeInConsecutiveSeeds) {
     }
     return found;
   };
-  EXPECT_EQ(themes(1'000'003, 17), themes(1, 40));
+  EXPECT_EQ(themes(1'000'003, 19), themes(1, 40));
 }
 
 TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
@@ -58,7 +58,7 @@ TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
     Target target = load_target("etcd", ORDEAL_CONFIGS);
     target.election_timeouts = {{"", election_timeout}};
     std::chrono::nanoseconds longest{0};
-    for (std::uint64_t seed = 1; seed <= 17; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 19; ++seed) {
       for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
         if (const auto* delay = std::get_if<Delay>(&step.what)) longest = std::max(longest, delay->by);
       }
@@ -68,6 +68,19 @@ TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
   for (const std::chrono::nanoseconds timeout : {500ms, 5000ms}) {
     EXPECT_THAT(longest_delay(timeout), ::testing::AllOf(::testing::Gt(2), ::testing::Lt(6)));
   }
+}
+
+// A server that is told not to check its quorum may stay the leader of one follower for ever, and is right to.
+TEST(DrawnScenario, DemandsProgressOverABridgeOnlyOfElectionsAsTheyCome) {
+  const Target target = load_target("raftd", ORDEAL_CONFIGS);
+  int bridges = 0;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    const Scenario scenario = parse_scenario(draw_scenario(seed, target), "drawn.yaml");
+    if (scenario.teaches.find("bridges") == std::string::npos) continue;
+    ++bridges;
+    EXPECT_FALSE(scenario.knobs.contains("elections")) << "seed " << seed;
+  }
+  EXPECT_GT(bridges, 0);
 }
 
 // Otherwise fewer nodes run than the later steps count on, and they blame the target for having no leader.

@@ -36,6 +36,7 @@ std::string need_of(const Step& step, const Target& target) {
   const auto* await = std::get_if<Await>(&step.what);
   if (await == nullptr) return "";
   if (std::holds_alternative<AwaitLeader>(await->what)) return target.leader ? "" : "no leader";
+  if (std::holds_alternative<AwaitSameMembers>(await->what)) return target.members ? "" : "no members";
   const auto* awaited = std::get_if<AwaitConditions>(&await->what);
   if (awaited == nullptr) return "";
   for (const Condition& condition : awaited->conditions) {

@@ -1,9 +1,12 @@
 #include "harness/scenario/outcome.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "checker/formats/event_fields.h"
 #include "harness/report/quantities.h"
@@ -114,6 +117,23 @@ StepOutcome judge_waiting(const Judged& judged, const Await& await) {
   const std::string last = judged.silent.empty() ? judged.seen : judged.silent;
   return failed(await.is_a_stage ? Verdict::not_exercised : Verdict::unavailable,
                 fmt::format("not within {}: {}", duration_text(await.within), last));
+}
+
+Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists) {
+  std::map<std::set<std::string>, Names> views;  // with the nodes that hold them
+  for (const auto& [node, members] : lists) {
+    if (std::ranges::find(members, node, &nemesis::Member::node) == members.end()) continue;
+    std::set<std::string> view;
+    for (const nemesis::Member& member : members) view.insert(member.node + (member.voter ? "" : " (learner)"));
+    views[view].push_back(node);
+  }
+  if (views.empty()) return {.lacking = "no node lists the members"};
+  std::vector<std::string> said;
+  said.reserve(views.size());
+  for (const auto& [view, nodes] : views) {
+    said.push_back(fmt::format("for {} the members are {}", fmt::join(nodes, ", "), fmt::join(view, ", ")));
+  }
+  return {.holds = views.size() == 1, .seen = fmt::format("{}", fmt::join(said, "; "))};
 }
 
 StepOutcome after_inferred_stage(StepOutcome outcome) {

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "checker/event.h"
@@ -9,6 +10,7 @@
 #include "harness/run/run_events.h"
 #include "harness/scenario/condition.h"
 #include "harness/scenario/scenario.h"
+#include "nemesis/plan/members.h"
 
 namespace ordeal::harness {
 
@@ -38,6 +40,9 @@ StepOutcome judge_return(const Expectation& expectation, const checker::Event& c
 StepOutcome judge_assertion(const Judged& judged);
 // For a condition that a step has waited for until its time was over.
 StepOutcome judge_waiting(const Judged& judged, const Await& await);
+// Whether the nodes agree, by the members that each of them lists. A list without its own node is passed over: of some
+// systems only the leader knows the members, and a server that was removed is told nothing more.
+Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists);
 // What a step says after a stage that was only seen on the wire (stage.h). The stage may not have come, so an answer
 // that does not fit it proves nothing. What is really wrong shows in the history, which is judged in any case.
 StepOutcome after_inferred_stage(StepOutcome outcome);

@@ -108,5 +108,25 @@ TEST(StepOutcome, WhatTheTargetDoesNotTellIsSkippedByAnAssertionAndProvesNothing
   EXPECT_EQ(judge_assertion({.silent = "timeout"}).verdict, Verdict::unavailable);
 }
 
+TEST(SameMembers, AreThoseThatAllNodesListWhichListThemselves) {
+  const nemesis::Member n1{"n1", "1"}, n2{"n2", "2"}, n3{"n3", "3"}, learner{"n3", "3", /*voter=*/false};
+  const struct {
+    nemesis::Members of_n2;
+    bool holds;
+    const char* seen;
+  } table[] = {
+      {{n3, n2, n1}, true, "for n1, n2 the members are n1, n2, n3"},
+      {{n1, n2}, false, "for n2 the members are n1, n2; for n1 the members are n1, n2, n3"},
+      {{n1, n2, learner}, false, "for n1 the members are n1, n2, n3; for n2 the members are n1, n2, n3 (learner)"},
+      {{}, true, "for n1 the members are n1, n2, n3"},
+  };
+  for (const auto& row : table) {
+    const Judged judged = compare_members({{"n1", {n1, n2, n3}}, {"n2", row.of_n2}});
+    EXPECT_EQ(judged.holds, row.holds) << row.seen;
+    EXPECT_EQ(judged.seen, row.seen);
+  }
+  EXPECT_EQ(judge_waiting(compare_members({}), Await()).verdict, Verdict::not_exercised);
+}
+
 }  // namespace
 }  // namespace ordeal::harness

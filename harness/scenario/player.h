@@ -64,6 +64,7 @@ class ScenarioPlayer {
   Judged look_for(const AwaitLeader& await, WireTime since);
   Judged look_for(const AwaitConditions& await, WireTime since);
   Judged look_for(const AwaitLine& await, WireTime since);
+  Judged look_for(const AwaitSameMembers& await, WireTime since);
   Judged look_for(const Stage& stage, WireTime since);
   std::optional<Judged> look_for_a_silent_leader(const Await& await);
   Judged bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except);

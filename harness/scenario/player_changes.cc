@@ -77,6 +77,14 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
   }
 }
 
+Judged ScenarioPlayer::look_for(const AwaitSameMembers& await, WireTime /*since*/) {
+  std::map<nemesis::Node, nemesis::Members> lists;
+  for (const std::string& asked : nodes(await.nodes)) {
+    if (auto members = world_.control.members(asked, change_within)) lists[asked] = *std::move(members);
+  }
+  return compare_members(lists);
+}
+
 // Systems answer at different moments: when the other node leads, or before the old leader steps down. So it counts who
 // leads, not what was answered.
 StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {

@@ -41,8 +41,11 @@ struct AwaitConditions {
 struct AwaitLine {  // in the node's output since it was last started
   std::string node, line;
 };
+struct AwaitSameMembers {  // until these nodes agree on who belongs to the cluster
+  Names nodes;
+};
 struct Await {
-  std::variant<AwaitLeader, AwaitConditions, AwaitLine> what;
+  std::variant<AwaitLeader, AwaitConditions, AwaitLine, AwaitSameMembers> what;
   std::chrono::nanoseconds within = std::chrono::seconds(15);
   bool is_a_stage = false;  // which a correct system need not come to
 };

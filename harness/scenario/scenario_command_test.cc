@@ -130,6 +130,19 @@ TEST_F(ScenarioCommand, ALearnerThatASearchLeavesBehindNeedNotServe) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
 }
 
+TEST_F(ScenarioCommand, NodesListTheSameMembersOnlyWhenAllHaveHeardOfAChange) {
+  const std::string name = scenario("members", R"(  - await: {leader: L, followers: [F, G]}
+  - await: {same_members: [L, F, G]}
+  - cut: {as: alone, between: G, and: [L, F]}
+  - member: {remove: G, ask: L}
+  - await: {same_members: [L, F]}
+  - await: {same_members: [L, G], within: 50ms}
+)");
+  const EndedProgram ended = ordeal({"scenario", name});
+  EXPECT_EQ(ended.exit_code, 1) << ended.output;
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("line 9,"), HasSubstr("the members are n1, n2, n3")));
+}
+
 TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLeads) {
   const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
   const std::string silent = folder_.write(

@@ -41,7 +41,8 @@ AwaitLeader await_leader(const Section& section, const Setting& leader, Scope& s
 
 What read_await(const Setting& body, Scope& scope) {
   if (body.node.kind != YamlNode::Kind::map) return Await{.what = AwaitConditions{conditions_of(body, scope)}};
-  const Section section(body, {"leader", "elected", "not", "followers", "that", "needs", "line", "in", "within"});
+  const Section section(
+      body, {"leader", "elected", "not", "followers", "that", "needs", "line", "in", "same_members", "within"});
   Await await{.what = AwaitConditions{}};
   if (const auto within = section.find("within")) await.within = duration_of(*within);
   if (const auto leader = section.find("leader")) {
@@ -53,6 +54,8 @@ What read_await(const Setting& body, Scope& scope) {
   } else if (const auto line = section.find("line")) {
     await.what = AwaitLine{.node = node_of(section.require("in", "write the node whose output it is"), scope),
                            .line = text_of(*line)};
+  } else if (const auto nodes = section.find("same_members")) {
+    await.what = AwaitSameMembers{nodes_of(*nodes, scope)};
   } else if (const auto needs = section.find("needs")) {
     await.what = AwaitConditions{conditions_of(*needs, scope)};
     await.is_a_stage = true;

@@ -22,14 +22,21 @@ void DrawnSteps::lose_a_narrow_majority() {
   const std::string cut = name('c');
   Names holders = narrow_the_majority(cut);
   draw_.shuffle(holders);
-  const std::string keeper = holders.back();
   if (draw_.below(4) == 0) write_much();
-  const std::string trouble = disks_ ? trouble_disk(keeper) : "";
+  rest_on_one(cut, holders, disks_ ? trouble_disk(holders.back()) : "");
+}
+
+// The last of the holders is the one that must keep the write. `trouble`: a fault of its disk, or empty.
+void DrawnSteps::rest_on_one(const std::string& cut, Names holders, const std::string& trouble) {
+  const std::string keeper = holders.back();
+  Names others = present();
+  std::erase_if(others, [&](const std::string& node) { return std::ranges::count(holders, node) > 0; });
   invoke(leader_, /*reads=*/false, name('k'));
   const std::string back = stop({keeper}, Blow::power_failure);
   holders.pop_back();
   away_.push_back({.nodes = holders, .back = stop(holders, Blow::kill)});
-  if (disks_) step("heal: {}", trouble);
+  if (!trouble.empty()) step("heal: {}", trouble);
+  restart(others);  // or the kernel of the dead leader would deliver the write to them when the cut heals
   step("heal: {}", cut);
   step("{}", back);
   // Of an even number of voters only half are left, who elect nobody.
@@ -41,12 +48,21 @@ void DrawnSteps::lose_a_narrow_majority() {
 
 // Returns the name of the fault.
 std::string DrawnSteps::trouble_disk(const std::string& node) {
-  const std::string fault = name('d');
   const std::uint64_t kind = draw_.below(6);
-  if (kind == 0) step("disk_full: {{as: {}, nodes: {}}}", fault, node);
-  if (kind == 1 || kind == 2)
+  if (kind > 2) return slow_down_disks({node}, draw_.heads() ? 40ms : 150ms);
+  const std::string fault = name('d');
+  if (kind == 0) {
+    step("disk_full: {{as: {}, nodes: {}}}", fault, node);
+  } else {
     step("io_error: {{as: {}, nodes: {}, call: {}, error: eio}}", fault, node, draw_.heads() ? "write" : "fsync");
-  if (kind > 2) step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", fault, node, draw_.heads() ? 40 : 150);
+  }
+  return fault;
+}
+
+// Returns the name of the fault.
+std::string DrawnSteps::slow_down_disks(const Names& nodes, milliseconds lag) {
+  const std::string fault = name('d');
+  step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", fault, list(nodes), lag.count());
   return fault;
 }
 
@@ -73,8 +89,7 @@ void DrawnSteps::damage_a_narrow_majority() {
 // a vote.
 void DrawnSteps::crash_at_work() {
   const milliseconds lag = std::clamp(timeouts(20), 15ms, 40ms);
-  const std::string slow = name('d');
-  step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", slow, list(present()), lag.count());
+  const std::string slow = slow_down_disks(present(), lag);
   for (int left = 4; left > 0 && has_room(); --left) {
     write_long(leader_, 4);
     send(leader_, /*reads=*/false);

@@ -75,6 +75,10 @@ void DrawnSteps::ask_to_remove(const std::string& node, const std::string& asked
 // All must have healed.
 void DrawnSteps::finish_removing(const Names& gone) {
   commit(leader_);  // until then a leader's list of members may show a removal that will be truncated
+  Names staying = present();
+  std::erase_if(staying, [&](const std::string& node) { return std::ranges::count(gone, node) > 0; });
+  // Now, since the next change would replace what a node has got wrong.
+  step("await: {{same_members: {}, within: {}ms}}", list(staying), patience().count());
   const std::string leads = name('L');
   step("await: {{leader: {}, within: 60s}}", leads);
   for (const std::string& node : gone) {

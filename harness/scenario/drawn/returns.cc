@@ -8,39 +8,80 @@ namespace ordeal::harness {
 using namespace std::chrono_literals;
 
 // The leader is left with the largest minority, or with less, and goes on taking writes that nobody may ever see. The
-// others write fewer or more than that, and then its side must give up what it has, also across a restart.
-void DrawnSteps::depose() {
+// others elect another one. Returns the nodes that are left behind, with the old leader as their last.
+Names DrawnSteps::leave_the_leader_behind(int writes) {
   draw_.shuffle(followers_);
   const std::size_t loyal = draw_.heads() ? voters_ - majority() - 1 : 0;
   const auto border = followers_.begin() + static_cast<std::ptrdiff_t>(loyal);
   Names side(followers_.begin(), border);
-  side.push_back(leader_);
   if (!learner_.empty()) side.push_back(learner_);
+  side.push_back(leader_);
   const std::string old = leader_, cut = name('c');
   invoke(old, /*reads=*/false);
   separate(cut, side, {border, followers_.end()});
-  for (int left = draw_.below(4) == 0 ? 3 : 20; left > 0; --left) send(old, /*reads=*/false);
+  for (int left = writes; left > 0; --left) send(old, /*reads=*/false);
   const std::string resume = draw_.heads() ? stop({old}, Blow::pause) : "";
   jump_clocks({old});
   away_.push_back({.nodes = side, .back = "heal: " + cut});
   look();
   overtake(old, leader_);
   if (!resume.empty()) step("{}", resume);
+  return side;
+}
+
+void DrawnSteps::let_it_catch_up(const std::string& node) {
+  bring_back(/*all=*/true);
+  if (!scenarios_may_ask(target_, "commit_index")) return;
+  step("await: {{needs: {}.commit_index >= {}.commit_index, within: 1500ms}}", node, leader_);
+}
+
+// The others write fewer or more entries than the old leader did, and then its side must give up what it has, also
+// across a restart.
+void DrawnSteps::depose() {
+  const Names side = leave_the_leader_behind(/*writes=*/draw_.below(4) == 0 ? 3 : 20);
   let_status_be_seen(1);
   for (std::uint64_t left = draw_.below(8); left > 0; --left) invoke(leader_, /*reads=*/false);
   if (draw_.below(3) != 0) restart(side);  // or what was sent to them meanwhile may still arrive
   if (draw_.below(3) == 0) {
     rely_on_the_returning();
   } else {
-    bring_back(/*all=*/true);
-    if (scenarios_may_ask(target_, "commit_index")) {
-      step("await: {{needs: {}.commit_index >= {}.commit_index, within: 1500ms}}", old, leader_);
-    }
+    let_it_catch_up(side.back());
     let_status_be_seen(3);
     invoke(leader_, /*reads=*/false);
     if (draw_.heads()) restart(side);
     let_status_be_seen(2);
   }
+}
+
+// A server knows more of its log than the entries: how far it is durable, who has which part, who waits for which. All
+// of that must go with a truncation. So the old leader leads again at once, with no restart that would clear its
+// memory, and writes where the lost entries stood. Then that write rests on it.
+void DrawnSteps::lead_again() {
+  const std::string old = leave_the_leader_behind(/*writes=*/20).back();
+  let_it_catch_up(old);
+  hand_over(old, 500ms);
+  look();
+  const std::string cut = name('c');
+  const Names holders = narrow_the_majority(cut);
+  rest_on_one(cut, holders, slow_down_disks({leader_}, 300ms));
+}
+
+// The leader keeps a link to one node of the smallest majority, and no other. It can commit nothing, and the others can
+// elect nobody without that node, which still hears it. Since they all hear each other, they must go on.
+void DrawnSteps::depose_over_a_bridge() {
+  if (voters_ < 4) return depose();  // the leader and the bridge would be a majority
+  draw_.shuffle(followers_);
+  const auto border = followers_.begin() + static_cast<std::ptrdiff_t>(majority());
+  const Names rest(border, followers_.end());
+  if (!rest.empty()) away_.push_back({.nodes = rest, .back = stop(rest, Blow::kill)});
+  const std::string old = leader_, cut = name('c');
+  separate(cut, {old}, {followers_.begin() + 1, border});
+  send(old, /*reads=*/false);
+  away_.push_back({.nodes = {old}, .back = "heal: " + cut});
+  look();
+  overtake(old, leader_);
+  pass_time();
+  commit(leader_);
 }
 
 // The successor does not hear the leader, is not heard, or is gone. The others must go on without it, and later with

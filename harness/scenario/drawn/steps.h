@@ -142,7 +142,11 @@ class DrawnSteps {
   void leave_a_majority(const std::string& cut, const Names& side, const Names& deaf);
 
   // returns.cc
+  Names leave_the_leader_behind(int writes);
+  void let_it_catch_up(const std::string& node);
   void depose();
+  void lead_again();
+  void depose_over_a_bridge();
   void fail_to_hand_over();
   void catch_up_under_two_leaders();
   void rely_on_the_returning(bool leaderless);
@@ -161,7 +165,9 @@ class DrawnSteps {
   // disks.cc
   Names narrow_the_majority(const std::string& cut);
   void lose_a_narrow_majority();
+  void rest_on_one(const std::string& cut, Names holders, const std::string& trouble);
   std::string trouble_disk(const std::string& node);
+  std::string slow_down_disks(const Names& nodes, milliseconds lag);
   void damage_a_narrow_majority();
   void crash_at_work();
 

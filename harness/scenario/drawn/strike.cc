@@ -43,9 +43,8 @@ void DrawnSteps::strike() {
     draw_.heads() ? delay(late, {leader_}, some, lag) : delay(late, some, {leader_}, lag);
   }
   if (disks_ && draw_.below(4) == 0) {
-    slow = name('d');
-    const int lag = std::array{20, 60, 200}[draw_.below(3)];
-    step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", slow, list(draw_.heads() ? side : followers_), lag);
+    const milliseconds lag = std::array{20ms, 60ms, 200ms}[draw_.below(3)];
+    slow = slow_down_disks(draw_.heads() ? side : followers_, lag);
   }
   if (!deaf.empty() && draw_.below(4) != 0) {
     if (draw_.below(4) == 0) {
