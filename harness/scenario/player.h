@@ -74,6 +74,7 @@ class ScenarioPlayer {
   StepOutcome act_on(ProcessAction action, const std::string& node);
 
   std::optional<std::string> await_successor(const std::string& from, std::chrono::milliseconds within);
+  void restart_if_it_gave_up(const std::string& joining);
   void note_change(Change change, const std::string& changed);
   nemesis::Reply ask_for(const Member& member, const std::string& asked, std::chrono::milliseconds within);
 

@@ -45,6 +45,12 @@ nemesis::Reply ScenarioPlayer::ask_for(const Member& member, const std::string& 
   return world_.control.promote(asked, *found, within);
 }
 
+// A new server may give up when the member that it asks has not heard of it yet (etcd's does). An operator tries again.
+void ScenarioPlayer::restart_if_it_gave_up(const std::string& joining) {
+  const bool was_stopped = faults_.down().contains(joining);
+  if (!was_stopped && world_.cluster.await_exit(joining, 0ms)) world_.cluster.start(joining);
+}
+
 void ScenarioPlayer::note_change(Change change, const std::string& changed) {
   learners_.erase(changed);
   if (change == Change::add && world_.target.members->promote) learners_.insert(changed);
@@ -72,6 +78,7 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
     // Some systems refuse a change that is impossible now, others let it wait. Only doing it would be wrong.
     if (!done_wanted) return passed(reply.said);
     if (Clock::now() > deadline || must_end()) return failed(Verdict::unavailable, reply.said);
+    if (member.change == Change::promote) restart_if_it_gave_up(node(member.node));
     asked = observer_.leader({}).value_or(asked);  // another node may lead by now
     pause_in_step(began);
   }

@@ -130,6 +130,21 @@ TEST_F(ScenarioCommand, ALearnerThatASearchLeavesBehindNeedNotServe) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
 }
 
+// etcd does so if the member that it asks has not heard of it yet.
+TEST_F(ScenarioCommand, AServerThatGivesUpWhenItJoinsIsStartedAgainToBePromoted) {
+  const std::string once =
+      folder_.write("once.sh", R"(case "$*" in *--join*) mkdir tried && exit 1;; esac; exec "$@")");
+  const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
+  const std::string shy =
+      folder_.write("shy.yaml", replaced(raftd, "  - ${binary}\n", "  - sh\n  - " + once + "\n  - ${binary}\n"));
+  const std::string name = scenario("joins",
+                                    "  - await: {leader: L, not: n4}\n  - invoke: {at: L, write: 1}\n"
+                                    "  - member: {add: n4, ask: L}\n  - member: {promote: n4, ask: L}\nspares: 1\n");
+  const EndedProgram ended = ordeal({"scenario", name, "--target", shy});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_TRUE(fs::exists(folder_.path() / "store/latest/nodes/n4/tried"));
+}
+
 TEST_F(ScenarioCommand, NodesListTheSameMembersOnlyWhenAllHaveHeardOfAChange) {
   const std::string name = scenario("members", R"(  - await: {leader: L, followers: [F, G]}
   - await: {same_members: [L, F, G]}
