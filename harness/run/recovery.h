@@ -44,7 +44,8 @@ struct RecoveryReport {
 };
 
 // Does `read` at every node, all at the same time, again and again until the node serves, has ended, or says that
-// another one leads while some node serves. Ends after `within`, or as soon as `enough` nodes have recovered; nullopt: all must.
+// another one leads while some node serves. Ends after `within`, or as soon as `enough` nodes have recovered; nullopt:
+// all must.
 RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
                               std::chrono::nanoseconds within, Recorder& recorder,
                               std::optional<std::size_t> enough = std::nullopt);
