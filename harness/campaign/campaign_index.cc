@@ -189,6 +189,9 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
     }
     for (const SituationSeen& seen : results->coverage.situations) {
       if (seen.visible) cover(Covered::situations, seen.name, seen.times, seen.times > 0 ? 1 : 0);
+      for (const auto& [fault, times] : seen.under) {
+        cover(Covered::situations_under_faults, fmt::format("{}/{}", seen.name, fault), times, 1);
+      }
     }
   }
   transaction.commit();

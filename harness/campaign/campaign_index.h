@@ -73,10 +73,10 @@ struct CampaignTally {
 };
 
 // These numbers are stored in the index, and must not change.
-enum class Covered : std::uint8_t { operations = 0, faults = 1, situations = 2 };
+enum class Covered : std::uint8_t { operations = 0, faults = 1, situations = 2, situations_under_faults = 3 };
 
 // How often something occurred during a night. `with_effect` counts, of an operation, how often it returned ok; of a
-// situation, in how many runs it came up.
+// situation, in how many runs it came up. One under a kind of fault is called by both: "leader-struck/pause".
 struct CoverageRow {
   std::string what;
   std::uint64_t times = 0, with_effect = 0;

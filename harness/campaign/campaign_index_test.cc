@@ -88,6 +88,37 @@ TEST_F(CampaignIndexTest, ANightNamesTheSituationsThatFewRunsCameTo) {
             "More runs or other faults may find more: fewer than 10 runs came to never (0).");
 }
 
+TEST_F(CampaignIndexTest, ANightSumsEachSituationByTheFaultsUnderWhichItCameUpAndByTheMinute) {
+  Results first, second;
+  first.coverage.situations = {
+      {.name = "leader-struck", .meaning = "", .times = 3, .under = {{"kill", 1}, {"pause", 2}}},
+      {.name = "all-struck", .meaning = "", .times = 1, .under = {{"kill", 1}}}};
+  second.coverage.situations = {{.name = "leader-struck", .meaning = "", .times = 4, .under = {{"kill", 4}}}};
+  CampaignIndex index(folder_.path());
+  const CampaignRow campaign = index.campaign(begin(index, "2026-12-18T05:00:00Z")).value();
+  index.add_run(campaign.id, run(1, RunStatus::passed), first);
+  index.add_run(campaign.id, run(2, RunStatus::passed), second);
+  index.spend(campaign.id, 30);
+  const Night night = night_of(index, campaign, {}, "2026-12-18");
+  EXPECT_THAT(to_html(night), testing::HasSubstr("<td>kill 5, pause 2</td>"));
+  EXPECT_THAT(to_json(night),
+              testing::HasSubstr(R"("name":"leader-struck","times":7,"runs":2,"under":{"kill":5,"pause":2})"));
+  EXPECT_EQ(night.situations_a_minute, 16U);
+}
+
+TEST_F(CampaignIndexTest, ANightSaysWhyASituationNeverCameUp) {
+  Results results;
+  results.faults["kill"].injected = 1;
+  results.coverage.situations = {{.name = "members-changed-under-load", .meaning = ""},
+                                 {.name = "restarted-behind", .meaning = ""}};
+  CampaignIndex index(folder_.path());
+  const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
+  index.add_run(id, run(1, RunStatus::passed), results);
+  EXPECT_THAT(night_of(index, index.campaign(id).value(), {}, "2026-12-18").situations,
+              testing::ElementsAre(testing::Field(&NightSituation::why_never, "no run had such a fault: membership"),
+                                   testing::Field(&NightSituation::why_never, "no run came to it")));
+}
+
 TEST_F(CampaignIndexTest, ANightsPageSaysWhichSituationsItsTargetDoesNotShow) {
   Results results;
   results.coverage.situations = {{.name = "leader-struck", .meaning = ""},

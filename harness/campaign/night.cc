@@ -1,9 +1,15 @@
 #include "harness/campaign/night.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <cmath>
 #include <ctime>
 #include <map>
 #include <set>
+
+#include "checker/coverage/situations.h"
 
 namespace ordeal::harness {
 namespace {
@@ -68,6 +74,40 @@ std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRo
   return rows;
 }
 
+// The index may hold one that another version has counted.
+checker::Situation situation_called(std::string_view name) {
+  const auto found = std::ranges::find(checker::situations(), name, &checker::Situation::name);
+  return found != checker::situations().end() ? *found : checker::Situation{.name = name, .words = name};
+}
+
+std::string why_never(const std::vector<std::string_view>& needed_faults, const std::vector<CoverageRow>& injected) {
+  const auto is_needed = [&](const CoverageRow& fault) {
+    return fault.times > 0 && std::ranges::count(needed_faults, fault.what) > 0;
+  };
+  if (needed_faults.empty() || std::ranges::any_of(injected, is_needed)) return "no run came to it";
+  return fmt::format("no run had such a fault: {}", fmt::join(needed_faults, ", "));
+}
+
+void count_situations(CampaignIndex& index, Night& night) {
+  const std::vector<CoverageRow> under_faults = index.coverage(night.campaign.id, Covered::situations_under_faults);
+  std::uint64_t times = 0;
+  for (const CoverageRow& row : index.coverage(night.campaign.id, Covered::situations)) {
+    const checker::Situation kind = situation_called(row.what);
+    NightSituation situation{
+        .name = row.what, .meaning = std::string(kind.words), .times = row.times, .runs = row.with_effect};
+    const std::string prefix = row.what + "/";
+    for (const CoverageRow& under : under_faults) {
+      if (under.what.starts_with(prefix)) situation.under[under.what.substr(prefix.size())] = under.times;
+    }
+    if (row.times == 0) situation.why_never = why_never(kind.faults, night.faults);
+    night.situations.push_back(std::move(situation));
+    times += row.times;
+  }
+  const double minutes = index.campaign(night.campaign.id).value_or(night.campaign).spent_s / 60;
+  if (minutes > 0)
+    night.situations_a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));
+}
+
 // A known failure counts as long not seen only if the index goes back that far.
 void sort_out_known(const std::vector<KnownFailure>& known, const std::string& today, CampaignIndex& index,
                     Night& night) {
@@ -130,7 +170,7 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
   sort_out_known(known, today, index, night);
   night.faults = index.coverage(campaign.id, Covered::faults);
   night.operations = index.coverage(campaign.id, Covered::operations);
-  night.situations = index.coverage(campaign.id, Covered::situations);
+  count_situations(index, night);
   for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {
     if (other.started > campaign.started) continue;
     const std::vector<TrendRow> rows = trend_of(other, other.id == campaign.id ? runs : index.runs(other.id));

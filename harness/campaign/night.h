@@ -2,6 +2,8 @@
 
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -32,6 +34,15 @@ struct TrendRow {
   double first_verdict_s = 0;  // median over the failures that were seen under load; 0: there were none
 };
 
+// How often a situation came up in all runs of a night.
+struct NightSituation {
+  std::string name;
+  std::string meaning{};
+  std::uint64_t times = 0, runs = 0;
+  std::map<std::string, std::uint64_t> under{};  // how often by the kind of fault that was active
+  std::string why_never{};                       // empty: it came up
+};
+
 struct Night {
   CampaignRow campaign{};
   int passed = 0, failed = 0, silent = 0;
@@ -39,7 +50,9 @@ struct Night {
   std::vector<FailureGroup> failures{};  // new ones first, then by frequency
   std::vector<RunRow> silent_runs{};     // runs that prove nothing, with the reason
   std::vector<std::string> workloads{};
-  std::vector<CoverageRow> faults{}, operations{}, situations{};
+  std::vector<CoverageRow> faults{}, operations{};
+  std::vector<NightSituation> situations{};   // those that the target shows
+  std::uint64_t situations_a_minute = 0;      // of the campaign's time, however many runs shared it
   std::vector<TrendRow> trend{};              // the newest night first
   std::vector<KnownFailure> long_not_seen{};  // known failures that did not occur in the last month
   std::vector<KnownFailure> expired{};        // known failures that count as new again

@@ -6,6 +6,7 @@
 
 #include "checker/coverage/situations.h"
 #include "harness/campaign/night_reports.h"
+#include "harness/report/coverage_words.h"
 #include "harness/report/escape.h"
 #include "harness/report/quantities.h"
 #include "harness/report/report_style.h"
@@ -76,8 +77,8 @@ std::string table(const std::string& head, const std::string& rows) {
   return rows.empty() ? "" : fmt::format("<div class=\"scroll\"><table>\n<tr>{}</tr>\n{}</table></div>\n", head, rows);
 }
 
-std::string situations_table(const std::vector<CoverageRow>& counts, const char* what, const char* times,
-                             const char* with_effect) {
+std::string counts_table(const std::vector<CoverageRow>& counts, const char* what, const char* times,
+                         const char* with_effect) {
   std::string rows;
   for (const CoverageRow& row : counts) {
     rows += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
@@ -89,22 +90,39 @@ std::string situations_table(const std::vector<CoverageRow>& counts, const char*
       rows);
 }
 
+std::string situations_table(const Night& night) {
+  std::string rows;
+  for (const NightSituation& one : night.situations) {
+    rows += fmt::format(
+        "<tr{}><td title=\"{}\">{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td><td>{}</td></tr>\n",
+        one.times == 0 ? " class=\"weak\"" : "", shown(one.name), shown(one.meaning), grouped(one.times),
+        grouped(one.runs), shown(one.times == 0 ? one.why_never : fault_count_words(one.under)));
+  }
+  return table(
+      "<th>situation</th><th class=\"number\">came up</th><th class=\"number\">in runs</th>"
+      "<th>under which faults, or why never</th>",
+      rows);
+}
+
 // A run leaves out of the index what its target does not show.
 std::string unseen_situations(const Night& night) {
   std::vector<std::string_view> unseen;
   for (const checker::Situation& one : checker::situations()) {
-    if (std::ranges::count(night.situations, one.name, &CoverageRow::what) == 0) unseen.push_back(one.words);
+    if (std::ranges::count(night.situations, one.name, &NightSituation::name) == 0) unseen.push_back(one.words);
   }
   if (unseen.empty() || night.situations.empty()) return "";
   return fmt::format("<p>The target does not tell enough to see whether {}.</p>\n", fmt::join(unseen, "; whether "));
 }
 
 std::string coverage(const Night& night) {
-  return fmt::format("<p>Workloads: {}. {}</p>\n{}<div class=\"columns\"><div>{}{}</div><div>{}</div></div>\n",
-                     shown(fmt::format("{}", fmt::join(night.workloads, ", "))), shown(thoroughness(night), 1000),
-                     unseen_situations(night), situations_table(night.situations, "situation", "came up", "in runs"),
-                     situations_table(night.operations, "operation", "called", "ok"),
-                     situations_table(night.faults, "fault", "injected", "with effect"));
+  const std::string pace = night.situations_a_minute == 0
+                               ? ""
+                               : fmt::format("Situations a minute: {}. ", grouped(night.situations_a_minute));
+  return fmt::format("<p>Workloads: {}. {}{}</p>\n{}{}<div class=\"columns\"><div>{}</div><div>{}</div></div>\n",
+                     shown(fmt::format("{}", fmt::join(night.workloads, ", "))), pace, shown(thoroughness(night), 1000),
+                     unseen_situations(night), situations_table(night),
+                     counts_table(night.operations, "operation", "called", "ok"),
+                     counts_table(night.faults, "fault", "injected", "with effect"));
 }
 
 std::string trend(const Night& night) {

@@ -51,6 +51,20 @@ json::array json_of(const std::vector<CoverageRow>& rows, const char* counted) {
   return all;
 }
 
+json::array json_of(const std::vector<NightSituation>& situations) {
+  json::array all;
+  for (const NightSituation& one : situations) {
+    json::object under;
+    for (const auto& [fault, times] : one.under) under[valid_utf8(fault)] = times;
+    all.push_back({{"name", valid_utf8(one.name)},
+                   {"times", one.times},
+                   {"runs", one.runs},
+                   {"under", std::move(under)},
+                   {"why_never", one.why_never}});
+  }
+  return all;
+}
+
 }  // namespace
 
 std::string headline(const Night& night) {
@@ -67,8 +81,8 @@ std::string thoroughness(const Night& night) {
   constexpr std::uint64_t enough_runs = 10;
   if (night.situations.empty()) return "";
   std::vector<std::string> rare;
-  for (const CoverageRow& row : night.situations) {
-    if (row.with_effect < enough_runs) rare.push_back(fmt::format("{} ({})", row.what, row.with_effect));
+  for (const NightSituation& one : night.situations) {
+    if (one.runs < enough_runs) rare.push_back(fmt::format("{} ({})", one.name, one.runs));
   }
   if (rare.empty()) {
     return fmt::format("Each of {} situations came up in {} runs or more.", night.situations.size(), enough_runs);
@@ -167,7 +181,8 @@ std::string to_json(const Night& night) {
                         {"workloads", std::move(workloads)},
                         {"faults", json_of(night.faults, "with_effect")},
                         {"operations", json_of(night.operations, "ok")},
-                        {"situations", json_of(night.situations, "runs")},
+                        {"situations", json_of(night.situations)},
+                        {"situations_a_minute", night.situations_a_minute},
                         {"trend", std::move(trend)}};
   return json::serialize(all) + "\n";
 }

@@ -25,4 +25,12 @@ std::string coverage_words(const Results& results) {
   return text;
 }
 
+std::string fault_count_words(const std::map<std::string, std::uint64_t>& times_by_fault) {
+  std::string text;
+  for (const auto& [kind, times] : most_frequent_first(times_by_fault)) {
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, grouped(times));
+  }
+  return text;
+}
+
 }  // namespace ordeal::harness

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <set>
 
+#include "harness/report/coverage_words.h"
 #include "harness/report/escape.h"
 #include "harness/report/operations.h"
 #include "harness/report/quantities.h"
@@ -70,13 +71,6 @@ std::string failing_key_row(const checker::Finding& finding) {
 }
 
 // "partition 7, kill 2"
-std::string under_words(const SituationSeen& situation) {
-  std::string text;
-  for (const auto& [kind, times] : most_frequent_first(situation.under))
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, grouped(times));
-  return text;
-}
-
 }  // namespace
 
 std::string shown(std::string_view text, std::size_t most) {
@@ -172,7 +166,7 @@ std::string coverage_table(const RunCoverage& coverage) {
     text += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td>{}</td></tr>\n",
                         one.times == 0 ? " class=\"weak\"" : "", shown(one.meaning),
                         one.times == 0 ? "never" : grouped(one.times),
-                        shown(one.times == 0 ? one.why_never : under_words(one)));
+                        shown(one.times == 0 ? one.why_never : fault_count_words(one.under)));
   }
   if (text.empty()) return "";
   return table("Under every fault that was active then, or had ended less than a second before",
