@@ -28,7 +28,8 @@ struct DrawnSteps::Episode {
   milliseconds least_timeout{0};
   Wish disks = Wish::none, long_writes = Wish::none, snapshots = Wish::none;
   bool hands_over = false, changes_members = false;
-  // It asks for more than Raft's safety does, which a knob may give up on purpose: it is played without those.
+  // It is about more than Raft's core, such as progress or leases, which a knob may give up on purpose: it is played
+  // without those.
   bool needs_defaults = false;
   bool sets_clocks = false;  // at every occasion, if the target allows it
   bool damages = false;      // a file, at the end, since that node may refuse to run from then on
@@ -68,7 +69,11 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .long_writes = needed,
        .damages = true},
       {.name = "a tug of war among four", .play = &Steps::tug_of_war, .rounds = 1, .nodes = 4, .least_timeout = 200ms},
-      {.name = "deposed leaders with wrong clocks", .play = &Steps::depose, .snapshots = welcome, .sets_clocks = true},
+      {.name = "deposed leaders with wrong clocks",
+       .play = &Steps::depose,
+       .least_timeout = 200ms,  // or the lease has ended before the clock is set
+       .needs_defaults = true,
+       .sets_clocks = true},
       {.name = "leaders that lead again",
        .play = &Steps::lead_again,
        .rounds = 3,
@@ -104,9 +109,12 @@ DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), 
   // For an adapter that was not asked what it can do, only registers are certain.
   const bool is_known = target.client.kind != ClientKind::adapter || !target.client.operations.empty();
   const bool can_count = is_known && why_not_able(target.client, "increment", "").empty();
-  counts_ = can_count && long_writes_left_ == 0 && draw_.below(4) == 0;
+  // Counters are read in one mode only, and clocks matter to the others.
+  counts_ = can_count && long_writes_left_ == 0 && !theme_->sets_clocks && draw_.below(4) == 0;
   read_modes_ = read_modes_of(workloads::RegisterSpec{.read = counts_ ? "linearizable" : "any"}, target.client);
-  if (!theme_->needs_defaults) knobs_ = draw_knobs(target.knobs, draw_);
+  // A knob mostly switches something off, and with it the bugs that are in there.
+  has_defaults_ = theme_->needs_defaults || draw_.below(3) == 0;
+  if (!has_defaults_) knobs_ = draw_knobs(target.knobs, draw_);
   const auto snapshots = target.knobs.find("snapshots");
   if (snapshots != target.knobs.end() && granted(theme_->snapshots, 8)) {
     for (const char* choice : {"often", "always"}) {
@@ -173,7 +181,7 @@ void DrawnSteps::play(const Episode& episode) {
 void DrawnSteps::play_any() {
   const Episode& episode = draw_.one_of(episodes());
   const bool suits = election_timeout_ >= episode.least_timeout && (disks_ || episode.disks != Episode::Wish::needed) &&
-                     (theme_->needs_defaults || !episode.needs_defaults);
+                     (has_defaults_ || !episode.needs_defaults);
   play(target_allows(episode) && suits ? episode : episodes().front());
 }
 

@@ -17,7 +17,9 @@
 namespace ordeal::harness {
 namespace {
 
+using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::Not;
 using ::testing::SizeIs;
 
 TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSameForTheSameSeed) {
@@ -81,6 +83,19 @@ TEST(DrawnScenario, DemandsProgressOverABridgeOnlyOfElectionsAsTheyCome) {
     EXPECT_FALSE(scenario.knobs.contains("elections")) << "seed " << seed;
   }
   EXPECT_GT(bridges, 0);
+}
+
+// raftd has no leases without its check of the quorum, which half of the choices of that knob switch off.
+TEST(DrawnScenario, SetsClocksWrongWhereLeasesAreOnAndAreRead) {
+  const Target target = load_target("raftd", ORDEAL_CONFIGS);
+  int found = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const std::string yaml = draw_scenario(seed, target);
+    if (yaml.find("with wrong clocks") == std::string::npos) continue;
+    ++found;
+    EXPECT_THAT(yaml, ::testing::AllOf(HasSubstr("read: lease"), Not(HasSubstr("elections: ")))) << "seed " << seed;
+  }
+  EXPECT_GT(found, 0);
 }
 
 // Otherwise fewer nodes run than the later steps count on, and they blame the target for having no leader.

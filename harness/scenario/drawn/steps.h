@@ -197,6 +197,7 @@ class DrawnSteps {
   // Uses faults of disks, for which every system call of the nodes is watched, so everything takes longer.
   bool disks_ = false;
   std::uint64_t clock_jumps_in_ = 0;  // wall clocks are set at one of so many occasions; 0: never
+  bool has_defaults_ = false;         // of all knobs but those for the timing and the snapshots
   std::map<std::string, std::string> knobs_;
   milliseconds election_timeout_{0};  // with these knobs
   int long_writes_left_ = 0;
