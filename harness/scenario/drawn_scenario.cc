@@ -82,6 +82,12 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .disks = needed,
        .hands_over = true},
       {.name = "bridges", .play = &Steps::depose_over_a_bridge, .rounds = 2, .nodes = 4, .needs_defaults = true},
+      {.name = "newcomers",
+       .play = &Steps::change_members,
+       .rounds = 3,
+       .nodes = 3,
+       .snapshots = welcome,
+       .changes_members = true},
   };
   return all;
 }

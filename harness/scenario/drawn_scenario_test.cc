@@ -51,7 +51,7 @@ TEST(DrawnScenario, ComesToEveryThemeInConsecutiveSeeds) {
     }
     return found;
   };
-  EXPECT_EQ(themes(1'000'003, 19), themes(1, 40));
+  EXPECT_EQ(themes(1'000'003, 20), themes(1, 40));
 }
 
 TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
@@ -60,7 +60,7 @@ TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
     Target target = load_target("etcd", ORDEAL_CONFIGS);
     target.election_timeouts = {{"", election_timeout}};
     std::chrono::nanoseconds longest{0};
-    for (std::uint64_t seed = 1; seed <= 19; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
         if (const auto* delay = std::get_if<Delay>(&step.what)) longest = std::max(longest, delay->by);
       }
