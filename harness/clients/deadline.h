@@ -9,6 +9,8 @@ namespace ordeal::harness {
 
 class Deadline {
  public:
+  static constexpr int patience = 5;  // all requests together may take this many times the timeout of one
+
   // `timeout` applies to each request.
   explicit Deadline(std::chrono::nanoseconds timeout)
       : timeout_(timeout), end_(std::chrono::steady_clock::now() + patience * timeout) {}
@@ -16,8 +18,6 @@ class Deadline {
   std::chrono::nanoseconds of_one_request() const { return std::min(timeout_, left()); }
 
  private:
-  static constexpr int patience = 5;  // all requests together may take this many times the timeout of one
-
   std::chrono::nanoseconds left() const { return end_ - std::chrono::steady_clock::now(); }
 
   std::chrono::nanoseconds timeout_;

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "harness/clients/deadline.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/scenario/scenario.h"
@@ -96,6 +97,21 @@ TEST(DrawnScenario, SetsClocksWrongWhereLeasesAreOnAndAreRead) {
     EXPECT_THAT(yaml, ::testing::AllOf(HasSubstr("read: lease"), Not(HasSubstr("elections: ")))) << "seed " << seed;
   }
   EXPECT_GT(found, 0);
+}
+
+// Where the cluster is stuck, the step holds up its campaign for that long, and no interrupt ends it.
+TEST(DrawnScenario, WaitsForAnIncrementNoLongerThanForALeaderWithAllRepetitionsOfItsClient) {
+  const Target target = load_target("raftd", ORDEAL_CONFIGS);
+  int increments = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+      const auto* invoke = std::get_if<Invoke>(&step.what);
+      if (invoke == nullptr || invoke->call.f != "increment") continue;
+      ++increments;
+      EXPECT_LE(invoke->call.timeout * Deadline::patience, 3 * target.elects_within) << "seed " << seed;
+    }
+  }
+  EXPECT_GT(increments, 0);
 }
 
 // Otherwise fewer nodes run than the later steps count on, and they blame the target for having no leader.

@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "harness/clients/deadline.h"
 #include "harness/run/status_poller.h"
 #include "harness/scenario/drawn/steps.h"
 #include "harness/scenario/stage.h"
@@ -129,9 +130,10 @@ void DrawnSteps::use(std::uint64_t most) {
 }
 
 void DrawnSteps::commit(const std::string& at) {
-  // Its client repeats an increment; a step repeats a write only if it must succeed.
-  step("invoke: {{{}, timeout: {}ms{}}}", call(at, /*reads=*/false, name('k')), patience().count(),
-       counts_ ? fmt::format(", {}", whatever) : "");
+  const std::string write = call(at, /*reads=*/false, name('k'));
+  if (!counts_) return step("invoke: {{{}, timeout: {}ms}}", write, patience().count());
+  // A step may not repeat an increment that was left open. Its client does, for several times the timeout.
+  step("invoke: {{{}, timeout: {}ms, {}}}", write, (patience() / Deadline::patience).count(), whatever);
 }
 
 void DrawnSteps::level_the_logs() {
