@@ -117,6 +117,13 @@ Evidence ScenarioFaults::resume(const Node& node) {
   return undo(paused_, node);
 }
 
+void ScenarioFaults::members_changed(const Node& changed, const nemesis::Nodes& voters) {
+  const nemesis::ScheduledFault fault{.id = ++last_id_, .at = recorder_.now(), .fault = nemesis::Membership{}};
+  for (const char* phase : {"injected", "healed"}) {
+    recorder_.record(event_of_step(fault, phase, {.nodes = {changed}}, {.effect = true, .voters = voters}));
+  }
+}
+
 std::vector<std::string> ScenarioFaults::to_heal() const {
   const std::set<std::string> names = names_in(named_);
   return {names.begin(), names.end()};

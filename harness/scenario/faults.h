@@ -33,6 +33,8 @@ class ScenarioFaults {
   nemesis::Evidence start(const nemesis::Node& node);
   nemesis::Evidence pause(const nemesis::Node& node);
   nemesis::Evidence resume(const nemesis::Node& node);
+  // Records a change of the members that the target has made when a step asked it. Nothing undoes it.
+  void members_changed(const nemesis::Node& changed, const nemesis::Nodes& voters);
 
   std::vector<std::string> to_heal() const;  // the names of active drops, delays and strikes
   std::set<nemesis::Node> down() const;      // nodes that were killed or stopped, and not started again

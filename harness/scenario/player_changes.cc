@@ -54,7 +54,12 @@ void ScenarioPlayer::restart_if_it_gave_up(const std::string& joining) {
 void ScenarioPlayer::note_change(Change change, const std::string& changed) {
   learners_.erase(changed);
   if (change == Change::add && world_.target.members->promote) learners_.insert(changed);
-  if (change == Change::remove) removed_.insert(changed);
+  if (change == Change::remove && !removed_.insert(changed).second) return;
+  nemesis::Nodes voters;
+  for (const nemesis::Node& node : world_.cluster.nodes()) {
+    if (!removed_.contains(node) && !learners_.contains(node)) voters.insert(node);
+  }
+  faults_.members_changed(changed, voters);
 }
 
 StepOutcome ScenarioPlayer::play_one(const Member& member) {

@@ -99,6 +99,22 @@ TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {
   EXPECT_EQ(row("members-changed-under-load").why_never, "no step led to it");
 }
 
+TEST_F(ScenarioCommand, CountsAChangeOfTheMembersAmongItsFaultsAndSituations) {
+  const std::string name = scenario("shrinks", R"(  - await: {leader: L, followers: [F, G]}
+  - cut: {as: alone, between: L, and: [F, G]}
+  - send: {as: open, at: L, write: 1, timeout: 1m}
+  - await: {leader: M, not: L}
+  - member: {remove: L, ask: M}
+  - kill: L
+)");
+  const EndedProgram ended = ordeal({"scenario", name});
+  ASSERT_EQ(ended.exit_code, 0) << ended.output;
+  const Results results = results_in(RunFolder(folder_.path() / "store/latest"));
+  EXPECT_EQ(results.faults.at("membership").with_effect, 1U);
+  EXPECT_EQ(std::ranges::find(results.coverage.situations, "members-changed-under-load", &SituationSeen::name)->times,
+            1U);
+}
+
 TEST_F(ScenarioCommand, OneThatExploresEndsAsSoonAsTheRunHasFailed) {
   const std::string waits_for_ever = folder_.write("lost.yaml", R"(name: lost
 teaches: nothing
