@@ -33,6 +33,7 @@ Plan plan_of(const Scenario& scenario, const Target& target, std::uint64_t seed)
   if (scenario.workload == ScenarioWorkload::counter) {
     plan.workload = workloads::CounterSpec{};
     plan.checks = {"counter", "liveness", "log-alarms", "status"};
+    if (scenario.searches()) plan.checks.emplace_back("availability");  // no step demands that an increment succeeds
   }
   plan.availability_within = std::max(plan.availability_within, target.elects_within);
   plan.recovery_within = std::max(plan.recovery_within, target.elects_within);
