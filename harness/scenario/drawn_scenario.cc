@@ -27,6 +27,7 @@ struct DrawnSteps::Episode {
   // The shortest election timeout that leaves its steps the time to get between the stages.
   milliseconds least_timeout{0};
   Wish disks = Wish::none, long_writes = Wish::none, snapshots = Wish::none;
+  bool shuns_pre_vote = false;  // with it, a candidate that gets no answer does not stand again
   bool hands_over = false, changes_members = false;
   // It is about more than Raft's core, such as progress or leases, which a knob may give up on purpose: it is played
   // without those.
@@ -43,7 +44,11 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
       {.name = "a tug of war", .play = &Steps::tug_of_war, .rounds = 1, .least_timeout = 200ms, .long_writes = welcome},
       {.name = "deposed leaders", .play = &Steps::depose, .snapshots = welcome},
       {.name = "narrow majorities", .play = &Steps::lose_a_narrow_majority, .rounds = 6, .disks = welcome},
-      {.name = "changes of members", .play = &Steps::change_members, .nodes = 5, .changes_members = true},
+      {.name = "changes of members",
+       .play = &Steps::change_members,
+       .nodes = 5,
+       .least_timeout = 200ms,  // or a leader that is cut off steps down before it was asked twice
+       .changes_members = true},
       {.name = "unheard winners",
        .play = &Steps::elect_unheard,
        .rounds = 3,
@@ -52,7 +57,11 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .hands_over = true},
       {.name = "leaders that hear late", .play = &Steps::hear_late, .least_timeout = 300ms, .hands_over = true},
       {.name = "crashes at work", .play = &Steps::crash_at_work, .rounds = 2, .disks = needed, .snapshots = welcome},
-      {.name = "late votes", .play = &Steps::vote_late, .least_timeout = 100ms, .hands_over = true},
+      {.name = "late votes",
+       .play = &Steps::vote_late,
+       .least_timeout = 100ms,
+       .shuns_pre_vote = true,
+       .hands_over = true},
       {.name = "catching up",
        .play = &Steps::catch_up_under_two_leaders,
        .rounds = 2,
@@ -88,6 +97,16 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .nodes = 3,
        .snapshots = welcome,
        .changes_members = true},
+      {.name = "rivals",
+       .play = &Steps::elect_among_rivals,
+       .nodes = 5,
+       .least_timeout = 200ms,
+       .needs_defaults = true},
+      {.name = "challengers",
+       .play = &Steps::challenge_the_leader,
+       .rounds = 2,
+       .least_timeout = 300ms,
+       .needs_defaults = true},
   };
   return all;
 }
@@ -119,15 +138,19 @@ DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), 
   counts_ = can_count && long_writes_left_ == 0 && !theme_->sets_clocks && draw_.below(4) == 0;
   read_modes_ = read_modes_of(workloads::RegisterSpec{.read = counts_ ? "linearizable" : "any"}, target.client);
   // A knob mostly switches something off, and with it the bugs that are in there.
-  has_defaults_ = theme_->needs_defaults || draw_.below(3) == 0;
+  const bool no_pre_vote = theme_->shuns_pre_vote && draw_.below(4) != 0;
+  has_defaults_ = theme_->needs_defaults || (!no_pre_vote && draw_.below(3) == 0);
   if (!has_defaults_) knobs_ = draw_knobs(target.knobs, draw_);
-  const auto snapshots = target.knobs.find("snapshots");
-  if (snapshots != target.knobs.end() && granted(theme_->snapshots, 8)) {
-    for (const char* choice : {"often", "always"}) {
-      if (snapshots->second.contains(choice)) knobs_[snapshots->first] = choice;
-    }
+  if (no_pre_vote) choose_if_offered("elections", "without-pre-vote");
+  if (granted(theme_->snapshots, 8)) {
+    for (const char* choice : {"often", "always"}) choose_if_offered("snapshots", choice);
   }
   draw_timing();
+}
+
+void DrawnSteps::choose_if_offered(const std::string& knob, const std::string& choice) {
+  const auto choices = target_.knobs.find(knob);
+  if (choices != target_.knobs.end() && choices->second.contains(choice)) knobs_[knob] = choice;
 }
 
 // Mostly the quickest timing that the theme bears. Where the target's file tells no timeout it is guessed, and the

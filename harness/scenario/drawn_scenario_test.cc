@@ -52,7 +52,7 @@ TEST(DrawnScenario, ComesToEveryThemeInConsecutiveSeeds) {
     }
     return found;
   };
-  EXPECT_EQ(themes(1'000'003, 20), themes(1, 40));
+  EXPECT_EQ(themes(1'000'003, 22), themes(1, 44));
 }
 
 TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
@@ -129,6 +129,24 @@ TEST(DrawnScenario, KillsNoNodeThatIsDownAndStartsAllThatItKilled) {
     }
     EXPECT_THAT(down, IsEmpty()) << "seed " << seed;
   }
+}
+
+// etcd refuses that by design, and the step would call it unavailable.
+TEST(DrawnScenario, ChangesTheMembersWhileANodeIsDownButAddsNoServerThen) {
+  const Target target = load_target("etcd", ORDEAL_CONFIGS);
+  std::set<Change> in_absence;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    std::ptrdiff_t down = 0;
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+      if (const auto* act = std::get_if<Act>(&step.what)) {
+        if (act->action == ProcessAction::kill) down += std::ssize(act->nodes);
+        if (act->action == ProcessAction::start) down -= std::ssize(act->nodes);
+      }
+      const auto* member = std::get_if<Member>(&step.what);
+      if (member != nullptr && member->expect == ChangeReply::done && down > 0) in_absence.insert(member->change);
+    }
+  }
+  EXPECT_EQ(in_absence, (std::set{Change::promote, Change::remove}));
 }
 
 // A leader that is about to be deposed lists its members without one whose removal was never committed.

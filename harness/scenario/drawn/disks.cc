@@ -29,8 +29,7 @@ void DrawnSteps::lose_a_narrow_majority() {
 // The last of the holders is the one that must keep the write. `trouble`: a fault of its disk, or empty.
 void DrawnSteps::rest_on_one(const std::string& cut, Names holders, const std::string& trouble) {
   const std::string keeper = holders.back();
-  Names others = present();
-  std::erase_if(others, [&](const std::string& node) { return std::ranges::count(holders, node) > 0; });
+  const Names others = all_but(present(), holders);
   invoke(leader_, /*reads=*/false, name('k'));
   const std::string back = stop({keeper}, Blow::power_failure);
   holders.pop_back();

@@ -82,4 +82,39 @@ void DrawnSteps::vote_late() {
   step("heal: [{}, {}, {}, {}]", mute, deaf, untold, late);
 }
 
+// Two nodes that do not hear each other are the only ones that can be elected, and need the same votes. One gets its
+// answers later than the other, so its requests meet the voters at any stage: before they vote, after it, or when they
+// already follow the winner.
+void DrawnSteps::elect_among_rivals() {
+  if (voters_ < 5) return elect_slowly();  // without the leader and its rival, neither would have a majority
+  draw_.shuffle(followers_);
+  const Names rivals(followers_.begin(), followers_.begin() + 2), voters = all_but(followers_, rivals);
+  const std::string apart = name('c'), behind = name('c'), slow = name('l'), slower = name('l');
+  separate(apart, {rivals.front()}, {rivals.back()});
+  delay(slow, voters, {rivals.front()}, timeouts(draw_.between(25, 45)));
+  delay(slower, voters, {rivals.back()}, timeouts(draw_.between(60, 90)));
+  separate(behind, {leader_}, voters);
+  level_the_logs();
+  const std::string back = stop({leader_}, Blow::pause);
+  await_election({leader_}, timeouts(500));
+  wait(timeouts(150), timeouts(150));
+  for (const std::string& rival : rivals) send(rival, /*reads=*/false);
+  let_status_be_seen(1);
+  step("heal: [{}, {}, {}, {}]", apart, behind, slow, slower);
+  step("{}", back);
+}
+
+// One follower loses the leader and stands for election, while the others still hear it. If they elect that one, the
+// leader learns of it late, and must not trust a lease meanwhile.
+void DrawnSteps::challenge_the_leader() {
+  draw_.shuffle(followers_);
+  const std::string challenger = followers_.back(), late = name('l'), cut = name('c');
+  level_the_logs();
+  delay(late, followers_, {leader_}, timeouts(draw_.between(25, 45)));
+  separate(cut, {leader_}, {challenger});
+  overtake(leader_, await_election(all_but(present(), {challenger}), timeouts(230)));
+  wait(timeouts(30), timeouts(30));
+  step("heal: [{}, {}]", late, cut);
+}
+
 }  // namespace ordeal::harness

@@ -6,23 +6,76 @@ namespace ordeal::harness {
 
 using namespace std::chrono_literals;
 
-// Either a server joins, in half of the cases as a permanent learner; or one is removed without being told to stop.
+// A server joins, a learner is promoted, or a server is removed without being told to stop. Then the cluster must do
+// with the fewest nodes that its new members allow.
 void DrawnSteps::change_members() {
   if (voters_ > 3 && learner_.empty() && draw_.below(3) != 0) return change_in_trouble();
   if (known_ == nodes_) {
-    const std::string joins = fmt::format("n{}", ++known_);
-    step("member: {{add: {}, ask: {}}}", joins, leader_);
-    if (target_.members->promote && draw_.heads()) {
-      learner_ = joins;
-    } else {
-      if (target_.members->promote) step("member: {{promote: {}, ask: {}}}", joins, leader_);
-      ++voters_;
-    }
-  } else if (voters_ > 3) {
-    remove(draw_.below(4) == 0 ? leader_ : followers_[draw_.below(followers_.size())]);
-    --voters_;
+    add_the_spare();
+  } else if (!learner_.empty() || voters_ > 3) {
+    change_in_absence();
+  }
+  do_with_a_bare_majority();
+}
+
+void DrawnSteps::add_the_spare() {
+  const std::string joins = fmt::format("n{}", ++known_);
+  step("member: {{add: {}, ask: {}}}", joins, leader_);
+  if (target_.members->promote) {
+    learner_ = joins;
+    if (draw_.below(4) == 0) promote_the_learner();
+  } else {
+    ++voters_;
   }
   let_members_be_known();
+}
+
+void DrawnSteps::promote_the_learner() {
+  step("member: {{promote: {}, ask: {}}}", std::exchange(learner_, ""), leader_);
+  ++voters_;
+}
+
+// A node is down during a change. It must learn of it from the log or from a snapshot, and all must still know it after
+// a restart.
+void DrawnSteps::change_in_absence() {
+  draw_.shuffle(followers_);
+  const Names absent{followers_.back()};
+  followers_.pop_back();
+  away_.push_back({.nodes = absent, .back = stop(absent, Blow::kill)});
+  if (learner_.empty()) {
+    remove(draw_.one_of(present()));
+    --voters_;
+  } else {
+    promote_the_learner();
+  }
+  let_members_be_known();
+  write_much();
+  come_together();
+  let_all_catch_up();
+  compare_members_of(present());
+  if (draw_.heads()) return;
+  restart(present());
+  look();
+  commit(leader_);
+  compare_members_of(present());
+}
+
+// Whoever counts a learner or a removed server among the voters has no majority now.
+void DrawnSteps::do_with_a_bare_majority() {
+  let_all_catch_up();
+  Names leaving = present();
+  draw_.shuffle(leaving);
+  leaving.resize(voters_ - majority());
+  if (!learner_.empty()) leaving.push_back(learner_);
+  const std::string cut = name('c');
+  separate(cut, outsiders(leaving), all_but(present(), leaving));
+  away_.push_back({.nodes = leaving, .back = "heal: " + cut});
+  look();
+  commit(leader_);
+}
+
+void DrawnSteps::compare_members_of(const Names& nodes) {
+  step("await: {{same_members: {}, within: {}ms}}", list(nodes), patience().count());
 }
 
 // After a restart some servers (etcd's) know of a change of members only if another entry follows it in the log. Until
@@ -75,10 +128,7 @@ void DrawnSteps::ask_to_remove(const std::string& node, const std::string& asked
 // All must have healed.
 void DrawnSteps::finish_removing(const Names& gone) {
   commit(leader_);  // until then a leader's list of members may show a removal that will be truncated
-  Names staying = present();
-  std::erase_if(staying, [&](const std::string& node) { return std::ranges::count(gone, node) > 0; });
-  // Now, since the next change would replace what a node has got wrong.
-  step("await: {{same_members: {}, within: {}ms}}", list(staying), patience().count());
+  compare_members_of(all_but(present(), gone));  // now, since the next change would replace what a node has got wrong
   const std::string leads = name('L');
   step("await: {{leader: {}, within: 60s}}", leads);
   for (const std::string& node : gone) {

@@ -54,9 +54,7 @@ void DrawnSteps::reorder_messages() {
     invoke(leader_, /*reads=*/false);
     wait(lag / 30, lag / 15);
   }
-  Names others = present();
-  std::erase(others, receiver);
-  const std::string back = stop(others, Blow::kill);
+  const std::string back = stop(all_but(present(), {receiver}), Blow::kill);
   wait(lag + 100ms, lag + 200ms);
   step("heal: {}", late);
   step("{}", back);

@@ -146,11 +146,7 @@ void DrawnSteps::rely_on_the_returning(bool leaderless) {
   if (!slow.empty()) delay(slow, returning, present(), 60ms);
   const bool others_go_first = leaderless || draw_.below(5) == 0;
   std::string back = others_go_first ? stop(leaving, Blow::kill) : "";
-  if (leaderless) {
-    Names staying = present();
-    std::erase_if(staying, [&](const std::string& node) { return std::ranges::count(leaving, node) > 0; });
-    restart(staying);
-  }
+  if (leaderless) restart(all_but(present(), leaving));
   bring_back(/*all=*/true);
   wait(50ms, 300ms + timeouts(150));
   if (draw_.heads()) restart(returning);

@@ -15,6 +15,11 @@ std::string DrawnSteps::list(const Names& names) {
   return fmt::format("[{}]", fmt::join(names, ", "));
 }
 
+Names DrawnSteps::all_but(Names names, const Names& unwanted) {
+  std::erase_if(names, [&](const std::string& name) { return std::ranges::count(unwanted, name) > 0; });
+  return names;
+}
+
 Names DrawnSteps::present() const {
   Names all{leader_};
   all.insert(all.end(), followers_.begin(), followers_.end());

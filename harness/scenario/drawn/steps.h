@@ -45,6 +45,7 @@ class DrawnSteps {
   static constexpr std::string_view whatever = "expect: [ok, fail, info]";
 
   static std::string list(const Names& names);
+  static Names all_but(Names names, const Names& unwanted);
   template <typename... Parts>
   void step(fmt::format_string<Parts...> format, Parts&&... parts) {
     steps_ += "  - " + fmt::format(format, std::forward<Parts>(parts)...) + "\n";
@@ -59,6 +60,7 @@ class DrawnSteps {
   struct Episode;
   static std::span<const Episode> episodes();
   bool target_allows(const Episode& episode) const;
+  void choose_if_offered(const std::string& knob, const std::string& choice);
   void draw_timing();
   void play(const Episode& episode);
   void play_any();
@@ -156,6 +158,8 @@ class DrawnSteps {
   void elect_slowly();
   void elect_unheard();
   void vote_late();
+  void elect_among_rivals();
+  void challenge_the_leader();
 
   // messages.cc
   void hear_late();
@@ -173,6 +177,11 @@ class DrawnSteps {
 
   // members.cc
   void change_members();
+  void add_the_spare();
+  void promote_the_learner();
+  void change_in_absence();
+  void do_with_a_bare_majority();
+  void compare_members_of(const Names& nodes);
   void change_in_trouble();
   void ask_to_remove(const std::string& node, const std::string& asked);
   void finish_removing(const Names& gone);

@@ -95,10 +95,7 @@ void DrawnSteps::strike() {
 
 // Some of the nodes that vote now, or have just voted, lose what they have not synced.
 void DrawnSteps::disturb_election(const Names& struck) {
-  Names voters;
-  std::ranges::copy_if(followers_, std::back_inserter(voters),
-                       [&](const std::string& node) { return std::ranges::find(struck, node) == struck.end(); });
-  voters = some_of(voters);
+  const Names voters = some_of(all_but(followers_, struck));
   if (voters.empty()) return;
   pass_time();
   restart(voters);
