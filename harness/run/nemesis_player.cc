@@ -14,6 +14,7 @@
 #include "harness/run/fault_event.h"
 #include "harness/run/waiting_faults.h"
 #include "nemesis/inject/packet_watch.h"
+#include "nemesis/plan/schedule.h"
 #include "nemesis/plan/targets.h"
 
 namespace ordeal::harness {
@@ -21,12 +22,11 @@ namespace {
 
 using nemesis::Aim;
 using nemesis::Evidence;
+using nemesis::Schedule;
 using nemesis::ScheduledFault;
 using Clock = std::chrono::steady_clock;
 
 constexpr Clock::time_point forever = Clock::time_point::max();
-// The injector's id for freeze_all(). Faults of a schedule are numbered from 1.
-constexpr std::uint64_t freeze_id = 0;
 // How long the cluster gets to settle after healing. If it takes longer, the recovery will show that it does not serve.
 constexpr auto settle_bound = std::chrono::seconds(20);
 constexpr auto leader_poll = std::chrono::milliseconds(50);
@@ -58,6 +58,13 @@ std::string words(const Evidence& evidence, bool final) {
 // Adds the event for which the fault had waited to what the fault did.
 void add_event(const std::string& event, Evidence& evidence) {
   if (!event.empty()) evidence.note = evidence.note.empty() ? event : event + "; " + evidence.note;
+}
+
+// Stopping a node would let the sync go on at which such a fault is to strike.
+bool waits_at_a_sync(const ScheduledFault& fault) {
+  if (!fault.when) return false;
+  const nemesis::EventKind last = fault.when->events.back().kind;
+  return last == nemesis::EventKind::fsync || last == nemesis::EventKind::synced;
 }
 
 }  // namespace
@@ -163,11 +170,13 @@ struct NemesisPlayer::State {
     return first;
   }
 
-  void await_event(const ScheduledFault& fault) {
+  void await_event(const Schedule& faults) {
     const EventWorld world{.cluster = cluster, .recorder = recorder, .statuses = statuses, .packets = *packets};
-    waiting.add(fault, began + fault.at + fault.when->within, world, [this] { look_soon(); });
-    say(fmt::format("waits     #{} {} for: {}", fault.id, nemesis::to_string(fault.fault),
-                    nemesis::to_string(*fault.when)));
+    const nemesis::Trigger& when = *faults.front().when;
+    waiting.add(faults, began + faults.front().at + when.within, world, [this] { look_soon(); });
+    for (const ScheduledFault& fault : faults) {
+      say(fmt::format("waits     #{} {} for: {}", fault.id, nemesis::to_string(fault.fault), nemesis::to_string(when)));
+    }
   }
 
   // Injects faults whose events have come, and gives up those whose time is over.
@@ -176,14 +185,19 @@ struct NemesisPlayer::State {
   }
 
   void strike(const WaitingFaults::End& end) {
-    const nemesis::Node& node = end.seen->node;
-    const Aim found = aim_now(end.fault, node.empty() ? std::nullopt : std::optional(node));
-    inject_at(end.fault, found, Clock::now() + end.fault.lasting, end.words);
+    const auto node = end.seen->node.empty() ? std::nullopt : std::optional(end.seen->node);
+    const auto aimed = [&](const ScheduledFault& fault) {
+      return Active{
+          .fault = fault, .aim = aim_now(fault, node), .heal_at = Clock::now() + fault.lasting, .event = end.words};
+    };
+    for (const ScheduledFault& fault : inject_together(end.faults, aimed)) inject_alone(aimed(fault));
   }
 
   void skip(const WaitingFaults::End& end) {
-    recorder.record(fault_event(end.fault, "injected", {}, Evidence{.note = end.words}));
-    say(fmt::format("skipped   #{} {}: {}", end.fault.id, nemesis::to_string(end.fault.fault), end.words));
+    for (const ScheduledFault& fault : end.faults) {
+      recorder.record(fault_event(fault, "injected", {}, Evidence{.note = end.words}));
+      say(fmt::format("skipped   #{} {}: {}", fault.id, nemesis::to_string(fault.fault), end.words));
+    }
   }
 
   Aim aim_now(const ScheduledFault& fault, const std::optional<nemesis::Node>& event = std::nullopt) {
@@ -201,41 +215,77 @@ struct NemesisPlayer::State {
     }
   }
 
-  void inject(const ScheduledFault& fault) {
-    const std::optional<Aim> found = aim(fault);
-    if (found) inject_at(fault, *found, began + fault.at + fault.lasting, "");
+  void strike_on_time(const Schedule& faults) {
+    const auto planned = [&](const ScheduledFault& fault, const Aim& found) {
+      return Active{.fault = fault, .aim = found, .heal_at = began + fault.at + fault.lasting};
+    };
+    const auto aimed = [&](const ScheduledFault& fault) { return planned(fault, aim_now(fault)); };
+    for (const ScheduledFault& fault : inject_together(faults, aimed)) {
+      if (const std::optional<Aim> found = aim(fault)) inject_alone(planned(fault, *found));
+    }
   }
 
-  void inject_at(const ScheduledFault& fault, const Aim& found, Clock::time_point heal_at, const std::string& event) {
-    if (found.empty()) {
-      Evidence none{
-          .effect = false, .counts = {}, .note = found.why_none.empty() ? "nobody was known to lead" : found.why_none};
-      add_event(event, none);
-      recorder.record(fault_event(fault, "injected", found, none));
-      say(fmt::format("skipped   #{} {}: {}", fault.id, words(fault, found), none.note));
+  // Returns the faults that cannot strike at the same instant as the others, or have nobody to strike yet.
+  Schedule inject_together(const Schedule& faults, const std::function<Active(const ScheduledFault&)>& aimed) {
+    if (faults.size() < 2) return faults;
+    std::vector<Active> together;
+    Schedule rest;
+    for (const ScheduledFault& fault : faults) {
+      const auto one = nemesis::strikes_frozen(fault.fault) ? std::optional(aimed(fault)) : std::nullopt;
+      one && !one->aim.empty() ? together.push_back(*one) : rest.push_back(fault);
+    }
+    if (together.size() < 2) return faults;
+    const std::lock_guard alone(acting);
+    if (is_stopping()) return {};
+    const auto inject_all = [&, since = recorder.now()](const Evidence& /*stopped*/) {
+      for (const Active& one : together) inject(one, since);
+    };
+    waits_at_a_sync(faults.front()) ? inject_all({}) : freeze(inject_all);
+    return rest;
+  }
+
+  void inject_alone(const Active& one) {
+    if (one.aim.empty()) {
+      Evidence none{.note = one.aim.why_none.empty() ? "nobody was known to lead" : one.aim.why_none};
+      add_event(one.event, none);
+      recorder.record(fault_event(one.fault, "injected", one.aim, none));
+      say(fmt::format("skipped   #{} {}: {}", one.fault.id, words(one.fault, one.aim), none.note));
       return;
     }
     const std::lock_guard alone(acting);
-    if (is_stopping()) return;
-    const std::chrono::nanoseconds since = recorder.now();
-    Evidence evidence = injector->inject(fault.id, fault.fault, found);
-    add_event(event, evidence);
+    if (!is_stopping()) inject(one, recorder.now());
+  }
+
+  // Call it with `acting` held.
+  void inject(const Active& one, std::chrono::nanoseconds since) {
+    Evidence evidence = injector->inject(one.fault.id, one.fault.fault, one.aim);
+    add_event(one.event, evidence);
     {
       const std::lock_guard lock(mutex);
-      active.push_back({.fault = fault, .aim = found, .heal_at = heal_at, .event = event});
+      active.push_back(one);
     }
-    recorder.record(fault_event(fault, "injected", found, evidence, since));
-    say(fmt::format("injected  #{} {}: {}", fault.id, words(fault, found), words(evidence, false)));
+    recorder.record(fault_event(one.fault, "injected", one.aim, evidence, since));
+    say(fmt::format("injected  #{} {}: {}", one.fault.id, words(one.fault, one.aim), words(evidence, false)));
+  }
+
+  // Call it with `acting` held.
+  void freeze(const std::function<void(const Evidence&)>& meanwhile) {
+    const std::vector<nemesis::Node> nodes = cluster.nodes();
+    const Aim all{.nodes = {nodes.begin(), nodes.end()}, .grudge = {}};
+    const nemesis::Pause pause{.selector = {.target = nemesis::NodeChoice::all}};
+    try {
+      meanwhile(injector->inject(nemesis::freeze_id, pause, all));
+    } catch (...) {
+      injector->heal(nemesis::freeze_id);
+      throw;
+    }
+    injector->heal(nemesis::freeze_id);
   }
 
   void play() {
-    for (const ScheduledFault& fault : schedule) {
-      if (!advance_to(began + fault.at)) return;
-      if (fault.when) {
-        await_event(fault);
-      } else {
-        inject(fault);
-      }
+    for (const Schedule& faults : nemesis::compounds_of(schedule)) {
+      if (!advance_to(began + faults.front().at)) return;
+      faults.front().when ? await_event(faults) : strike_on_time(faults);
     }
     advance_to(forever);
   }
@@ -316,17 +366,7 @@ void NemesisPlayer::finish() {
 
 void NemesisPlayer::freeze_all(const std::function<void(const nemesis::Evidence&)>& meanwhile) {
   const std::lock_guard alone(state_->acting);
-  nemesis::Injector& injector = *state_->injector;
-  const std::vector<nemesis::Node> nodes = state_->cluster.nodes();
-  const Aim all{.nodes = {nodes.begin(), nodes.end()}, .grudge = {}};
-  const nemesis::Pause pause{.selector = {.target = nemesis::NodeChoice::all}};
-  try {
-    meanwhile(injector.inject(freeze_id, pause, all));
-  } catch (...) {
-    injector.heal(freeze_id);
-    throw;
-  }
-  injector.heal(freeze_id);
+  state_->freeze(meanwhile);
 }
 
 std::vector<std::string> NemesisPlayer::active() const {

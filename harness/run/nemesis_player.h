@@ -5,6 +5,9 @@
 // A fault that must hit the leader waits for one, for at most half of its duration. If nobody leads, the fault is
 // recorded as one without effect, never silently dropped. The same holds for a fault that waits for an event which does
 // not come. Every fault that was injected is healed, whatever happens in between.
+//
+// An injection takes milliseconds, in which a cluster does much. So faults that begin together choose their victims
+// before the first one strikes, and are injected while all nodes are stopped: no node runs under only some of them.
 
 #pragma once
 

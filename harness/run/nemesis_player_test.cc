@@ -202,9 +202,45 @@ TEST_F(Nemesis, InjectsAndHealsOverlappingFaultsInTheOrderOfTheirTimes) {
   EXPECT_THAT(scribe_->lines(), ElementsAre("inject 1 pause [n1] n1", "inject 2 pause [n2] n2", "heal 2", "heal 1"));
 }
 
+TEST_F(Nemesis, FaultsThatBeginTogetherMeetTheSameLeaderAndNoNodeRunsBetweenThem) {
+  cluster_.elect("n1");
+  const nemesis::Selector leader{nemesis::NodeChoice::leader};
+  nemesis::Schedule schedule{pause(1, leader, 0ms, 1h), pause(2, named("n3"), 0ms, 1h), pause(3, leader, 0ms, 1h)};
+  schedule[1].fault = nemesis::Stop{named("n3")};  // which needs a node that runs
+  const auto player_ = player(schedule);
+  scribe_->answers_when = [this] {
+    cluster_.elect("n2");
+    return true;
+  };
+  player_->start();
+  scribe_->await_lines(5);
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 0 pause all n1 n2 n3", "inject 1 pause leader n1",
+                                            "inject 3 pause leader n1", "heal 0", "inject 2 stop [n3] n3"));
+}
+
+TEST_F(Nemesis, FaultsThatWaitForTheSameEventStrikeTogether) {
+  const std::vector<nemesis::Event> elected{{.kind = nemesis::EventKind::elected}};
+  const auto player_ = player({waiting(1, {nemesis::NodeChoice::event}, elected, 1h), pause(2, named("n2"), 0ms, 1h),
+                               waiting(3, named("n1"), elected, 1h)});
+  player_->start();
+  scribe_->await_lines(1);
+  cluster_.elect("n3");
+  scribe_->await_lines(5);
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 2 pause [n2] n2", "inject 0 pause all n1 n2 n3",
+                                            "inject 1 pause event n3", "inject 3 pause [n1] n1", "heal 0"));
+}
+
+TEST_F(Nemesis, FreezesNobodyForFaultsThatWaitForASyncSinceThatWouldGoOn) {
+  const std::vector<nemesis::Event> sync{{.kind = nemesis::EventKind::fsync}};
+  const auto player_ = player({waiting(1, named("n1"), sync, 1h), waiting(2, named("n2"), sync, 1h)});
+  player_->start();
+  ASSERT_TRUE(cluster_.await_let_go());
+  EXPECT_THAT(scribe_->lines(), ElementsAre("inject 1 pause [n1] n1", "inject 2 pause [n2] n2"));
+}
+
 TEST_F(Nemesis, HealsEverythingAtOnceWhenItMustFinish) {
   const auto player_ =
-      player({pause(1, named("n1"), 0ms, 1h), pause(2, named("n2"), 0ms, 2h), pause(3, named("n3"), 1h, 1h)});
+      player({pause(1, named("n1"), 0ms, 1h), pause(2, named("n2"), 1ms, 2h), pause(3, named("n3"), 1h, 1h)});
   player_->start();
   scribe_->await_lines(2);
   player_->finish();

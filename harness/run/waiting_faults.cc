@@ -24,20 +24,26 @@ std::string was_seen(const nemesis::Trigger& trigger, const SeenEvent& seen) {
                      seen.detail.empty() ? "" : ": " + seen.detail);
 }
 
+bool is_a_request(const nemesis::ScheduledFault& fault) {
+  return nemesis::hurts(fault.fault) == nemesis::Hurts::nobody;
+}
+
 }  // namespace
 
-void WaitingFaults::add(const nemesis::ScheduledFault& fault, Clock::time_point give_up, EventWorld world,
+void WaitingFaults::add(const nemesis::Schedule& faults, Clock::time_point give_up, EventWorld world,
                         std::function<void()> wake) {
-  waiting_.push_back({.fault = fault,
+  const nemesis::ScheduledFault& first = faults.front();
+  waiting_.push_back({.faults = faults,
+                      .when = *first.when,
                       .give_up = give_up,
-                      .watch = std::make_unique<EventWatch>(*fault.when, fault.id, world, std::move(wake))});
+                      .watch = std::make_unique<EventWatch>(*first.when, first.id, world, std::move(wake))});
 }
 
 void WaitingFaults::look(const std::function<void(const End&)>& act) {
   for (std::size_t i = 0; i < waiting_.size();) {
     Waiting& one = waiting_[i];
     const std::optional<SeenEvent>& seen = one.watch->look();
-    if (seen && !one.strike_at) one.strike_at = Clock::now() + one.fault.when->hold;
+    if (seen && !one.strike_at) one.strike_at = Clock::now() + one.when.hold;
     if (Clock::now() < (seen ? *one.strike_at : one.give_up)) {
       ++i;
       continue;
@@ -45,17 +51,17 @@ void WaitingFaults::look(const std::function<void(const End&)>& act) {
     const Waiting done = std::move(one);
     waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(i));
     std::jthread early;
-    if (seen && nemesis::hurts(done.fault.fault) == nemesis::Hurts::nobody) {
-      // Such a fault is a request to the target, which may not answer while the event holds up its sync or its packet.
+    if (seen && std::ranges::any_of(done.faults, is_a_request)) {
+      // The target may not answer while the event holds up its sync or its packet.
       early = std::jthread([&done] {
         std::this_thread::sleep_for(on_its_way);
         done.watch->let_go();
       });
     }
-    act({.fault = done.fault,
+    act({.faults = done.faults,
          .seen = seen,
-         .words = seen ? was_seen(*done.fault.when, *seen)
-                       : never_came(done, "within " + milliseconds_text(done.fault.when->within))});
+         .words =
+             seen ? was_seen(done.when, *seen) : never_came(done, "within " + milliseconds_text(done.when.within))});
     if (early.joinable()) early.join();
     done.watch->let_go();
   }
@@ -63,7 +69,7 @@ void WaitingFaults::look(const std::function<void(const End&)>& act) {
 
 void WaitingFaults::give_up(const std::function<void(const End&)>& act) {
   for (const Waiting& one : waiting_) {
-    act({.fault = one.fault, .seen = std::nullopt, .words = never_came(one, "before the load ended")});
+    act({.faults = one.faults, .seen = std::nullopt, .words = never_came(one, "before the load ended")});
   }
   waiting_.clear();
 }
@@ -76,9 +82,9 @@ WaitingFaults::Clock::time_point WaitingFaults::next_look() const {
 }
 
 std::string WaitingFaults::never_came(const Waiting& one, const std::string& when) {
-  std::string words = fmt::format("the event ({}) never came {}", nemesis::to_string(*one.fault.when), when);
+  std::string words = fmt::format("the event ({}) never came {}", nemesis::to_string(one.when), when);
   const std::size_t passed = one.watch->passed();
-  if (passed > 0) words += fmt::format("; {} of {} did", passed, one.fault.when->events.size());
+  if (passed > 0) words += fmt::format("; {} of {} did", passed, one.when.events.size());
   return words;
 }
 

@@ -19,19 +19,18 @@ class WaitingFaults {
  public:
   using Clock = std::chrono::steady_clock;
 
-  // How the waiting of a fault ended.
+  // How the waiting ended.
   struct End {
-    const nemesis::ScheduledFault& fault;
+    const nemesis::Schedule& faults;
     std::optional<SeenEvent> seen;  // nullopt: the event never came
     std::string words;              // "the event (...) was seen at 1.234 s at n2"
   };
 
-  // The fault must have an event to wait for. For `world` and `wake` see event_watch.h.
-  void add(const nemesis::ScheduledFault& fault, Clock::time_point give_up, EventWorld world,
-           std::function<void()> wake);
+  // The faults must all wait for the same event. For `world` and `wake` see event_watch.h.
+  void add(const nemesis::Schedule& faults, Clock::time_point give_up, EventWorld world, std::function<void()> wake);
 
-  // Calls `act` for each fault that waits no longer. What its event holds up goes on only after that, or, if the
-  // fault is something that the target is asked for, once it was asked.
+  // Calls `act` for the faults that wait no longer. What their event holds up goes on only after that, or, if one of
+  // them is something that the target is asked for, once it was asked.
   void look(const std::function<void(const End&)>& act);
   // Calls `act` for all faults that still wait, and forgets them.
   void give_up(const std::function<void(const End&)>& act);
@@ -41,7 +40,8 @@ class WaitingFaults {
 
  private:
   struct Waiting {
-    nemesis::ScheduledFault fault;
+    nemesis::Schedule faults;
+    nemesis::Trigger when;
     Clock::time_point give_up;
     std::unique_ptr<EventWatch> watch;
     std::optional<Clock::time_point> strike_at{};  // set once the event was seen

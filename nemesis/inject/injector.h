@@ -57,6 +57,10 @@ class Injector {
 std::unique_ptr<Injector> make_injector(Cluster& cluster, Control* control = nullptr,
                                         std::vector<CorruptibleFiles> corruptible = {});
 
+// The id of the pause by which the harness itself stops all nodes for a moment. Faults are numbered from 1, and their
+// evidence does not mention it.
+constexpr std::uint64_t freeze_id = 0;
+
 // A fault may consist of others, such as the kills of a crash loop. Each of them is injected and healed separately,
 // with a number that no fault of a schedule has.
 constexpr std::uint64_t part_of(std::uint64_t id, std::uint64_t part) {

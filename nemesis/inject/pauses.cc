@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "nemesis/inject/injector.h"
 #include "nemesis/inject/node_disk.h"
 #include "nemesis/inject/process_state.h"
 #include "nemesis/inject/signal_processes.h"
@@ -62,17 +63,19 @@ bool Pauses::any(const Node& node) const {
   return held != held_by_.end() && !held->second.empty();
 }
 
-void Pauses::forget(const Node& node) {
+void Pauses::forget(const Node& node, Findings& findings) {
   if (any(node)) starver_.release(node);
+  held_by_[node].erase(freeze_id);
+  if (any(node)) findings.note("ended the pause of " + node);
   held_by_.erase(node);
 }
 
-// A pause that holds the whole node, or exactly that program.
+// A fault that holds the whole node, or exactly that program.
 std::optional<std::uint64_t> Pauses::holder_of(const Node& node, const Program& program) const {
   const auto held = held_by_.find(node);
   if (held == held_by_.end()) return std::nullopt;
   for (const auto& [id, what] : held->second)
-    if (!what || what == program) return id;
+    if (id != freeze_id && (!what || what == program)) return id;
   return std::nullopt;
 }
 

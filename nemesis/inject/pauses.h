@@ -30,7 +30,7 @@ class Pauses {
   void begin(std::uint64_t id, const Node& node, const Program& program, Findings& findings);
   void end(std::uint64_t id, const Node& node, Findings& findings);
   bool any(const Node& node) const;
-  void forget(const Node& node);  // its processes were killed or told to end
+  void forget(const Node& node, Findings& findings);  // its processes were killed or told to end
   void resume(const Node& node, const Program& program = std::nullopt) const;  // lets all of it run that no pause holds
 
  private:

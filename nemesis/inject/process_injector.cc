@@ -139,8 +139,7 @@ void ProcessInjector::take_down(std::uint64_t id, Kind kind, const Nodes& nodes,
     if (kind == Kind::stop) starver_.spare(node);  // it may need the processor to end
     if (kind == Kind::stop && pauses_.any(node)) signal_all(node, processes, SIGCONT);
     if (NodeDisk* const disk = cluster_.disk(node); disk != nullptr && kind == Kind::stop) disk->let_syncs_go();
-    if (pauses_.any(node)) findings.note("ended the pause of " + node);
-    pauses_.forget(node);
+    pauses_.forget(node, findings);
   }
   for (const auto& [node, processes] : struck) {
     const bool ended = await_end(node, kind, findings);

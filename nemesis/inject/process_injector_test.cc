@@ -70,6 +70,18 @@ TEST_F(ProcessInjectorTest, PauseStopsEveryProcessOfTheNodeUntilItHeals) {
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
 
+TEST_F(ProcessInjectorTest, FaultsThatStrikeDuringAFreezeOutlastItAndDoNotMentionIt) {
+  injector->inject(freeze_id, Pause{}, at({"n1", "n2"}));
+  EXPECT_EQ(injector->inject(1, Pause{}, at({"n1"})).note, "");
+  EXPECT_THAT(injector->inject(2, Kill{}, at({"n2"})).note, testing::StartsWith("n2 ended"));
+  injector->heal(freeze_id);
+  EXPECT_EQ(cluster.state("n1"), "paused");
+  injector->heal(1);
+  injector->heal(2);
+  EXPECT_EQ(cluster.state("n1"), "runs");
+  EXPECT_EQ(cluster.state("n2"), "runs");
+}
+
 TEST_F(ProcessInjectorTest, AFaultThatStrikesNobodyHasNoEffect) {
   const Fault faults[] = {Kill{}, Stop{}, Pause{}};
   for (const Fault& fault : faults) {

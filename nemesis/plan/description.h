@@ -45,6 +45,7 @@
 //   aim()            chooses what it strikes, if that is not the nodes of its `selector`
 //   hurts            says which nodes need not make progress
 //   heals_last       true: at the end of a run it heals after all others
+//   strikes_frozen   true: it can be injected while all nodes are stopped, and so at the same instant as others
 
 #pragma once
 

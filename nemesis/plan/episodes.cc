@@ -38,11 +38,16 @@ Schedule draw_episodes(const NemesisSpec& spec, nanoseconds duration, Draw& draw
     const std::optional<std::uint64_t> shared = draw.heads() ? std::optional(draw.next_seed()) : std::nullopt;
     const bool at_leader = shared && draw.heads();
     nanoseconds at = end;
+    Schedule waiting;  // for events, in this episode
     for (int i = 0; i < count; ++i) {
       const FaultBags::Drawn drawn = faults.next(draw, at_leader);
       std::optional<ScheduledFault> one = place(drawn, spec.lasting, at, schedule.empty(), duration, draw);
       if (!one) return schedule;
       if (shared) one->draw = *shared;
+      if (one->when) {
+        waiting.push_back(*one);
+        one->at = std::min(one->at, std::ranges::find(waiting, one->when, &ScheduledFault::when)->at);
+      }
       add_fault(*one, *drawn.entry, draw, schedule);
       end = std::max(end, latest_end(*one));
       at = begin_of_next(*one, episodes, draw);

@@ -8,7 +8,7 @@
 // or as its relay, just before it heals, so that the cluster gets no rest in between. In half of the episodes all
 // faults share one random draw, so that faults which strike "one" node all strike the same. In half of those, every
 // fault strikes the leader if it can: the leader is stopped while it is cut off, and goes on without hearing that
-// another node leads.
+// another node leads. Faults that wait for the same event begin to wait together, and so strike together.
 
 #pragma once
 

@@ -61,6 +61,14 @@ TEST(DrawEpisodes, FaultsBeginTogetherOrApartOrRelieveEachOther) {
   EXPECT_LT(together + relays, all);
 }
 
+TEST(DrawEpisodes, FaultsThatWaitForTheSameEventBeginTogether) {
+  NemesisSpec spec = in_episodes();
+  for (FaultSpec& fault : spec.faults) fault.when = Trigger{.events = {{.kind = EventKind::elected}}};
+  for (const Schedule& episode : episodes_of(draw_schedule(spec, seconds(300), 1), milliseconds(999))) {
+    EXPECT_EQ(episode.front().at, episode.back().at);
+  }
+}
+
 TEST(DrawEpisodes, InHalfOfThemOneNodeIsTheSameNodeEveryTime) {
   int same = 0;
   const std::vector<Schedule> episodes = episodes_of(draw_schedule(in_episodes(), seconds(3000), 1), milliseconds(999));

@@ -72,6 +72,16 @@ Hurts hurts(const Fault& fault) {
       fault);
 }
 
+bool strikes_frozen(const Fault& fault) {
+  return std::visit(
+      []<typename One>(const One&) {
+        return requires {
+          requires One::strikes_frozen;
+        };
+      },
+      fault);
+}
+
 bool heals_last(const Fault& fault) {
   return std::visit(
       []<typename One>(const One&) {

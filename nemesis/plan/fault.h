@@ -93,6 +93,7 @@ std::string to_string(const Fault& fault);  // "kill leader", "partition majorit
 
 Hurts hurts(const Fault& fault);
 bool heals_last(const Fault& fault);
+bool strikes_frozen(const Fault& fault);
 
 // What the machine must offer for this fault.
 Mechanism mechanism_of(const Fault& fault);

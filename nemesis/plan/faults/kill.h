@@ -11,6 +11,7 @@ struct Kill {
   static constexpr std::string_view name = "kill";
   static constexpr std::string_view description = "SIGKILL to every process of a node, which is later started again";
   static constexpr std::string_view colour = "red";
+  static constexpr bool strikes_frozen = true;
 
   Selector selector;
   std::optional<std::string> program = std::nullopt;  // nullopt: every process of the node

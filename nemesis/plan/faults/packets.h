@@ -53,6 +53,7 @@ struct Packets {
   static constexpr std::string_view description =
       "packets of some links come late, twice, broken, in another order, or never";
   static constexpr std::string_view colour = "blue";
+  static constexpr bool strikes_frozen = true;
   static constexpr Mechanism needs = Mechanism::packets;
 
   PacketKind kind = PacketKind::delay;

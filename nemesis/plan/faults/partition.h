@@ -32,6 +32,7 @@ struct Partition {
   static constexpr std::string_view name = "partition";
   static constexpr std::string_view description = "nodes drop the packets of others";
   static constexpr std::string_view colour = "blue";
+  static constexpr bool strikes_frozen = true;
 
   PartitionKind kind = PartitionKind::halves;
   Scope scope = Scope::nodes;

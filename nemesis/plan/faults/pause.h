@@ -13,6 +13,7 @@ struct Pause {
   static constexpr std::string_view name = "pause";
   static constexpr std::string_view description = "SIGSTOP to every process of a node, later SIGCONT";
   static constexpr std::string_view colour = "purple";
+  static constexpr bool strikes_frozen = true;
 
   Selector selector;
   std::optional<std::string> program = std::nullopt;  // nullopt: every process of the node

@@ -15,6 +15,7 @@ struct PowerFailure {
   static constexpr std::string_view name = "power-failure";
   static constexpr std::string_view description = "SIGKILL, and all that was not synced is gone; later started again";
   static constexpr std::string_view colour = "red";
+  static constexpr bool strikes_frozen = true;
   static constexpr Mechanism needs = Mechanism::disks;
 
   Selector selector;
