@@ -101,11 +101,11 @@ TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {
 
 TEST_F(ScenarioCommand, CountsAChangeOfTheMembersAmongItsFaultsAndSituations) {
   const std::string name = scenario("shrinks", R"(  - await: {leader: L, followers: [F, G]}
-  - cut: {as: alone, between: L, and: [F, G]}
-  - send: {as: open, at: L, write: 1, timeout: 1m}
-  - await: {leader: M, not: L}
-  - member: {remove: L, ask: M}
-  - kill: L
+  - pause: F
+  - send: {as: open, at: F, write: 1, timeout: 1m}
+  - member: {remove: F, ask: L}
+  - kill: F
+  - answer: {to: open, expect: [fail, info]}
 )");
   const EndedProgram ended = ordeal({"scenario", name});
   ASSERT_EQ(ended.exit_code, 0) << ended.output;
