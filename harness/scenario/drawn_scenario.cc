@@ -107,6 +107,7 @@ std::span<const DrawnSteps::Episode> DrawnSteps::episodes() {
        .rounds = 2,
        .least_timeout = 300ms,
        .needs_defaults = true},
+      {.name = "followers that hear late", .play = &Steps::follow_late, .rounds = 1, .least_timeout = 100ms},
   };
   return all;
 }

@@ -52,7 +52,7 @@ TEST(DrawnScenario, ComesToEveryThemeInConsecutiveSeeds) {
     }
     return found;
   };
-  EXPECT_EQ(themes(1'000'003, 22), themes(1, 44));
+  EXPECT_EQ(themes(1'000'003, 23), themes(1, 46));
 }
 
 TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {

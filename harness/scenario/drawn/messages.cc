@@ -26,6 +26,21 @@ void DrawnSteps::hear_late() {
   step("heal: {}", late);
 }
 
+// One follower lives in the past, while the others commit without it. It is asked before and after a write, and must
+// not answer the second read by what it has found out for the first.
+void DrawnSteps::follow_late() {
+  const std::string follower = draw_.one_of(followers_), late = name('l');
+  const milliseconds lag = timeouts(draw_.between(30, 70));
+  delay(late, {leader_}, {follower}, lag);
+  for (int left = 2; left > 0; --left) {
+    read_in_all_modes(follower, key(/*reads=*/true));
+    wait(lag / 8, lag / 3);
+    overtake(follower, leader_);
+    wait(2 * lag, 3 * lag);
+  }
+  step("heal: {}", late);
+}
+
 // What the followers say to the leader is under way for longer than an election takes. So when the leader, which was
 // stopped meanwhile, goes on, it hears first what they answered while it still led, and may take that for the answer
 // to the read that waits for it.

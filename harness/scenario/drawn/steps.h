@@ -163,6 +163,7 @@ class DrawnSteps {
 
   // messages.cc
   void hear_late();
+  void follow_late();
   void answer_late();
   void reorder_messages();
 
