@@ -33,9 +33,9 @@ struct Deposition {
   std::string under;      // which faults: "under partition (n3)"
 };
 
-struct Fault {
+struct HealedFault {
   std::string words;
-  std::optional<nanoseconds> ended{};
+  nanoseconds time{0};
 };
 
 nanoseconds began(const Event& event) {
@@ -83,11 +83,13 @@ std::string who_and_when(const std::vector<Deposition>& all) {
 struct SteadyLeaderCheck::State {
   const nanoseconds settled;
   ClusterHealth health;
-  std::vector<nanoseconds> epochs{nanoseconds(0)};  // when each epoch of `health` began
-  bool expected = false;                            // between begin() and end()
-  std::map<std::string, LeaderClaim> claims;        // what each node said last since it was started
-  std::map<std::int64_t, Fault> faults;             // that are active, or have just ended
-  std::set<std::int64_t> handing_over;              // active faults that asked a leader to step down
+  std::vector<nanoseconds> epochs{nanoseconds(0)};    // when each epoch of `health` began
+  bool expected = false;                              // between begin() and end()
+  std::map<std::string, LeaderClaim> claims;          // what each node said last since it was started
+  bool heard_any = false;                             // a claim, also of a node that has ended since
+  std::map<std::int64_t, std::string> active_faults;  // their words, by id
+  std::optional<HealedFault> last_healed;
+  std::set<std::int64_t> handing_over;  // active faults that asked a leader to step down
   nanoseconds last_hand_over{-longest_injection};
   std::uint64_t ended = 0;  // all leaderships that ended
   std::vector<Deposition> depositions;
@@ -106,10 +108,10 @@ struct SteadyLeaderCheck::State {
   }
 
   void fault_changed(const Affected& fault, const Event& event) {
-    if (fault.nobody()) {
-      if (const auto active = faults.find(fault.fault); active != faults.end()) active->second.ended = event.time;
-    } else {
-      faults.insert_or_assign(fault.fault, Fault{.words = fault_words(fault)});
+    if (!fault.nobody()) {
+      active_faults.insert_or_assign(fault.fault, fault_words(fault));
+    } else if (const auto healed = active_faults.extract(fault.fault)) {
+      last_healed = {.words = healed.mapped(), .time = event.time};
     }
     if (event.f == hand_over && fault.aimed) {
       last_hand_over = event.time;
@@ -121,6 +123,7 @@ struct SteadyLeaderCheck::State {
   }
 
   void heard(const LeaderClaim& claim, nanoseconds time) {
+    heard_any = true;
     const auto [former, is_new] = claims.try_emplace(claim.node, claim);
     if (is_new) return;
     const LeaderClaim before = std::exchange(former->second, claim);
@@ -138,11 +141,12 @@ struct SteadyLeaderCheck::State {
 
   bool was_asked_to_go(nanoseconds time) const { return !handing_over.empty() || time - last_hand_over < settled; }
 
-  std::string faults_at(nanoseconds time) {
-    std::erase_if(faults, [&](const auto& one) { return one.second.ended && time - *one.second.ended >= settled; });
-    std::set<std::string> words;
-    for (const auto& [id, fault] : faults) words.insert((fault.ended ? "just after " : "under ") + fault.words);
-    return words.empty() ? "while nothing was struck" : fmt::format("{}", fmt::join(words, " and "));
+  std::string faults_at(nanoseconds time) const {
+    std::set<std::string> active;
+    for (const auto& [id, words] : active_faults) active.insert(words);
+    if (!active.empty()) return fmt::format("under {}", fmt::join(active, " and "));
+    if (last_healed && time - last_healed->time < settled) return "just after " + last_healed->words;
+    return "while nothing was struck";
   }
 
   bool again_and_again() const {
@@ -176,7 +180,7 @@ Finding SteadyLeaderCheck::finding() const {
   const State& seen = *state_;
   const std::vector<Deposition>& all = seen.depositions;
   Finding finding{.check = "steady-leader", .verdict = Verdict::valid};
-  if (seen.claims.empty() && seen.ended == 0) {
+  if (!seen.heard_any) {
     finding.verdict = Verdict::not_exercised;
     finding.summary = "no node ever said whether it leads";
     return finding;

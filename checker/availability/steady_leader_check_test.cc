@@ -43,6 +43,7 @@ TEST(SteadyLeader, IsDeposedNeedlesslyOnlyWhereNothingIsWrongWithIt) {
   const Case cases[] = {
       {"nobody says who leads", {}, Verdict::not_exercised},
       {"one leads all the time", {leads(1, "n1", 4), follows(1, "n2")}, Verdict::valid},
+      {"one leads until the cluster is stopped", {leads(1, "n1", 4), exits(30, "n1")}, Verdict::valid},
       {"again and again while nothing is struck", elections(10, 5), Verdict::unavailable},
       {"twice may be chance", elections(10, 3), Verdict::valid},
       {"and so may three times in an hour",
@@ -102,6 +103,17 @@ TEST(SteadyLeader, WhoWasDeposedWhenHowOftenAndUnderWhichFaultIsTold) {
                                                     "at 12.000 s n2, leader in term 2, under partition (n3)",
                                                     "at 13.000 s n1, leader in term 3, just after partition (n3)",
                                                     "at 21.000 s n2, leader in term 9, while nothing was struck"));
+}
+
+TEST(SteadyLeader, OfFaultsInQuickSuccessionOnlyTheActiveOnesOrElseTheLastAreTold) {
+  SteadyLeaderCheck check({.nodes = {"n1", "n2", "n3"}});
+  const History faults{injected(9, "packets", 1, n3_hears_nobody), healed(9.5, "packets", 1),
+                       injected(9.6, "partition", 2, n3_hears_nobody), injected(9.7, "packets", 3, n3_hears_nobody),
+                       healed(9.8, "packets", 3)};
+  const History later{injected(12.2, "packets", 4, n3_hears_nobody), healed(12.3, "packets", 4),
+                      healed(12.5, "partition", 2), follows(13, "n1")};
+  EXPECT_THAT(reported(check, faults + elections(10, 3) + later).finding().summary,
+              testing::EndsWith("; twice under partition (n3), once just after partition (n3)"));
 }
 
 TEST(SteadyLeader, IsDemandedUnderLoadOnly) {
