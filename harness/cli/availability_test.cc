@@ -1,4 +1,4 @@
-// The availability of a real cluster, under faults that come too densely for one majority to last.
+// The availability of a real cluster: under faults that come too densely for one majority to last, and of its leader.
 
 #include <gtest/gtest.h>
 
@@ -40,6 +40,15 @@ TEST_F(Availability, OfAClusterThatSleepsForLongWhileFaultsComeAndGoIsMissing) {
 TEST_F(Availability, OfOneThatNeverSleepsIsNot) {
   const Finished awake = run("3");
   EXPECT_EQ(awake.exit_code, 0) << awake.out << awake.err;
+}
+
+using NeedlessElections = OrdealRunsOnClusters;
+
+TEST_F(NeedlessElections, AreFoundInAClusterWithoutPreVote) {
+  const Finished run = ordeal(
+      {"run", "steady-leader", "--seed", "1", "--set", "duration=20s", "--set", "knobs.elections=without-either"});
+  EXPECT_EQ(run.exit_code, 1) << run.out << run.err;
+  EXPECT_TRUE(contains(run.out, "unavailable  steady-leader")) << run.out;
 }
 
 }  // namespace
