@@ -37,8 +37,25 @@ std::size_t length_of_hexadecimal(std::string_view text) {
   return marked || (has_number && ends && end >= 6) ? end : 0;
 }
 
+// "cannot read /tmp/store/0137/nodes/n1/data/wal" becomes "cannot read n1/data/wal".
+std::string without_run_folder(std::string text) {
+  constexpr std::string_view nodes = "/nodes/", before_a_path = " \t\"'`=:([";
+  for (std::size_t end = text.find(nodes); end != std::string::npos; end = text.find(nodes, end)) {
+    const auto begins_path = [&](std::size_t at) {
+      return text[at] == '/' && (at == 0 || before_a_path.find(text[at - 1]) != std::string_view::npos);
+    };
+    std::size_t begin = end;
+    while (begin > 0 && !begins_path(begin)) --begin;
+    if (!begins_path(begin)) break;
+    text.erase(begin, end + nodes.size() - begin);
+    end = begin;
+  }
+  return text;
+}
+
 // "2026-12-18T05:57:09Z n3 assertion `index <= 41' failed" becomes "t-z-n-assertion-index-failed".
-std::string without_numbers(std::string text) {
+std::string stable_words(const std::string& line) {
+  std::string text = without_run_folder(line);
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool begins = at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0;
     const std::size_t length = begins ? length_of_hexadecimal(std::string_view(text).substr(at)) : 0;
@@ -95,16 +112,16 @@ const Finding* decisive(const Results& results) {
 }
 
 std::string anomaly_of(const Finding& finding, const Results& results, const Anomalies& anomalies) {
-  if (const auto said = anomalies.find(finding.check); said != anomalies.end()) return without_numbers(said->second);
+  if (const auto said = anomalies.find(finding.check); said != anomalies.end()) return stable_words(said->second);
   if (finding.witness) return shape_of(*finding.witness);
   // The first alarm, with the file that holds it.
-  if (finding.check == "log-alarms" && !finding.details.empty()) return without_numbers(finding.details.front());
+  if (finding.check == "log-alarms" && !finding.details.empty()) return stable_words(finding.details.front());
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
   if (finding.check != "exits" || crash == results.exits.end()) return "";
   // What a node wrote last before a signal ended it is chance, unless it says why.
   const bool is_wordless =
       crash->last_lines.empty() || (crash->status.starts_with("signal") && !line_that_says_why(crash->last_lines));
-  return without_numbers(is_wordless ? crash->status : reason_for_end(crash->last_lines));
+  return stable_words(is_wordless ? crash->status : reason_for_end(crash->last_lines));
 }
 
 // Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides

@@ -57,6 +57,15 @@ TEST(Fingerprint, LeavesOutAddressesAndHashes) {
   EXPECT_EQ(alarm("commit 5e1f00ab fell to 3"), "log-alarms/commit-fell-to/no-fault");
 }
 
+TEST(Fingerprint, IsTheSameWhereverTheStoreIs) {
+  for (const std::string store : {"/dev/shm/store", "/home/ada/last night/store"}) {
+    const std::string line = "corrupt log: " + store + "/general/00137/nodes/n1/data/wal-07.log has no end";
+    EXPECT_EQ(fingerprint_of(results_with(sample_finding("log-alarms", Verdict::invalid, "s")), {},
+                             {{"log-alarms", "I/O: " + line}}),
+              "log-alarms/i-o-corrupt-log-n-data-wal-log-has-no-end/no-fault");
+  }
+}
+
 FaultSpan span(const char* kind, std::chrono::nanoseconds injected, std::chrono::nanoseconds healed) {
   FaultSpan span;
   span.kind = kind;
