@@ -181,7 +181,13 @@ struct NemesisPlayer::State {
 
   // Injects faults whose events have come, and gives up those whose time is over.
   void strike_at_events() {
-    waiting.look([this](const WaitingFaults::End& end) { end.seen ? strike(end) : skip(end); });
+    waiting.look([this](const WaitingFaults::End& end) {
+      if (end.seen) {
+        strike(end);
+      } else {
+        skip(end);
+      }
+    });
   }
 
   void strike(const WaitingFaults::End& end) {
@@ -232,7 +238,11 @@ struct NemesisPlayer::State {
     Schedule rest;
     for (const ScheduledFault& fault : faults) {
       const auto one = nemesis::strikes_frozen(fault.fault) ? std::optional(aimed(fault)) : std::nullopt;
-      one && !one->aim.empty() ? together.push_back(*one) : rest.push_back(fault);
+      if (one && !one->aim.empty()) {
+        together.push_back(*one);
+      } else {
+        rest.push_back(fault);
+      }
     }
     if (together.size() < 2) return faults;
     const std::lock_guard alone(acting);
@@ -240,7 +250,11 @@ struct NemesisPlayer::State {
     const auto inject_all = [&, since = recorder.now()](const Evidence& /*stopped*/) {
       for (const Active& one : together) inject(one, since);
     };
-    waits_at_a_sync(faults.front()) ? inject_all({}) : freeze(inject_all);
+    if (waits_at_a_sync(faults.front())) {
+      inject_all({});
+    } else {
+      freeze(inject_all);
+    }
     return rest;
   }
 
@@ -285,7 +299,11 @@ struct NemesisPlayer::State {
   void play() {
     for (const Schedule& faults : nemesis::compounds_of(schedule)) {
       if (!advance_to(began + faults.front().at)) return;
-      faults.front().when ? await_event(faults) : strike_on_time(faults);
+      if (faults.front().when) {
+        await_event(faults);
+      } else {
+        strike_on_time(faults);
+      }
     }
     advance_to(forever);
   }

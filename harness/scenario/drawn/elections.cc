@@ -32,7 +32,7 @@ void DrawnSteps::elect_unheard() {
   const std::string elected = voters.back(), slow = name('l'), cut = name('c'), asked = name('t'), written = name('k');
   voters.pop_back();
   const milliseconds lag = timeouts(draw_.between(30, 60));
-  level_the_logs();
+  replicate_a_write();
   delay(slow, {elected}, voters, lag);
   const std::string apart = draw_.below(3) == 0 ? "" : name('c');
   if (!apart.empty()) {
@@ -67,7 +67,7 @@ void DrawnSteps::vote_late() {
   draw_.shuffle(followers_);
   const std::string candidate = followers_.back(), late = name('l'), deaf = name('c'), mute = name('c');
   followers_.pop_back();
-  level_the_logs();
+  replicate_a_write();
   const milliseconds lag = timeouts(draw_.between(150, 250));
   // The leader must be heard when it hands over, so its own vote is lost instead.
   delay(late, followers_, {candidate}, lag);
@@ -94,7 +94,7 @@ void DrawnSteps::elect_among_rivals() {
   delay(slow, voters, {rivals.front()}, timeouts(draw_.between(25, 45)));
   delay(slower, voters, {rivals.back()}, timeouts(draw_.between(60, 90)));
   separate(behind, {leader_}, voters);
-  level_the_logs();
+  replicate_a_write();
   const std::string back = stop({leader_}, Blow::pause);
   await_election({leader_}, timeouts(500));
   wait(timeouts(150), timeouts(150));
@@ -109,7 +109,7 @@ void DrawnSteps::elect_among_rivals() {
 void DrawnSteps::challenge_the_leader() {
   draw_.shuffle(followers_);
   const std::string challenger = followers_.back(), late = name('l'), cut = name('c');
-  level_the_logs();
+  replicate_a_write();
   delay(late, followers_, {leader_}, timeouts(draw_.between(25, 45)));
   separate(cut, {leader_}, {challenger});
   overtake(leader_, await_election(all_but(present(), {challenger}), timeouts(230)));

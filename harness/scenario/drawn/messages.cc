@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 void DrawnSteps::hear_late() {
   draw_.shuffle(followers_);
   const std::string old = leader_, late = name('l');
-  level_the_logs();
+  replicate_a_write();
   const milliseconds lag = timeouts(draw_.between(50, 80));
   delay(late, followers_, {old}, lag);
   send(followers_.back(), /*reads=*/true);

@@ -141,7 +141,7 @@ void DrawnSteps::commit(const std::string& at) {
   step("invoke: {{{}, timeout: {}ms, {}}}", write, (patience() / Deadline::patience).count(), whatever);
 }
 
-void DrawnSteps::level_the_logs() {
+void DrawnSteps::replicate_a_write() {
   invoke(leader_, /*reads=*/false);
   wait(20ms, 40ms);
 }

@@ -109,8 +109,8 @@ class DrawnSteps {
 
   // Writes until it succeeds, which it must: a majority is undisturbed.
   void commit(const std::string& at);
-  // Writes, and leaves all followers the time to get it, so that any of them may be elected.
-  void level_the_logs();
+  // Writes, and leaves the followers that hear the leader the time to get it, so that any of these may be elected.
+  void replicate_a_write();
   // So many entries that whoever misses them may need a snapshot, or several messages.
   void write_much();
   // Sends a read in each of the modes that the clients know.
