@@ -95,7 +95,8 @@ asio::awaitable<void> read_until_served(RecordedClient& client, Process process,
     if (!was_cut_short(completion, remaining < bound.timeout) || recovery.last_error.empty()) {
       recovery.last_error = completion.error;
     }
-    if (bound.has_ended && bound.has_ended(recovery.node)) co_return;
+    recovery.ended = bound.has_ended && bound.has_ended(recovery.node);
+    if (recovery.ended) co_return;
     co_await pause(timer);
   }
 }

@@ -36,6 +36,7 @@ struct NodeRecovery {
   // Why the node need not serve: it refuses to run on damaged files, or only the leader serves, and it does. Empty: it
   // must serve.
   std::string excused{};
+  bool ended = false;  // its program had ended, so it was not asked until the bound
 };
 
 struct RecoveryReport {

@@ -99,6 +99,7 @@ TEST_F(RecoveryTest, ANodeThatHasEndedIsNotWaitedFor) {
   const RecoveryReport report = await_recovery(options, read_of("x"), patient, recorder_);
   EXPECT_FALSE(report.nodes[0].after.has_value());
   EXPECT_EQ(report.nodes[0].attempts, 3U);
+  EXPECT_TRUE(report.nodes[0].ended);
   EXPECT_EQ(report.nodes[0].last_error, "refused");
 }
 

@@ -145,6 +145,7 @@ Event recovery_event(const NodeRecovery& recovery) {
   value.emplace_back("attempts", static_cast<std::int64_t>(recovery.attempts));
   value.emplace_back("last_error", recovery.last_error);
   if (!recovery.excused.empty()) value.emplace_back("excused", recovery.excused);
+  if (recovery.ended) value.emplace_back("ended", true);
   return harness_event("recovery", std::move(value), recovery.node);
 }
 
@@ -234,6 +235,7 @@ std::optional<NodeRecovery> recovery_of(const Event& event) {
   recovery.attempts = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("attempts"));
   recovery.last_error = event.value.text_at("last_error");
   recovery.excused = event.value.text_at("excused");
+  recovery.ended = event.value.field_or<bool>("ended");
   return recovery;
 }
 

@@ -114,6 +114,8 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
       excused.push_back(fmt::format("{} need not serve: {}", recovery.node, recovery.excused));
     } else if (recovery.after) {
       slowest = std::max(slowest, *recovery.after);
+    } else if (recovery.ended) {
+      missing.push_back(recovery.node + " served no linearizable read after everything was healed: it had ended");
     } else {
       missing.push_back(fmt::format(
           "{} served no linearizable read within {} after everything was healed; its last read ended with: {}",

@@ -49,6 +49,13 @@ TEST(Liveness, NamesTheNodeAndWhatItAnswered) {
       "n2 served no linearizable read within 20 s after everything was healed; its last read ended with: refused");
 }
 
+TEST(Liveness, DoesNotClaimToHaveWaitedForANodeThatHadEnded) {
+  const checker::Event gone = recovery_event({.node = "n2", .after = {}, .last_error = "refused", .ended = true});
+  const checker::Finding finding = judge_liveness(plan_of_three(), stages_of({gone, stage_event(stage::ended)}));
+  EXPECT_EQ(finding.verdict, Verdict::unavailable);
+  EXPECT_EQ(finding.summary, "n2 served no linearizable read after everything was healed: it had ended");
+}
+
 TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
   const checker::Event seen = violation_event({.check = "set", .summary = "7 is lost", .ended_load = true});
   const checker::Finding finding = judge_liveness(
