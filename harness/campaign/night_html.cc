@@ -118,11 +118,11 @@ std::string coverage(const Night& night) {
   const std::string pace = night.situations_a_minute == 0
                                ? ""
                                : fmt::format("Situations a minute: {}. ", grouped(night.situations_a_minute));
-  return fmt::format("<p>Workloads: {}. {}{}</p>\n{}{}<div class=\"columns\"><div>{}</div><div>{}</div></div>\n",
-                     shown(fmt::format("{}", fmt::join(night.workloads, ", "))), pace, shown(thoroughness(night), 1000),
-                     unseen_situations(night), situations_table(night),
-                     counts_table(night.operations, "operation", "called", "ok"),
-                     counts_table(night.faults, "fault", "injected", "with effect"));
+  return fmt::format(
+      "<p>Workloads: {}. {}{}</p>\n{}{}<div class=\"columns\"><div>{}</div><div class=\"tall\">{}</div></div>\n",
+      shown(fmt::format("{}", fmt::join(night.workloads, ", "))), pace, shown(thoroughness(night), 1000),
+      unseen_situations(night), situations_table(night), counts_table(night.operations, "operation", "called", "ok"),
+      counts_table(night.faults, "fault", "injected", "with effect"));
 }
 
 std::string trend(const Night& night) {
