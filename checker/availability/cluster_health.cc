@@ -63,7 +63,7 @@ bool ClusterHealth::node_ended(const Event& event) {
 }
 
 bool ClusterHealth::node_answered(const Event& event) {
-  if (doubtful_.erase(event.value.text_at("node")) == 0) return false;
+  if (is_still_loading(event) || doubtful_.erase(event.value.text_at("node")) == 0) return false;
   ++epoch_;
   look_again();
   return true;

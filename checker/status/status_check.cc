@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "checker/availability/affected.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -24,13 +26,17 @@ struct NodeStatus {
   std::string role;
   std::string hash;
   std::optional<std::int64_t> server;  // tells servers apart where a new one may take over a node's name
-  std::optional<std::int64_t> term, commit, applied, log_end;
+  std::optional<std::int64_t> term, commit, applied, log_begin, log_end;
+
+  // The last index that the node has, in its log or in a snapshot.
+  std::optional<std::int64_t> last_index() const { return std::max({commit, applied, log_begin, log_end}); }
 };
 
 struct Node {
-  NodeStatus last;                    // since the node was last started
-  NodeStatus term_began;              // the first answer with the present term since then
-  std::optional<NodeStatus> durable;  // the one with the largest term that must survive a restart
+  NodeStatus last;                            // since the node was last started
+  NodeStatus term_began;                      // the first answer with the present term since then
+  std::optional<NodeStatus> durable;          // the one with the largest term that must survive a restart
+  std::chrono::nanoseconds last_affected{0};  // by a fault
 };
 
 // A follower's answer that waits to be compared with its leader's log.
@@ -51,6 +57,7 @@ std::optional<NodeStatus> answer_of(const Event& event) {
                     .term = event.value.integer_at("term"),
                     .commit = event.value.integer_at("commit"),
                     .applied = event.value.integer_at("applied"),
+                    .log_begin = event.value.integer_at("log_begin"),
                     .log_end = event.value.integer_at("log_end")};
 }
 
@@ -82,6 +89,15 @@ std::vector<std::string> emptied_by(const Event& event) {
   return names;
 }
 
+// Whether a correct node may report a lower commit index in `now` than in `last`.
+bool commit_may_fall(const NodeStatus& last, const NodeStatus& now) {
+  const bool kept_leading = last.role == "leader" && now.role == "leader" && last.term == now.term;
+  const bool lost_entries =
+      now.log_end && now.log_end < last.commit && now.log_end < last.log_end && now.log_begin < last.commit;
+  const bool lost_state = now.applied && now.applied < last.applied;
+  return !kept_leading && !lost_entries && !lost_state;
+}
+
 using Kind = StatusConflict::Kind;
 
 struct Violation {
@@ -103,6 +119,7 @@ struct StatusCheck::State {
   std::unordered_map<std::int64_t, NodeStatus> states;     // by applied index: the first answer with a hash for it
   std::map<std::string, std::chrono::nanoseconds> agreed;  // when a node last had the state of another one
   std::map<std::string, FollowersLog> uncompared;          // by node
+  std::map<std::int64_t, Affected> faults;                 // by id: those that affect a node now
   std::vector<Violation> violations;
   std::uint64_t violated = 0;
   std::uint64_t answers = 0;
@@ -121,7 +138,6 @@ struct StatusCheck::State {
   }
 
   void observe(const NodeStatus& answer) {
-    ++answers;
     if (answer.term && (untold.empty() || untold.rbegin()->first < *answer.term)) {
       untold[*answer.term] = heard_of(answer.node);
     }
@@ -147,6 +163,23 @@ struct StatusCheck::State {
     if (answer.role == "leader" && nodes.size() > 1 && answer.term) must_survive(node, answer);
   }
 
+  // A node may take arbitrarily long to sync while a fault affects it, so its two seconds begin again afterwards.
+  void observe(const Affected& fault, std::chrono::nanoseconds time) {
+    for (auto& [name, node] : nodes) {
+      if (is_affected(name)) node.last_affected = time;
+    }
+    if (fault.nodes.empty() && !fault.unknown) {
+      faults.erase(fault.fault);
+    } else {
+      faults.insert_or_assign(fault.fault, fault);
+    }
+  }
+
+  bool is_affected(const std::string& node) const {
+    return std::ranges::any_of(
+        faults, [&](const auto& one) { return one.second.unknown || std::ranges::count(one.second.nodes, node) > 0; });
+  }
+
   void check_leader(const NodeStatus& answer) {
     if (answer.role != "leader" || !answer.term) return;
     const auto [found, is_new] = leaders.emplace(*answer.term, answer);
@@ -161,7 +194,7 @@ struct StatusCheck::State {
   }
 
   void check_state(const NodeStatus& answer) {
-    if (!answer.applied || answer.hash.empty()) return;
+    if (answer.applied <= 0 || answer.hash.empty()) return;  // before the first entry, the state may be half loaded
     const auto [state, is_new] = states.emplace(*answer.applied, answer);
     const NodeStatus& other = state->second;
     if (is_new) return;
@@ -180,10 +213,11 @@ struct StatusCheck::State {
   }
 
   void check_log(const NodeStatus& answer) {
+    withdraw_if_contradicted(answer);
     const auto leader = answer.term ? leaders.find(*answer.term) : leaders.end();
     if (leader == leaders.end() || !leader->second.log_end || !answer.log_end) return;
     if (answer.node != leader->second.node) {
-      const bool has_entry_of_term = answer.commit > leader->second.log_end;
+      const bool has_entry_of_term = answer.commit > leader->second.last_index();
       if (has_entry_of_term && answer.log_end > answer.commit)
         uncompared.try_emplace(answer.node, FollowersLog{answer});
     } else if (answer.role == "leader") {
@@ -193,18 +227,26 @@ struct StatusCheck::State {
     }
   }
 
+  // The follower's earlier status may have combined fields from before and after a new term or a truncation.
+  void withdraw_if_contradicted(const NodeStatus& answer) {
+    const auto waiting = uncompared.find(answer.node);
+    if (waiting == uncompared.end()) return;
+    const NodeStatus& earlier = waiting->second.answer;
+    if (answer.term != earlier.term || answer.log_end < earlier.log_end) uncompared.erase(waiting);
+  }
+
   // Returns whether the follower's answer is done with.
   bool compare_logs(FollowersLog& log, const NodeStatus& leader, std::chrono::nanoseconds leads_since) {
     const NodeStatus& follower = log.answer;
     if (follower.term != leader.term) return follower.term < leader.term;
     if (++log.answers_of_leader < 2) return false;
-    if (follower.log_end <= leader.log_end) return true;
+    if (follower.log_end <= leader.last_index()) return true;
     complain(
         {.kind = Kind::stale_entries,
          .anomaly = "stale entries",
          .sentence = fmt::format("{} follows {} in term {}, and keeps entries that it cannot have from it: its log "
                                  "goes to {}, the leader's to {}",
-                                 follower.node, leader.node, *leader.term, *follower.log_end, *leader.log_end),
+                                 follower.node, leader.node, *leader.term, *follower.log_end, *leader.last_index()),
          .before = leader,
          .now = follower,
          .since = leads_since});
@@ -213,12 +255,13 @@ struct StatusCheck::State {
 
   void check_in_same_life(Node& node, const NodeStatus& answer) {
     const NodeStatus& last = node.last;
-    check_growth("commit index", last.commit, answer.commit, last, answer);
+    if (!commit_may_fall(last, answer)) check_growth("commit index", last.commit, answer.commit, last, answer);
     check_growth("applied index", last.applied, answer.applied, last, answer);
     check_growth("term", last.term, answer.term, last, answer);
     if (answer.term != node.term_began.term) {
       node.term_began = answer;
-    } else if (answer.term && answer.time - node.term_began.time >= durable_after &&
+    } else if (answer.term && !is_affected(answer.node) &&
+               answer.time - std::max(node.term_began.time, node.last_affected) >= durable_after &&
                answer.applied > node.term_began.applied) {
       must_survive(node, node.term_began);
     }
@@ -256,9 +299,9 @@ struct StatusCheck::State {
 
   Finding judged() const {
     Finding finding{.check = "status", .verdict = Verdict::valid};
-    if (answers == 0) {
+    if (nodes.empty()) {
       finding.verdict = Verdict::not_exercised;
-      finding.summary = "no node ever told its status";
+      finding.summary = answers == 0 ? "no node ever told its status" : "every status had term 0, so none was checked";
     } else if (violations.empty()) {
       finding.summary =
           fmt::format("{} answers of {} nodes agree: {} had one leader each, no index or term fell", answers,
@@ -278,11 +321,20 @@ struct StatusCheck::State {
   }
 };
 
+bool is_still_loading(const Event& status) {
+  return status.value.integer_at("term") == 0;
+}
+
 StatusCheck::StatusCheck() : state_(std::make_unique<State>()) {}
 StatusCheck::~StatusCheck() = default;
 
 void StatusCheck::observe(const Event& event) {
-  if (const auto answer = answer_of(event)) state_->observe(*answer);
+  if (const auto answer = answer_of(event)) {
+    ++state_->answers;
+    if (!is_still_loading(event)) state_->observe(*answer);
+  } else if (const auto fault = affected_by(event)) {
+    state_->observe(*fault, event.time);
+  }
   for (std::string& node : emptied_by(event)) state_->emptied.insert(std::move(node));
 }
 

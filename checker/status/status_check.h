@@ -7,24 +7,34 @@
 //   {"node":"n2","life":1,"server":2,"role":"leader","term":7,"commit":210,"applied":209,"hash":"91ab...",
 //    "log_end":214}
 //
-// `life` counts how often the node's process had ended before. Each answer is a consistent view of that node. Missing
-// fields are not judged. After the nemesis has emptied a node's data folder, the node is not bound by its past; an
-// event with f "emptied" and the value {"node":"n2"} between two lives says so. (Older histories show it by another
-// `server`, or by the evidence of a fault "corrupt-file".) The rules:
+// `life` counts how often the node's process had ended before. Missing fields are not checked. A status with term 0 is
+// ignored: the node has not loaded its state yet, or has never been part of a cluster. After the nemesis has emptied a
+// node's data directory, the node is not bound by its past; an event with f "emptied" and the value {"node":"n2"}
+// between two lives says so. (Older histories show it by another `server`, or by the evidence of a fault
+// "corrupt-file".)
 //
-//   leader   at most one node says that it leads in a term
-//   commit   the commit index and the index of the last applied entry never fall within one life
+// Each rule must hold for every correct Raft implementation:
+//
+//   leader   at most one node reports that it leads in a term
+//   applied  the applied index never falls within one life
+//   commit   the commit index never falls within one life, except on a follower that keeps the entries and their
+//            effect: figure 2 of the Raft paper lets a delayed AppendEntries lower the index
 //   state    equal applied indexes have equal state hashes, across all nodes, lives and times
 //   log      a follower that has committed an entry of its leader's term has no entry that this leader lacks
 //   term     never falls, except that a restart may forget a term that was perhaps not durable yet
 //
-// An entry is known to be of the leader's term if it stands behind where its log ended when it first said that it
-// leads. The follower's log is compared with the leader's second answer after its own, which was certainly asked for
-// later.
+// A node need not read the fields of a status atomically. The harness therefore records a claim to lead only when two
+// consecutive responses make it, and the log rule drops a follower's status that its next one contradicts. Only the
+// applied index and the hash must be read together; a target declares that by reporting a hash.
 //
-// The last rule needs care: a node may report a new term a moment before it is on its disk, and be killed in between.
-// So a term must survive a restart only if the node led in it (others voted for it, so its own vote was durable), or if
-// the node reported it twice, with two seconds and newly applied entries in between.
+// A leader's log reaches at least to the largest index in its status, because `log_end` may stay behind an installed
+// snapshot. An entry is known to be of the leader's term if it is beyond where the log reached when the leader first
+// reported that it leads. The follower's log is compared with the leader's second status after its own, which was
+// certainly requested later.
+//
+// A node may report a new term before the term is on its disk, and be killed in between. So a term must survive a
+// restart only if the node led in it (its own vote was durable then), or if the node reported it twice, with newly
+// applied entries and two seconds without a fault on that node in between.
 
 #pragma once
 
@@ -40,6 +50,9 @@ namespace ordeal::checker {
 
 inline constexpr const char* status_observation = "status";  // the f of these events
 inline constexpr const char* folder_emptied = "emptied";
+
+// Whether this status event comes from a node that has not loaded its state yet. Such an event says nothing about it.
+bool is_still_loading(const Event& status);
 
 // The two answers that break a rule.
 struct StatusConflict {

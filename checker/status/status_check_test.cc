@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <vector>
 
 #include "checker/testing/cluster_events.h"
@@ -53,7 +54,7 @@ TEST(StatusCheck, ANodeWhoseFolderWasEmptiedOwesNothingToItsPast) {
     check.observe(event_of({1, "n2", 0, "follower", 4, 5, 5, "a"}, 0));
     check.observe(event_of({1, "n1", 0, "leader", 4, 5, 5, "a"}, 1));
     check.observe(wiped("n1", folders));
-    check.observe(event_of({2, "n1", 1, "follower", 0, 0, 0, "z"}, 2));
+    check.observe(event_of({2, "n1", 1, "follower", 1, 0, 0, "z"}, 2));
     EXPECT_EQ(check.violation().has_value(), folders == 0) << "a damaged file is no excuse";
     check.observe(event_of({3, "n1", 1, "leader", 6, 5, 5, "a"}, 3));
     check.observe(event_of({4, "n1", 2, "follower", 5, 0, 0, "z"}, 4));
@@ -71,7 +72,7 @@ TEST(StatusCheck, AServerThatWasRemovedEmptiedAndAddedAgainMayForgetItsTermOnce)
   check.observe(event_of({1, "n2", 0, "leader", 4, 5, 5, "a"}, 0));
   check.observe(event_of({1, "n1", 0, "follower", 4, 5, 5, "a"}, 1));
   check.observe(emptied("n2"));
-  check.observe(event_of({2, "n2", 1, "follower", 0, 0, 0, "z"}, 2));
+  check.observe(event_of({2, "n2", 1, "follower", 1, 0, 0, "z"}, 2));
   EXPECT_FALSE(check.violation()) << *check.violation();
   check.observe(event_of({3, "n2", 1, "leader", 6, 5, 5, "a"}, 3));
   check.observe(event_of({4, "n2", 2, "follower", 5, 0, 0, "z"}, 4));
@@ -107,6 +108,15 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
       {"it leads again in a later term", {elected, longer, leads, {"n1", L, 4, 7, 7}, {"n1", L, 4, 7, 7}}, false},
       {"the follower knows a later term", {elected, {"n2", F, 3, 7, 9}, leads, leads}, false},
       {"the end of the log only repeats the commit index", {elected, {"n2", F, 2, 9, 9}, leads, leads}, false},
+      {"it still keeps them in its next status", {elected, longer, leads, longer, leads}, true},
+      {"its term was read before a newer leader's entries", {elected, longer, leads, {"n2", F, 3, 7, 9}, leads}, false},
+      {"the end of its log was read before a truncation", {elected, longer, leads, {"n2", F, 2, 7, 7}, leads}, false},
+      {"the leader's log index stayed behind a snapshot when it was elected",
+       {{"n1", L, 2, 7, 3}, longer, {"n1", L, 2, 7, 8}, {"n1", L, 2, 7, 8}},
+       false},
+      {"the leader's log index is behind its commit index",
+       {elected, longer, {"n1", L, 2, 9, 7}, {"n1", L, 2, 9, 7}},
+       false},
   };
   for (const auto& [about, logs, is_wrong] : cases) {
     StatusCheck check;
@@ -116,6 +126,46 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
           {{"node", log.node}, {"role", log.role}, {"term", log.term}, {"commit", log.commit}, {"log_end", log.end}}));
     }
     EXPECT_EQ(check.anomaly(), is_wrong ? "stale entries" : "") << about;
+  }
+}
+
+// Figure 2 of the Raft paper sets a follower's commit index to the last entry of the request, also of a delayed one.
+TEST(StatusCheck, AFollowersCommitIndexMayFallUnlessItLosesCommittedEntries) {
+  const struct {
+    const char* about;
+    Map before, now;
+    bool is_wrong;
+  } cases[] = {
+      {"the log is intact", {{"log_end", 9}}, {{"log_end", 9}}, false},
+      {"the log is not reported", {}, {}, false},
+      {"only uncommitted entries are gone", {{"log_end", 9}}, {{"log_end", 8}}, false},
+      {"the log index is behind a snapshot", {{"log_end", 3}}, {{"log_end", 3}}, false},
+      {"a snapshot replaced the log", {{"log_end", 9}}, {{"log_begin", 12}, {"log_end", 0}}, false},
+      {"a committed entry is gone", {{"log_end", 9}}, {{"log_end", 7}}, true},
+  };
+  for (const auto& [about, before, now, is_wrong] : cases) {
+    StatusCheck check;
+    for (auto [fields, commit] : {std::pair(before, 8), std::pair(now, 6)}) {
+      fields.insert(fields.end(), {{"node", "n1"}, {"role", F}, {"term", 2}, {"commit", commit}});
+      check.observe(of_nemesis(1, status_observation, fields));
+    }
+    EXPECT_EQ(check.anomaly(), is_wrong ? "commit index fell" : "") << about;
+  }
+}
+
+TEST(StatusCheck, ATermNeedNotBecomeDurableWhileAFaultAffectsTheNode) {
+  const struct {
+    const char* node;
+    double healed_at;
+    bool is_wrong;
+  } cases[] = {{"n1", 6, false}, {"n1", 4, false}, {"n1", 2, true}, {"n2", 6, true}};
+  for (const auto& [node, healed_at, is_wrong] : cases) {
+    History history{injected(0, "slow-disk", 1, {{"nodes", List{Value(node)}}}), healed(healed_at, "slow-disk", 1),
+                    event_of({1, "n1", 0, F, 4, 5, 5, "a"}, 0), event_of({5, "n1", 0, F, 4, 6, 6, "b"}, 1),
+                    event_of({9, "n1", 1, F, 3, 0, 0, "z"}, 2)};
+    std::ranges::sort(history, {}, &Event::time);
+    EXPECT_EQ(judged(StatusCheck(), history).verdict, is_wrong ? Verdict::invalid : Verdict::valid)
+        << node << " until " << healed_at;
   }
 }
 
@@ -155,6 +205,25 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
       {"a term in which the node led falls over a restart",
        {{1, "n2", 0, F, 4, 5, 5, "a"}, {1, "n1", 0, L, 4, 5, 5, "a"}, {2, "n1", 1, F, 3, 0, 0, "z"}},
        "the term of n1 fell from 4 to 3 over a restart"},
+      {"a node reports term 0 and growing indexes while it loads",
+       {{1, "n2", 0, F, 4, 5, 5, "a"},
+        {1, "n1", 0, L, 4, 5, 5, "a"},
+        {2, "n1", 1, F, 0, 0, 0, "z"},
+        {3, "n1", 1, F, 0, 5, 5, "half loaded"},
+        {4, "n1", 1, F, 4, 3, 3, "y"}},
+       ""},
+      {"or while it loads a snapshot without a restart",
+       {{1, "n1", 0, F, 4, 5, 5, "a"}, {2, "n1", 0, F, 0, 0, 0, "z"}, {3, "n1", 0, F, 4, 9, 9, "b"}},
+       ""},
+      {"the state before the first entry may be half loaded",
+       {{1, "n1", 0, F, 4, 0, 0, "y"}, {1, "n2", 0, F, 4, 0, 0, "z"}},
+       ""},
+      {"the term that it has loaded is too low",
+       {{1, "n2", 0, F, 4, 5, 5, "a"},
+        {1, "n1", 0, L, 4, 5, 5, "a"},
+        {2, "n1", 1, F, 0, 0, 0, "z"},
+        {3, "n1", 1, "candidate", 1, 0, 0, "z"}},
+       "the term of n1 fell from 4 to 1 over a restart"},
       {"the only node of a cluster leads before its vote is durable",
        {{1, "n1", 0, L, 4, 5, 5, "a"}, {2, "n1", 1, F, 3, 0, 0, "z"}},
        ""},
@@ -179,7 +248,7 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
       {"a node that was replaced by a new server owes nothing to its past",
        {{1, "n1", 0, F, 4, 5, 5, "a", 1},
         {5, "n1", 0, F, 4, 6, 6, "b", 1},
-        {6, "n1", 1, F, 0, 0, 0, "z", 7},
+        {6, "n1", 1, F, 1, 0, 0, "z", 7},
         {7, "n1", 1, F, 4, 6, 6, "b", 7}},
        ""},
       {"but the new server has a past of its own",
@@ -246,6 +315,7 @@ TEST(StatusCheck, StatesDifferSinceBothNodesLastHadThatOfAnother) {
 
 TEST(StatusCheck, WithoutAnyAnswerNothingWasExercised) {
   EXPECT_EQ(judged(StatusCheck(), {}).verdict, Verdict::not_exercised);
+  EXPECT_EQ(judged(StatusCheck(), history_of({{1, "n1", 0, F, 0, 0, 0, "z"}})).verdict, Verdict::not_exercised);
 }
 
 TEST(StatusCheck, DoesNotJudgeWhatIsNotSaid) {

@@ -27,10 +27,11 @@ std::string role_of(std::string text) {
                                                                 {"candidate", "candidate"},
                                                                 {"learn", "learner"},
                                                                 {"follow", "follower"}};
-  for (const auto& [part, role] : roles) {
-    if (text.find(part) != std::string::npos) return role;
-  }
-  return text;
+  static const re2::RE2 denies(R"(\b(no|not|non)[ _-]?(a |the )?(lead|master))");
+  if (re2::RE2::PartialMatch(text, denies)) return "follower";
+  // The first of the words decides: "follower of leader n2".
+  const auto* first = std::ranges::min_element(roles, {}, [&](const auto& role) { return text.find(role.first); });
+  return text.find(first->first) == std::string::npos ? text : first->second;
 }
 
 std::string text_at(const StatusField& field, const json::value& parsed, const std::string& answer) {

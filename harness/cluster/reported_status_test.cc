@@ -19,6 +19,9 @@ TEST(InUsualWords, FindsFieldsTextsAndMetricsWhereTheTargetsFileSaysThatTheyStan
       {{{"role", {.field = "state"}}, {"term", {.field = "term"}}},
        R"({"state":"StateCandidate"})",
        R"({"role":"candidate"})"},
+      {{{"role", {.field = "state"}}}, R"({"state":"Follower of leader n2"})", R"({"role":"follower"})"},
+      {{{"role", {.field = "state"}}}, R"({"state":"NOT_LEADER"})", R"({"role":"follower"})"},
+      {{{"role", {.field = "state"}}}, R"({"state":"leader with 2 followers"})", R"({"role":"leader"})"},
       {{{"role", {.field = "state"}}}, "no JSON", "{}"},
   };
   for (const auto& row : table) {

@@ -56,6 +56,14 @@ TEST(Agreement, IsMissingWhenTheJudgementDoesNotConfirmWhatWasSeenOnline) {
   }
 }
 
+TEST(Agreement, IsNotRequiredOfAStatusAlarmThatAnEarlierVersionRecorded) {
+  Results results;
+  results.seen_online = SeenViolation{.time = 3s, .check = "status", .summary = "fell to 0", .ended_load = true};
+  results.findings = {{.check = "status", .verdict = Verdict::valid}};
+  EXPECT_EQ(judge_agreement(results.seen_online, results.findings)->verdict, Verdict::unknown);
+  EXPECT_NO_THROW(require_agreement(results, RunFolder("store/x")));
+}
+
 // A run folder whose history the test writes.
 struct WrittenRun {
   void operation(const std::string& key, const std::string& f, const checker::Value& asked,

@@ -17,6 +17,7 @@
 #include <thread>
 #include <utility>
 
+#include "checker/status/leader_claim.h"
 #include "checker/status/status_check.h"
 #include "harness/clients/http_connection.h"
 #include "harness/cluster/node_question.h"
@@ -104,19 +105,28 @@ struct StatusPoller::State {
   State(const std::string& path, Recorder& written_to, std::optional<StatusReading> how)
       : request(status_request(path, how)), recorder(written_to), reading(std::move(how)) {}
 
+  // A node may read its role and its term at different moments, and so report that it leads in a term in which it does
+  // not. Two consecutive responses with the same claim rule that out, so a new claim is requested again at once.
   asio::awaitable<void> ask_again_and_again(Asked& node) {
+    const std::string& name = node.endpoint.node;
+    std::optional<checker::LeaderClaim> previous;
+    bool is_confirming = false;
     while (!stopping) {
-      node.timer.expires_after(status_interval);
-      const std::int64_t life = life_of(node.endpoint.node);
+      if (!is_confirming) node.timer.expires_after(status_interval);
+      const std::int64_t life = life_of(name);
       const HttpAnswer answer = co_await exchange(node, request, poll_within);
-      if (answer.reach == Reach::answered && answer.status == 200 && life == life_of(node.endpoint.node)) {
-        const std::string reported = in_usual_words(reading, answer.body);
-        if (auto event = status_event(node.endpoint.node, life, reported)) {
-          keep(node.endpoint.node, recorder.record(std::move(*event)).time, reported);
-        }
+      const bool counts = answer.reach == Reach::answered && answer.status == 200 && life == life_of(name);
+      const std::string reported = counts ? in_usual_words(reading, answer.body) : "";
+      bool is_new_claim = false;
+      if (auto event = status_event(name, life, reported)) {
+        const std::optional<checker::LeaderClaim> claim = checker::leader_claim_of(*event);
+        is_new_claim = claim && claim->leads && claim != previous;
+        previous = claim;
+        if (!is_new_claim) keep(name, recorder.record(std::move(*event)).time, reported);
       }
+      is_confirming = is_new_claim && !is_confirming;
       if (stopping) co_return;
-      co_await node.timer.async_wait(asio::as_tuple(asio::use_awaitable));
+      if (!is_confirming) co_await node.timer.async_wait(asio::as_tuple(asio::use_awaitable));
     }
   }
 

@@ -15,6 +15,7 @@ using namespace std::chrono_literals;
 
 const char* const status =
     R"({"id":2,"role":"leader","term":7,"leader":2,"commit_index":210,"applied_index":209,"state_hash":"91ab","keys":3})";
+const char* const of_follower = R"({"role":"follower","term":7})";
 
 TEST(StatusEvent, KeepsWhatTheCheckNeeds) {
   const auto event = status_event("n2", 1, status);
@@ -41,7 +42,7 @@ using StatusPollerTest = RecordingTest;
 
 TEST_F(StatusPollerTest, AsksAgainAndAgainOnOneConnection) {
   const ReceiveRequest request;
-  const std::string answer = http_answer(200, status);
+  const std::string answer = http_answer(200, of_follower);
   ScriptedServer server({{request, SendBytes{answer}, request, SendBytes{answer}, request}});
   StatusPoller poller("/status", recorder_);
   poller.start({{"n2", server.address()}});
@@ -52,8 +53,25 @@ TEST_F(StatusPollerTest, AsksAgainAndAgainOnOneConnection) {
   EXPECT_EQ(poller.failure(), nullptr);
 }
 
+TEST_F(StatusPollerTest, RecordsAClaimToLeadOnlyWhenTheNextResponseRepeatsIt) {
+  const ReceiveRequest request;
+  const SendBytes leads{http_answer(200, status)};
+  const SendBytes old_role_new_term{http_answer(200, R"({"role":"leader","term":8})")};
+  const SendBytes follows{http_answer(200, R"({"role":"follower","term":8})")};
+  ScriptedServer server({{request, leads, request, leads, request, old_role_new_term, request, follows, request}});
+  StatusPoller poller("/status", recorder_);
+  poller.start({{"n2", server.address()}});
+  server.wait_until_played(0);
+  poller.stop();
+  std::vector<std::pair<std::string, std::int64_t>> seen;
+  for (const checker::Event& event : recorded(recorder_)) {
+    seen.emplace_back(event.value.text_at("role"), event.value.integer_at("term").value_or(0));
+  }
+  EXPECT_EQ(seen, (decltype(seen){{"leader", 7}, {"follower", 8}}));
+}
+
 TEST_F(StatusPollerTest, AsksByTcpWhereTheTargetSpeaksNoHttp) {
-  ScriptedServer server({{ReceiveBytes{5}, SendBytes{"role=leader term=7\n"}, Close{}}, {ReceiveBytes{5}}});
+  ScriptedServer server({{ReceiveBytes{5}, SendBytes{"role=follower term=7\n"}, Close{}}, {ReceiveBytes{5}}});
   const StatusReading reading{.by_tcp = true,
                               .fields = {{"role", {.matches = "role=(\\w+)"}}, {"term", {.matches = "term=(\\d+)"}}}};
   StatusPoller poller("INFO\n", recorder_, reading);
@@ -63,12 +81,12 @@ TEST_F(StatusPollerTest, AsksByTcpWhereTheTargetSpeaksNoHttp) {
   const checker::History history = recorded(recorder_);
   ASSERT_EQ(history.size(), 1U);
   EXPECT_EQ(history[0].value,
-            checker::Value(checker::Map{{"node", "n2"}, {"life", 0}, {"role", "leader"}, {"term", 7}}));
+            checker::Value(checker::Map{{"node", "n2"}, {"life", 0}, {"role", "follower"}, {"term", 7}}));
 }
 
 TEST_F(StatusPollerTest, DropsTheAnswerOfANodeThatEndedMeanwhile) {
   const ReceiveRequest request;
-  const std::string answer = http_answer(200, status);
+  const std::string answer = http_answer(200, of_follower);
   // The node ends after it has received the question and before it has sent the whole answer.
   ScriptedServer server({{request, SendBytes{answer}, request, SendBytes{answer.substr(0, 20)}, ReceiveBytes{1}}});
   StatusPoller poller("/status", recorder_);
@@ -94,14 +112,14 @@ TEST_F(StatusPollerTest, SkipsWhatIsNoAnswer) {
 
 TEST_F(StatusPollerTest, RemembersTheLastAnswerOfTheLifeThatGoesOn) {
   const ReceiveRequest request;
-  ScriptedServer server({{request, SendBytes{http_answer(200, status)}, request}});
+  ScriptedServer server({{request, SendBytes{http_answer(200, of_follower)}, request}});
   StatusPoller poller("/status", recorder_);
   EXPECT_FALSE(poller.last_answer("n2"));
   poller.start({{"n2", server.address()}});
   server.wait_until_played(0);
   const auto answer = poller.last_answer("n2");
   ASSERT_TRUE(answer);
-  EXPECT_EQ(answer->body, status);
+  EXPECT_EQ(answer->body, of_follower);
   EXPECT_EQ(answer->time, recorded(recorder_).front().time);
   poller.node_ended("n2");
   EXPECT_FALSE(poller.last_answer("n2"));
