@@ -76,7 +76,7 @@ class Rhythm {
 struct Load::State {
   State(LoadOptions given, workloads::Generator& drawn_from, Recorder& written_to);
 
-  asio::awaitable<void> run_client(std::size_t slot, Process process);
+  asio::awaitable<void> run_client(std::size_t slot, ClientProcess process);
   asio::awaitable<void> await_burst(asio::steady_timer& timer);
   asio::awaitable<void> take_slot(asio::steady_timer& timer);
   void begin_operation(const std::string& key);
@@ -98,7 +98,7 @@ struct Load::State {
   std::unordered_map<std::string, std::uint64_t> open_by_key;
   std::unordered_set<std::string> retired_but_open;
 
-  std::atomic<Process> next_process;
+  ProcessNumbers processes;
   std::atomic<std::uint64_t> ok{0}, failed{0}, info{0}, open{0}, written{0};
 
   mutable std::mutex mutex;  // guards the next two
@@ -113,7 +113,7 @@ Load::State::State(LoadOptions given, workloads::Generator& drawn_from, Recorder
       generator(drawn_from),
       recorder(written_to),
       rhythm(options.bursts, options.seed),
-      next_process(options.first_process + options.clients) {
+      processes(options.first_process) {
   assert(options.clients > 0 && !options.endpoints.empty() && !options.read_modes.empty());
   for (std::size_t i = 0; i < static_cast<std::size_t>(options.clients); ++i) {
     const Endpoint& endpoint = options.endpoints[i % options.endpoints.size()];
@@ -134,18 +134,17 @@ Load::State::State(LoadOptions given, workloads::Generator& drawn_from, Recorder
   }
 }
 
-asio::awaitable<void> Load::State::run_client(std::size_t slot, Process process) {
+asio::awaitable<void> Load::State::run_client(std::size_t slot, ClientProcess process) {
   asio::steady_timer& timer = timers[slot];
   const std::chrono::nanoseconds patience = patience_of(slot, options);
   while (true) {
     co_await await_burst(timer);
     co_await take_slot(timer);
     if (stopping) co_return;
-    workloads::Operation operation = generator.next(process);
+    workloads::Operation operation = generator.next(process.number());
     begin_operation(operation.key);
     Event completion = co_await clients[slot].invoke(process, operation, patience);
     end_operation(completion);
-    if (completion.type == EventType::info) process = next_process++;
     if (was_not_served(completion) && !stopping) {
       timer.expires_after(pause_when_not_served);
       co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
@@ -225,10 +224,9 @@ void Load::start() {
   state.next_slot = Clock::now();
   state.rhythm.begin(state.next_slot);
   for (std::size_t i = 0; i < state.clients.size(); ++i) {
-    asio::co_spawn(state.io, state.run_client(i, state.options.first_process + static_cast<Process>(i)),
-                   [&state](std::exception_ptr reason) {
-                     if (reason) state.fail(std::move(reason));
-                   });
+    asio::co_spawn(state.io, state.run_client(i, ClientProcess(state.processes)), [&state](std::exception_ptr reason) {
+      if (reason) state.fail(std::move(reason));
+    });
   }
   state.thread = std::thread([&state] { state.io.run(); });
 }
@@ -253,7 +251,7 @@ std::vector<std::string> Load::take_retired_keys() {
 }
 
 Process Load::next_process() const {
-  return state_->next_process;
+  return state_->processes.first_unused();
 }
 
 std::exception_ptr Load::failure() const {

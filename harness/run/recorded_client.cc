@@ -12,10 +12,10 @@ using checker::EventType;
 RecordedClient::RecordedClient(std::string node, std::unique_ptr<Client> client, Recorder& recorder)
     : node_(std::move(node)), client_(std::move(client)), recorder_(recorder) {}
 
-boost::asio::awaitable<Event> RecordedClient::invoke(checker::Process process, const workloads::Operation& operation,
+boost::asio::awaitable<Event> RecordedClient::invoke(ClientProcess& process, const workloads::Operation& operation,
                                                      std::chrono::nanoseconds timeout) {
   Event event;
-  event.process = process;
+  event.process = process.number();
   event.type = EventType::invoke;
   event.f = operation.f;
   if (!operation.key.empty()) event.key = operation.key;  // a transaction has no key
@@ -27,6 +27,7 @@ boost::asio::awaitable<Event> RecordedClient::invoke(checker::Process process, c
   event.value = std::move(outcome.value);
   event.error = std::move(outcome.error);
   if (std::string asked = client_->asked_last(); !asked.empty()) event.node = std::move(asked);
+  if (event.type == EventType::info) process.number_ = process.numbers_->take();
   co_return recorder_.record(std::move(event));
 }
 

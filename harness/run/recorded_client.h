@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <memory>
@@ -15,12 +16,37 @@
 
 namespace ordeal::harness {
 
+// Hands out process numbers, each only once. Any thread.
+class ProcessNumbers {
+ public:
+  explicit ProcessNumbers(checker::Process first) : next_(first) {}
+  checker::Process take() { return next_++; }
+  checker::Process first_unused() const { return next_; }
+
+ private:
+  std::atomic<checker::Process> next_;
+};
+
+// The process number of a caller that does one operation at a time. An operation that ended with info may still take
+// effect, so its number must never be used again: RecordedClient::invoke() then replaces it. One thread at a time.
+class ClientProcess {
+ public:
+  explicit ClientProcess(ProcessNumbers& numbers) : numbers_(&numbers), number_(numbers.take()) {}
+  checker::Process number() const { return number_; }
+
+ private:
+  friend class RecordedClient;
+  ProcessNumbers* numbers_;
+  checker::Process number_;
+};
+
 class RecordedClient {
  public:
   RecordedClient(std::string node, std::unique_ptr<Client> client, Recorder& recorder);
 
-  // Returns the return event as it was recorded. Throws what the recorder throws. `operation` must live until then.
-  boost::asio::awaitable<checker::Event> invoke(checker::Process process, const workloads::Operation& operation,
+  // Returns the return event as it was recorded. Throws what the recorder throws. `process` and `operation` must live
+  // until then.
+  boost::asio::awaitable<checker::Event> invoke(ClientProcess& process, const workloads::Operation& operation,
                                                 std::chrono::nanoseconds timeout);
 
  private:

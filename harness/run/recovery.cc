@@ -18,7 +18,6 @@ namespace {
 namespace asio = boost::asio;
 using checker::Event;
 using checker::EventType;
-using checker::Process;
 using Clock = std::chrono::steady_clock;
 
 constexpr int attempts_at_a_final_read = 4;
@@ -74,7 +73,7 @@ bool was_cut_short(const Event& completion, bool had_less_than_its_timeout) {
   return had_less_than_its_timeout && (completion.error == "timeout" || completion.error == "connect-timeout");
 }
 
-asio::awaitable<void> read_until_served(RecordedClient& client, Process process, const workloads::Operation& read,
+asio::awaitable<void> read_until_served(RecordedClient& client, ClientProcess process, const workloads::Operation& read,
                                         Bound& bound, NodeRecovery& recovery, const std::vector<NodeRecovery>& all) {
   asio::steady_timer timer(co_await asio::this_coro::executor);
   while (!bound.is_over()) {
@@ -105,25 +104,22 @@ asio::awaitable<void> read_until_served(RecordedClient& client, Process process,
 struct Worklist {
   const std::vector<workloads::Operation>& reads;
   const std::function<void(std::size_t done)>& progress;
-  Process& next_process;
   std::size_t next = 0;
 };
 
 // A reader with a client for every node. It begins with a node of its own, and goes to the next one when a read fails.
 struct FinalReader {
-  std::vector<RecordedClient> clients;
+  ClientProcess process;
+  std::vector<RecordedClient> clients{};
   std::size_t at = 0;
-  Process process = 0;
   std::chrono::nanoseconds timeout{0};
 };
 
-asio::awaitable<bool> read_once(FinalReader& reader, const workloads::Operation& read, Process& next_process) {
+asio::awaitable<bool> read_once(FinalReader& reader, const workloads::Operation& read) {
   asio::steady_timer timer(co_await asio::this_coro::executor);
   for (int attempt = 0; attempt < attempts_at_a_final_read; ++attempt) {
     Event completion = co_await reader.clients[reader.at].invoke(reader.process, read, reader.timeout);
     if (completion.type == EventType::ok) co_return true;
-    // The operation may have changed something.
-    if (completion.type == EventType::info) reader.process = next_process++;
     reader.at = (reader.at + 1) % reader.clients.size();
     co_await pause(timer);
   }
@@ -135,7 +131,7 @@ asio::awaitable<void> read_worklist(FinalReader& reader, Worklist& worklist,
   while (worklist.next < worklist.reads.size()) {
     if (worklist.progress) worklist.progress(worklist.next);
     const workloads::Operation& read = worklist.reads[worklist.next++];
-    bool was_read = co_await read_once(reader, read, worklist.next_process);
+    bool was_read = co_await read_once(reader, read);
     if (!was_read) undone.push_back(read);
   }
 }
@@ -145,7 +141,7 @@ asio::awaitable<void> read_worklist(FinalReader& reader, Worklist& worklist,
 RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
                               std::chrono::nanoseconds within, Recorder& recorder, std::optional<std::size_t> enough) {
   RecoveryReport report;
-  report.next_process = options.first_process;
+  ProcessNumbers processes(options.first_process);
   Tasks tasks;
   std::vector<RecordedClient> clients;
   for (const Endpoint& endpoint : options.endpoints) {
@@ -154,9 +150,10 @@ RecoveryReport await_recovery(const AskOptions& options, const workloads::Operat
   }
   Bound bound{Clock::now(), within, options.timeout, enough.value_or(clients.size()), options.has_ended};
   for (std::size_t i = 0; i < clients.size(); ++i) {
-    tasks.add(read_until_served(clients[i], report.next_process++, read, bound, report.nodes[i], report.nodes));
+    tasks.add(read_until_served(clients[i], ClientProcess(processes), read, bound, report.nodes[i], report.nodes));
   }
   tasks.run();
+  report.next_process = processes.first_unused();
   return report;
 }
 
@@ -164,20 +161,23 @@ FinalReads final_reads(const AskOptions& options, const std::vector<workloads::O
                        const std::function<void(std::size_t done)>& progress) {
   assert(!options.endpoints.empty());
   FinalReads result;
-  result.next_process = options.first_process;
+  ProcessNumbers processes(options.first_process);
   Tasks tasks;
-  Worklist worklist{reads, progress, result.next_process};
-  std::vector<FinalReader> readers(std::min(reads.size(), options.endpoints.size() * final_readers_per_node));
+  Worklist worklist{reads, progress};
+  std::vector<FinalReader> readers;
+  while (readers.size() < std::min(reads.size(), options.endpoints.size() * final_readers_per_node)) {
+    readers.push_back({.process = ClientProcess(processes)});
+  }
   for (FinalReader& reader : readers) {
     for (const Endpoint& endpoint : options.endpoints) {
       reader.clients.push_back(client_of(options, endpoint, tasks.io(), recorder));
     }
     reader.at = static_cast<std::size_t>(&reader - readers.data()) % options.endpoints.size();
-    reader.process = result.next_process++;
     reader.timeout = options.timeout;
     tasks.add(read_worklist(reader, worklist, result.undone));
   }
   tasks.run();
+  result.next_process = processes.first_unused();
   return result;
 }
 

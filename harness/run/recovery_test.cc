@@ -91,6 +91,20 @@ TEST_F(RecoveryTest, ANodeThatDoesNotAnswerWithinTheBoundIsNamedWithItsLastAnswe
   EXPECT_EQ(report.nodes[3].last_error, "no_leader");
 }
 
+// The probe of a native queue is a dequeue, which changes something, as this write does.
+TEST_F(RecoveryTest, AProbeWithAnIndeterminateOutcomeIsRepeatedByANewProcess) {
+  ScriptedServer server({{ReceiveRequest{}, Reset{}}, answers_with(http_answer(200, R"({"key":"x","index":9})"))});
+  const RecoveryReport report =
+      await_recovery(options_of({{"n1", server.address()}}), {"write", "x", 1}, patient, recorder_);
+  EXPECT_TRUE(all_recovered(report));
+  EXPECT_EQ(report.next_process, 19);
+  const History history = recorded(recorder_);
+  ASSERT_EQ(history.size(), 4U);
+  EXPECT_EQ(history[1].type, EventType::info);
+  EXPECT_EQ(history[1].process, 17);
+  EXPECT_EQ(history[3].process, 18);
+}
+
 TEST_F(RecoveryTest, ANodeThatHasEndedIsNotWaitedFor) {
   RefusingPort dead;
   AskOptions options = options_of({{"n1", dead.address()}});

@@ -19,7 +19,6 @@ namespace {
 
 namespace asio = boost::asio;
 using checker::Event;
-using checker::EventType;
 using checker::Process;
 
 // Identifies a client's connection: by node, read mode, length of written numbers, and the nodes for retries.
@@ -35,11 +34,6 @@ ClientSpec through_the_asked_node(ClientSpec spec) {
 }  // namespace
 
 struct Callers::State {
-  struct Underway {
-    std::string by;
-    std::future<Event> completion;
-  };
-
   State(ClientSpec how, Recorder& written_to) : spec(through_the_asked_node(std::move(how))), recorder(written_to) {}
 
   std::unique_ptr<Client> connect(const Call& call, const Endpoint& at, const std::vector<Endpoint>& retry_at) {
@@ -50,7 +44,7 @@ struct Callers::State {
   }
 
   // The arguments are copies, since the coroutine outlives the step.
-  asio::awaitable<Event> recorded(Process process, Call call, Endpoint at, std::vector<Endpoint> retry_at) {
+  asio::awaitable<Event> recorded(ClientProcess& process, Call call, Endpoint at, std::vector<Endpoint> retry_at) {
     ConnectionKey key{call.by, at.node, call.read_mode, call.bytes, call.retry_at};
     auto found = clients.find(key);
     if (found == clients.end()) {
@@ -78,10 +72,10 @@ struct Callers::State {
   asio::executor_work_guard<asio::io_context::executor_type> work{io.get_executor()};
   std::map<ConnectionKey, RecordedClient> clients;  // used only by the loop's thread
 
-  std::map<std::string, Process> processes;
-  Process next_process = 0;
+  ProcessNumbers numbers{0};
+  std::map<std::string, ClientProcess> processes;
   std::set<std::string> keys;
-  std::map<std::string, Underway> underway;
+  std::map<std::string, std::future<Event>> underway;
   std::thread thread;
 };
 
@@ -101,23 +95,20 @@ void Callers::send(const std::string& as, const Call& call, const Endpoint& at, 
   if (call.read_mode == "local") {
     completion = asio::co_spawn(state.io, state.unrecorded(call, at), asio::use_future);
   } else {
-    const auto [process, is_new] = state.processes.emplace(call.by, state.next_process);
-    if (is_new) ++state.next_process;
+    const auto process = state.processes.try_emplace(call.by, state.numbers).first;
     state.keys.insert(call.key);
     completion = asio::co_spawn(state.io, state.recorded(process->second, call, at, retry_at), asio::use_future);
   }
-  state.underway.emplace(as, State::Underway{.by = call.by, .completion = std::move(completion)});
+  state.underway.emplace(as, std::move(completion));
 }
 
 Event Callers::answer(const std::string& as) {
   State& state = *state_;
   const auto found = state.underway.find(as);
   assert(found != state.underway.end());
-  State::Underway call = std::move(found->second);
+  std::future<Event> completion = std::move(found->second);
   state.underway.erase(found);
-  Event completion = call.completion.get();
-  if (completion.type == EventType::info) state.processes.erase(call.by);  // its number is never used again
-  return completion;
+  return completion.get();
 }
 
 void Callers::await_all() {
@@ -129,7 +120,7 @@ std::vector<std::string> Callers::keys() const {
 }
 
 Process Callers::next_process() const {
-  return state_->next_process;
+  return state_->numbers.first_unused();
 }
 
 }  // namespace ordeal::harness
