@@ -12,8 +12,7 @@
 #include "harness/clients/adapter_program.h"
 #include "harness/config/config_error.h"
 #include "harness/report/exit_code.h"
-#include "harness/run/failure.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/run/guarded_sandbox.h"
 
 namespace ordeal::harness {
 namespace {
@@ -56,7 +55,7 @@ Action declare_adapter(CLI::App& app) {
   // It runs in a sandbox, so that everything that the adapter starts ends with it.
   return [command, check_app] {
     for (const std::string& word : check_app->remaining()) command->push_back(word);
-    return run_in_sandbox([&] { return report_failure([&] { return check_and_tell(*command); }); });
+    return run_in_guarded_sandbox([&] { return check_and_tell(*command); });
   };
 }
 

@@ -13,24 +13,22 @@
 #include "harness/clients/adapter_program.h"
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
-#include "harness/run/failure.h"
+#include "harness/run/guarded_sandbox.h"
 #include "harness/sandbox/sandbox.h"
 
 namespace ordeal::harness {
 
 int try_adapter(const Target& target, const workloads::WorkloadSpec& workload) {
   if (target.client.kind != ClientKind::adapter) return 0;
-  return run_in_sandbox([&] {
-    return report_failure([&] {
-      try {
-        Adapter adapter({.command = target.client.adapter, .log = {}});
-        const std::string missing = what_is_missing(adapter.start(), workload);
-        if (missing.empty()) return 0;
-        throw ConfigError(fmt::format("target {}: {}", target.name, missing));
-      } catch (const AdapterError& error) {
-        throw ConfigError(fmt::format("target {}: {}", target.name, error.what()));
-      }
-    });
+  return run_in_guarded_sandbox([&] {
+    try {
+      Adapter adapter({.command = target.client.adapter, .log = {}});
+      const std::string missing = what_is_missing(adapter.start(), workload);
+      if (missing.empty()) return 0;
+      throw ConfigError(fmt::format("target {}: {}", target.name, missing));
+    } catch (const AdapterError& error) {
+      throw ConfigError(fmt::format("target {}: {}", target.name, error.what()));
+    }
   });
 }
 

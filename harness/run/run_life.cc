@@ -10,7 +10,7 @@
 #include "harness/report/exit_code.h"
 #include "harness/report/results_json.h"
 #include "harness/report/summary.h"
-#include "harness/run/failure.h"
+#include "harness/run/guarded_sandbox.h"
 #include "harness/run/interruption.h"
 #include "harness/run/small_folder.h"
 
@@ -41,12 +41,10 @@ RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesys
 int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>& story, SandboxNetwork network) {
   remember_interruptions();
   const auto inside = [&] {
-    return report_failure([&] {
-      log_into(folder);
-      return story();
-    });
+    log_into(folder);
+    return story();
   };
-  return run_in_sandbox(inside, network);
+  return run_in_guarded_sandbox(inside, network, folder.log());
 }
 
 int judge_and_report(const JudgeInput& input, const Reporting& reporting) {

@@ -24,9 +24,8 @@ namespace ordeal::harness {
 RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesystem::path& store, const Plan& plan,
                          const std::string& target_yaml);
 
-// Runs `story` like run_in_sandbox(), with the folder's ordeal.log as its log, and reports failures like
-// report_failure(). From then on a signal is only remembered (interruption.h) and does not end the process. Needs a
-// process with a single thread.
+// Runs `story` like run_in_guarded_sandbox(), with the folder's ordeal.log as its log. From then on a signal is only
+// remembered (interruption.h) and does not end the process. Needs a process with a single thread.
 int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>& story,
                             SandboxNetwork network = SandboxNetwork::own);
 

@@ -22,7 +22,7 @@
 #include "harness/report/exit_code.h"
 #include "harness/report/quantities.h"
 #include "harness/run/before_start.h"
-#include "harness/run/failure.h"
+#include "harness/run/guarded_sandbox.h"
 #include "harness/run/run_folder.h"
 #include "harness/targets/faults_by_hand.h"
 #include "harness/targets/operations_by_hand.h"
@@ -341,7 +341,7 @@ int check_target(const TargetCheck& check) {
   fmt::print("\nstarting {} nodes; what they write is in {}\n", check.nodes, as_typed(check.folder / "nodes"));
   std::fflush(stdout);
   const std::string no_power_failures = check.faults ? why_no_power_failures() : "";
-  return run_in_sandbox([&] { return report_failure([&] { return Check(check, no_power_failures).story(); }); });
+  return run_in_guarded_sandbox([&] { return Check(check, no_power_failures).story(); });
 }
 
 }  // namespace ordeal::harness
