@@ -102,6 +102,22 @@ TEST_F(OrdealRunsOnClusters, LeaveNothingBehindWhenTheHarnessIsKilledAmidFaults)
   EXPECT_TRUE(contains(check.out, "cut short before recovery")) << check.out;
 }
 
+TEST_F(OrdealRunsOnClusters, FailWhenANodeCrashesDuringSetupButNotWhenItRejectsItsCommandLine) {
+  write_all(folder_ / "crashes.yaml", "extends: raftd\ncommand: [sh, -c, 'ulimit -c 0; kill -SEGV $$']\n");
+  write_all(folder_ / "rejects.yaml", "extends: raftd\nwords: [--no-such-flag]\n");
+  for (const Words& command : {Words{"run", "short.yaml"}, Words{"scenario", "split-brain"}}) {
+    const Finished crashed = ordeal(with(command, {"--target", "./crashes.yaml", "--folder", command[0]}));
+    EXPECT_EQ(crashed.exit_code, 1) << crashed.out << crashed.err;
+    const std::string results = read_all(folder_ / command[0] / "results.json");
+    EXPECT_TRUE(has_parts(results, {R"("verdict": "unavailable")", R"("exits/signal/no-fault")", "signal 11"}))
+        << results;
+    EXPECT_EQ(ordeal({"check", command[0]}).exit_code, 1);
+    const Finished rejected = ordeal(with(command, {"--target", "./rejects.yaml"}));
+    EXPECT_EQ(rejected.exit_code, 255) << rejected.out << rejected.err;
+    EXPECT_TRUE(contains(rejected.err, "no-such-flag")) << rejected.err;
+  }
+}
+
 TEST_F(OrdealRunsOnClusters, DoNotDisturbEachOther) {
   Ordeal first(folder_, {"run", "short.yaml", "--seed", "5"});
   Ordeal second(folder_, {"run", "short.yaml", "--seed", "5"});

@@ -36,5 +36,29 @@ TEST(ReasonForEnd, IsTheLineThatAnnouncesItWhateverFollows) {
   }
 }
 
+TEST(CrashedDuringSetup, IsACrashThatTheCommandLineAndTheMachineDoNotExplain) {
+  const struct {
+    const char* status;
+    std::vector<std::string> lines;
+    bool crashed;
+  } cases[] = {
+      {"signal 11", {}, true},
+      {"signal 11", {"snapshot: No such file or directory", "starting with an empty log"}, true},
+      {"signal 6", {"kvd: log.c:12: append: Assertion `n > 0' failed."}, true},
+      {"exit status 139", {"Segmentation fault"}, true},
+      {"exit status 2", {"panic: runtime error: index out of range", "goroutine 1 [running]:"}, true},
+      {"exit status 101", {"thread 'main' panicked at src/log.rs:3:5:"}, true},
+      {"exit status 2", {"panic: listen tcp :8100: bind: address already in use"}, false},
+      {"signal 6", {"terminate called after throwing", "  what():  unrecognised option '--idd'"}, false},
+      {"exit status 1", {"error: unknown flag --idd"}, false},
+      {"exit status 127", {"sh: kvd: not found"}, false},
+      {"exit status 0", {}, false},
+      {"signal 9", {}, false},
+  };
+  for (const auto& [status, lines, crashed] : cases) {
+    EXPECT_EQ(crashed_during_setup(status, lines), crashed) << status << ": " << reason_for_end(lines);
+  }
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -17,6 +17,7 @@
 #include "harness/cluster/version.h"
 #include "harness/hosts/host_injector.h"
 #include "harness/hosts/hosted_nodes.h"
+#include "harness/report/reason_for_end.h"
 #include "harness/run/cluster_recovery.h"
 #include "harness/run/interruption.h"
 #include "harness/run/run_adapter.h"
@@ -78,7 +79,7 @@ std::unique_ptr<nemesis::Injector> ClusterSession::make_injector() {
   return nemesis::make_injector(cluster_, &control_, target_.corruptible);
 }
 
-void ClusterSession::start() {
+bool ClusterSession::start() {
   const Plan& plan = options_.plan;
   recorder_.record(
       run_began_event({.seed = plan.seed.value(),
@@ -86,7 +87,12 @@ void ClusterSession::start() {
                        .command = options_.repeat_command,
                        .build = build_of(options_.target, options_.binary),
                        .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now()}));
-  start_nodes();
+  if (!start_nodes()) {
+    machine_.stop();
+    recorder_.record(stage_event(stage::setup_crashed));
+    stop();
+    return false;
+  }
   if (options_.hosts != nullptr) {
     for (const HostOfNode& host : *options_.hosts) {
       const bool spare = cluster_.spares().contains(host.node);
@@ -97,23 +103,32 @@ void ClusterSession::start() {
   say(fmt::format("{} nodes of {} are ready", plan.nodes, target_.name));
   const bool judged = std::ranges::find(plan.checks, "status") != plan.checks.end();
   const bool awaited = nemesis::waits_for(plan.nemesis, nemesis::EventKind::behind);
-  if (!target_.status_path.empty() && (judged || awaited)) return status_.start(endpoints());
+  if (!target_.status_path.empty() && (judged || awaited)) {
+    status_.start(endpoints());
+    return true;
+  }
   cluster_.tell_who_leads([this](const nemesis::Node& node, std::optional<std::uint64_t> term) {
     keeping_failure([&] {
       recorder_.record(checker::leader_event(
           {.node = node, .leads = term.has_value(), .term = static_cast<std::int64_t>(term.value_or(0))}));
     });
   });
+  return true;
 }
 
 // If the disk is full or the machine is overloaded, nodes fail to start through no fault of their own.
-void ClusterSession::start_nodes() {
+bool ClusterSession::start_nodes() {
   try {
     if (options_.mechanisms.contains(nemesis::Mechanism::clocks)) cluster_.control_clocks();
     bring_up(cluster_, target_);
+    return true;
   } catch (const ClusterError& error) {
     rethrow_failures();
     require_space(options_.folder.path());
+    const auto crashed = [](const NodeExit& exit) {
+      return !exit.expected && crashed_during_setup(exit.status, exit.last_lines);
+    };
+    if (std::ranges::any_of(cluster_.exits(), crashed)) return false;
     const std::optional<Strain> strain = machine_.overload();
     if (strain) throw ClusterError(fmt::format("{}; {}", error.what(), words_of(*strain, options_.plan.nodes)));
     throw;

@@ -54,8 +54,9 @@ class ClusterSession {
   ClusterSession(const ClusterSession&) = delete;
   ClusterSession& operator=(const ClusterSession&) = delete;
 
-  // Returns when all nodes are ready. Throws ClusterError if they are not, unless the disk or the machine is to blame.
-  void start();
+  // True: all nodes are ready. False: a node crashed during setup; the cluster is stopped, and only the verdict
+  // remains. Throws ClusterError if the cluster does not come up for another reason, unless the disk is to blame.
+  [[nodiscard]] bool start();
   // Call it when all faults are healed. Also starts nodes again that ended by themselves.
   void restart_ended_nodes();
   // Reads `probe` at every node until it answers. Process numbers from `first_process` on must be unused.
@@ -88,7 +89,7 @@ class ClusterSession {
 
  private:
   std::unique_ptr<NodeProcesses> make_nodes();
-  void start_nodes();
+  bool start_nodes();
   void tell(const NodeRecovery& node);
   void node_exited(const NodeExit& exit);
   void keeping_failure(const std::function<void()>& act);

@@ -156,6 +156,41 @@ Anomalies anomalies_in(const Pass& pass) {
   return anomalies;
 }
 
+// Adds the findings about what the nodes wrote to their logs and how they exited.
+void judge_nodes(const JudgeInput& input, const RunStages& stages, std::vector<Finding>& findings) {
+  if (asked(input.plan, "log-alarms")) {
+    findings.push_back(
+        finding_or_failure("log-alarms", [&] { return judge_logs(input.target, input.folder, stages.damaged); }));
+  }
+  findings.push_back(judge_exits(stages.exits));
+}
+
+// The findings of a run whose cluster was set up. Adds each key that is not linearizable to `refused`.
+std::vector<Finding> judge_load(const JudgeInput& input, const Pass& pass, std::set<std::string>& refused) {
+  const Plan& plan = input.plan;
+  const RunStages& stages = pass.stages;
+  const bool scenario = !stages.steps.empty();
+  std::vector<Finding> findings;
+  if (auto cut_short = judge_completeness(plan, stages)) findings.push_back(std::move(*cut_short));
+  if (scenario) findings.push_back(judge_steps(plan, stages));
+  if (const auto searched = searched_check(plan.checks)) findings.push_back(judge_registers(input, *searched, refused));
+  for (const IncrementalCheck& check : pass.checks) {
+    const bool untold = check.name() == "status" && input.target.status_path.empty();
+    findings.push_back(untold ? status_untold(input.target) : check.finding(input.folder));
+  }
+  if (asked(plan, "liveness")) findings.push_back(judge_liveness(plan, stages));
+  if (asked(plan, "availability")) findings.push_back(pass.availability.finding(input.folder));
+  judge_nodes(input, stages, findings);
+  // In a scenario, the steps themselves say whether they had an effect.
+  if (!scenario) {
+    if (auto steady = judge_steady_leader(asked(plan, "steady-leader"), pass.steady_leader.judged())) {
+      findings.push_back(std::move(*steady));
+    }
+    findings.push_back(judge_exercise(plan, pass.digest.under_load(), stages));
+  }
+  return findings;
+}
+
 // A check's finding names only the key that failed first. This explains the other failing keys, for the first such
 // check that can judge each key by itself. `refused`: the keys that are not linearizable.
 std::vector<Finding> judge_other_keys(const JudgeInput& input, const std::vector<Finding>& findings,
@@ -202,27 +237,14 @@ Judgement judge(const JudgeInput& input) {
   pass.digest.count_into(results);
 
   std::vector<Finding>& findings = results.findings;
-  if (auto cut_short = judge_completeness(plan, stages)) findings.push_back(std::move(*cut_short));
-  if (scenario) findings.push_back(judge_steps(plan, stages));
   std::set<std::string> refused;
-  if (const auto searched = searched_check(plan.checks)) findings.push_back(judge_registers(input, *searched, refused));
-  for (const IncrementalCheck& check : pass.checks) {
-    const bool untold = check.name() == "status" && input.target.status_path.empty();
-    findings.push_back(untold ? status_untold(input.target) : check.finding(input.folder));
-  }
-  if (asked(plan, "liveness")) findings.push_back(judge_liveness(plan, stages));
-  if (asked(plan, "availability")) findings.push_back(pass.availability.finding(input.folder));
-  if (asked(plan, "log-alarms")) {
-    findings.push_back(
-        finding_or_failure("log-alarms", [&] { return judge_logs(input.target, input.folder, stages.damaged); }));
-  }
-  findings.push_back(judge_exits(results.exits));
-  // In a scenario, the steps themselves say whether they had an effect.
-  if (!scenario) {
-    if (auto steady = judge_steady_leader(asked(plan, "steady-leader"), pass.steady_leader.judged())) {
-      findings.push_back(std::move(*steady));
-    }
-    findings.push_back(judge_exercise(plan, pass.digest.under_load(), stages));
+  if (stages.setup_crashed) {
+    findings.push_back({.check = "setup",
+                        .verdict = Verdict::not_exercised,
+                        .summary = "a node crashed while the cluster was being set up, so no load ran"});
+    judge_nodes(input, stages, findings);
+  } else {
+    findings = judge_load(input, pass, refused);
   }
   results.coverage = coverage_of_run(pass.coverage.judged(), scenario ? nullptr : &plan, input.target,
                                      results.load_ended - results.load_began);

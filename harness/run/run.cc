@@ -62,7 +62,7 @@ class Run {
 
   int story() {
     show("starting");
-    session_.start();
+    if (!session_.start()) return conclude();
     load_under_faults();
     show("recovery");
     if (violated_) {

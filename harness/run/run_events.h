@@ -32,6 +32,7 @@ namespace ordeal::harness {
 
 namespace stage {
 inline constexpr std::string_view run_began = "run-began";
+inline constexpr std::string_view setup_crashed = "setup-crashed";  // a node crashed, so the run ends here
 inline constexpr std::string_view load_began = "load-began";
 inline constexpr std::string_view load_ended = "load-ended";
 inline constexpr std::string_view healed = "healed";

@@ -55,6 +55,7 @@ void RunStages::observe(const Event& event) {
     if (*name == stage::load_began) load_began = event.time;
     if (*name == stage::load_ended) load_ended = event.time;
     if (*name == stage::ended) ended = true;
+    if (*name == stage::setup_crashed) setup_crashed = true;
     if (*name == stage::interrupted && !interrupted) interrupted = event.time;
     excuse_signalled_nodes();
   }

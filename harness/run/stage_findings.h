@@ -34,6 +34,7 @@ class RunStages {
   std::optional<RunBegan> began;
   std::optional<std::chrono::nanoseconds> load_began, load_ended;
   bool ended = false;
+  bool setup_crashed = false;                           // there was no load, and nothing but the crash can be checked
   std::optional<std::chrono::nanoseconds> interrupted;  // when a signal came
   bool nodes_were_signalled = false;                    // it went to the nodes, too: their `exits` are expected
   Overload overload_under_load, overload_after_load;

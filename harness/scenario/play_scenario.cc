@@ -102,7 +102,8 @@ int play(const Scenario& scenario, const SessionOptions& options, bool compact) 
                          .say = [&](const std::string& line) { session.say(line); },
                          .interrupted = interrupted,
                          .has_failed = [&] { return is_violated() || (watch && session.lost_a_node()); }});
-  session.start();
+  const JudgeInput recorded{.plan = options.plan, .target = session.target(), .folder = options.folder};
+  if (!session.start()) return judge_and_report(recorded, {.compact = compact});
   session.recorder().record(stage_event(stage::load_began));
   const bool a_step_failed = !player.play(scenario);
   session.recorder().record(stage_event(stage::load_ended));
@@ -118,8 +119,7 @@ int play(const Scenario& scenario, const SessionOptions& options, bool compact) 
   watch.reset();
   session.read_at_the_end(reads);
   session.stop();
-  return judge_and_report({.plan = options.plan, .target = session.target(), .folder = options.folder},
-                          {.compact = compact});
+  return judge_and_report(recorded, {.compact = compact});
 }
 
 }  // namespace
