@@ -18,6 +18,8 @@ struct Outcome {
   checker::EventType type = checker::EventType::info;  // ok, fail or info
   checker::Value value;  // for an ok read what was seen; otherwise the operation's argument
   std::string error;     // empty for ok
+  // What the target replied, if no correct system could have; `error` then names the kind. Empty: nothing of the sort.
+  std::string impossible{};
   bool operator==(const Outcome&) const = default;
 };
 

@@ -56,6 +56,19 @@ TEST_F(OnAdapterTargets, ClientsDoTheirWorkThroughTheAdapter) {
               HasSubstr("--- ordeal: starting adapter python3 "));
 }
 
+TEST_F(OnAdapterTargets, AnImpossibleReplyEndsTheRunWithAFindingAlsoWithinAnOperationOfSeveralRequests) {
+  for (const char* workload : {"{name: register}", "{name: lock}"}) {
+    const EndedProgram run = ordeal({"run", plan_with_adapter(", alone, crosstalk", workload), "--store", store(),
+                                     "--set", "duration=10m", "--set", "checks=[liveness]"});
+    EXPECT_EQ(run.exit_code, 1) << run.output;
+    const fs::path file = fs::path(store()) / "latest" / "results.json";
+    const Results results = results_from_json(text_of(file), file);
+    EXPECT_EQ(results.fingerprint, "replies/foreign-reply/no-fault");
+    EXPECT_THAT(results.findings.at(0).summary, HasSubstr("n1 gave an impossible reply to "));
+    EXPECT_THAT(results.findings.at(0).summary, HasSubstr("the reply was for key <other>\\x1b"));
+  }
+}
+
 TEST_F(OnAdapterTargets, AnAdapterThatCannotServeIsRefusedBeforeARunBegins) {
   const struct {
     const char* words;

@@ -104,8 +104,17 @@ void require_all(const Ids& ids, const Answers& answers, const std::string& when
   throw BrokenPromise(fmt::format("{}: {} of {} were not answered", when, missing, ids.size()));
 }
 
-void require_none_ok(const Answers& answers, const char* since) {
+// `replied`: the node sent something, which the adapter may report as an impossible reply.
+void require_none_ok(const Answers& answers, const char* since, bool replied = false) {
   for (const auto& [id, answer] : answers) {
+    if (!answer.impossible.empty() && !replied) {
+      throw BrokenPromise(
+          fmt::format("it reported an impossible reply to call {}, but there was no reply: {}", id, since));
+    }
+    if (!answer.impossible.empty() && answer.type != EventType::info) {
+      throw BrokenPromise(
+          fmt::format("it reported an impossible reply to call {} with a type other than info: {}", id, since));
+    }
     if (answer.type == EventType::ok) throw BrokenPromise(fmt::format("it answered call {} with ok: {}", id, since));
     if (answer.error != "mismatch") continue;
     throw BrokenPromise(fmt::format("it answered call {} with mismatch, which says what a node holds: {}", id, since));
@@ -125,7 +134,7 @@ void serves_on_after(AdapterDialogue& adapter, Oddity oddity, std::int64_t calls
     if (!answer) break;
     answers.emplace(answer->id, *answer);
   }
-  require_none_ok(answers, what);
+  require_none_ok(answers, what, /*replied=*/oddity == Oddity::babbles);
   ask(adapter, {1000}, refusing, 2000ms);
   require_all({1000}, hear(adapter, {1000}, Clock::now() + 2s + grace, true), when);
 }

@@ -40,6 +40,7 @@ TEST(AdapterCheck, FindsEachMistakeAndSaysIt) {
   } table[] = {
       {"alone", "with ok: nobody listens there"},  // "alone" never asks the node
       {"trusting", "with ok: nobody listens there"},
+      {"suspicious", "but there was no reply: nobody listens there"},
       {"twice", "a second time"},
       {"one-at-a-time", "40 calls wait for a node that is silent, and 20 calls to another node were not answered"},
       {"knows-all", "did not answer fail: surely it did nothing"},

@@ -86,6 +86,7 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
       break;
   }
   const AdapterAnswer& answer = reply.answer;
+  if (!answer.impossible.empty()) return impossible_outcome(operation, answer.error, answer.impossible);
   if (answer.type == EventType::ok) return outcome_of_ok(operation, answer);
   const bool compares = operation_kind(operation.f) == OperationKind::cas;
   if (answer.error == "mismatch" && (!compares || answer.type != EventType::fail)) {

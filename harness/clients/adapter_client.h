@@ -8,6 +8,7 @@
 //   ok, but something is missing              fail          info      bad-answer
 //   fail                                      fail          fail      "mismatch" only for a cas, else bad-answer
 //   info                                      fail          info
+//   any of them, with "impossible"            fail          info      and the reply is a finding
 //
 // An increment is sent only once, even if the workload wants it repeated.
 

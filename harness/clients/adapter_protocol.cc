@@ -101,6 +101,13 @@ std::string text_in(const json::object& object, std::string_view field) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
 }
 
+// The field should be a string. Any other value but null and false is a report, too, and must not get lost.
+std::string impossible_in(const json::object& object) {
+  const json::value* value = object.if_contains("impossible");
+  if (value == nullptr || value->is_null() || *value == json::value(false)) return "";
+  return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
+}
+
 bool contains(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
@@ -146,9 +153,10 @@ std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
     answer.list = history_list(*value);
   }
   if (const json::value* index = object->if_contains("index")) answer.index = number_of(*index);
+  answer.impossible = impossible_in(*object);
   if (answer.type == EventType::ok) return answer;
   answer.error = text_in(*object, "error");
-  if (answer.error.empty()) answer.error = "unexplained";
+  if (answer.error.empty() && answer.impossible.empty()) answer.error = "unexplained";
   answer.leader = text_in(*object, "leader");
   return answer;
 }

@@ -43,9 +43,10 @@ struct AdapterAnswer {
   std::optional<checker::Value> value;                 // nullopt: the line has no such field
   std::optional<checker::List> accesses{};             // for a transaction: the value, if it is a list of lists
   std::optional<std::int64_t> index;
-  std::string error;                    // only for fail and info, and never empty then
+  std::string error;                    // only for fail and info; then empty only if `impossible` is not
   std::optional<checker::List> list{};  // the value, if it is a list
   std::string leader{};                 // for the error "not-leader": a text that names the leader; may be empty
+  std::string impossible{};             // describes a reply that no correct system gives; empty: there was none
 };
 
 std::string greeting();  // the first line that ordeal writes, with its line break

@@ -221,5 +221,28 @@ TEST(AdapterOutcome, AccusesNobodyOfWhatAnAdapterDidNotSay) {
   }
 }
 
+TEST(AdapterOutcome, AnImpossibleReplyIsKeptAndLeavesAChangeIndeterminate) {
+  const Operation read{"read", "7", Nil{}}, cas{"cas", "7", List{Value(1), Value(2)}};
+  const struct {
+    const Operation& operation;
+    std::string fields;
+    EventType type;
+    const char *error, *impossible;
+  } table[] = {
+      {read, R"("type":"info","error":"wrong-type","impossible":"+OK")", EventType::fail, "wrong-type", "+OK"},
+      {cas, R"("type":"info","impossible":"+OK")", EventType::info, "impossible-reply", "+OK"},
+      {cas, R"("type":"ok","impossible":true)", EventType::info, "impossible-reply", "true"},
+      {cas, R"("type":"fail","error":"mismatch","impossible":"+OK")", EventType::info, "impossible-reply", "+OK"},
+      {cas, R"("type":"ok","impossible":false)", EventType::ok, "", ""},
+      {cas, R"("type":"info","impossible":null)", EventType::info, "unexplained", ""},
+  };
+  for (const auto& [operation, fields, type, error, impossible] : table) {
+    const auto answer = std::get<AdapterAnswer>(parse_answer(R"({"id":1,)" + fields + "}"));
+    EXPECT_EQ(outcome_of(operation, {AdapterReply::Reach::answered, answer}),
+              (Outcome{type, operation.value, error, impossible}))
+        << fields;
+  }
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <cassert>
+#include <utility>
+
+#include "harness/clients/client.h"
 
 namespace ordeal::harness {
 namespace {
@@ -44,6 +47,14 @@ OperationKind operation_kind(const std::string& f) {
   if (f == "read" || f == "watch") return OperationKind::read;
   if (f == "cas" || f == "cas-all") return OperationKind::cas;
   return OperationKind::write;
+}
+
+workloads::Outcome impossible_outcome(const workloads::Operation& operation, std::string kind, std::string reply) {
+  assert(!reply.empty());
+  // Checkers and workloads draw conclusions from these two names.
+  if (kind.empty() || kind == "mismatch" || kind == not_leader) kind = impossible_reply;
+  Classification classified = indeterminate(operation_kind(operation.f), std::move(kind));
+  return {classified.type, operation.value, std::move(classified.error), std::move(reply)};
 }
 
 Classification classify(const Attempt& attempt) {

@@ -24,6 +24,7 @@
 #include <string>
 
 #include "checker/event.h"
+#include "workloads/generator.h"
 
 namespace ordeal::harness {
 
@@ -59,5 +60,10 @@ struct Classification {
 };
 
 Classification classify(const Attempt& attempt);
+
+// The outcome after a reply that no correct system gives. Nothing in such a reply can be trusted, so a change is info.
+// `kind` names it in the history and in the fingerprint; `reply` describes it and must not be empty.
+workloads::Outcome impossible_outcome(const workloads::Operation& operation, std::string kind, std::string reply);
+inline constexpr const char* impossible_reply = "impossible-reply";  // the kind, unless a better one is known
 
 }  // namespace ordeal::harness

@@ -91,6 +91,7 @@ void say(Attempt& attempt, const AnswerPattern* pattern, const HttpAnswer& answe
     case Meaning::fail:
       return refusal(true);
     case Meaning::info:
+    case Meaning::impossible:
       return refusal(false);
     case Meaning::mismatch:
       attempt.status = 409;
@@ -127,6 +128,9 @@ Outcome http_outcome(const Operation& operation, const HttpTemplate& request, co
   const auto pattern = std::ranges::find_if(
       request.answers, [&](const AnswerPattern& one) { return is_answered && fits(one, answer, body); });
   const AnswerPattern* found = pattern == request.answers.end() ? nullptr : &*pattern;
+  if (found != nullptr && found->is == Meaning::impossible) {
+    return impossible_outcome(operation, found->error, fmt::format("HTTP {} {}", answer.status, answer.body));
+  }
   const bool by_default = found == nullptr && is_success(answer.status) &&
                           std::ranges::find(request.answers, Meaning::ok, &AnswerPattern::is) == request.answers.end();
   Attempt attempt{.kind = operation_kind(operation.f),

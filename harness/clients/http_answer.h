@@ -6,8 +6,8 @@
 //   none, and 301, 302, 307 or 308          a fail "not-leader", if it says where to go (redirected_client.h)
 //   none, and any other status              not understood, named "http-503"
 //
-// So an answer that the file does not describe never accuses a target. Only `fail`, `not-leader`, `mismatch` and
-// `absent` can, and these must be written down.
+// So an answer that the file does not describe never accuses a target. Only `fail`, `not-leader`, `mismatch`,
+// `absent` and `impossible` can, and these must be written down.
 
 #pragma once
 

@@ -4,6 +4,7 @@
 #include <variant>
 #include <vector>
 
+#include "harness/clients/classify.h"
 #include "harness/clients/deadline.h"
 
 namespace ordeal::harness {
@@ -19,6 +20,9 @@ boost::asio::awaitable<Outcome> KeyValueClient::invoke(const Operation& operatio
     if (Outcome* end = std::get_if<Outcome>(&step)) co_return std::move(*end);
     if (deadline.passed()) co_return Outcome{checker::EventType::fail, operation.value, "timeout"};
     answers.push_back(co_await request(std::get<Operation>(step), deadline.of_one_request()));
+    if (const Outcome& last = answers.back(); !last.impossible.empty()) {
+      co_return impossible_outcome(operation, last.error, last.impossible);
+    }
   }
 }
 

@@ -1,11 +1,14 @@
 #include "harness/clients/templated_client.h"
 
+#include <fmt/format.h>
+
 #include <cassert>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "harness/clients/base64.h"
+#include "harness/clients/classify.h"
 #include "harness/clients/http_answer.h"
 #include "harness/clients/wire_value.h"
 
@@ -58,6 +61,21 @@ struct TemplatedClient::Values {
     }
     return filled + std::string(text);
   }
+
+  // As http_outcome(), but a successful response must also be one to the request that was sent with these values.
+  Outcome outcome_of(const Operation& operation, const HttpTemplate& request, const HttpAnswer& answer) const {
+    Outcome outcome = http_outcome(operation, request, answer);
+    if (outcome.type != EventType::ok) return outcome;
+    for (const auto& [pointer, text] : request.echoes) {
+      const std::optional<std::string> seen = text_at(answer.body, pointer);
+      const std::string sent = fill(text, false);
+      if (!seen || *seen == sent) continue;
+      return impossible_outcome(
+          operation, "foreign-reply",
+          fmt::format("{} should be \"{}\" in HTTP {} {}", pointer, sent, answer.status, answer.body));
+    }
+    return outcome;
+  }
 };
 
 TemplatedClient::TemplatedClient(const ClientOptions& options, boost::asio::io_context& io)
@@ -85,7 +103,7 @@ boost::asio::awaitable<Outcome> TemplatedClient::request(const Operation& operat
     values.value = wire_text(operation.value, value_bytes_);
   }
   const HttpAnswer answer = co_await send(*asked, values, timeout);
-  co_return http_outcome(operation, *asked, answer);
+  co_return values.outcome_of(operation, *asked, answer);
 }
 
 boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation& operation,
@@ -97,14 +115,15 @@ boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation&
       .key = operation.key, .value = wire_text(pair[1], value_bytes_), .expected = wire_text(pair[0], value_bytes_)};
   const HttpAnswer seen = co_await send(read, values, timeout);
   const Operation look{"read", operation.key, Nil{}};
-  Outcome before = http_outcome(look, read, seen);
+  Outcome before = values.outcome_of(look, read, seen);
+  if (!before.impossible.empty()) co_return impossible_outcome(operation, before.error, before.impossible);
   if (before.type != EventType::ok) co_return Outcome{EventType::fail, operation.value, std::move(before.error)};
   if (!(before.value == pair[0])) co_return Outcome{EventType::fail, operation.value, "mismatch"};
   const std::optional<std::string> version = text_at(seen.body, cas.version);
   if (!version) co_return Outcome{EventType::fail, operation.value, "no-version"};
   values.version = *version;
   const HttpAnswer answer = co_await send(cas, values, timeout);
-  Outcome outcome = http_outcome(operation, cas, answer);
+  Outcome outcome = values.outcome_of(operation, cas, answer);
   if (outcome.error == "mismatch") outcome.error = "changed-meanwhile";
   co_return outcome;
 }

@@ -143,6 +143,36 @@ TEST(TemplatedClient, AChangeWithoutAnAnswerMayHaveHappened) {
   EXPECT_EQ(TemplatedAsker(templates_of("consul"), nobody.address()).ask(write_x(1)), "fail refused");
 }
 
+TEST(TemplatedClient, ReportsAResponseThatTheFileCallsImpossibleOrThatBelongsToAnotherRequest) {
+  const HttpTemplates templates = templates_in(R"(
+answers: [{is: impossible, status: 200, text: deleted, error: wrong-type}]
+read: {url: "/${key}", value: /v, echoes: {/key: "${key}"}}
+write: {method: PUT, url: "/${key}", body: "${value}", echoes: {/v: "${value}"}}
+cas: {version: /n, url: "/${key}?n=${version}", body: "${value}", answers: [{is: mismatch, status: 409}]}
+cas-absent: {url: "/${key}?n=0", body: "${value}", answers: [{is: mismatch, status: 409}]}
+)");
+  const struct {
+    Operation operation;
+    std::string body, ended, impossible;
+  } cases[] = {
+      {read_x, R"({"key":"x","v":1})", "ok", ""},
+      {read_x, R"({"v":1})", "ok", ""},
+      {read_x, R"({"key":"y","v":1})", "fail foreign-reply", R"(/key should be "x" in HTTP 200 {"key":"y","v":1})"},
+      {write_x(1), R"({"v":1})", "ok", ""},
+      {write_x(1), R"({"v":2})", "info foreign-reply", R"(/v should be "1" in HTTP 200 {"v":2})"},
+      {write_x(1), "deleted", "info wrong-type", "HTTP 200 deleted"},
+      {cas_x(1, 2), "deleted", "info wrong-type", "HTTP 200 deleted"},
+      {workloads::read_of_set("3", 4, 6), "deleted", "fail wrong-type", "HTTP 200 deleted"},
+  };
+  for (const auto& one : cases) {
+    ScriptedServer server({answers_with(http_answer(200, one.body))});
+    const Outcome outcome =
+        Asker({.client = {ClientKind::http, templates}, .address = server.address()}).ask(one.operation);
+    EXPECT_EQ(ended(outcome), one.ended) << one.operation.f << " " << one.body;
+    EXPECT_EQ(outcome.impossible, one.impossible);
+  }
+}
+
 TEST(TemplatedClient, ALongNumberIsWrittenWithLeadingZeros) {
   ScriptedServer server({{ReceiveRequest{}, SendBytes{http_answer(200, "true")}}});
   Asker asker({.client = {ClientKind::http, templates_of("consul")}, .address = server.address(), .value_bytes = 8});

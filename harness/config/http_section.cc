@@ -23,24 +23,26 @@ struct MeaningName {
   std::string_view name;
   Meaning meaning;
 };
-constexpr std::array<MeaningName, 6> meanings{{{"ok", Meaning::ok},
+constexpr std::array<MeaningName, 7> meanings{{{"ok", Meaning::ok},
                                                {"fail", Meaning::fail},
                                                {"info", Meaning::info},
                                                {"mismatch", Meaning::mismatch},
                                                {"absent", Meaning::absent},
-                                               {"not-leader", Meaning::not_leader}}};
+                                               {"not-leader", Meaning::not_leader},
+                                               {"impossible", Meaning::impossible}}};
 
 // What is special about one kind of request.
 struct Kind {
-  VariableNames keys;       // in addition to method, url, body, headers and answers
+  VariableNames keys;       // in addition to method, url, body, headers, answers and echoes
   VariableNames variables;  // that its templates may use
   VariableNames meanings;   // that its answers may have
 };
-const Kind read_kind{{"value", "encoding"}, {"key"}, {"ok", "absent", "fail", "info", "not-leader"}};
-const Kind write_kind{{}, {"key", "value"}, {"ok", "fail", "info", "not-leader"}};
-const Kind cas_kind{
-    {"version"}, {"key", "value", "expected", "version"}, {"ok", "mismatch", "fail", "info", "not-leader"}};
-const Kind cas_absent_kind{{}, {"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader"}};
+const Kind read_kind{{"value", "encoding"}, {"key"}, {"ok", "absent", "fail", "info", "not-leader", "impossible"}};
+const Kind write_kind{{}, {"key", "value"}, {"ok", "fail", "info", "not-leader", "impossible"}};
+const Kind cas_kind{{"version"},
+                    {"key", "value", "expected", "version"},
+                    {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
+const Kind cas_absent_kind{{}, {"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
 
 // Checks that the text uses only variables in `allowed`, and adds those that it uses to `used`.
 std::string text_template(const Setting& setting, const VariableNames& allowed, std::set<std::string>& used) {
@@ -93,8 +95,8 @@ AnswerPattern pattern_of(const Setting& setting, const VariableNames& allowed) {
   }
   if (const auto error = section.find("error")) {
     pattern.error = text_of(*error);
-    if (pattern.is != Meaning::fail && pattern.is != Meaning::info) {
-      refuse(*error, fmt::format("is the name of a fail or info, and this is {}", is));
+    if (pattern.is != Meaning::fail && pattern.is != Meaning::info && pattern.is != Meaning::impossible) {
+      refuse(*error, fmt::format("names a fail, an info or an impossible reply, and this is {}", is));
     }
     if (pattern.error == "mismatch") refuse(*error, "is kept for a cas; write is: mismatch there");
   }
@@ -118,6 +120,17 @@ std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setti
   return headers;
 }
 
+std::vector<std::pair<std::string, std::string>> echoes_of(const Setting& setting, const VariableNames& allowed) {
+  std::vector<std::pair<std::string, std::string>> echoes;
+  std::set<std::string> used;  // these do not count: they are not sent
+  for (const Entry& entry : entries_of(setting, "write JSON pointers and values, such as /key: \"${key}\"")) {
+    const Setting value = setting_of(setting, entry);
+    if (!entry.key.starts_with('/')) refuse(value, "the key must be a JSON pointer, such as /node/key");
+    echoes.emplace_back(entry.key, text_template(value, allowed, used));
+  }
+  return echoes;
+}
+
 // Reads where the value stands: a JSON pointer, `text` for the whole answer, or a pattern.
 void read_place_of_value(const Setting& setting, HttpTemplate& request) {
   if (setting.node.kind == YamlNode::Kind::map) {
@@ -136,7 +149,7 @@ struct Common {
 };
 
 HttpTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
-  VariableNames keys{"method", "url", "body", "headers", "answers"};
+  VariableNames keys{"method", "url", "body", "headers", "answers", "echoes"};
   keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
   const Section section(setting, keys);
   HttpTemplate request;
@@ -157,6 +170,7 @@ HttpTemplate request_template(const Setting& setting, const Kind& kind, const Co
   }
   if (const auto answers = section.find("answers")) request.answers = patterns_of(*answers, kind.meanings);
   request.answers.insert(request.answers.end(), common.answers.begin(), common.answers.end());
+  if (const auto echoes = section.find("echoes")) request.echoes = echoes_of(*echoes, variables);
   if (const auto value = section.find("value")) read_place_of_value(*value, request);
   if (const auto encoding = section.find("encoding")) {
     request.base64 = one_of(*encoding, "encoding", {"base64", "plain"}) == "base64";

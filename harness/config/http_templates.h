@@ -21,6 +21,7 @@ struct AnswerPattern {
     mismatch,    // for a cas: it was evaluated, and the value was not the expected one
     absent,      // for a read: the key does not exist
     not_leader,  // it was not done, because another node leads
+    impossible,  // no correct system gives this response to the request
   } is = Meaning::ok;
   std::optional<int> status;
   std::string text;                   // must occur in the body; empty: no condition
@@ -39,6 +40,8 @@ struct HttpTemplate {
   std::string body;
   std::vector<std::pair<std::string, std::string>> headers;
   std::vector<AnswerPattern> answers;  // the first one that matches decides
+  // JSON pointers into a successful response, each with the text that it must have if it is there, such as ${key}.
+  std::vector<std::pair<std::string, std::string>> echoes{};
   // For a read: a JSON pointer to the value, which must be a text or a whole number. Empty: the answer is plain text,
   // and the value is all of it, or the first group of `value_pattern`.
   std::string value;

@@ -2,7 +2,7 @@
 
 # The recorder, the load, and the reads after healing.
 ordeal_library(harness_load PART_OF harness_busy
-  SOURCES history_tail.cc load.cc recorded_client.cc recorder.cc recovery.cc
+  SOURCES history_tail.cc load.cc recorded_client.cc recorder.cc recovery.cc reply_check.cc
   LINK harness_clients harness_history checker checker_formats workloads boost_io)
 
 # A correct raftd of one node; only tests and the benchmark link it.

@@ -27,6 +27,7 @@
 #include "harness/run/find_suspects.h"
 #include "harness/run/history_source.h"
 #include "harness/run/log_finding.h"
+#include "harness/run/reply_check.h"
 #include "harness/run/run_checks.h"
 #include "harness/run/run_coverage.h"
 
@@ -175,6 +176,8 @@ std::vector<Finding> judge_load(const JudgeInput& input, const Pass& pass, std::
   if (scenario) findings.push_back(judge_steps(plan, stages));
   if (const auto searched = searched_check(plan.checks)) findings.push_back(judge_registers(input, *searched, refused));
   for (const IncrementalCheck& check : pass.checks) {
+    // Many clients cannot recognize an impossible reply, so the absence of one is not worth a line.
+    if (check.name() == ReplyCheck::name && !check.violation()) continue;
     const bool untold = check.name() == "status" && input.target.status_path.empty();
     findings.push_back(untold ? status_untold(input.target) : check.finding(input.folder));
   }

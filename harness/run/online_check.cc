@@ -17,6 +17,7 @@
 
 #include "checker/streaming/register_stream.h"
 #include "harness/run/history_tail.h"
+#include "harness/run/reply_check.h"
 #include "harness/run/run_checks.h"
 #include "workloads/register.h"
 
@@ -48,8 +49,11 @@ struct OnlineCheck::State {
         reported(incremental_checks_in(given)),
         by_key(promises.empty() ? searched_check(given.checks) : std::nullopt),
         reported_operations(std::ranges::any_of(
-            // Checks of what nodes say of themselves do not judge operations.
-            reported, [](const IncrementalCheck& check) { return check.name() != "status"; })),
+            // These two check events of the harness, not operations.
+            reported,
+            [](const IncrementalCheck& check) {
+              return check.name() != "status" && check.name() != ReplyCheck::name;
+            })),
         tail(recorder.file()) {
     if (by_key) options.model = by_key->model;
     is_register = options.model == checker::ModelName::register_ || options.model == checker::ModelName::cas_register;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "harness/run/reply_check.h"
 #include "workloads/lock.h"
 
 namespace ordeal::harness {
@@ -23,10 +24,11 @@ boost::asio::awaitable<Event> RecordedClient::invoke(ClientProcess& process, con
   event.node = node_;
   recorder_.record(event);
   Outcome outcome = co_await client_->invoke(operation, timeout);
+  if (std::string asked = client_->asked_last(); !asked.empty()) event.node = std::move(asked);
+  if (!outcome.impossible.empty()) recorder_.record(impossible_reply_event(event.node, operation, outcome));
   event.type = outcome.type;
   event.value = std::move(outcome.value);
   event.error = std::move(outcome.error);
-  if (std::string asked = client_->asked_last(); !asked.empty()) event.node = std::move(asked);
   if (event.type == EventType::info) process.number_ = process.numbers_->take();
   co_return recorder_.record(std::move(event));
 }

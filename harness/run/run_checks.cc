@@ -7,6 +7,7 @@
 #include "checker/status/status_check.h"
 #include "checker/transactions/transaction_check.h"
 #include "harness/run/history_source.h"
+#include "harness/run/reply_check.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {
@@ -92,6 +93,7 @@ IncrementalCheck check_of_promises(const std::vector<std::string>& promises) {
 
 std::vector<IncrementalCheck> incremental_checks(const std::vector<std::string>& checks, const Promised& promised) {
   std::vector<IncrementalCheck> reported;
+  reported.emplace_back(ReplyCheck::name, std::make_unique<ReplyCheck>());
   for (const std::string& name : checks) {
     const checker::Judge* judge = checker::judge_of_check(name);
     if (name == workloads::TxnSpec::check && !promised.transactions.empty()) {

@@ -58,7 +58,7 @@ std::string shown_promise(const std::vector<std::string>& promises);
 IncrementalCheck check_of_promises(const std::vector<std::string>& promises);
 
 // Those of `checks` that take events one by one: checks of clients' operations ("set", "counter") and of what nodes say
-// of themselves ("status"). Transactions are judged by the model that was promised.
+// of themselves ("status"), and always "replies". Transactions are judged by the model that was promised.
 std::vector<IncrementalCheck> incremental_checks(const std::vector<std::string>& checks, const Promised& promised);
 
 // A check that searches the history of each key for a valid order: "linearizable".

@@ -13,6 +13,7 @@
 #include <tuple>
 
 #include "harness/run/recorded_client.h"
+#include "harness/run/reply_check.h"
 
 namespace ordeal::harness {
 namespace {
@@ -58,6 +59,7 @@ struct Callers::State {
     const std::unique_ptr<Client> client = connect(call, at, {});
     const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
     Outcome outcome = co_await client->invoke(operation, call.timeout);
+    if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(at.node, operation, outcome));
     Event event;
     event.type = outcome.type;
     event.f = call.f;

@@ -75,7 +75,11 @@ def serve(call: Call) -> None:
         except OSError as error:
             if "trusting" in mistakes and call["f"] == "write":
                 return answer(call, type="ok")
+            if "suspicious" in mistakes:
+                return answer(call, type="info", impossible=str(error))
             return answer(call, type="info", error=type(error).__name__)
+    if "crosstalk" in mistakes and call["id"] % 50 == 0:
+        return answer(call, type="info", error="foreign-reply", impossible="the reply was for key <other>\x1b")
     result = do(call)
     answer(call, **result)
     if key == "twice":

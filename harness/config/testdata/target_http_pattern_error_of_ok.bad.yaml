@@ -1,4 +1,4 @@
-# error: target_http_pattern_error_of_ok.bad.yaml:9:42: http.answers[0].error: is the name of a fail or info, and this is ok
+# error: target_http_pattern_error_of_ok.bad.yaml:9:42: http.answers[0].error: names a fail, an info or an impossible reply, and this is ok
 name: t
 binary: t
 command: ["${binary}"]
