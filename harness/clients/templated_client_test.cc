@@ -173,6 +173,17 @@ cas-absent: {url: "/${key}?n=0", body: "${value}", answers: [{is: mismatch, stat
   }
 }
 
+TEST(TemplatedClient, AComparisonThatMayUseOldDataNeedNotBeCalledAMismatch) {
+  const HttpTemplates templates = templates_in(R"(
+read: {url: "/${key}", value: /v}
+write: {url: "/${key}", body: "${value}"}
+cas: {url: "/${key}?was=${expected}", body: "${value}", answers: [{is: fail, status: 412, error: not-matched}]}
+cas-absent: {url: "/${key}?new", body: "${value}", answers: [{is: fail, status: 412, error: not-matched}]}
+)");
+  ScriptedServer server({answers_with(http_answer(412, "{}"))});
+  EXPECT_EQ(TemplatedAsker(templates, server.address()).ask(cas_x(1, 2)), "fail not-matched");
+}
+
 TEST(TemplatedClient, ALongNumberIsWrittenWithLeadingZeros) {
   ScriptedServer server({{ReceiveRequest{}, SendBytes{http_answer(200, "true")}}});
   Asker asker({.client = {ClientKind::http, templates_of("consul")}, .address = server.address(), .value_bytes = 8});

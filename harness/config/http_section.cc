@@ -198,8 +198,9 @@ HttpTemplate read_of(const Setting& setting, const Common& common) {
 
 HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& common) {
   HttpTemplate cas = request_template(setting, kind, common);
-  const auto is_mismatch = [](const AnswerPattern& pattern) { return pattern.is == Meaning::mismatch; };
-  if (std::ranges::none_of(cas.answers, is_mismatch)) {
+  // A target that may compare with old data must call that a fail, since a mismatch counts as a linearizable read.
+  const auto rejects = [](const AnswerPattern& one) { return one.is == Meaning::mismatch || one.is == Meaning::fail; };
+  if (std::none_of(cas.answers.begin(), cas.answers.end() - std::ssize(common.answers), rejects)) {
     refuse(setting, "does not say which answer is a mismatch; write answers: [{is: mismatch, status: 412}]");
   }
   return cas;
