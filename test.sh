@@ -8,6 +8,9 @@
 #   ./test.sh debug           each source compiled by itself, which finds a missing #include and a shadowed name
 #   ./test.sh tidy [FILE...]  clang-tidy over every source, or over these
 #   ./test.sh PRESET -R NAME  further arguments go to ctest
+#
+# It ends with a list of the steps and tests that it skipped, and why. With ORDEAL_REQUIRE_SANDBOX=1, a test that would
+# skip because the sandbox or a kind of fault does not work on this machine fails instead.
 set -euo pipefail
 cd "$(dirname "$0")"
 mkdir -p build
@@ -19,7 +22,14 @@ case $preset in
   clang | tidy) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" "${clang_packages[@]}" ;;
   *) echo "usage: ./test.sh [release|debug|asan|tsan|clang|tidy] [ctest arguments]" >&2; exit 2 ;;
 esac
-install_missing "${target_packages[@]}" && install_from_conda || echo "warning: the tests of the systems that are missing are skipped" >&2
+
+skipped_steps=()
+test_results=$PWD/build/ctest-$preset.xml
+rm -f "$test_results"
+trap 'cmake/skipped.py "$test_results" "${skipped_steps[@]}"' EXIT
+
+install_missing "${target_packages[@]}" || skipped_steps+=("installing the real systems that tests run: apt-get failed")
+install_from_conda || skipped_steps+=("installing ${conda_packages[*]}: micromamba is missing, or failed (build/conda.log)")
 
 # sources PATTERN...: lists files of the repository, with those that are not committed yet
 sources() { git ls-files -co --exclude-standard "$@"; }
@@ -70,15 +80,20 @@ build "$preset"
 if [ "$preset" = release ]; then
   # A patch that went stale fails here, by name. It takes three minutes, which CI lacks after a build from nothing.
   if ! raftd_changed_lately; then
-    echo "raftd did not change lately: its planted bugs are not compiled"
+    skipped_steps+=("compiling the mutants: raftd did not change in the last 15 commits")
   elif [ "$SECONDS" -gt 600 ]; then
-    echo "warning: the build took long, so the planted bugs are not compiled; ./test.sh again does it" >&2
+    skipped_steps+=("compiling the mutants: the build took more than 10 minutes; run ./test.sh again")
   else
     build release mutant-sources
   fi
   mapfile -t files < <(changed_last 6)
+  skipped_steps+=("clang-tidy of all but the ${#files[@]} sources that changed last: too slow; run ./test.sh tidy")
   tidy "${files[@]}"
 fi
-if [ "$preset" = tsan ]; then set -- --label-exclude one-thread "$@"; fi
+if [ "$preset" = tsan ]; then
+  skipped_steps+=("the tests with the label one-thread: ThreadSanitizer can find nothing in them")
+  set -- --label-exclude one-thread "$@"
+fi
 # One more test at a time than there are cores, since tests of clusters mostly wait.
-ctest --test-dir "build/$preset" --no-tests=error --output-on-failure -j "$(($(nproc) + 1))" "$@"
+ctest --test-dir "build/$preset" --no-tests=error --output-on-failure -j "$(($(nproc) + 1))" \
+  --output-junit "$test_results" --test-output-size-passed 16384 "$@"

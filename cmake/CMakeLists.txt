@@ -41,5 +41,6 @@ add_custom_target(check-house-rules ALL COMMAND house-rules ${PROJECT_SOURCE_DIR
 if(ORDEAL_TESTS)
   add_test(NAME HouseRules.HoldInTheWholeTree COMMAND house-rules ${PROJECT_SOURCE_DIR})
   add_test(NAME Documents.LinkToWhatIsThere COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs.py links)
+  add_test(NAME SkippedTests.AreListedWithTheirReasons COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/skipped_test.sh)
   add_test(NAME Documents.HaveTheTablesOfToday COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs.py tables $<TARGET_FILE:ordeal>)
 endif()

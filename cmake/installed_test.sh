@@ -39,8 +39,10 @@ for type in invoke ok; do echo "{\"process\":0,\"type\":\"$type\",\"f\":\"write\
 "$ordeal" check history.jsonl >check.txt || fail "a correct history is not valid: $(cat check.txt)"
 
 if ! "$ordeal" doctor >doctor.txt; then
-  cat doctor.txt
-  echo "skipped: this machine cannot make a sandbox"
+  # The same rule as in nemesis/inject/testing/machine_needs.h.
+  if grep -q ^CRASHED doctor.txt || ! grep -q ^MISSING doctor.txt; then fail "ordeal doctor itself failed: $(cat doctor.txt)"; fi
+  [ "${ORDEAL_REQUIRE_SANDBOX:-}" != 1 ] || fail "ORDEAL_REQUIRE_SANDBOX forbids skipping: $(cat doctor.txt)"
+  echo "skipped: ordeal doctor: $(grep -m 1 ^MISSING doctor.txt)"
   exit 77
 fi
 "$ordeal" plan check quickstart >plan.yaml

@@ -27,7 +27,8 @@ void print_probes_json(const std::vector<Probe>& probes) {
 
 void print_probes_text(const std::vector<Probe>& probes) {
   for (const Probe& probe : probes) {
-    fmt::print("{}  {:<28} {}\n", probe.works ? "ok     " : "MISSING", probe.what, probe.detail);
+    const char* const problem = probe.crashed ? "CRASHED" : "MISSING";
+    fmt::print("{}  {:<28} {}\n", probe.works ? "ok     " : problem, probe.what, probe.detail);
     if (!probe.works && !probe.cure.empty()) fmt::print("         {:<28} cure: {}\n", "", probe.cure);
   }
 }

@@ -21,6 +21,7 @@
 #include <thread>
 
 #include "harness/history/descriptor.h"
+#include "harness/sandbox/init.h"
 #include "harness/sandbox/refusal.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/clock_patch.h"
@@ -62,12 +63,16 @@ class ProbeResultPipe {
     }
   }
   Probe hear(pid_t child) {
-    if (child > 0) waitpid(child, nullptr, 0);
+    if (child < 0) return {what_, false, fmt::format("cannot fork: {}", std::strerror(errno)), "raise `ulimit -u`"};
+    int status = 0;
+    waitpid(child, &status, 0);
     fcntl(pipe_.read_end.get(), F_SETFL, O_NONBLOCK);
     std::array<char, 4096> buffer;
     const ssize_t length = pipe_.read_end.read_some(buffer);
-    if (length <= 0)
-      return {what_, false, "the process that tried it ended without a word", "see the kernel's log: dmesg"};
+    if (length <= 0) {
+      return {what_, false, fmt::format("the probe ended with exit code {} and no result", exit_code_of(status)),
+              "see the kernel's log (dmesg); if that shows no cause, report this as a bug in ordeal", /*crashed=*/true};
+    }
     const std::string said(buffer.data(), static_cast<std::size_t>(length));
     const std::size_t end = said.find('\n');
     return {what_, said.front() == '+', said.substr(1, end - 1), said.substr(end + 1)};
@@ -95,7 +100,7 @@ Probe in_sandbox(const std::string& what, const ProbeAttempt& attempt) {
   const pid_t child = fork();
   if (child == 0) {
     try {
-      run_in_sandbox([&] { return answer.say_how(attempt), 0; });
+      _exit(run_in_sandbox([&] { return answer.say_how(attempt), 0; }));
     } catch (const SandboxError& error) {
       answer.say(false, error.why(), error.cure());
     }

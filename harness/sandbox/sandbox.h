@@ -87,8 +87,9 @@ int enter_node(const SandboxNode& node) noexcept;
 struct Probe {
   std::string what;  // "user namespace", "network namespace", "iptables in a node", ...
   bool works = false;
-  std::string detail;  // if it works: how; otherwise: why not
-  std::string cure;    // if it does not work: the command that helps
+  std::string detail;    // if it works: how; otherwise: why not
+  std::string cure;      // if it does not work: the command that helps
+  bool crashed = false;  // the process that tried it died without a result: that says nothing about the machine
 };
 
 // Tries everything out, in child processes and a separate sandbox. The process must have a single thread.

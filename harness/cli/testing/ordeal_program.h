@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "harness/report/testing/text_parts.h"
+#include "nemesis/inject/testing/machine_needs.h"
 
 namespace ordeal::harness {
 
@@ -182,7 +183,12 @@ class OrdealRunsOnClusters : public OrdealRuns {
   void SetUp() override {
     OrdealRuns::SetUp();
     const Finished doctor = ordeal({"doctor"});
-    if (doctor.exit_code != 0) GTEST_SKIP() << "this machine cannot make a sandbox:\n" << doctor.out << doctor.err;
+    if (doctor.exit_code == 0) return;
+    const std::size_t missing = doctor.out.find("MISSING");
+    ASSERT_TRUE(doctor.exit_code == 255 && missing != std::string::npos && !contains(doctor.out, "CRASHED"))
+        << "`ordeal doctor` itself failed, with exit code " << doctor.exit_code << ":\n"
+        << doctor.out << doctor.err;
+    ORDEAL_SKIP_UNLESS_POSSIBLE("ordeal doctor: " + doctor.out.substr(missing));
   }
 };
 

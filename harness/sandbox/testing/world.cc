@@ -64,6 +64,7 @@ int bound_socket(const SandboxNode& node, int type, int port) {
 
 std::string why_not(const char* what) {
   static const std::vector<Probe> probes = probe_machine();
+  for (const Probe& probe : probes) EXPECT_FALSE(probe.crashed) << probe.what << ": " << probe.detail;
   for (const Probe& probe : probes)
     if (probe.what == what && !probe.works) return probe.detail + "; " + probe.cure;
   return "";

@@ -12,9 +12,7 @@
 #include <vector>
 
 #include "harness/sandbox/sandbox.h"
-
-#define ORDEAL_SKIP_UNLESS_POSSIBLE(why_not) \
-  if (const std::string reason = (why_not); !reason.empty()) GTEST_SKIP() << reason
+#include "nemesis/inject/testing/machine_needs.h"
 
 namespace ordeal::harness::testing {
 
@@ -42,7 +40,8 @@ void in_network(int nodes, const Body& body) {
 int in_user_namespace(unsigned uid, const std::function<int()>& body);
 void drop_capabilities();
 
-// Why this machine or user cannot have a sandbox; empty: it can. Tests that need one skip with it.
+// Why this machine or user cannot have a sandbox; empty: it can. Tests that need one skip with it. If a
+// probe of the machine crashed, these three also fail the test.
 std::string why_no_sandbox();
 // Why a node cannot have iptables rules here; empty: it can.
 std::string why_no_partition();

@@ -24,6 +24,7 @@
 
 #include "nemesis/inject/disk_filter.h"
 #include "nemesis/inject/node_disk.h"
+#include "nemesis/inject/testing/machine_needs.h"
 #include "nemesis/inject/testing/temporary_folder.h"
 
 namespace ordeal::nemesis {
@@ -39,9 +40,7 @@ class WatchedNodeTest : public ::testing::Test {
   ~WatchedNodeTest() override {
     if (child_ > 0) end();
   }
-  void SetUp() override {
-    if (const std::string why = why_no_disk_filter(); !why.empty()) GTEST_SKIP() << why;
-  }
+  void SetUp() override { ORDEAL_SKIP_UNLESS_POSSIBLE(why_no_disk_filter()); }
 
   // Starts a node that runs `body` in its data folder, and then waits to be killed.
   void spawn(const std::function<void()>& body) {

@@ -1,0 +1,41 @@
+#!/usr/bin/env python3
+"""Prints what test.sh skipped, and why.
+
+skipped.py RESULTS [STEP...]   RESULTS: ctest's JUnit file, which is missing if no test ran. STEP: "what: why".
+
+A GoogleTest case gives its reason with GTEST_SKIP; a script prints "skipped: REASON" and exits with 77.
+"""
+import re
+import sys
+from collections import defaultdict
+from pathlib import Path
+from xml.etree import ElementTree
+
+REASON = re.compile(r"(?:: Skipped\n|^skipped: )(?!\[  SKIPPED \])(.+)", re.MULTILINE)
+
+
+def skipped_tests(results: Path) -> dict[str, list[str]]:
+    """The names of the tests that did not run, by the first line of their reason."""
+    tests = defaultdict(list)
+    for case in ElementTree.parse(results).iter("testcase"):
+        if case.get("status") not in ("notrun", "disabled"):
+            continue
+        said = REASON.search(case.findtext("system-out", ""))
+        reason = said[1] if said else "disabled" if case.get("status") == "disabled" else "no reason was given"
+        tests[" ".join(reason.split())].append(case.get("name", ""))
+    return tests
+
+
+def main(results: Path, steps: list[str]) -> None:
+    lines = [f"  {step}" for step in steps]
+    if results.exists():
+        for reason, names in sorted(skipped_tests(results).items()):
+            lines.append(f"  {len(names)} {'test' if len(names) == 1 else 'tests'}: {reason}")
+            lines += [f"      {name}" for name in names]
+    else:
+        lines.append("  all tests: test.sh ended before ctest had results")
+    print("\nSkipped:" if lines else "\nNothing was skipped.", *lines, sep="\n")
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), sys.argv[2:])

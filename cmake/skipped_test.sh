@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Tests skipped.py with a real ctest, on tests that pass, fail and skip.
+set -euo pipefail
+skipped=$(realpath "$(dirname "$0")")/skipped.py
+directory=$(mktemp -d)
+trap 'rm -rf "$directory"' EXIT
+cd "$directory"
+cat >CTestTestfile.cmake <<'END'
+add_test(Passes sh -c "echo skipped: only a word")
+add_test(Fails false)
+add_test(Script sh -c "echo skipped: no sshd; exit 77")
+add_test(Silent sh -c "exit 77")
+add_test(First sh -c "echo a.cc:3: Skipped; echo no '<etcd>'; echo more; exit 77")
+add_test(Second sh -c "echo b.cc:9: Skipped; echo no '<etcd>'; exit 77")
+set_tests_properties(Script Silent First Second PROPERTIES SKIP_RETURN_CODE 77)
+END
+ctest --output-junit results.xml >ctest.log 2>&1 || true
+diff - <("$skipped" results.xml "a step: its reason") <<'END'
+
+Skipped:
+  a step: its reason
+  2 tests: no <etcd>
+      First
+      Second
+  1 test: no reason was given
+      Silent
+  1 test: no sshd
+      Script
+END
+"$skipped" missing.xml | grep -q "all tests: "
