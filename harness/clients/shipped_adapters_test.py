@@ -1,0 +1,122 @@
+#!/usr/bin/python3
+"""Tests what the shipped adapters conclude from replies that a real server rarely gives, with a scripted server.
+
+shipped_adapters_test.py [Redis | ZooKeeper | Ovsdb | PostgreSql | MongoDb]. Debian's Python is the one that finds bson.
+"""
+import contextlib
+import json
+import socket
+import struct
+import subprocess
+import sys
+import threading
+import unittest
+from pathlib import Path
+from typing import Any, Callable
+
+ADAPTERS = Path(__file__).resolve().parents[2] / "configs/targets/adapters"
+READ: dict[str, Any] = {"f": "read", "read": "linearizable"}
+WRITE: dict[str, Any] = {"f": "write", "value": 2}
+CAS: dict[str, Any] = {"f": "cas", "expected": 1, "value": 2}
+
+
+def outcome(adapter: str, call: dict[str, Any], replies: list[bytes]) -> str:
+    """Does one call, with one reply for each request: "ok 1", "fail mismatch", "info foreign-reply impossible".
+
+    In a reply, PORT_ stands for the server's port, which has as many digits.
+    """
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        port = listener.getsockname()[1]
+
+        def serve() -> None:
+            with contextlib.suppress(OSError), listener.accept()[0] as connection:
+                for reply in replies:
+                    connection.recv(65536)
+                    connection.sendall(reply.replace(b"PORT_", b"%05d" % port))
+                connection.recv(65536)
+
+        threading.Thread(target=serve, daemon=True).start()
+        with subprocess.Popen([sys.executable, ADAPTERS / adapter], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              text=True) as process:
+            assert process.stdin and process.stdout
+            line = {"id": 1, "node": "n1", "endpoint": f"127.0.0.1:{port}", "key": "7", "timeout": 20000, **call}
+            print(json.dumps(line), file=process.stdin, flush=True)
+            process.stdout.readline()  # the handshake
+            answer = json.loads(process.stdout.readline())
+    detail = answer.get("error", answer.get("value", ""))
+    return f"{answer['type']} {detail}{' impossible' if answer.get('impossible') else ''}".strip()
+
+
+class Redis(unittest.TestCase):
+    def test_a_reply_of_another_command_is_impossible(self) -> None:
+        master = b"*2\r\n$9\r\n127.0.0.1\r\n$5\r\nPORT_\r\n"
+        for call, reply, expected in [(READ, b"$1\r\n1\r\n", "ok 1"),
+                                      (READ, b"$1\r\nx\r\n", "ok x"),
+                                      (READ, b"+OK\r\n", "info foreign-reply impossible"),
+                                      (READ, b":1\r\n", "info foreign-reply impossible"),
+                                      (WRITE, b"+OK\r\n", "ok"),
+                                      (WRITE, b"$2\r\nOK\r\n", "info foreign-reply impossible"),
+                                      (WRITE, b"-BUSY\r\n", "info BUSY"),
+                                      (CAS, b":0\r\n", "fail mismatch"),
+                                      (CAS, b"$-1\r\n", "info foreign-reply impossible")]:
+            self.assertEqual(outcome("redis.py", call, [master, reply]), expected, (call, reply))
+
+
+class ZooKeeper(unittest.TestCase):
+    def test_a_reply_with_another_xid_is_impossible(self) -> None:
+        session = struct.pack(">iiiq", 16, 0, 6000, 9)
+        for xid, expected in [(1, "ok"), (2, "info foreign-reply impossible"), (-1, "info error 0")]:
+            self.assertEqual(outcome("zookeeper.py", WRITE, [session, struct.pack(">iiqi", 16, xid, 5, 0)]), expected)
+
+
+class Ovsdb(unittest.TestCase):
+    def test_the_results_of_half_a_transaction_are_impossible(self) -> None:
+        cases: list[tuple[list[Any], str]] = [([{}, {}], "ok"), ([{}], "info partial-transaction impossible"),
+                                              ([{"error": "aborted"}], "info aborted")]
+        for results, expected in cases:
+            reply = json.dumps({"id": 1, "error": None, "result": results}).encode()
+            self.assertEqual(outcome("ovsdb.py", WRITE, [reply]), expected)
+
+
+class PostgreSql(unittest.TestCase):
+    def test_a_missing_result_set_is_impossible_and_no_mismatch(self) -> None:
+        ready, no_rows = b"Z\0\0\0\5T", b"T\0\0\0\4"
+        for reply, expected in [(no_rows + ready, "fail mismatch"), (ready, "info partial-transaction impossible")]:
+            self.assertEqual(outcome("postgresql.py", CAS, [ready, no_rows + ready, reply, ready]), expected)
+
+
+class MongoDb(unittest.TestCase):
+    def outcome(self, call: dict[str, Any], documents: list[dict[str, Any]], first_request: int = 1) -> str:
+        encode: Callable[[dict[str, Any]], bytes] = bson.encode
+        replies = [struct.pack("<iiiiiB", 21 + len(body), 0, request, 2013, 0, 0) + body
+                   for request, body in enumerate(map(encode, documents), first_request)]
+        return outcome("mongodb.py", call, replies)
+
+    @staticmethod
+    def found(value: int, key: str = "7") -> dict[str, Any]:
+        return {"ok": 1, "cursor": {"firstBatch": [{"_id": key, "value": value}]}}
+
+    def test_a_failed_comparison_is_a_mismatch_only_if_a_linearizable_read_confirms_it(self) -> None:
+        deposed = {"ok": 0, "code": 189, "codeName": "PrimarySteppedDown"}
+        cas_all = {"f": "cas-all", "value": [["7", 1, 2]]}
+        cases: list[tuple[dict[str, Any], list[dict[str, Any]]]] = [
+            (CAS, [{"ok": 1, "lastErrorObject": {"n": 0}}]), (cas_all, [self.found(0), {"ok": 1}])]
+        for call, failed in cases:
+            self.assertEqual(self.outcome(call, [*failed, self.found(0)]), "fail mismatch")
+            self.assertEqual(self.outcome(call, [*failed, self.found(1)]), "fail unconfirmed-mismatch")
+            self.assertEqual(self.outcome(call, [*failed, deposed]), "fail unconfirmed-mismatch")
+
+    def test_the_reply_to_another_request_is_impossible(self) -> None:
+        self.assertEqual(self.outcome(READ, [self.found(1)]), "ok 1")
+        self.assertEqual(self.outcome(READ, [self.found(1, key="8")]), "info foreign-reply impossible")
+        self.assertEqual(self.outcome(READ, [self.found(1)], first_request=2), "info foreign-reply impossible")
+
+
+if __name__ == "__main__":
+    if sys.argv[1:] in ([], ["MongoDb"]):
+        try:
+            import bson  # type: ignore[import]
+        except ImportError:
+            print("skipped: python3-bson is not installed")
+            sys.exit(77)
+    unittest.main()
