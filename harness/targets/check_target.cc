@@ -22,10 +22,12 @@
 #include "harness/report/exit_code.h"
 #include "harness/report/quantities.h"
 #include "harness/run/before_start.h"
+#include "harness/run/cluster_recovery.h"
 #include "harness/run/guarded_sandbox.h"
 #include "harness/run/run_folder.h"
 #include "harness/targets/faults_by_hand.h"
 #include "harness/targets/operations_by_hand.h"
+#include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {
 
@@ -35,16 +37,19 @@ using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
 constexpr auto answer_within = 2s;
-constexpr auto leader_within = 15s;
-constexpr auto serves_within = 20s;  // this long after a fault
 
-std::string why_no_power_failures() {
-  try {
-    require_mechanisms({nemesis::Mechanism::disks});
-    return "";
-  } catch (const SandboxError& error) {
-    return error.what();
+using Unavailable = std::map<nemesis::Mechanism, std::string>;  // what the machine lacks, with the reason
+
+Unavailable unavailable_mechanisms() {
+  Unavailable unavailable;
+  for (const auto mechanism : {nemesis::Mechanism::clocks, nemesis::Mechanism::disks, nemesis::Mechanism::packets}) {
+    try {
+      require_mechanisms({mechanism});
+    } catch (const SandboxError& error) {
+      unavailable.emplace(mechanism, error.what());
+    }
   }
+  return unavailable;
 }
 
 std::string on_one_line(std::string text) {
@@ -59,17 +64,17 @@ const char* mark_of(bool unsupported, const std::string& wrong) {
 // One check of a target, inside the sandbox.
 class Check {
  public:
-  // `no_power_failures`: why the machine allows no power failures; empty: it does.
-  Check(const TargetCheck& check, std::string no_power_failures)
+  Check(const TargetCheck& check, Unavailable unavailable)
       : check_(check),
         target_(check.target),
         network_(check.nodes),
         cluster_(
             target_, network_.nodes(), check.binary, check.folder, [this] { return Clock::now() - began_; }, {}, 0,
-            check.faults && no_power_failures.empty()),
+            check.faults && !unavailable.contains(nemesis::Mechanism::disks)),
         control_(target_, cluster_),
         client_(target_.client),
-        no_power_failures_(std::move(no_power_failures)) {
+        unavailable_(std::move(unavailable)) {
+    if (check.faults && !unavailable_.contains(nemesis::Mechanism::clocks)) cluster_.control_clocks();
     client_.guide = cluster_.guide();
   }
 
@@ -78,6 +83,7 @@ class Check {
     bring_up(cluster_, target_);
     say("ok", "start", fmt::format("{} nodes are ready after {}", check_.nodes, duration_text(Clock::now() - began_)));
     ask_for_leader();
+    await_service();
     ask_for_status();
     ask_for_members();
     operate();
@@ -121,6 +127,7 @@ class Check {
 
   void ask_for_leader() {
     if (!target_.leader) return say("-", "leader", "the file does not say how to ask for it");
+    const auto leader_within = std::max<std::chrono::nanoseconds>(15s, target_.elects_within);
     const auto deadline = Clock::now() + leader_within;
     while (!cluster_.leader() && Clock::now() < deadline) std::this_thread::sleep_for(50ms);
     leader_ = cluster_.leader();
@@ -134,6 +141,17 @@ class Check {
     say("WRONG", "leader",
         fmt::format("nobody says that it leads within {:g} s{}", std::chrono::duration<double>(leader_within).count(),
                     said));
+  }
+
+  // `ready` may pass before the first election, and a new leader may need a moment before it accepts writes. If the
+  // cluster never serves, operate() reports how its operations end.
+  void await_service() const {
+    std::string ignored;
+    if (why_unable("write").empty()) {
+      done_somewhere({"write", "first", 1}, ignored);
+    } else if (client_.running && client_.running->does_itself("dequeue")) {
+      done_somewhere({"dequeue", "probe", checker::Nil{}}, ignored);
+    }
   }
 
   void ask_for_status() {
@@ -199,8 +217,15 @@ class Check {
     if (!why_unable("write").empty() || !why_unable("read").empty()) return;
     std::map<std::string, std::vector<std::string>> nodes_by_behaviour;
     std::set<std::string> wrong;
+    // A follower may learn of the first leader a little later.
+    const auto deadline = Clock::now() + std::min<std::chrono::nanoseconds>(target_.elects_within, 5s);
     for (const nemesis::Node& node : cluster_.nodes()) {
-      const auto [behaviour, is_wrong] = how_it_serves(node);
+      Behaviour seen = how_it_serves(node);
+      while (seen.wrong && Clock::now() < deadline) {
+        std::this_thread::sleep_for(50ms);
+        seen = how_it_serves(node);
+      }
+      const auto& [behaviour, is_wrong] = seen;
       nodes_by_behaviour[behaviour].push_back(node);
       if (is_wrong) wrong.insert(behaviour);
     }
@@ -248,8 +273,10 @@ class Check {
                            .cluster = cluster_,
                            .control = control_,
                            .what_is_lost = [this] { return what_is_lost(); },
-                           .no_power_failures = no_power_failures_};
+                           .write = [this] { await_service(); },
+                           .unavailable = unavailable_};
     try_faults(trial, [this](const TriedFault& tried) {
+      if (tried.fault == nemesis::ClockChange::name) clocks_have_effect_ = !tried.unsupported;
       say(mark_of(tried.unsupported, tried.wrong), tried.fault,
           tried.wrong.empty() ? tried.came : fmt::format("{}: {}", tried.came, tried.wrong));
     });
@@ -257,7 +284,7 @@ class Check {
 
   // Tries the operation at one node after the other until it succeeds. nullopt: it never did.
   std::optional<Outcome> done_somewhere(const workloads::Operation& operation, std::string& last_error) const {
-    const auto deadline = Clock::now() + serves_within;
+    const auto deadline = Clock::now() + serves_within_;
     while (Clock::now() < deadline) {
       for (const nemesis::Node& node : cluster_.nodes()) {
         Outcome outcome = operate_once(options_at(node), operation, answer_within);
@@ -277,10 +304,29 @@ class Check {
     return done_somewhere({"write", "kept", kept_}, last_error) ? std::nullopt : std::optional(last_error);
   }
 
+  // Demands what a run demands after its faults, and in the same way. Empty: every node serves.
+  std::string who_does_not_serve() {
+    AskOptions ask{.endpoints = {}, .client = client_, .timeout = answer_within, .first_process = next_process_};
+    for (const nemesis::Node& node : cluster_.nodes()) ask.endpoints.push_back({node, cluster_.endpoint(node)});
+    const RecoveryReport report =
+        await_recovery_of(cluster_, ask, {"read", "kept", checker::Nil{}}, serves_within_, recorder_);
+    next_process_ = report.next_process;
+    for (const NodeRecovery& node : report.nodes) {
+      if (node.after) slowest_recovery_ = std::max(slowest_recovery_, *node.after);
+      if (node.after || !node.excused.empty()) continue;
+      if (node.ended) return fmt::format("{} exited unexpectedly", node.node);
+      return fmt::format(
+          "{} served no read within {} (last error: {}). A restart repeats only `command`, not `setup` or `ready`",
+          node.node, duration_text(serves_within_), node.last_error);
+    }
+    return "";
+  }
+
   std::string what_is_lost() {
+    if (std::string who = who_does_not_serve(); !who.empty()) return who;
     std::string last_error;
     const std::optional<Outcome> seen = done_somewhere({"read", "kept", checker::Nil{}}, last_error);
-    if (!seen) return fmt::format("no node serves a read within {}: {}", duration_text(serves_within), last_error);
+    if (!seen) return fmt::format("no node serves a read within {}: {}", duration_text(serves_within_), last_error);
     if (!(seen->value == checker::Value(kept_))) {
       return fmt::format("what was acknowledged is lost: a read shows {} and not {}", to_string(seen->value), kept_);
     }
@@ -289,14 +335,32 @@ class Check {
   }
 
   void say_for_plans() const {
-    std::vector<std::string> can, cannot;
+    std::vector<std::string> can, cannot, not_here;
     nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
       const std::string missing = what_is_missing_for({.what = Spec()}, target_);
       const std::string name(Spec::Fault::name);
-      (missing.empty() ? can : cannot).push_back(missing.empty() ? name : fmt::format("{} (no {})", name, missing));
+      const bool is_clock = name == nemesis::ClockChange::name;
+      const auto lacks = [](const auto& one) { return nemesis::needs({.faults = {{.what = Spec()}}}, one.first); };
+      if (!missing.empty()) {
+        cannot.push_back(fmt::format("{} (no {})", name, missing));
+      } else if (std::ranges::any_of(unavailable_, lacks)) {
+        not_here.push_back(name);
+      } else if (is_clock && !clocks_have_effect_) {
+        can.push_back(name + " (its effect was not tested)");
+      } else if (!is_clock || *clocks_have_effect_) {
+        can.push_back(name);
+      }
     });
     fmt::print("\nA plan may use these faults: {}.\n", fmt::join(can, ", "));
     if (!cannot.empty()) fmt::print("Not, since the file does not say how: {}.\n", fmt::join(cannot, ", "));
+    if (!not_here.empty()) fmt::print("Not on this machine (see `ordeal doctor`): {}.\n", fmt::join(not_here, ", "));
+    if (clocks_have_effect_ == false && !unavailable_.contains(nemesis::Mechanism::clocks)) {
+      fmt::print("Not, since it has no effect on this target: clock.\n");
+    }
+    if (slowest_recovery_ > Plan().recovery_within) {
+      fmt::print("A plan needs a longer `recovery.within`: a node took {} to serve again.\n",
+                 duration_text(slowest_recovery_));
+    }
     if (why_unable("cas").empty()) return;
     fmt::print("Its workload needs `mix: {{cas: 0}}`: {}.\n", why_unable("cas"));
   }
@@ -329,8 +393,14 @@ class Check {
   TargetControl control_;
   ClientSpec client_;
   AdapterAbilities adapter_;  // of the client's adapter, when it has one
-  const std::string no_power_failures_;
-  std::int64_t kept_ = 0;  // the last value that was acknowledged before a fault
+  const Unavailable unavailable_;
+  const std::chrono::nanoseconds serves_within_ =
+      std::max({Plan().recovery_within, target_.elects_within, target_.ready_within});
+  Recorder recorder_{check_.folder / "history.jsonl"};  // of the reads after each fault
+  checker::Process next_process_ = 0;
+  std::chrono::nanoseconds slowest_recovery_{0};
+  std::optional<bool> clocks_have_effect_;  // nullopt: no clock fault was tried
+  std::int64_t kept_ = 0;                   // the last value that was acknowledged before a fault
   std::optional<nemesis::Node> leader_;
   bool failed_ = false;
 };
@@ -340,8 +410,8 @@ class Check {
 int check_target(const TargetCheck& check) {
   fmt::print("\nstarting {} nodes; what they write is in {}\n", check.nodes, as_typed(check.folder / "nodes"));
   std::fflush(stdout);
-  const std::string no_power_failures = check.faults ? why_no_power_failures() : "";
-  return run_in_guarded_sandbox([&] { return Check(check, no_power_failures).story(); });
+  const Unavailable unavailable = unavailable_mechanisms();
+  return run_in_guarded_sandbox([&] { return Check(check, unavailable).story(); });
 }
 
 }  // namespace ordeal::harness

@@ -17,7 +17,7 @@ using nemesis::Evidence;
 using nemesis::Fault;
 using nemesis::NodeChoice;
 
-constexpr auto leads_within = 10s;
+constexpr auto leads_within = 10s;  // beyond the target's own bound
 constexpr auto settle_within = 15s;
 
 // Tries all faults with the same injector, as in a run.
@@ -25,6 +25,22 @@ class Trial {
  public:
   explicit Trial(const FaultTrial& trial)
       : trial_(trial), injector_(nemesis::make_injector(trial.cluster, &trial.control, trial.target.corruptible)) {}
+
+  bool cluster_is_broken() const { return cluster_is_broken_; }
+
+  TriedFault clock() {
+    if (const auto why = trial_.unavailable.find(nemesis::Mechanism::clocks); why != trial_.unavailable.end()) {
+      return missing("clock", why->second);
+    }
+    const Struck struck = strike(
+        nemesis::ClockChange{
+            .selector = {.target = leader_or_one()}, .clock = nemesis::AffectedClock::both, .by = 10ms},
+        trial_.write);
+    if (struck.evidence.effect || !struck.trouble.empty()) return judged("clock", struck, "");
+    return missing("clock",
+                   "no effect: the node never read the changed clocks. Clock faults reach only the program that "
+                   "`command` starts directly, not one that a shell or another wrapper executes");
+  }
 
   TriedFault transfer() {
     if (!trial_.target.transfer) return missing("transfer", "the file does not say how a leader is asked to hand over");
@@ -43,8 +59,11 @@ class Trial {
   }
 
   TriedFault kill() {
-    const NodeChoice whom = trial_.target.leader ? NodeChoice::leader : NodeChoice::one;
-    return judged("kill", strike(nemesis::Kill{{.target = whom}}), "nobody was killed");
+    return judged("kill", strike(nemesis::Kill{{.target = leader_or_one()}}, trial_.write), "nobody was killed");
+  }
+
+  TriedFault stop() {
+    return judged("stop", strike(nemesis::Stop{{.target = leader_or_one()}}, trial_.write), "nobody was stopped");
   }
 
   TriedFault kill(const std::string& program) {
@@ -53,7 +72,9 @@ class Trial {
   }
 
   TriedFault power_failure() {
-    if (!trial_.no_power_failures.empty()) return missing("power-failure", trial_.no_power_failures);
+    if (const auto why = trial_.unavailable.find(nemesis::Mechanism::disks); why != trial_.unavailable.end()) {
+      return missing("power-failure", why->second);
+    }
     const Fault all = nemesis::PowerFailure{.selector = {.target = NodeChoice::all}, .torn = nemesis::Torn::no};
     TriedFault tried = judged("power-failure", strike(all), "");
     if (!tried.wrong.empty()) {
@@ -74,51 +95,64 @@ class Trial {
     return {.fault = std::move(fault), .came = std::move(why), .unsupported = true};
   }
 
-  Struck strike(const Fault& fault) {
+  NodeChoice leader_or_one() const { return trial_.target.leader ? NodeChoice::leader : NodeChoice::one; }
+
+  Struck strike(const Fault& fault, const std::function<void()>& meanwhile = {}) {
     await_leader();
     const nemesis::ScheduledFault scheduled{.id = ++last_id_, .fault = fault};
     const nemesis::ClusterView view{.nodes = trial_.cluster.nodes(), .leader = trial_.cluster.leader()};
     const nemesis::Aim aim = injector_->aim(scheduled, view);
     if (aim.empty()) return {.evidence = {.note = aim.why_none.empty() ? "nobody is known to lead" : aim.why_none}};
     injector_->inject(scheduled.id, fault, aim);
+    if (meanwhile) meanwhile();
     Struck struck{.evidence = injector_->heal(scheduled.id)};
     struck.trouble = injector_->settle(settle_within).value_or("");
+    // A run does not probe `ready` after a restart, so the nodes must serve without a side effect of that probe.
+    if (struck.trouble.empty()) struck.trouble = trial_.what_is_lost();
     const auto within = std::chrono::duration_cast<std::chrono::milliseconds>(trial_.target.ready_within);
     for (const nemesis::Node& node : trial_.cluster.nodes()) {
+      if (!struck.trouble.empty()) break;
       const std::optional<std::string> late = trial_.cluster.why_not_ready(node, within);
-      if (late && struck.trouble.empty()) struck.trouble = fmt::format("{} is not ready again: {}", node, *late);
+      if (late) struck.trouble = fmt::format("{} is not ready again: {}", node, *late);
     }
+    cluster_is_broken_ = !struck.trouble.empty();
     return struck;
   }
 
-  TriedFault judged(const char* fault, const Struck& struck, const std::string& without_effect) const {
+  static TriedFault judged(const char* fault, const Struck& struck, const std::string& without_effect) {
     TriedFault tried{.fault = fault, .came = struck.evidence.note};
     if (tried.came.empty()) tried.came = "struck and healed";
     tried.wrong = struck.trouble;
     if (tried.wrong.empty() && !struck.evidence.effect) tried.wrong = without_effect;
-    if (tried.wrong.empty()) tried.wrong = trial_.what_is_lost();
     return tried;
   }
 
   void await_leader() const {
-    const auto deadline = std::chrono::steady_clock::now() + leads_within;
-    while (!trial_.cluster.leader() && std::chrono::steady_clock::now() < deadline) std::this_thread::sleep_for(20ms);
+    const auto deadline = std::chrono::steady_clock::now() + trial_.target.elects_within + leads_within;
+    while (trial_.target.leader && !trial_.cluster.leader() && std::chrono::steady_clock::now() < deadline)
+      std::this_thread::sleep_for(20ms);
   }
 
   const FaultTrial& trial_;
   const std::unique_ptr<nemesis::Injector> injector_;
   std::uint64_t last_id_ = 0;
+  bool cluster_is_broken_ = false;
 };
 
 }  // namespace
 
 void try_faults(const FaultTrial& trial, const std::function<void(const TriedFault&)>& tell) {
   Trial faults(trial);
-  tell(faults.transfer());
-  tell(faults.replace());
-  tell(faults.kill());
-  for (const std::string& program : names_of_programs(trial.target)) tell(faults.kill(program));
-  tell(faults.power_failure());
+  const auto attempt = [&](const std::function<TriedFault()>& fault) {
+    if (!faults.cluster_is_broken()) tell(fault());
+  };
+  attempt([&] { return faults.clock(); });
+  attempt([&] { return faults.transfer(); });
+  attempt([&] { return faults.replace(); });
+  attempt([&] { return faults.kill(); });
+  for (const std::string& program : names_of_programs(trial.target)) attempt([&] { return faults.kill(program); });
+  attempt([&] { return faults.stop(); });
+  attempt([&] { return faults.power_failure(); });
 }
 
 }  // namespace ordeal::harness

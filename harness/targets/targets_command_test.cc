@@ -54,11 +54,36 @@ class Compare : public OnTargets {
 TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
   const EndedProgram ended = check("raftd");
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_TRUE(has_parts(ended.output, {"ok     start        3 nodes are ready after", "says that it leads",
-                                       "ok     status", "n3 (3)", "ok     register     cas [1, 3]: fail: mismatch",
-                                       "ok     set          read", "ok     counter      read: ok 1",
-                                       "ok     stop         all ended within", "All that the file says works."}))
+  EXPECT_TRUE(has_parts(
+      ended.output,
+      {"ok     start        3 nodes are ready after", "says that it leads", "ok     status", "n3 (3)",
+       "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
+       "ok     clock", "ok     stop         all ended within", " clock, ", "All that the file says works."}))
       << ended.output;
+}
+
+TEST_F(TargetsCheck, WaitsForTheFirstElectionOfATargetWithoutALeaderProbe) {
+  const EndedProgram ended =
+      ordeal({"targets", "check", "--without-faults",
+              raftd_but("leader: ~\ntransfer: ~\nmembers: ~\nwords: [--election-timeout=2s, --deadline=100ms]\n")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr("ok     register     write 1: ok"));
+}
+
+// As a server that must be unsealed after each start, behind a shell.
+TEST_F(TargetsCheck, FindsThatANodeNeedsItsReadyProbeToRestartAndThatClockFaultsDoNotReachIt) {
+  const EndedProgram ended = check(raftd_but(R"(transfer: ~
+members: ~
+ready: {http: ~, status: ~, command: [touch, "${folder}/unsealed"]}
+command: [sh, -c, 'until rm unsealed 2>/dev/null; do sleep 0.05; done; exec "$@"', sh, "${binary}", "--id=${id}",
+  "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
+)"));
+  EXPECT_EQ(ended.exit_code, 255) << ended.output;
+  EXPECT_TRUE(
+      has_parts(ended.output, {"-      clock        no effect", "WRONG  kill", "A restart repeats only `command`",
+                               "Not, since it has no effect on this target: clock."}))
+      << ended.output;
+  EXPECT_THAT(ended.output, Not(HasSubstr(" clock, ")));
 }
 
 TEST_F(TargetsCheck, FindsTheSameForASystemThatIsStartedAndAskedByCommands) {
