@@ -139,7 +139,8 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
   }
   results.ended = digest.end();
   results.load_began = stages.load_began.value_or(std::chrono::nanoseconds(0));
-  results.load_ended = stages.load_ended.value_or(results.ended);  // the load was cut short
+  results.load_ended = stages.load_ended.value_or(results.ended);     // the load was cut short
+  if (stages.setup_crashed) results.load_began = results.load_ended;  // there was none
   results.exits = stages.exits;
   results.seen_online = stages.seen_online;
   results.frozen = stages.frozen;

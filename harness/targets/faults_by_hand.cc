@@ -18,6 +18,7 @@ using nemesis::Fault;
 using nemesis::NodeChoice;
 
 constexpr auto leads_within = 10s;  // beyond the target's own bound
+constexpr auto accepts_changes_within = 10s;
 constexpr auto settle_within = 15s;
 
 // Tries all faults with the same injector, as in a run.
@@ -44,7 +45,7 @@ class Trial {
 
   TriedFault transfer() {
     if (!trial_.target.transfer) return missing("transfer", "the file does not say how a leader is asked to hand over");
-    return judged("transfer", strike(nemesis::Transfer{}),
+    return judged("transfer", insist(nemesis::Transfer{}),
                   "the leadership did not move; see `transfer`: ${member.id} is a member's number as `members.list` "
                   "tells it, or else that of the node");
   }
@@ -53,7 +54,7 @@ class Trial {
     if (!trial_.target.members) return missing("membership", "the file does not say how members are added and removed");
     const int voters = static_cast<int>(trial_.cluster.nodes().size());
     return judged(
-        "membership", strike(nemesis::Membership{.kind = nemesis::MembershipKind::replace, .least_voters = voters - 1}),
+        "membership", insist(nemesis::Membership{.kind = nemesis::MembershipKind::replace, .least_voters = voters - 1}),
         "no server was replaced; see `members.add`, `members.remove`, and `join` for what a server needs that "
         "is added");
   }
@@ -79,7 +80,7 @@ class Trial {
     TriedFault tried = judged("power-failure", strike(all), "");
     if (!tried.wrong.empty()) {
       tried.wrong +=
-          "; then it acknowledges what it did not sync, or relies on a file system with one journal for all names: "
+          ". Perhaps it acknowledges what it did not sync, or relies on a file system with one journal for all names: "
           "`disk: {names: journaled}`";
     }
     return tried;
@@ -117,6 +118,17 @@ class Trial {
     }
     cluster_is_broken_ = !struck.trouble.empty();
     return struck;
+  }
+
+  // A young cluster may reject a change for a while: etcd does until its members have been connected for 5 s.
+  Struck insist(const Fault& fault) {
+    const auto deadline = std::chrono::steady_clock::now() + accepts_changes_within;
+    while (true) {
+      Struck struck = strike(fault);
+      if (struck.evidence.effect || !struck.trouble.empty() || std::chrono::steady_clock::now() >= deadline)
+        return struck;
+      std::this_thread::sleep_for(500ms);
+    }
   }
 
   static TriedFault judged(const char* fault, const Struck& struck, const std::string& without_effect) {

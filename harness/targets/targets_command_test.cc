@@ -74,9 +74,9 @@ TEST_F(TargetsCheck, WaitsForTheFirstElectionOfATargetWithoutALeaderProbe) {
 TEST_F(TargetsCheck, FindsThatANodeNeedsItsReadyProbeToRestartAndThatClockFaultsDoNotReachIt) {
   const EndedProgram ended = check(raftd_but(R"(transfer: ~
 members: ~
-ready: {http: ~, status: ~, command: [touch, "${folder}/unsealed"]}
-command: [sh, -c, 'until rm unsealed 2>/dev/null; do sleep 0.05; done; exec "$@"', sh, "${binary}", "--id=${id}",
-  "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
+ready: {http: ~, status: ~, command: [sh, -c, 'touch unsealed; test -e started']}
+command: [sh, -c, 'rm -f unsealed; until test -e unsealed; do sleep 0.05; done; touch started; exec "$@"', sh,
+  "${binary}", "--id=${id}", "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
 )"));
   EXPECT_EQ(ended.exit_code, 255) << ended.output;
   EXPECT_TRUE(
