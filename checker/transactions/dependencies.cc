@@ -14,8 +14,14 @@ constexpr std::uint32_t few = 4;  // up to this many readers or writers are conn
 
 class Builder {
  public:
-  Builder(const TransactionLog& log, const Versions& versions, const RegisterOrder& order, std::vector<Edge>& edges)
-      : log_(log), versions_(versions), order_(order), edges_(edges), meeting_of_(log.objects(), nobody) {}
+  Builder(const TransactionLog& log, const Versions& versions, const RegisterOrder& order, Overwrites overwrites,
+          std::vector<Edge>& edges)
+      : log_(log),
+        versions_(versions),
+        order_(order),
+        overwrites_(overwrites),
+        edges_(edges),
+        meeting_of_(log.objects(), nobody) {}
 
   void add_edges_to(TransactionId id) {
     id_ = id;
@@ -76,13 +82,23 @@ class Builder {
     add(versions_.writer(before), Dependency::ww);
   }
 
+  // Whether the version is its writer's last one of the register. Replacing an earlier one does not order the writers.
+  bool is_final(Version version) const {
+    const TransactionId writer = versions_.writer(version);
+    return writer != nobody && std::ranges::any_of(log_.entries(writer), [&](const Entry& entry) {
+             return entry.kind == Access::Kind::write && entry.external && entry.word == version;
+           });
+  }
+
   void add_before_write(ObjectId id, Version version) {
     const Versions::Object& object = versions_.objects()[id];
     const std::span<const Version> before = order_.before(version);
     for (const Version earlier : before) {
-      // A reader of `earlier` already depends on its writer, and that edge tells more.
       const std::span<const TransactionId> readers = versions_.readers(earlier);
-      if (!std::binary_search(readers.begin(), readers.end(), id_)) add(versions_.writer(earlier), Dependency::ww);
+      if (!std::binary_search(readers.begin(), readers.end(), id_) ||
+          (overwrites_ == Overwrites::all && is_final(earlier))) {
+        add(versions_.writer(earlier), Dependency::ww);
+      }
       add_readers(earlier);
     }
     if (before.empty() && version != object.initial) add_readers_before_unordered(id, object.initial, object.count - 1);
@@ -119,6 +135,7 @@ class Builder {
   const TransactionLog& log_;
   const Versions& versions_;
   const RegisterOrder& order_;
+  const Overwrites overwrites_;
   std::vector<Edge>& edges_;
   std::vector<std::uint32_t> meeting_of_;  // by object
   std::vector<Version> meetings_;          // the version whose readers come before each meeting
@@ -128,9 +145,10 @@ class Builder {
 
 }  // namespace
 
-Dependencies::Dependencies(const TransactionLog& log, const Versions& versions, const RegisterOrder& order)
+Dependencies::Dependencies(const TransactionLog& log, const Versions& versions, const RegisterOrder& order,
+                           Overwrites overwrites)
     : transactions_(log.size()) {
-  Builder builder(log, versions, order, edges_);
+  Builder builder(log, versions, order, overwrites, edges_);
   first_.reserve(log.size() + 1);
   edges_.reserve(log.size() * 4);
   const auto end_node = [&] { first_.push_back(static_cast<std::uint32_t>(edges_.size())); };

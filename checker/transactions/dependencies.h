@@ -23,6 +23,10 @@ namespace ordeal::checker {
 // `seen`: somebody who had seen the first read what the second wrote over it (visibility.h). Only cycles have these.
 enum class Dependency : std::uint8_t { ww, wr, rw, process, realtime, meeting, seen };
 
+// A transaction that read a register's value and then replaced it depends on its writer twice. Usually the wr edge is
+// enough, but only the ww edge shows a G0 cycle.
+enum class Overwrites : std::uint8_t { unread, all };
+
 class Dependencies {
  public:
   struct Edge {
@@ -30,7 +34,8 @@ class Dependencies {
     Dependency dependency() const { return static_cast<Dependency>(kind); }
   };
 
-  Dependencies(const TransactionLog& log, const Versions& versions, const RegisterOrder& order);
+  Dependencies(const TransactionLog& log, const Versions& versions, const RegisterOrder& order,
+               Overwrites overwrites = Overwrites::unread);
 
   std::size_t transactions() const { return transactions_; }
   // Including meetings, whose numbers follow those of the transactions.

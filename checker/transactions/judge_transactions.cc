@@ -144,6 +144,7 @@ class TransactionJudge {
     const Dependencies in_real_time(log_, versions_, RegisterOrder(log_, versions_, in_time));
     const Dependencies dependencies(log_, versions_, order);
     for (Cycle& cycle : find_cycles(log_, dependencies)) add(std::move(cycle));
+    add_write_cycles(order);
     // First uses only the times of the writes, since they give the simpler reasons if they are enough.
     in_time.by_writes_only = true;
     add_cycles_in_time(Dependencies(log_, versions_, RegisterOrder(log_, versions_, in_time)));
@@ -153,6 +154,17 @@ class TransactionJudge {
     ask_for_orders(dependencies, observed(), PromisedOrder::none, false);
     ask_for_orders(dependencies, observed(), PromisedOrder::session, false);
     ask_for_orders(in_real_time, observed(), PromisedOrder::real_time, false);
+  }
+
+  // A cycle with wr edges may also be one of ww edges alone, which even read-uncommitted forbids.
+  void add_write_cycles(const RegisterOrder& order) {
+    const auto found = [&](Anomaly anomaly) { return judgement_.anomalies.test(static_cast<std::size_t>(anomaly)); };
+    if (!found(Anomaly::g1c) && !found(Anomaly::g1c_process) && !found(Anomaly::g1c_realtime)) return;
+    for (Cycle& cycle : find_cycles(log_, Dependencies(log_, versions_, order, Overwrites::all))) {
+      const Anomaly anomaly = cycle.anomaly;
+      const bool is_g0 = anomaly == Anomaly::g0 || anomaly == Anomaly::g0_process || anomaly == Anomaly::g0_realtime;
+      if (is_g0 && !found(anomaly)) add(std::move(cycle));
+    }
   }
 
   // Who wrote the two versions, and who read each of them last.
@@ -258,7 +270,7 @@ class TransactionJudge {
 
 JudgedTransactions judge_transactions(TransactionLog log, const TransactionOptions& options) {
   Versions versions(log);
-  versions.explain_unwritten(log, options.others_wrote_too);
+  if (!options.starts_empty) versions.explain_unwritten(log, options.others_wrote_too);
   TransactionJudgement judgement = TransactionJudge(log, versions, options).judge();
   return {.log = std::move(log), .versions = std::move(versions), .judgement = std::move(judgement)};
 }

@@ -30,6 +30,7 @@ struct TransactionOptions {
   // What to make of values that nobody in the history wrote. True: a client that was not recorded wrote them, as Elle
   // assumes. False: such a read breaks every promise, unless the register may have begun with this value.
   bool others_wrote_too = false;
+  bool starts_empty = false;  // every register began as nil, so each read of an unwritten value is a garbage read
   // Leaves out steps 6 and 7, whose search may take seconds where the history is wrong. What is found is just as
   // certain.
   bool without_search = false;

@@ -110,7 +110,12 @@ struct TransactionCheck::State {
     return set;
   }
 
-  ConsistencySet holding() const { return decided() & ~judged->judgement.broken & ~undecided(); }
+  // The models that this history has the information to decide.
+  ConsistencySet decidable() const {
+    return promise.has_real_time ? decided() : decided() & ~stronger_than(Consistency::strong_read_uncommitted);
+  }
+
+  ConsistencySet holding() const { return decidable() & ~judged->judgement.broken & ~undecided(); }
   bool is_undecided(Consistency model) const { return undecided().test(static_cast<std::size_t>(model)); }
 
   std::string holds_in_words() const {
@@ -135,6 +140,7 @@ struct TransactionCheck::State {
     std::vector<std::string> others;
     for (const Anomaly anomaly : by_clarity) {
       if (!found(anomaly) || anomaly == main || is_told_already(anomaly)) continue;
+      if (!promise.has_real_time && (broken_by(anomaly) & decidable()).none()) continue;
       others.push_back(fmt::format("{} ({})", to_string(anomaly), in_words(anomaly)));
     }
     if (!others.empty()) finding.details.push_back(fmt::format("Also found: {}", fmt::join(others, "; ")));

@@ -19,6 +19,7 @@ namespace ordeal::checker {
 struct TransactionPromise {
   Consistency model = Consistency::strict_serializable;
   TransactionOptions options = {};
+  bool has_real_time = true;  // false: nothing is reported about real time, which `model` must not guarantee
 };
 
 class TransactionCheck final : public ObjectCheck {
