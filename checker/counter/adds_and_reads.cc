@@ -209,6 +209,26 @@ std::optional<CounterFault> fault_with_many_sizes(const CounterHistory& counter)
   return std::nullopt;
 }
 
+// The first read that no delay explains: it is not the sum of any adds that were called before it returned.
+std::optional<CounterFault> fault_at_any_lag(const CounterHistory& counter) {
+  Bounds possible{counter.initial, counter.initial};
+  std::set<std::int64_t> sums{counter.initial};  // of every subset, while there are few adds
+  std::size_t called = 0;
+  for (const CounterRead& read : counter.reads) {
+    for (; called < counter.adds.size() && counter.adds[called].place.call < read.place.completion; ++called) {
+      const std::int64_t delta = counter.adds[called].delta;
+      (delta > 0 ? possible.most : possible.least) += delta;
+      if (called >= most_combined) continue;
+      for (const std::int64_t sum : std::vector(sums.begin(), sums.end())) sums.insert(sum + delta);
+    }
+    if (read.value > possible.most) return above_called(counter, read);
+    if (read.value < possible.least || (called <= most_combined && !sums.contains(read.value))) {
+      return CounterFault{.kind = CounterFault::Kind::no_sum, .read = read};
+    }
+  }
+  return std::nullopt;
+}
+
 // Keeps only the last of many pieces of evidence.
 std::optional<CounterFault> shortened(std::optional<CounterFault> fault) {
   if (!fault || fault->others.size() <= most_shown) return fault;
@@ -244,7 +264,7 @@ LastReads judge_last_reads(const CounterHistory& counter) {
   }
   std::map<std::int64_t, const CounterRead*> last;  // by process
   for (const CounterRead& read : counter.reads) {
-    if (read.place.call > ended) last[read.process] = &read;
+    if (read.place.call > ended && !read.is_superseded) last[read.process] = &read;
   }
   LastReads out{.judged = last.size(), .fault = {}};
   for (const auto& [process, read] : last) {
@@ -256,7 +276,7 @@ LastReads judge_last_reads(const CounterHistory& counter) {
                     ? above_called(counter, *read)
                     : CounterFault{.kind = CounterFault::Kind::no_sum, .read = *read, .bound = certain};
   }
-  out.fault = shortened(std::move(out.fault));
+  out.fault = shortened(out.fault ? std::move(out.fault) : fault_at_any_lag(counter));
   return out;
 }
 

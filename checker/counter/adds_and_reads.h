@@ -35,6 +35,7 @@ struct CounterRead {
   OperationPlace place;
   std::int64_t value = 0;
   std::int64_t process = 0;
+  bool is_superseded = false;  // its process tried to read again later, so this is not its final read
 };
 
 struct CounterHistory {
@@ -65,7 +66,8 @@ bool has_one_size(const CounterHistory& counter);
 // The first read, by its return, that no linearizable counter can have given.
 std::optional<CounterFault> linearizability_fault(const CounterHistory& counter);
 
-// For an eventually consistent counter: the last read of each process, if it was called after all adds had ended.
+// For an eventually consistent counter: every read must be a sum of adds that had been called, and the last read of
+// each process must include all of them if it was called after all adds had ended.
 struct LastReads {
   std::size_t judged = 0;
   std::optional<CounterFault> fault;

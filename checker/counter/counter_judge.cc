@@ -145,7 +145,8 @@ class CounterJudge final : public ObjectCheck {
  private:
   struct Counter {
     CounterHistory history;
-    std::vector<std::size_t> failed;  // indices of adds
+    std::vector<std::size_t> failed;                      // indices of adds
+    std::unordered_map<Process, std::size_t> last_reads;  // indices of reads
   };
   struct Open {
     std::uint64_t call = 0;
@@ -177,7 +178,11 @@ class CounterJudge final : public ObjectCheck {
   void returned(const Open& call, const Event& completion) {
     Counter& counter = counter_of(call.key);
     if (!call.add) {
+      if (const auto last = counter.last_reads.find(completion.process); last != counter.last_reads.end()) {
+        counter.history.reads[last->second].is_superseded = true;
+      }
       if (completion.type != EventType::ok) return;
+      counter.last_reads[completion.process] = counter.history.reads.size();
       const std::int64_t value = number(completion, "value", 0);
       look_for_begin(counter.history, value, completion);
       counter.history.reads.push_back({.place = {.call = call.call, .completion = completion.index},
