@@ -4,6 +4,7 @@
 #include <limits>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "checker/models/multi_register.h"
@@ -14,7 +15,7 @@ namespace {
 constexpr std::size_t enough_events = 100'000;
 constexpr std::uint64_t no_event = std::numeric_limits<std::uint64_t>::max();
 
-// Calls called(call) for each call, and returned(call, completion) for each operation that returned ok.
+// Calls called(call) for each call, and returned(call, completion) for each operation that returned.
 template <typename Called, typename Returned>
 void for_each_operation(EventSource& source, const Called& called, const Returned& returned) {
   std::unordered_map<Process, CompactEvent> open;
@@ -27,13 +28,24 @@ void for_each_operation(EventSource& source, const Called& called, const Returne
         called(event);
         open[event.process] = event;
       } else if (const auto call = open.find(event.process); call != open.end()) {
-        if (event.type == EventType::ok) returned(call->second, event);
+        returned(call->second, event);
         open.erase(call);
       }
     }
     seen += batch.size();
   }
   source.rewind();
+}
+
+// The calls of the cas operations that failed, among the same events.
+std::unordered_set<std::uint64_t> failed_swaps(EventSource& source) {
+  std::unordered_set<std::uint64_t> calls;
+  for_each_operation(
+      source, [](const CompactEvent&) {},
+      [&](const CompactEvent& call, const CompactEvent& completion) {
+        if (call.f == verb::cas && completion.type == EventType::fail) calls.insert(call.index);
+      });
+  return calls;
 }
 
 // Collects the initial values that single objects reveal, and finds the most frequent one.
@@ -75,9 +87,10 @@ struct Object {
   // After more writes than this, nothing more can be learnt from an object.
   static constexpr std::size_t most_carried = 256;
 
-  std::vector<Atom> carried;              // the arguments of all operations that were called on it
-  std::uint64_t seen_changed = no_event;  // the event that showed that it had changed since the start
-  bool is_settled = false;                // it has voted, or never will
+  std::vector<Atom> carried;                        // the arguments of all operations that were called on it
+  std::vector<std::pair<Atom, Atom>> failed_swaps;  // expected and new value; these are not in `carried`
+  std::uint64_t seen_changed = no_event;            // the event that showed that it had changed since the start
+  bool is_settled = false;                          // it has voted, or never will
 
   void carry(Atom value) {
     if (is_settled) return;
@@ -89,13 +102,19 @@ struct Object {
 
 class Begins {
  public:
-  Begins(const Model& model, Vocabulary& vocabulary) : model_(model), vocabulary_(vocabulary) {}
+  Begins(const Model& model, EventSource& source)
+      : model_(model),
+        vocabulary_(source.vocabulary()),
+        failed_swaps_(model.has_cas ? failed_swaps(source) : std::unordered_set<std::uint64_t>()) {}
 
   void called(const CompactEvent& call) {
     if (model_.name == ModelName::multi_register) {
       for_each_access(call, call.value, [&](Object& object, const RegisterAccess& access) {
         if (access.writes) object.carry(vocabulary_.atom(access.value));
       });
+    } else if (failed_swaps_.contains(call.index) && !call.value.is_nil()) {
+      Object& object = objects_[call.key];
+      if (object.failed_swaps.size() < Object::most_carried) object.failed_swaps.emplace_back(call.value, call.second);
     } else if (!verb::reads(call.f)) {
       const Atom carried = call.f == verb::cas ? call.second : call.f == verb::remove ? Atom() : call.value;
       objects_[call.key].carry(carried);
@@ -134,7 +153,12 @@ class Begins {
     if (model_.name == ModelName::list_append) return saw_list(object, value, completion.index);
     if (object.seen_changed < call.index) return;
     const auto left = [&](Atom carried) { return can_leave(carried, value); };
-    if (std::any_of(object.carried.begin(), object.carried.end(), left)) return object.changed(completion.index);
+    const auto swapped = [&](const std::pair<Atom, Atom>& swap) {
+      return swap.second == value && std::ranges::find(object.carried, swap.first) != object.carried.end();
+    };
+    if (std::ranges::any_of(object.carried, left) || std::ranges::any_of(object.failed_swaps, swapped)) {
+      return object.changed(completion.index);
+    }
     object.is_settled = true;
     const bool empty_text = model_.name == ModelName::kv_append && vocabulary_.value(value) == Value("");
     votes_.add(empty_text ? Atom() : value, completion.index);
@@ -161,6 +185,7 @@ class Begins {
 
   const Model& model_;
   Vocabulary& vocabulary_;
+  std::unordered_set<std::uint64_t> failed_swaps_;
   std::unordered_map<std::string, KeyId> names_;  // keys of registers that are named within a value
   std::unordered_map<KeyId, Object> objects_;
   Votes votes_;
@@ -208,7 +233,9 @@ template <typename Observer>
 std::optional<InitialValue> seen_by(Observer observer, EventSource& source) {
   for_each_operation(
       source, [&](const CompactEvent& call) { observer.called(call); },
-      [&](const CompactEvent& call, const CompactEvent& completion) { observer.returned(call, completion); });
+      [&](const CompactEvent& call, const CompactEvent& completion) {
+        if (completion.type == EventType::ok) observer.returned(call, completion);
+      });
   return observer.seen();
 }
 
@@ -218,7 +245,7 @@ std::optional<InitialValue> initial_value(EventSource& source, const Model& mode
   // Nobody reads a lock.
   if (model.name == ModelName::mutex || model.name == ModelName::owned_mutex) return std::nullopt;
   if (model.name == ModelName::kv_revisions) return seen_by(FirstRevision(source.vocabulary()), source);
-  return seen_by(Begins(model, source.vocabulary()), source);
+  return seen_by(Begins(model, source), source);
 }
 
 }  // namespace ordeal::checker

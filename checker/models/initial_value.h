@@ -2,7 +2,8 @@
 //
 // A read reveals the initial value if nothing else can have written what it saw. That is, no operation with this value
 // was called before the read returned (not even one that failed, for it may have taken effect nevertheless, and that is
-// the kind of fault to be found), and nobody had seen the object change when the read was called.
+// the kind of fault to be found), and nobody had seen the object change when the read was called. A failed cas counts
+// only if the value that it expected is nil or may have been written.
 //
 //   0 invoke write 5; 0 info write 5; 1 invoke read; 1 ok read 0      it began with 0
 //
