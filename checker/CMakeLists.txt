@@ -88,6 +88,7 @@ ordeal_library(checker
     bank/bank_check.cc
     causal_reverse/causal_reverse_check.cc
     monotonic/monotonic_check.cc
+    unique/unique_check.cc
     queue/queue_order.cc
     queue/queue_evidence.cc
     queue/queue_check.cc
@@ -176,7 +177,15 @@ ordeal_library(checker_formats
     formats/jepsen_log.cc
     formats/records.cc
     formats/record_words.cc
+    formats/field_mapping.cc
+    formats/log_fields.cc
+    formats/log_outcomes.cc
     formats/foreign_history.cc
+    formats/dbcop.cc
+    formats/implied_calls.cc
+    formats/maelstrom_errors.cc
+    formats/derived_stream.cc
+    formats/input_limits.cc
     formats/cut_text.cc
     formats/continued_processes.cc
     formats/history_reader.cc
@@ -257,6 +266,7 @@ ordeal_test(checker_formats_test
     formats/history_reader_test.cc
     formats/understood_texts_test.cc
     formats/foreign_history_test.cc
+    formats/input_limits_test.cc
     formats/etcd_report_test.cc
     formats/json_lines_stream_test.cc
     formats/json_fast_path_test.cc

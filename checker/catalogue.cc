@@ -13,6 +13,7 @@
 #include "checker/sessions/session_check.h"
 #include "checker/set/set_check.h"
 #include "checker/transactions/transaction_check.h"
+#include "checker/unique/unique_check.h"
 #include "checker/watch/watch_check.h"
 
 namespace ordeal::checker {
@@ -99,6 +100,14 @@ std::vector<Judge> table() {
        .promise = "numbers that only grow never fall for who asks again, and none is given twice",
        .event_check = [] { return std::make_unique<MonotonicCheck>(); },
        .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<MonotonicCheck>(); }},
+      {.name = "unique-ids",
+       .operations = "generate -> id",
+       .promise = "no id is generated twice",
+       .event_check = unique_ids_check},
+      {.name = "adya-g2",
+       .operations = "insert [key, [a, nil]], insert [key, [nil, b]]",
+       .promise = "no G2 on predicates: of two inserts that each require the other's absence, at most one commits",
+       .event_check = adya_g2_check},
       {.name = "set",
        .operations = "add v, read -> [v, ...]",
        .promise = "linearizable: a read sees each element that was known to be there when it was called, and no other",

@@ -29,6 +29,8 @@ std::string BinaryStream::text() {
 
 Value BinaryStream::value(int depth) {
   if (depth > binary::deepest_value) refuse(fmt::format("more than {} levels of nesting", binary::deepest_value));
+  elements_ = depth == 0 ? 1 : elements_ + 1;
+  if (elements_ > memory_.elements()) reject_for_memory(file_name_, "value", memory_);
   switch (static_cast<Kind>(checked_varint())) {
     case Kind::nil:
       return Nil();

@@ -25,8 +25,8 @@ constexpr std::size_t batch_size = 512;  // such a batch fits into the first-lev
 
 }  // namespace
 
-BinaryStream::BinaryStream(ByteSource& bytes, std::string file_name, bool may_use_pext)
-    : file_name_(std::move(file_name)), use_pext_(may_use_pext && binary::has_pext()), reader_(bytes) {
+BinaryStream::BinaryStream(ByteSource& bytes, std::string file_name, bool may_use_pext, ReadMemory memory)
+    : file_name_(std::move(file_name)), use_pext_(may_use_pext && binary::has_pext()), memory_(memory), reader_(bytes) {
   begin_file();
 }
 
@@ -96,6 +96,7 @@ bool BinaryStream::begin_block() {
       has_header = true;
       if (reader_.available().size() >= size) break;
     }
+    if (reader_.available().size() >= largest_item) reject_large_item(file_name_, "block");
     if (reader_.more()) continue;
     ended_ = true;
     cut_ = fmt::format(

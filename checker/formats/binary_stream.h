@@ -28,7 +28,7 @@ class BinaryStream final : public HistoryStream {
  public:
   // `bytes` must outlive the stream and stand at their start. Throws FormatError unless they begin with the magic and a
   // version that this program can read. `may_use_pext`: false avoids that instruction, which not every processor has.
-  BinaryStream(ByteSource& bytes, std::string file_name, bool may_use_pext = true);
+  BinaryStream(ByteSource& bytes, std::string file_name, bool may_use_pext = true, ReadMemory memory = {});
 
   const std::string& format() const override;
   bool nil_reads_say_nothing() const override { return nil_reads_say_nothing_; }
@@ -118,6 +118,8 @@ class BinaryStream final : public HistoryStream {
 
   std::string file_name_;
   bool use_pext_;
+  ReadMemory memory_;
+  std::size_t elements_ = 0;  // in the value that is being read
   PieceReader reader_;
   Vocabulary vocabulary_;
   std::vector<CompactEvent> batch_;  // what next() returns

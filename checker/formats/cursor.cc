@@ -11,19 +11,6 @@
 namespace ordeal::checker {
 namespace {
 
-std::string printable(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x20 || byte == 0x7f) {
-      out += fmt::format("\\x{:02x}", static_cast<unsigned>(byte));
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
 void append_utf8(std::string& out, std::uint32_t code) {
   const auto put = [&](std::uint32_t byte) { out += static_cast<char>(static_cast<unsigned char>(byte)); };
   if (code < 0x80) {
@@ -89,6 +76,25 @@ void parse_escape(Cursor& cursor, std::string& out) {
 }
 
 }  // namespace
+
+std::string printable(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte < 0x20 || byte == 0x7f) {
+      out += fmt::format("\\x{:02x}", static_cast<unsigned>(byte));
+    } else {
+      out += c;
+    }
+  }
+  return out;
+}
+
+void Cursor::reject_value() const {
+  const std::string place = fmt::format("{}:{}", file_name_, line_of(value_at_));
+  if (elements_ > most_elements_) reject_for_memory(place, holds_document_ ? "file" : "value", memory_);
+  reject_large_item(place, "value");
+}
 
 std::size_t Cursor::line_of(std::size_t where) const {
   return lines_before_ + 1 +

@@ -14,8 +14,12 @@ namespace ordeal::checker {
 class Cursor {
  public:
   // `lines_before`: the number of lines of the file that precede the text.
-  Cursor(std::string_view text, std::string_view file_name, std::size_t lines_before = 0)
-      : text_(text), file_name_(file_name), lines_before_(lines_before) {}
+  Cursor(std::string_view text, std::string_view file_name, std::size_t lines_before = 0, ReadMemory memory = {})
+      : text_(text),
+        file_name_(file_name),
+        lines_before_(lines_before),
+        memory_(memory),
+        most_elements_(memory.elements()) {}
 
   bool at_end() const { return at_ == text_.size(); }
   char peek() const { return at_end() ? '\0' : text_[at_]; }
@@ -41,7 +45,21 @@ class Cursor {
   [[noreturn]] void fail(std::string_view expected) const { fail_at(at_, found_here(), expected); }
   [[noreturn]] void fail_at(std::size_t where, const std::string& found, std::string_view expected) const;
 
+  // Parsers call these to enforce input_limits.h: begin_value() before each outermost value, and count_element()
+  // after it and after each value within it. count_element() throws InputTooLarge.
+  void begin_value() {
+    value_at_ = at_;
+    elements_ = 0;
+  }
+  void count_element() {
+    if (++elements_ > most_elements_ || at_ - value_at_ > largest_item) reject_value();
+    if (holds_document_) value_at_ = at_;
+  }
+  // Whether the outermost value may be a whole history. Then the size limit applies only to each string in it.
+  void expect_document(bool expected = true) { holds_document_ = expected; }
+
  private:
+  [[noreturn]] void reject_value() const;
   std::size_t line_of(std::size_t where) const;
   std::string found_here() const;
 
@@ -49,6 +67,9 @@ class Cursor {
   std::string_view file_name_;  // belongs to the caller
   std::size_t lines_before_;
   std::size_t at_ = 0;
+  ReadMemory memory_;
+  std::size_t most_elements_, elements_ = 0, value_at_ = 0;
+  bool holds_document_ = false;
 };
 
 // Parses the number at the cursor, by JSON's grammar.
@@ -57,7 +78,7 @@ Value parse_number(Cursor& cursor);
 // Parses the string at the cursor with its quotes and escapes, for JSON and EDN. Strings of EDN may span several lines.
 std::string parse_string(Cursor& cursor, bool over_lines = false);
 
-// Deeper nesting is refused: real histories never have it, and each level takes stack.
-inline constexpr int deepest_nesting = 100;
+// Escapes control characters, for text from a file that goes into a message.
+std::string printable(std::string_view text);
 
 }  // namespace ordeal::checker

@@ -8,6 +8,7 @@ namespace ordeal::checker {
 
 bool is_cut_json(std::string_view text) {
   Cursor cursor(text, "");
+  cursor.expect_document();
   try {
     skip_json_blanks(cursor);
     parse_json(cursor);
@@ -22,6 +23,7 @@ bool is_cut_edn(std::string_view text) {
   const std::size_t type = text.find(":type");
   if (type != text.npos && text.find(":type", type + 1) != text.npos) return false;
   Cursor cursor(text, "");
+  cursor.expect_document();
   try {
     parse_edn(cursor);
     return false;

@@ -23,9 +23,10 @@ Event parse_event(Cursor& cursor, std::uint64_t index) {
   parse_edn_fields(cursor, [&](const std::string& name, std::size_t) {
     skip_edn(cursor);
     const std::size_t value_at = cursor.at();
+    const EventField field = event_field_named(name);
+    cursor.expect_document(field == EventField::none);  // as in {:history [...]}, which another reader handles
     Value value = parse_edn(cursor);
     if (name == "independent") independent = value == Value(true);
-    const EventField field = event_field_named(name);
     if (field != EventField::none && field != EventField::index) builder.set(field, std::move(value), cursor, value_at);
   });
   Event event = builder.finish(cursor, event_at, index);
@@ -39,9 +40,9 @@ Event parse_event(Cursor& cursor, std::uint64_t index) {
 
 }  // namespace
 
-HistoryFile read_edn(std::string_view text, const std::string& file_name) {
+HistoryFile read_edn(std::string_view text, const std::string& file_name, ReadMemory memory) {
   HistoryFile file{.events = {}, .format = "EDN", .nil_reads_say_nothing = true};
-  Cursor cursor(text, file_name);
+  Cursor cursor(text, file_name, 0, memory);
   skip_edn(cursor);
   const std::size_t begin = cursor.at();
   const char close = cursor.take_if('[') ? ']' : cursor.take_if('(') ? ')' : '\0';

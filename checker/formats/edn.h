@@ -12,6 +12,6 @@
 
 namespace ordeal::checker {
 
-HistoryFile read_edn(std::string_view text, const std::string& file_name);
+HistoryFile read_edn(std::string_view text, const std::string& file_name, ReadMemory memory);
 
 }  // namespace ordeal::checker

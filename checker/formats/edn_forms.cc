@@ -179,7 +179,7 @@ Value parse_symbol(Cursor& cursor) {
   return std::string(name);
 }
 
-Value parse(Cursor& cursor, int depth) {
+Value parse_form(Cursor& cursor, int depth) {
   if (depth > deepest_nesting) cursor.fail(fmt::format("at most {} levels of nesting", deepest_nesting));
   skip(cursor, depth);
   const char c = cursor.peek();
@@ -194,6 +194,12 @@ Value parse(Cursor& cursor, int depth) {
   return parse_symbol(cursor);
 }
 
+Value parse(Cursor& cursor, int depth) {
+  Value value = parse_form(cursor, depth);
+  cursor.count_element();
+  return value;
+}
+
 }  // namespace
 
 std::string name_of(const Value& value) {
@@ -202,14 +208,17 @@ std::string name_of(const Value& value) {
 }
 
 Value parse_edn(Cursor& cursor) {
+  cursor.begin_value();
   return parse(cursor, 0);
 }
 
 void parse_edn_fields(Cursor& cursor, const std::function<void(const std::string&, std::size_t)>& field) {
+  cursor.begin_value();
   parse_fields(cursor, 0, [&](const std::string& name, std::size_t at, bool) { field(name, at); });
 }
 
 void skip_edn(Cursor& cursor) {
+  cursor.begin_value();
   skip(cursor, 0);
 }
 

@@ -25,6 +25,7 @@ class Report {
   void find_makers();
   void play();
   bool is_of_one_client() const;
+  const std::map<Process, std::string>& client_names() const { return client_names_; }  // after events()
   History events();
 
  private:
@@ -61,6 +62,7 @@ class Report {
     Event event = {};
   };
   std::vector<Timed> events_;
+  std::map<Process, std::string> client_names_;
   std::int64_t clients_ = 1;              // higher than the number of any client
   std::int64_t operations_ = 0;           // operations written so far for the present request
   std::int64_t absent_left_ = 1'000'000;  // bounds how many reads of absent keys are written
@@ -175,6 +177,7 @@ Revision Report::seen_at(const EtcdRequest& request, const std::string& key, std
 void Report::put(const EtcdRequest& request, std::string f, const std::string& key, Value argument, Value answer) {
   const bool answered = request.error.empty();
   Event event{.process = request.client + clients_ * operations_++, .f = std::move(f), .key = key, .value = argument};
+  client_names_[event.process] = std::to_string(request.client);
   events_.push_back({request.called, false, event});
   event.type = answered ? EventType::ok : EventType::info;
   event.value = answered ? std::move(answer) : std::move(argument);
@@ -266,7 +269,7 @@ HistoryFile etcd_history(std::vector<EtcdRequest> requests, const std::string& f
                     "the client-1, client-2, ... of the report",
                     file_name));
   }
-  return {.events = report.events(), .format = "etcd's robustness report"};
+  return {.events = report.events(), .format = "etcd's robustness report", .notes = {.clients = report.client_names()}};
 }
 
 }  // namespace ordeal::checker

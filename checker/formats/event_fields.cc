@@ -78,7 +78,8 @@ Value as_pair(const Value& value) {
   return List{*expected, *wanted};
 }
 
-// [["append" 1 5] ["r" 2 nil]]
+}  // namespace
+
 bool is_transaction(const Value& value) {
   const List* list = value.get_if<List>();
   return list != nullptr && !list->empty() && std::all_of(list->begin(), list->end(), [](const Value& operation) {
@@ -86,8 +87,6 @@ bool is_transaction(const Value& value) {
            return parts != nullptr && parts->size() > 1 && parts->front().get_if<std::string>() != nullptr;
          });
 }
-
-}  // namespace
 
 std::optional<EventType> event_type_named(std::string_view name) {
   const std::size_t place = place_of(name, type_names);

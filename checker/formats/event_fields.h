@@ -29,6 +29,9 @@ EventField event_field_named(std::string_view name);
 // The name under which models know a function: READ and Read are read.
 std::string canonical_function(std::string_view name);
 
+// Whether the value is a list of micro-operations, such as [["append", 1, 5], ["r", 2, nil]].
+bool is_transaction(const Value& value);
+
 // Collects the fields of one event, in any order. The positions in the text are only for messages.
 class EventBuilder {
  public:

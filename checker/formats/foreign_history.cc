@@ -1,241 +1,341 @@
 #include "checker/formats/foreign_history.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <limits>
 #include <map>
-#include <span>
+#include <set>
 #include <utility>
-#include <vector>
 
 #include "checker/formats/characters.h"
 #include "checker/formats/client_processes.h"
 #include "checker/formats/edn_forms.h"
-#include "checker/formats/record_words.h"
-#include "checker/formats/records.h"
+#include "checker/formats/event_fields.h"
+#include "checker/formats/log_outcomes.h"
+#include "checker/formats/text_format.h"
 
 namespace ordeal::checker {
 namespace {
 
-[[noreturn]] void refuse(const std::string& file_name, const Record& record, const std::string& found,
-                         std::string_view expected) {
-  throw FormatError(fmt::format("{}:{}:1: found {}; expected {}", file_name, record.line, found, expected));
+// Programs that log an operation without a return give it the largest 64-bit time.
+constexpr long double never_ends = 9.2e18L;
+
+Records records_or_columns(std::string_view text, const std::string& file_name, ReadMemory memory) {
+  Records records = records_in(text, file_name, memory);
+  if (!records.all.empty() || records.columns.empty()) return records;
+  // An empty record, so that the names of the columns are examined in a table without rows, too.
+  Record& record = records.all.emplace_back();
+  for (const std::string& name : records.columns) record.fields.emplace_back(name, Nil());
+  return records;
 }
 
-// One record as an operation, or as its call or return.
-struct RecordPart {
-  const Record* record = nullptr;
-  std::string client = {}, f = {};
-  std::optional<std::string> key = {};
-  Value argument = {}, result = {};
-  std::string error = {};
-  EventType type = EventType::info;  // of the call or return; of an operation: how it ended
-  long double begin = 0, end = 0;    // of an operation
-};
-
-// Where nothing else is told, a read was called with nothing, and answered with the value.
-bool only_asks(const std::string& f) {
-  constexpr std::string_view asking[] = {"read", "get", "r", "dequeue", "pop", "drain", "scan", "list"};
-  return std::find(std::begin(asking), std::end(asking), f) != std::end(asking);
-}
-
-class Reader {
+class LogReader {
  public:
-  Reader(const Records& records, const std::string& file_name) : records_(records), file_name_(file_name) {}
-
-  // Whether the records are operations or events; and if they are, what was found.
-  std::optional<History> read() {
-    // What names neither client nor operation is about the test, such as its settings.
-    const auto is_other = [](const Record& record) {
-      const RecordWords words(record.fields);
-      return words.find(Meaning::client) == nullptr && words.find(Meaning::f) == nullptr;
-    };
-    const auto first = std::find_if_not(records_.all.begin(), records_.all.end(), is_other);
-    if (first == records_.all.end()) return std::nullopt;
-    const RecordWords words(first->fields);
-    const bool whole = words.find(Meaning::begin) != nullptr && words.find(Meaning::end) != nullptr;
-    if (words.find(Meaning::client) == nullptr || (!whole && words.find(Meaning::type) == nullptr)) return std::nullopt;
-    if (whole && part_of(*first, whole).f.empty()) return std::nullopt;
-    std::vector<RecordPart> parts;
-    for (const Record& record : records_.all) {
-      if (!is_other(record)) parts.push_back(part_of(record, whole));
+  LogReader(std::string_view text, const std::string& file_name, const std::vector<FieldMapping>& mappings,
+            ReadMemory memory)
+      : file_name_(file_name), records_(records_or_columns(text, file_name, memory)), fields_(records_.all, mappings) {
+    // A record that names neither client nor operation is about the test, such as its settings.
+    for (const LogRow& row : fields_.rows()) {
+      const bool is_operation = !row.text(Role::client).empty() || !row.text(Role::op).empty() ||
+                                is_transaction(row.value(Role::value)) || has_boolean_type(row);
+      if (is_operation) rows_.push_back(&row);
     }
-    return whole ? from_operations(std::move(parts)) : from_events(parts);
+    const auto has_role = [&](Role role) {
+      return rows_.empty() ? fields_.has(role) : rows_[0]->find(role) != nullptr;
+    };
+    has_times_ = has_role(Role::start) && fields_.has(Role::end) && (has_role(Role::end) || !has_role(Role::type));
+    if (has_times_) reassign_types();
+    has_calls_ = has_times_ ||
+                 std::ranges::any_of(rows_, [](const LogRow* row) { return known_type(*row) == EventType::invoke; });
+    const bool has_client = has_role(Role::client) || (!rows_.empty() && (!has_calls_ || has_boolean_type(*rows_[0])));
+    const bool has_op = fields_.has(Role::op) || (!rows_.empty() && is_transaction(rows_[0]->value(Role::value)));
+    missing_ = !has_client ? "client" : !has_op ? "op" : !has_times_ && !has_role(Role::type) ? "type" : "";
+  }
+
+  LogFields& fields() { return fields_; }
+  bool has_records() const { return !records_.all.empty(); }
+  bool has_times() const { return has_times_; }
+  bool is_usable() const { return missing_.empty(); }
+
+  std::string how_to_map() const {
+    return fmt::format("name the field with --field {}=FIELD{}; the fields are {}", missing_,
+                       missing_ == "type" ? ", or the times with --field start=FIELD --field end=FIELD" : "",
+                       fields_.names());
+  }
+
+  HistoryFile read() {
+    std::set<std::string> names;
+    for (const LogRow* row : rows_) names.insert(row->text(Role::client));
+    ClientProcesses clients(names);
+    LogOutcomes outcomes(fields_, file_name_);
+    HistoryFile file{.events = has_times_ ? from_operations(outcomes, clients) : from_events(outcomes, clients),
+                     .format = fmt::format("{} of another program", records_.format),
+                     .nil_reads_say_nothing = records_.format == "EDN"};
+    for (std::size_t i = 0; i < file.events.size(); ++i) file.events[i].index = i;
+    if (!names.contains("")) file.notes.clients = clients.names();
+    outcomes.finish(file);
+    if (records_.passed_over > 0) {
+      file.warnings.push_back(
+          fmt::format("{}: lines that are no operations, and were passed over: {}", file_name_, records_.passed_over));
+    }
+    return file;
   }
 
  private:
-  RecordPart part_of(const Record& record, bool whole) const {
-    const RecordWords words(record.fields);
-    const auto text = [&](Meaning meaning) {
-      const Value* value = words.find(meaning);
-      return value == nullptr || value->is_nil() ? std::string() : name_of(*value);
-    };
-    RecordPart part{.record = &record, .client = text(Meaning::client), .f = function_meant_by(text(Meaning::f))};
-    if (part.client.empty()) refuse(file_name_, record, "no client", "each record to name its client");
-    if (const std::string key = text(Meaning::key); !key.empty()) part.key = key;
-    if (const Value* value = words.find(Meaning::argument)) part.argument = *value;
-    const Value* result = words.find(Meaning::result);
-    part.result = result == nullptr ? part.argument : *result;
-    if (part.f.empty()) open_input(part);
-    if (part.f.empty() && whole) part.f = function_meant_by(text(Meaning::type));  // {"type": "read", "start": ...}
-    if (result == nullptr && only_asks(part.f)) part.argument = Nil();
-    part.error = text(Meaning::error);
-    if (whole) {
-      part.begin = time_in(words.find(Meaning::begin), record);
-      const Value* end = words.find(Meaning::end);
-      const bool ended = end != nullptr && !end->is_nil();
-      part.end = ended ? time_in(end, record) : std::numeric_limits<long double>::max();
-      if (part.end < part.begin) refuse(file_name_, record, "an end before the begin", "both by the same clock");
-      part.type = ended && part.error.empty() ? outcome_of(words, record) : EventType::info;
-    } else {
-      part.type = type_of(words.find(Meaning::type), record);
-      if (part.type == EventType::ok) part.type = part.error.empty() ? outcome_of(words, record) : EventType::info;
-    }
-    return part;
+  [[noreturn]] void reject(const LogRow& row, const std::string& found, std::string_view expected) const {
+    throw FormatError(fmt::format("{}:{}:1: found {}; expected {}", file_name_, row.line, found, expected));
   }
 
-  // Porcupine's operations: {"Input": {"Op": "put", "Key": "x", "Value": 3}, "Output": {"Value": 2}}.
-  static void open_input(RecordPart& part) {
-    const Value input = part.argument, output = part.result;
-    const Map* map = input.get_if<Map>();
-    if (map == nullptr) return;
-    const RecordWords words(*map);
-    const Value* f = words.find(Meaning::f);
-    if (f == nullptr || f->get_if<std::string>() == nullptr) return;  // a number, whose meaning only its program knows
-    part.f = function_meant_by(*f->get_if<std::string>());
-    if (const Value* key = words.find(Meaning::key)) part.key = name_of(*key);
-    const Value* value = words.find(Meaning::argument);
-    part.argument = value == nullptr ? Value() : *value;
-    if (const Map* answer = output.get_if<Map>()) {
-      const Value* told = RecordWords(*answer).find(Meaning::argument);
-      part.result = told == nullptr ? Value() : *told;
+  // As in Porcupine's events, whose Kind is false for a call and true for a return.
+  static bool has_boolean_type(const LogRow& row) { return row.value(Role::type).get_if<bool>() != nullptr; }
+
+  static bool is_nemesis(const LogRow& row) { return plain_word(row.text(Role::client)) == "nemesis"; }
+
+  // A record with a start and an end is neither a call nor a return, so its type is the operation or the outcome.
+  void reassign_types() {
+    const bool has_op = fields_.has(Role::op);
+    for (LogColumn* column : fields_.columns()) {
+      if (column->meaning.role != Role::type) continue;
+      const bool has_outcomes =
+          std::ranges::any_of(column->values, [](const auto& one) { return outcome_word(one.first).has_value(); });
+      column->meaning = has_outcomes ? meaning_of_role(Role::outcome)
+                        : has_op     ? NameMeaning()
+                                     : meaning_of_role(Role::op);
+      column->is_read = column->meaning.role.has_value();
     }
   }
 
-  long double time_in(const Value* value, const Record& record) const {
-    const std::optional<long double> time = value == nullptr ? std::nullopt : moment_in(*value);
-    if (!time) {
-      refuse(file_name_, record, value == nullptr ? "no time" : fmt::format("the time {}", to_string(*value)),
-             "a number, or a date such as 2026-03-01T10:00:00.123Z");
-    }
-    return *time;
+  static std::optional<EventType> known_type(const LogRow& row) {
+    const std::string word = plain_word(row.text(Role::type));
+    if (word == "true" || word == "false") return word == "true" ? EventType::ok : EventType::invoke;
+    return type_meant_by(word);
   }
 
-  EventType type_of(const Value* value, const Record& record) const {
-    const std::string word = value == nullptr || value->is_nil() ? "" : in_lower_case(name_of(*value));
-    if (const auto type = type_meant_by(word)) return *type;
-    refuse(
-        file_name_, record, word.empty() ? "no type" : fmt::format("the type \"{}\"", word),
+  EventType type_of(const LogRow& row) const {
+    if (const auto type = known_type(row)) return *type;
+    const std::string word = row.text(Role::type);
+    constexpr std::string_view types =
         "invoke for a call, and for a return ok, fail (it certainly did not happen) or info (nobody knows, as after a "
-        "timeout)");
+        "timeout)";
+    if (word.empty()) reject(row, "no type", types);
+    const FieldMapping example{
+        .role = Role::type, .path = row.find(Role::type)->column->path, .meanings = {{word, "info"}}};
+    reject(row, fmt::format("the type {}", in_words(in_lower_case(word))),
+           fmt::format("{}, or its meaning, for example {}", types, field_flag(example)));
   }
 
-  EventType outcome_of(const RecordWords& words, const Record& record) const {
-    const Value* outcome = words.find(Meaning::outcome);
-    if (outcome == nullptr || outcome->is_nil() || *outcome == Value(true)) return EventType::ok;
-    return *outcome == Value(false) ? EventType::info : type_of(outcome, record);
+  std::string client_of(const LogRow& row) const {
+    std::string client = row.text(Role::client);
+    if (client.empty() && has_calls_ && !has_boolean_type(row))
+      reject(row, "no client", "each record to name its client");
+    return client;
   }
 
-  History from_operations(std::vector<RecordPart> parts) const {
+  std::string function_of(const LogRow& row) const {
+    const std::string word = row.text(Role::op);
+    if (word.empty() && is_transaction(row.value(Role::value))) return "txn";
+    if (word.empty()) reject(row, "no operation", "op: what is called, as read or write");
+    if (!std::ranges::all_of(word, is_digit)) return function_meant_by(word);
+    const FieldMapping example{.role = Role::op,
+                               .path = row.find(Role::op)->column->path,
+                               .meanings = {{"0", "get"}, {"1", "put"}, {"2", "append"}}};
+    reject(row, fmt::format("the number {} as the operation", word),
+           fmt::format("the name of each number; for the key-value model of Porcupine and MIT 6.5840 that is {}",
+                       field_flag(example)));
+  }
+
+  Value argument_of(const LogRow& row, const std::string& f) const {
+    Value value = row.value(Role::value);
+    const LogCell *expected = row.find(Role::expected), *replacement = row.find(Role::replacement);
+    if (f == "cas" && expected != nullptr)
+      return List{*expected->value, replacement == nullptr ? value : *replacement->value};
+    if (f == "cas" && replacement != nullptr) return List{value, *replacement->value};
+    if (f == "cas" && value.get_if<List>() == nullptr) {
+      reject(row, "a cas without its two values",
+             fmt::format("[expected, new], or --field expected=FIELD --field new=FIELD; the fields are {}",
+                         fields_.names()));
+    }
+    // The value of a read is its result or a placeholder, unless a structure selects what to read.
+    const bool selects = (value.get_if<List>() != nullptr || value.get_if<Map>() != nullptr) &&
+                         ((has_calls_ && !has_times_) || row.find(Role::result) != nullptr);
+    if ((only_asks(f) && !selects) || f == "delete") return Nil();
+    return value.is_nil() && replacement != nullptr ? *replacement->value : value;
+  }
+
+  Event call_of(const LogRow& row) const {
+    Event call{.f = function_of(row), .node = row.text(Role::node)};
+    if (std::string key = row.text(Role::key); !key.empty()) call.key = std::move(key);
+    call.value = argument_of(row, call.f);
+    return call;
+  }
+
+  static Event completion_of(Event call, const LogRow& row, EventType type, LogOutcomes& outcomes) {
+    LogCompletion ended = outcomes.completion(row, call.f, type);
+    const bool returns = only_asks(call.f) || (call.value.is_nil() && call.f != "delete") || call.f == "txn";
+    if (ended.type == EventType::ok && returns) call.value = std::move(ended.result);
+    call.type = ended.type;
+    call.error = std::move(ended.error);
+    return call;
+  }
+
+  long double time_of(const LogRow& row, Role role) const {
+    const Value value = row.value(role);
+    if (const std::optional<long double> time = moment_in(value)) return *time;
+    reject(row, value.is_nil() ? "no time" : fmt::format("the time {}", in_words(value)),
+           "a number, or a date such as 2026-03-01T10:00:00.123Z");
+  }
+
+  // nullopt: the operation never returned.
+  std::optional<long double> end_of(const LogRow& row, long double start) const {
+    if (row.value(Role::end).is_nil()) return std::nullopt;
+    const long double end = time_of(row, Role::end);
+    if (end >= never_ends || (end < start && (end == 0 || end == -1))) return std::nullopt;
+    if (end < start) reject(row, "an end before the begin", "both by the same clock");
+    return end;
+  }
+
+  History from_operations(LogOutcomes& outcomes, ClientProcesses& clients) const {
     struct Moment {
       long double time;
-      bool returns;
-      std::size_t operation;
-      auto operator<=>(const Moment&) const = default;
+      std::size_t row;
+      Event event;
     };
     std::vector<Moment> moments;
-    for (std::size_t i = 0; i < parts.size(); ++i) {
-      moments.push_back({parts[i].begin, false, i});
-      if (parts[i].type != EventType::info) moments.push_back({parts[i].end, true, i});
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      const LogRow& row = *rows_[i];
+      if (is_nemesis(row)) continue;
+      const Event call = call_of(row);
+      const long double start = time_of(row, Role::start);
+      moments.push_back({start, i, call});
+      const std::optional<long double> end = end_of(row, start);
+      if (!end) continue;
+      Event completion = completion_of(call, row, EventType::ok, outcomes);
+      if (completion.type != EventType::info) moments.push_back({*end, i, std::move(completion)});
     }
-    std::sort(moments.begin(), moments.end());
-    ClientProcesses clients;
-    std::vector<Process> processes(parts.size());
+    std::stable_sort(moments.begin(), moments.end(), [](const Moment& a, const Moment& b) {
+      return std::pair(a.time, a.event.type != EventType::invoke) <
+             std::pair(b.time, b.event.type != EventType::invoke);
+    });
+    std::vector<Process> processes(rows_.size());
     History events;
-    for (const Moment& moment : moments) {
-      const RecordPart& part = parts[moment.operation];
-      Process& process = processes[moment.operation];
-      if (!moment.returns) process = clients.call(part.client);
-      events.push_back(event(part, process, moment.returns ? part.type : EventType::invoke, events.size()));
-      if (moment.returns && events.back().type != EventType::info) clients.end(process);
+    for (Moment& moment : moments) {
+      Process& process = processes[moment.row];
+      if (moment.event.type == EventType::invoke) {
+        process = clients.call(client_of(*rows_[moment.row]));
+      } else {
+        clients.end(process);
+      }
+      moment.event.process = process;
+      events.push_back(std::move(moment.event));
     }
     return events;
   }
 
-  History from_events(const std::vector<RecordPart>& parts) const {
+  // Empty unless the records are known to be paired by their ids; elsewhere an id often numbers the records.
+  static std::string pairing_id(const LogRow& row) {
+    const LogCell* id = row.find(Role::id);
+    return id != nullptr && (id->column->mapping != nullptr || has_boolean_type(row)) ? name_of(*id->value) : "";
+  }
+
+  History from_events(LogOutcomes& outcomes, ClientProcesses& clients) const {
     struct Call {
-      const RecordPart* part;
-      Process process;
+      Event event;
+      std::size_t line;
     };
-    std::map<std::string, Call> open;
-    ClientProcesses clients;
+    std::map<std::pair<std::string, std::string>, Call> open;  // by client and id
     History events;
-    for (const RecordPart& part : parts) {
-      const auto found = open.find(part.client);
-      if (part.type == EventType::invoke) {
-        if (part.f.empty()) refuse(file_name_, *part.record, "no operation", "op: what is called, as read or write");
-        if (found != open.end()) {
-          refuse(file_name_, *part.record,
-                 fmt::format("a call of client {} before its call in line {} has returned", part.client,
-                             found->second.part->record->line),
-                 "one operation at a time, and a return for each: info where none came");
-        }
-        const Process process = clients.call(part.client);
-        open[part.client] = {&part, process};
-        events.push_back(event(part, process, EventType::invoke, events.size()));
+    for (const LogRow* row : rows_) {
+      if (is_nemesis(*row)) {
+        events.push_back({.process = nemesis_process,
+                          .type = EventType::info,
+                          .f = row->text(Role::op),
+                          .value = row->value(Role::value)});
+        if (events.back().f.empty()) events.back().f = "nil";
         continue;
       }
+      const EventType type = type_of(*row);
+      const std::pair name(client_of(*row), pairing_id(*row));
+      auto found = open.find(name);
+      if (type == EventType::invoke && found != open.end()) {
+        reject(*row,
+               fmt::format("a call of client {} before its call in line {} has returned", printable(name.first),
+                           found->second.line),
+               "one operation at a time, and a return for each: info where none came; or --field id=FIELD for a field "
+               "that pairs calls with returns");
+      }
+      if (type == EventType::invoke || !has_calls_) {
+        found = open.emplace(name, Call{call_of(*row), row->line}).first;
+        found->second.event.process = clients.call(name.first);
+      }
       if (found == open.end()) {
-        refuse(file_name_, *part.record, fmt::format("a return to client {}, which has called nothing", part.client),
+        reject(*row, fmt::format("a return to client {}, which has called nothing", printable(name.first)),
                "the call of each operation before its return");
       }
-      const RecordPart& call = *found->second.part;
-      RecordPart answer = part;
-      if (answer.f.empty()) answer.f = call.f;
-      answer.key = call.key;
-      answer.argument = call.argument;
-      events.push_back(event(answer, found->second.process, part.type, events.size()));
-      if (events.back().type != EventType::info) clients.end(found->second.process);
+      if (type == EventType::invoke) {
+        events.push_back(found->second.event);
+        continue;
+      }
+      events.push_back(completion_of(std::move(found->second.event), *row, type, outcomes));
+      if (events.back().type != EventType::info && !name.first.empty()) clients.end(events.back().process);
       open.erase(found);
     }
     return events;
   }
 
-  static Event event(const RecordPart& part, Process process, EventType type, std::size_t index) {
-    Event out{.index = index, .process = process, .type = type, .f = part.f, .key = part.key, .error = part.error};
-    const bool answers = type == EventType::ok && (only_asks(part.f) || part.argument.is_nil() || part.f == "txn");
-    out.value = answers ? part.result : part.argument;
-    // Something was refused: a cas or a lock that was not to be had, or a change of which nobody knows.
-    if (type == EventType::ok && !only_asks(part.f) && part.result == Value(false) && part.argument != Value(false)) {
-      const bool is_cas = part.f == "cas";
-      out.type = is_cas || part.f == "lock" || part.f == "acquire" ? EventType::fail : EventType::info;
-      out.value = part.argument;
-      if (out.error.empty() && is_cas) out.error = "mismatch";
-    }
-    if (type == EventType::invoke) out.error.clear();
-    return out;
-  }
-
-  const Records& records_;
   const std::string& file_name_;
+  const Records records_;
+  LogFields fields_;
+  std::vector<const LogRow*> rows_;  // those about operations
+  bool has_times_ = false, has_calls_ = false;
+  std::string_view missing_;  // a necessary role that no field has
 };
+
+const std::vector<FieldMapping> no_mappings;
 
 }  // namespace
 
-std::optional<HistoryFile> read_foreign_history(std::string_view text, const std::string& file_name) {
-  const Records records = records_in(text, file_name);
-  std::optional<History> events = Reader(records, file_name).read();
-  if (!events) return std::nullopt;
-  HistoryFile file{.events = std::move(*events),
-                   .format = fmt::format("{} of another program", records.format),
-                   .nil_reads_say_nothing = records.format == "EDN"};
-  if (records.passed_over > 0) {
-    file.warnings.push_back(
-        fmt::format("{}: lines that are no operations, and were passed over: {}", file_name, records.passed_over));
+HistoryFile read_mapped_history(std::string_view text, const std::string& file_name,
+                                const std::vector<FieldMapping>& mappings, ReadMemory memory) {
+  LogReader reader(text, file_name, mappings, memory);
+  if (!reader.has_records()) {
+    throw FormatError(
+        fmt::format("{}: found no records with named fields; --field is for JSON, EDN and tables", file_name));
   }
-  return file;
+  const std::vector<LogColumn*> columns = reader.fields().columns();
+  for (const FieldMapping& mapping : mappings) {
+    if (std::ranges::find(columns, &mapping, &LogColumn::mapping) != columns.end()) continue;
+    const bool is_repeated = std::ranges::count(mappings, mapping.path, &FieldMapping::path) > 1;
+    throw FormatError(fmt::format("{}: {}: {}; the fields are {}", file_name, field_flag(mapping),
+                                  is_repeated ? "a field can have only one role" : "no record has this field",
+                                  reader.fields().names()));
+  }
+  if (reader.is_usable()) return reader.read();
+  throw FormatError(fmt::format("{}: a necessary field was not recognized; {}", file_name, reader.how_to_map()));
+}
+
+HistoryFile read_foreign_history(std::string_view text, const std::string& file_name, const FormatError& rejection,
+                                 ReadMemory memory) {
+  LogReader reader(text, file_name, no_mappings, memory);
+  if (reader.is_usable()) return reader.read();
+  if (text.find("\"PartialLinearizations\"") != text.npos) {
+    throw FormatError(
+        fmt::format("{}: found Porcupine's visualization, which describes operations only as text; expected the "
+                    "operations themselves: save the []porcupine.Operation with json.Marshal",
+                    file_name));
+  }
+  if (!reader.has_records()) throw rejection;
+  throw FormatError(
+      fmt::format("{}; if this is a log with other field names, {}", rejection.what(), reader.how_to_map()));
+}
+
+std::optional<HistoryFile> try_foreign_history(std::string_view text, const std::string& file_name,
+                                               bool only_with_times, ReadMemory memory) {
+  // Jepsen's text logs have no records, but their tabs make them look like a table without a header.
+  if (only_with_times && text_format(text.substr(0, judged_bytes), file_name) == TextFormat::jepsen_log)
+    return std::nullopt;
+  LogReader reader(text, file_name, no_mappings, memory);
+  if (!reader.is_usable() || (only_with_times && !reader.has_times())) return std::nullopt;
+  return reader.read();
 }
 
 }  // namespace ordeal::checker

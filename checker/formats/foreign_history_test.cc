@@ -50,7 +50,7 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
       {"other fields and types",
        R"({"client_id":7,"event":"call","op":"write","value":3}
 {"client_id":7,"event":"return","op":"write","value":3})",
-       write},
+       "7 invoke write 3; 7 ok write 3"},
       {"a return that names no operation",
        R"({"thread":"T-1","phase":"start","action":"get","key":"x"}
 {"thread":"T-1","phase":"end","result":3})",
@@ -78,12 +78,13 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
        R"({"client":0,"type":"call","f":"write","value":3}
 {"client":0,"type":"return","ok":false})",
        "0 invoke write 3; 0 info write 3"},
-      {"keywords of EDN", "{:client-id 7 :event :call :op :write :value 3}{:client-id 7 :event :return}", write},
+      {"keywords of EDN", "{:client-id 7 :event :call :op :write :value 3}{:client-id 7 :event :return}",
+       "7 invoke write 3; 7 ok write 3"},
       {"what may be both",
        R"({"process":0,"type":"invoke","f":"write","value":3}
 {"process":0,"type":"error","f":"write","value":3})",
        "h:2:1: found the type \"error\"; expected invoke for a call, and for a return ok, fail (it certainly did not "
-       "happen) or info (nobody knows, as after a timeout)"},
+       "happen) or info (nobody knows, as after a timeout), or its meaning, for example --field type=type:error=info"},
   });
 }
 
@@ -101,7 +102,7 @@ TEST(ForeignHistories, HaveARecordForEachOperation) {
       {"nanoseconds, as Porcupine has them",
        R"([{"ClientId":4,"Input":{"Op":"write","Value":3},"Call":1700000000000000001,"Output":{},"Return":1700000000000000003},
 {"ClientId":9,"Input":{"Op":"read"},"Call":1700000000000000002,"Output":{"Value":3},"Return":1700000000000000004}])",
-       both},
+       "4 invoke write 3; 9 invoke read nil; 4 ok write 3; 9 ok read 3"},
       {"at equal times they overlap",
        R"({"client":0,"op":"write","value":3,"start":5,"end":7}
 {"client":1,"op":"read","value":3,"start":7,"end":9})",

@@ -11,7 +11,7 @@ namespace ordeal::checker {
 
 std::unique_ptr<HistoryStream> held(HistoryFile file);
 
-// The other way round: all events of a stream, without its warnings.
+// The other way round: all events of a stream, with its notes and the warnings so far.
 HistoryFile read_in_full(HistoryStream& history);
 
 }  // namespace ordeal::checker

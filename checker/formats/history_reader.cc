@@ -9,12 +9,13 @@
 #include "checker/formats/jepsen_log.h"
 #include "checker/formats/json_document.h"
 #include "checker/formats/json_lines.h"
+#include "checker/formats/maelstrom_errors.h"
 #include "checker/formats/text_format.h"
 
 namespace ordeal::checker {
 namespace {
 
-HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name) {
+HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name, ReadMemory memory) {
   switch (format) {
     case TextFormat::json_lines: {
       UnreadFields unread;
@@ -23,11 +24,11 @@ HistoryFile read_as(TextFormat format, std::string_view text, const std::string&
       return file;
     }
     case TextFormat::json_document:
-      return read_json_document(text, file_name);
+      return read_json_document(text, file_name, memory);
     case TextFormat::edn:
-      return read_edn(text, file_name);
+      return read_edn(text, file_name, memory);
     case TextFormat::jepsen_log:
-      return read_jepsen_log(text, file_name);
+      return read_jepsen_log(text, file_name, memory);
     case TextFormat::blank:
       break;
   }
@@ -39,10 +40,11 @@ HistoryFile read_as(TextFormat format, std::string_view text, const std::string&
 
 }  // namespace
 
-HistoryFile read_history(std::string_view text, const std::string& file_name) {
+HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory) {
   const TextFormat format = text_format(text.substr(0, judged_bytes), file_name);
   HistoryFile file =
-      read_as(format, text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0), file_name);
+      read_as(format, text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0), file_name, memory);
+  if (format != TextFormat::json_lines) interpret_maelstrom_errors(file);
   if (const auto warning = code_page_warning(text, file_name)) file.warnings.push_back(*warning);
   return file;
 }

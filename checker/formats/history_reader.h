@@ -19,12 +19,14 @@
 
 #pragma once
 
+#include <map>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "checker/event.h"
+#include "checker/formats/input_limits.h"
 
 namespace ordeal::checker {
 
@@ -34,17 +36,31 @@ class FormatError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// What a reader learned about a history that its events cannot express.
+struct HistoryNotes {
+  // The client of each process, if some process number differs from the name of its client in the file.
+  std::map<Process, std::string> clients = {};
+  bool starts_empty = false;  // no object existed at the start, so no initial value may be inferred
+  bool has_real_time = true;  // false: only the order of each process's own operations is known
+  // Operations whose outcome was only `false` were read as indeterminate. With these arguments of --field they are
+  // read as failed instead.
+  std::vector<std::string> mappings_for_failure = {};
+  // An error message about an unread field that could explain a violation. Empty: there is no such field.
+  std::string unread_outcome = {};
+};
+
 struct HistoryFile {
   History events;
   std::string format;  // "JSON Lines", "JSON", "EDN", "Jepsen's text log", "etcd's robustness report"
   // Jepsen's, as it means them: for LinearizableOptions::nil_reads_say_nothing.
   bool nil_reads_say_nothing = false;
   std::vector<std::string> warnings = {};  // sentences with place: a last line cut short, lines that were passed over
+  HistoryNotes notes = {};
 };
 
-// `file_name` is only for messages. Throws FormatError. If the last line of JSON was cut off, as by a writer that was
-// killed, it is left out with a warning; any other damage is an error.
-HistoryFile read_history(std::string_view text, const std::string& file_name);
+// `file_name` is only for messages. Throws FormatError and InputTooLarge. If the last line of JSON was cut off, as by a
+// writer that was killed, it is left out with a warning; any other damage is an error.
+HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory = {});
 
 // Reads a value as a user types it: nil, true, 41, -1.5, "text", free (a bare word is a string), [1, 2]. Throws
 // FormatError.

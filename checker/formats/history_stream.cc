@@ -1,9 +1,12 @@
 #include "checker/formats/history_stream.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "checker/formats/binary_stream.h"
+#include "checker/formats/dbcop.h"
 #include "checker/formats/foreign_history.h"
 #include "checker/formats/held_history.h"
 #include "checker/formats/json_lines.h"
@@ -21,6 +24,7 @@ class HeldHistory final : public HistoryStream {
 
   const std::string& format() const override { return file_.format; }
   bool nil_reads_say_nothing() const override { return file_.nil_reads_say_nothing; }
+  const HistoryNotes& notes() const override { return file_.notes; }
   std::span<const CompactEvent> next() override { return source_.next(); }
   void rewind() override {
     source_.rewind();
@@ -53,50 +57,87 @@ std::string read_head(ByteSource& bytes, std::size_t size) {
   return head;
 }
 
-std::string read_all(ByteSource& bytes) {
-  std::string text;
-  constexpr std::size_t piece = std::size_t{256} << 10;
-  while (true) {
-    const std::size_t size = text.size();
-    if (text.capacity() - size < piece) text.reserve(std::max(2 * size, size + piece));
-    text.resize(size + piece);
-    const std::size_t more = bytes.read({text.data() + size, piece});
-    text.resize(size + more);
-    if (more == 0) return text;
+// Tries the readers one after the other on one input.
+class FormatTrials {
+ public:
+  FormatTrials(ByteSource& bytes, const std::string& file_name, ReadMemory memory)
+      : bytes_(bytes), file_name_(file_name), memory_(memory), head_(read_head(bytes, judged_bytes)) {
+    bytes_.rewind();
   }
-}
 
-std::unique_ptr<HistoryStream> open_text(std::string_view head, ByteSource& bytes, const std::string& file_name) {
-  if (text_format(head, file_name) != TextFormat::json_lines) {
-    const std::string text = read_all(bytes);
-    HistoryFile file = read_history(text, file_name);
-    if (!file.events.empty() || text.empty()) return held(std::move(file));
-    std::optional<HistoryFile> other = read_foreign_history(text, file_name);  // such as JSON behind a logger's words
-    return held(std::move(other ? *other : file));
+  std::unique_ptr<HistoryStream> open(const std::vector<FieldMapping>& fields) {
+    constexpr std::string_view family = binary::magic.substr(0, binary::magic.size() - 1);
+    if (!fields.empty()) return held(read_mapped_history(text(), file_name_, fields, memory_));
+    if (head_.starts_with(family)) return std::make_unique<BinaryStream>(bytes_, file_name_, true, memory_);
+    std::unique_ptr<HistoryStream> history;
+    try {
+      history = text_format(head_, file_name_) == TextFormat::json_lines ? open_lines() : open_whole();
+    } catch (const FormatError& error) {
+      if (std::optional<HistoryFile> file = read_dbcop(text(), file_name_, memory_)) return held(std::move(*file));
+      return held(read_foreign_history(text(), file_name_, error, memory_));
+    }
+    // Records with a start and an end can look like completions, and JSON behind a logger's prefix like an empty log.
+    if (first_type_ == EventType::invoke || head_.empty()) return history;
+    std::optional<HistoryFile> other = try_foreign_history(text(), file_name_, first_type_.has_value(), memory_);
+    history->rewind();
+    return other ? held(std::move(*other)) : std::move(history);
   }
-  // Throws if these lines are those of another program.
-  std::string_view lines_in_head = head.substr(0, head.size() < judged_bytes ? head.size() : head.rfind('\n') + 1);
-  if (lines_in_head.starts_with(byte_order_mark)) lines_in_head.remove_prefix(byte_order_mark.size());
-  read_json_lines(lines_in_head, file_name);
-  auto lines = std::make_unique<JsonLinesStream>(bytes, file_name);
-  if (auto warning = code_page_warning(head, file_name)) lines->warn(std::move(*warning));
-  return lines;
-}
 
-std::unique_ptr<HistoryStream> open_as_it_stands(ByteSource& bytes, const std::string& file_name) {
-  const std::string head = read_head(bytes, judged_bytes);
-  bytes.rewind();
-  constexpr std::string_view family = binary::magic.substr(0, binary::magic.size() - 1);
-  if (head.starts_with(family)) return std::make_unique<BinaryStream>(bytes, file_name);
-  try {
-    return open_text(head, bytes, file_name);
-  } catch (const FormatError&) {
-    bytes.rewind();
-    std::optional<HistoryFile> file = read_foreign_history(read_all(bytes), file_name);
-    if (!file) throw;
-    return held(std::move(*file));
+ private:
+  void note_first_type(const History& events) {
+    const auto first = std::ranges::find_if(events, [](const Event& one) { return one.process != nemesis_process; });
+    if (first != events.end()) first_type_ = first->type;
   }
-}
+
+  std::unique_ptr<HistoryStream> open_whole() {
+    HistoryFile file = read_history(text(), file_name_, memory_);
+    note_first_type(file.events);
+    return held(std::move(file));
+  }
+
+  // Parses the first lines, at least one, so that it throws if they are another program's.
+  std::unique_ptr<HistoryStream> open_lines() {
+    std::string_view whole_lines = head_;
+    if (head_.size() == judged_bytes) whole_lines = whole_lines.substr(0, whole_lines.rfind('\n') + 1);
+    if (whole_lines.starts_with(byte_order_mark)) whole_lines.remove_prefix(byte_order_mark.size());
+    note_first_type(read_json_lines(whole_lines, file_name_).events);
+    auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_);
+    if (whole_lines.empty()) lines->for_each([](const Event&) { return false; });
+    if (!first_type_) first_type_ = EventType::invoke;  // a history of ours can begin with many events of the nemesis
+    if (auto warning = code_page_warning(head_, file_name_)) lines->warn(std::move(*warning));
+    return lines;
+  }
+
+  // The whole input. Only JSON and EDN documents, which need no line breaks, are exempt from the line limit.
+  const std::string& text() {
+    if (!text_.empty()) return text_;
+    constexpr std::size_t piece = std::size_t{256} << 10, bytes_of_a_line = 32;
+    const std::size_t first = head_.find_first_not_of(" \t\r\n\xef\xbb\xbf");
+    const bool is_document = first != head_.npos && std::string_view("{[(;#^").find(head_[first]) != head_.npos;
+    bytes_.rewind();
+    for (std::size_t lines = 0, line_at = 0;;) {
+      const std::size_t size = text_.size();
+      if (!is_document && size - line_at >= largest_item) {
+        reject_large_item(fmt::format("{}:{}", file_name_, lines + 1), "line");
+      }
+      if (size + lines * bytes_of_a_line > memory_.bytes()) reject_for_memory(file_name_, "file", memory_);
+      if (text_.capacity() - size < piece) text_.reserve(std::max(2 * size, size + piece));
+      text_.resize(size + piece);
+      text_.resize(size + bytes_.read({text_.data() + size, piece}));
+      const std::string_view added = std::string_view(text_).substr(size);
+      if (added.empty()) return text_;
+      lines += static_cast<std::size_t>(std::ranges::count(added, '\n'));
+      if (const std::size_t end = added.find_last_of("\r\n"); end != added.npos) line_at = size + end + 1;
+    }
+  }
+
+  ByteSource& bytes_;
+  const std::string& file_name_;
+  const ReadMemory memory_;
+  const std::string head_;
+  std::string text_;
+  std::optional<EventType> first_type_;  // of the first event of a client
+};
 
 }  // namespace
 
@@ -110,7 +151,14 @@ HistoryFile read_in_full(HistoryStream& history) {
     file.events.push_back(event);
     return true;
   });
+  file.warnings = history.warnings();
+  file.notes = history.notes();
   return file;
+}
+
+const HistoryNotes& HistoryStream::notes() const {
+  static const HistoryNotes none;
+  return none;
 }
 
 void HistoryStream::for_each(const std::function<bool(const Event&)>& visit) {
@@ -137,12 +185,9 @@ std::optional<Keyed> keyed_named(std::string_view name) {
   return std::nullopt;
 }
 
-std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed) {
-  std::unique_ptr<HistoryStream> history = open_as_it_stands(bytes, file_name);
-  if (keyed == Keyed::no) return history;
-  ValueForm form = value_form(*history);
-  form.has_keys = form.has_keys || keyed == Keyed::tuples;
-  return form.has_keys || form.has_versions ? with_keys(std::move(history), form, file_name) : std::move(history);
+std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed,
+                                            const std::vector<FieldMapping>& fields, ReadMemory memory) {
+  return with_keys(FormatTrials(bytes, file_name, memory).open(fields), keyed, file_name);
 }
 
 }  // namespace ordeal::checker

@@ -18,9 +18,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "checker/event_source.h"
 #include "checker/formats/byte_source.h"
+#include "checker/formats/field_mapping.h"
 #include "checker/formats/history_reader.h"
 #include "checker/transactions/plain_transaction.h"
 
@@ -30,6 +32,7 @@ class HistoryStream : public EventSource {
  public:
   virtual const std::string& format() const = 0;                // "JSON Lines", "binary", "EDN", ...
   virtual bool nil_reads_say_nothing() const { return false; }  // see HistoryFile
+  virtual const HistoryNotes& notes() const;
 
   // Visits every event in full and in order, also those of the nemesis, until `visit` returns false. Rewinds before and
   // afterwards.
@@ -51,7 +54,9 @@ enum class Keyed : std::uint8_t { no, tuples, automatic };
 std::optional<Keyed> keyed_named(std::string_view name);  // "no", "tuples", "auto"
 
 // Recognises the format by the first bytes. `bytes` must outlive the result; `file_name` is for messages. Throws
-// FormatError if the first bytes are no history; an error further on is thrown when it is reached.
-std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed = Keyed::no);
+// FormatError if the first bytes are no history, and InputTooLarge; an error further on is thrown when it is reached.
+// With `fields`, the input is always read as another program's log (foreign_history.h).
+std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed = Keyed::no,
+                                            const std::vector<FieldMapping>& fields = {}, ReadMemory memory = {});
 
 }  // namespace ordeal::checker

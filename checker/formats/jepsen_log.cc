@@ -137,11 +137,11 @@ bool holds_jepsen_events(std::string_view text) {
   return false;
 }
 
-HistoryFile read_jepsen_log(std::string_view original, const std::string& file_name) {
+HistoryFile read_jepsen_log(std::string_view original, const std::string& file_name, ReadMemory memory) {
   const std::string text = without_colours(original);
   HistoryFile file{.events = {}, .format = "Jepsen's text log", .nil_reads_say_nothing = true};
   std::size_t passed_over = 0;
-  Cursor cursor(text, file_name);
+  Cursor cursor(text, file_name, 0, memory);
   while (!cursor.at_end()) {
     const std::size_t begin = cursor.at();
     const std::string_view line = line_at(text, begin);

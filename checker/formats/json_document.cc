@@ -46,8 +46,8 @@ bool holds_operations(Cursor cursor) {
 
 }  // namespace
 
-HistoryFile read_json_document(std::string_view text, const std::string& file_name) {
-  Cursor cursor(text, file_name);
+HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory) {
+  Cursor cursor(text, file_name, 0, memory);
   HistoryFile file{.events = {}, .format = "JSON"};
   std::optional<std::string> cut;
   if (holds_operations(cursor)) {

@@ -13,6 +13,6 @@
 
 namespace ordeal::checker {
 
-HistoryFile read_json_document(std::string_view text, const std::string& file_name);
+HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory);
 
 }  // namespace ordeal::checker

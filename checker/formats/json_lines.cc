@@ -7,6 +7,8 @@
 #include "checker/formats/cursor.h"
 #include "checker/formats/cut_text.h"
 #include "checker/formats/json_value.h"
+#include "checker/formats/maelstrom_errors.h"
+#include "checker/formats/record_words.h"
 
 namespace ordeal::checker {
 
@@ -45,18 +47,31 @@ std::string write_json_line(const Event& event) {
 Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread) {
   const std::size_t event_at = cursor.at();
   EventBuilder builder;
+  Map others;
   parse_json_fields(cursor, [&](const std::string& name, std::size_t name_at) {
     const EventField field = event_field_named(name);
     if (field == EventField::none) {
       unread.note(name);
-      parse_json(cursor);
+      cursor.expect_document();  // as in {"test": "mine", "history": [...]}, which another reader handles
+      others.emplace_back(name, parse_json(cursor));
+      cursor.expect_document(false);
       return;
     }
     if (builder.has(field)) cursor.fail_at(name_at, fmt::format("\"{}\" a second time", name), "each field once");
     const std::size_t value_at = cursor.at();
     builder.set(field, parse_json(cursor), cursor, value_at);
   });
-  return builder.finish(cursor, event_at, next_index);
+  Event event = builder.finish(cursor, event_at, next_index);
+  for (const auto& [name, value] : others) {
+    const std::optional<Role> role = role_that_changes(event, name, value);
+    if (!role) continue;
+    cursor.fail_at(event_at, fmt::format("an event whose field \"{}\" is {}", printable(name), in_words(value)),
+                   fmt::format("only type and value to describe the operation; to read this field too, pass {}",
+                               field_flag({.role = *role, .path = name})));
+  }
+  // Only Maelstrom's [name, text] form: the plain errors of our own runs keep their meaning.
+  if (event.error.starts_with('[')) interpret_maelstrom_error(event);
+  return event;
 }
 
 Event parse_json_line(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread) {

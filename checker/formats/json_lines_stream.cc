@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
@@ -16,8 +17,8 @@ constexpr std::size_t largest_batch = 1024;
 
 }  // namespace
 
-JsonLinesStream::JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece)
-    : file_name_(std::move(file_name)), reader_(bytes, piece), batch_(largest_batch) {}
+JsonLinesStream::JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece, ReadMemory memory)
+    : file_name_(std::move(file_name)), memory_(memory), reader_(bytes, piece), batch_(largest_batch) {}
 
 const std::string& JsonLinesStream::format() const {
   static const std::string name = "JSON Lines";
@@ -69,18 +70,23 @@ std::string_view JsonLinesStream::next_line(bool& complete) {
     complete = newline != std::string_view::npos;
     if (complete) return text.substr(0, newline);
     searched = text.size();
+    if (searched >= largest_item) reject_large_item(fmt::format("{}:{}", file_name_, lines_ + 1), "line");
     if (!reader_.more()) return reader_.available();
   }
 }
 
 Event JsonLinesStream::parse_here(std::string_view line) {
-  Cursor cursor(line, file_name_, lines_);
+  Cursor cursor(line, file_name_, lines_, memory_);
   cursor.take_while([](char c) { return c == ' ' || c == '\t' || c == '\r'; });
   return parse_json_line(cursor, next_index_, unread_);
 }
 
 std::optional<Event> JsonLinesStream::parse() {
   while (true) {
+    const std::string_view rest = reader_.available();
+    const std::size_t empty_lines = std::min(rest.find_first_not_of('\n'), rest.size());
+    reader_.consume(empty_lines);
+    lines_ += empty_lines;
     const bool at_begin = reader_.offset() == 0;
     bool complete = true;
     std::string_view line = next_line(complete);

@@ -22,7 +22,8 @@ namespace ordeal::checker {
 class JsonLinesStream final : public HistoryStream {
  public:
   // `bytes` must outlive the stream and stand at their start.
-  JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::default_size);
+  JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::default_size,
+                  ReadMemory memory = {});
 
   const std::string& format() const override;
   std::span<const CompactEvent> next() override;
@@ -45,6 +46,7 @@ class JsonLinesStream final : public HistoryStream {
   Event parse_here(std::string_view line);  // throws FormatError
 
   std::string file_name_;
+  ReadMemory memory_;
   PieceReader reader_;
   Vocabulary vocabulary_;
   JsonScanner scanner_{vocabulary_};

@@ -68,7 +68,7 @@ void parse_object(Cursor& cursor, const Field& field) {
   }
 }
 
-Value parse_nested(Cursor& cursor, int depth, Elements& elements) {
+Value parse_any(Cursor& cursor, int depth, Elements& elements) {
   if (depth > deepest_nesting) cursor.fail(fmt::format("at most {} levels of nesting", deepest_nesting));
   skip_json_blanks(cursor);
   switch (cursor.peek()) {
@@ -89,6 +89,12 @@ Value parse_nested(Cursor& cursor, int depth, Elements& elements) {
       if (is_digit(cursor.peek()) || (cursor.peek() == '-' && cursor.peek(1) != 'I')) return parse_number(cursor);
       return parse_word(cursor);
   }
+}
+
+Value parse_nested(Cursor& cursor, int depth, Elements& elements) {
+  Value value = parse_any(cursor, depth, elements);
+  cursor.count_element();
+  return value;
 }
 
 struct JsonWriter {
@@ -129,6 +135,7 @@ void skip_json_blanks(Cursor& cursor) {
 
 Value parse_json(Cursor& cursor) {
   Elements elements;
+  cursor.begin_value();
   return parse_nested(cursor, 0, elements);
 }
 

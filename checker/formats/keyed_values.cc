@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "checker/formats/derived_stream.h"
 #include "checker/formats/edn_forms.h"
 
 namespace ordeal::checker {
@@ -50,25 +51,20 @@ FormWords words_of(ValueForm form) {
                        : FormWords{"versions", "[version value]"};
 }
 
-class KeyedStream final : public HistoryStream {
+class KeyedStream final : public DerivedStream {
  public:
   KeyedStream(std::unique_ptr<HistoryStream> history, ValueForm form, std::string file_name)
-      : history_(std::move(history)),
+      : DerivedStream(*history),
+        history_(std::move(history)),
         form_(form),
         file_name_(std::move(file_name)),
         format_(fmt::format("{} with {} in its values, {}", history_->format(), words_of(form).parts,
-                            words_of(form).shape)) {
-    rewind();
-  }
+                            words_of(form).shape)) {}
 
   const std::string& format() const override { return format_; }
-  bool nil_reads_say_nothing() const override { return history_->nil_reads_say_nothing(); }
-  const Vocabulary& vocabulary() const override { return vocabulary_; }
-  Vocabulary& vocabulary() override { return vocabulary_; }
-  std::vector<std::string> warnings() const override { return history_->warnings(); }
 
   void rewind() override {
-    history_->rewind_in_full();
+    DerivedStream::rewind();
     keys_ = KeyedValues(form_);
   }
 
@@ -83,24 +79,11 @@ class KeyedStream final : public HistoryStream {
     return event;
   }
 
-  std::span<const CompactEvent> next() override {
-    constexpr std::size_t batch = 1024;
-    batch_.clear();
-    while (batch_.size() < batch) {
-      const std::optional<Event> event = next_in_full();
-      if (!event) break;
-      if (event->process != nemesis_process) batch_.push_back(compact(*event, vocabulary_));
-    }
-    return batch_;
-  }
-
  private:
   std::unique_ptr<HistoryStream> history_;
   ValueForm form_;
   std::string file_name_, format_;
   KeyedValues keys_{form_};
-  Vocabulary vocabulary_;
-  std::vector<CompactEvent> batch_;
 };
 
 }  // namespace
@@ -147,8 +130,11 @@ ValueForm value_form(HistoryStream& history) {
   return {.has_keys = all.has_keys && shown.has_keys, .has_versions = all.has_versions && shown.has_versions};
 }
 
-std::unique_ptr<HistoryStream> with_keys(std::unique_ptr<HistoryStream> history, ValueForm form,
-                                         std::string file_name) {
+std::unique_ptr<HistoryStream> with_keys(std::unique_ptr<HistoryStream> history, Keyed keyed, std::string file_name) {
+  if (keyed == Keyed::no) return history;
+  ValueForm form = value_form(*history);
+  form.has_keys = form.has_keys || keyed == Keyed::tuples;
+  if (!form.has_keys && !form.has_versions) return history;
   return std::make_unique<KeyedStream>(std::move(history), form, std::move(file_name));
 }
 

@@ -42,8 +42,8 @@ class KeyedValues {
   std::unordered_map<Process, std::string> called_;  // the key of each process' open call
 };
 
-// The same history with its keys. Needs no more memory than `history` does. Reading throws FormatError if a call has no
-// key.
-std::unique_ptr<HistoryStream> with_keys(std::unique_ptr<HistoryStream> history, ValueForm form, std::string file_name);
+// The same history with its keys, if `keyed` or its values show that it has any. Needs no more memory than `history`
+// does. Reading throws FormatError if a call has no key.
+std::unique_ptr<HistoryStream> with_keys(std::unique_ptr<HistoryStream> history, Keyed keyed, std::string file_name);
 
 }  // namespace ordeal::checker

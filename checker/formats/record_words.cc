@@ -1,5 +1,7 @@
 #include "checker/formats/record_words.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -10,38 +12,74 @@
 namespace ordeal::checker {
 namespace {
 
-// The usual names first, each between blanks.
-std::string_view names_of(Meaning meaning) {
-  switch (meaning) {
-    case Meaning::client:
-      return " process client clientid processid proc thread threadid worker workerid session sessionid pid goroutine ";
-    case Meaning::type:
-      return " type event eventtype phase kind ";
-    case Meaning::f:
-      return " f op operation function func action method command ";
-    case Meaning::key:
-      return " key k register object ";
-    case Meaning::argument:
-      return " value val v argument arg arguments args input ";
-    case Meaning::result:
-      return " result output returned ret returnvalue response answer ";
-    case Meaning::error:
-      return " error err exception ";
-    case Meaning::outcome:
-      return " ok success succeeded outcome status ";
-    case Meaning::begin:
-      return " start begin call invoke started called invoked starttime begintime calltime invoketime startns startms ";
-    case Meaning::end:
-      return " end finish return complete ended finished completed endtime finishtime returntime completetime endns "
-             "endms stop ";
-  }
-  return "";
+struct RoleNames {
+  std::string_view top, input, output;  // the usual names first
+  NameMeaning meaning;
+};
+
+constexpr std::string_view
+    client_names =
+        " process client clientid processid proc thread threadid worker workerid session sessionid pid goroutine ",
+    key_names = " key k register object ", value_names = " value val v argument arg arguments args input ",
+    expected_names = " expected expect expectedvalue old oldvalue oldval from prevvalue compare ",
+    new_names = " new newvalue newval to ", outcome_names = " outcome status statuscode httpstatus ",
+    success_names = " ok success succeeded successful committed acked acknowledged ",
+    swap_names = " swapped casok cassuccess ", failure_names = " failed failure aborted rejected ",
+    unknown_names = " unknown indeterminate ambiguous timedout ", missing_names = " notfound missing absent ",
+    error_names = " error err exception errmsg errormessage errcode errorcode ", found_names = " found exists present ";
+
+constexpr NameMeaning outcome_flag(ReportedOutcome if_true, ReportedOutcome if_false) {
+  return {.role = Role::outcome, .is_flag = true, .if_true = if_true, .if_false = if_false};
 }
 
-std::string plain(std::string_view name) {
-  std::string out = in_lower_case(name);
-  std::erase_if(out, [](char c) { return !is_letter(c) && !is_digit(c); });
-  return out;
+constexpr RoleNames usual_names[] = {
+    {client_names, "", "", {.role = Role::client}},
+    {" id ", "", "", {.role = Role::id}},
+    {" type event eventtype phase kind ", "", "", {.role = Role::type}},
+    {" f op operation function func action method command optype ",
+     " f op operation function func action method command optype type kind ",
+     "",
+     {.role = Role::op}},
+    {key_names, key_names, "", {.role = Role::key}},
+    {value_names, value_names, "", {.role = Role::value}},
+    {expected_names, expected_names, "", {.role = Role::expected}},
+    {new_names, new_names, "", {.role = Role::replacement}},
+    {" result output returned ret returnvalue response answer ",
+     "",
+     " value val v values result ",
+     {.role = Role::result}},
+    {" start begin call invoke started called invoked starttime begintime calltime invoketime startns startms ",
+     "",
+     "",
+     {.role = Role::start}},
+    {" end finish return complete ended finished completed endtime finishtime returntime completetime endns endms "
+     "stop ",
+     "",
+     "",
+     {.role = Role::end}},
+    {" node ", "", "", {.role = Role::node}},
+    {outcome_names, "", outcome_names, {.role = Role::outcome}},
+    {success_names, "", success_names, outcome_flag(ReportedOutcome::ok, ReportedOutcome::negative)},
+    {swap_names, "", swap_names, outcome_flag(ReportedOutcome::ok, ReportedOutcome::not_swapped)},
+    {failure_names, "", failure_names, outcome_flag(ReportedOutcome::negative, ReportedOutcome::ok)},
+    {unknown_names, "", unknown_names, outcome_flag(ReportedOutcome::info, ReportedOutcome::ok)},
+    {missing_names, "", missing_names, outcome_flag(ReportedOutcome::not_found, ReportedOutcome::ok)},
+    {error_names,
+     "",
+     error_names,
+     {.role = Role::error, .is_flag = true, .if_true = ReportedOutcome::info, .if_false = ReportedOutcome::ok}},
+    {found_names, "", found_names, {.role = Role::found, .is_flag = true, .if_false = ReportedOutcome::not_found}},
+};
+
+// MIT 6.5840's ErrVersion is definite; its ErrMaybe and ErrWrongLeader are not.
+constexpr std::string_view wrong_version_words = " version badversion versionmismatch ";
+
+// "ErrNoKey" is "nokey".
+std::string without_error_prefix(const std::string& word) {
+  for (const std::string_view prefix : {"error", "err"}) {
+    if (word.starts_with(prefix)) return word.substr(prefix.size());
+  }
+  return word;
 }
 
 int number_from(std::string_view digits) {
@@ -78,17 +116,93 @@ std::optional<long double> seconds_of_date(const std::string& text) {
 
 }  // namespace
 
-const Value* RecordWords::find(Meaning meaning) const {
-  const std::string_view names = names_of(meaning);
-  std::size_t first = names.npos;
-  const Value* found = nullptr;
-  for (const auto& [field, value] : fields_) {
-    const std::size_t place = names.find(' ' + plain(field) + ' ');
-    if (place >= first) continue;
-    first = place;
-    found = &value;
+std::string plain_word(std::string_view word) {
+  std::string out = in_lower_case(word);
+  std::erase_if(out, [](char c) { return !is_letter(c) && !is_digit(c); });
+  return out;
+}
+
+bool is_among(std::string_view word, std::string_view spaced_words) {
+  return spaced_words.find(fmt::format(" {} ", word)) != spaced_words.npos;
+}
+
+NameMeaning meaning_of_name(std::string_view name, Side side) {
+  const std::string word = ' ' + plain_word(name) + ' ';
+  for (const RoleNames& names : usual_names) {
+    NameMeaning meaning = names.meaning;
+    meaning.rank = (side == Side::top ? names.top : side == Side::input ? names.input : names.output).find(word);
+    if (meaning.rank != std::string_view::npos) return meaning;
   }
-  return found;
+  return {};
+}
+
+NameMeaning meaning_of_role(Role role) {
+  const auto* names = std::ranges::find(usual_names, role, [](const RoleNames& one) { return one.meaning.role; });
+  return names == std::end(usual_names) ? NameMeaning{.role = role} : names->meaning;
+}
+
+std::optional<Side> side_within(std::string_view name) {
+  const std::string word = plain_word(name);
+  if (is_among(word, " input args arguments request req op operation command ")) return Side::input;
+  if (is_among(word, " output result response resp reply answer returned ret ")) return Side::output;
+  return std::nullopt;
+}
+
+std::optional<ReportedOutcome> outcome_word(const Value& value) {
+  const std::string* text = value.get_if<std::string>();
+  if (text == nullptr) return std::nullopt;
+  const std::string word = plain_word(*text), error = without_error_prefix(word);
+  if (is_among(word, " ok success succeeded done complete completed committed return end response ")) {
+    return ReportedOutcome::ok;
+  }
+  if (is_among(error, " absent nokey notfound keynotfound keydoesnotexist nosuchkey nonode "))
+    return ReportedOutcome::absent;
+  if (is_among(error, " mismatch casmismatch preconditionfailed comparefailed ")) return ReportedOutcome::mismatch;
+  if (is_among(word, " fail failed aborted ") || is_among(error, wrong_version_words)) return ReportedOutcome::fail;
+  if (is_among(error, " info unknown timeout timedout maybe indeterminate pending ")) return ReportedOutcome::info;
+  return std::nullopt;
+}
+
+std::optional<ReportedOutcome> outcome_in(const NameMeaning& field, const Value& value) {
+  if (value.is_nil() || value == Value("")) return ReportedOutcome::ok;
+  const std::string word = plain_word(unquoted(value));
+  if (word == "true" || (field.is_flag && word == "1")) return field.if_true;
+  if (word == "false" || (field.is_flag && word == "0")) return field.if_false;
+  if (field.role == Role::found) return std::nullopt;
+  if (field.role != Role::error) return is_among(word, " 200 201 204 ") ? ReportedOutcome::ok : outcome_word(value);
+  if (is_among(word, " none nil null noerror ")) return ReportedOutcome::ok;
+  // As the text of an error, "failed" does not rule out that the operation took effect.
+  const std::optional<ReportedOutcome> outcome = outcome_word(value);
+  const bool is_vague = outcome == ReportedOutcome::fail && !is_among(without_error_prefix(word), wrong_version_words);
+  return is_vague ? std::nullopt : outcome;
+}
+
+bool applies_to(ReportedOutcome outcome, std::string_view f) {
+  if (outcome == ReportedOutcome::not_found) return only_asks(f);
+  return outcome != ReportedOutcome::not_swapped || is_among(f, " cas acquire lock ");
+}
+
+std::optional<Role> role_that_changes(const Event& event, std::string_view name, const Value& value) {
+  if (event.process == nemesis_process || (event.type != EventType::ok && event.f != "cas")) return std::nullopt;
+  const NameMeaning meaning = meaning_of_name(name, Side::top);
+  bool changes = false;
+  if (meaning.role == Role::expected) {
+    changes = event.f == "cas" && event.type == EventType::invoke && event.value.get_if<List>() == nullptr;
+  } else if (meaning.role == Role::result && event.type == EventType::ok) {
+    changes = only_asks(event.f) && event.value.is_nil()
+                  ? !value.is_nil()
+                  : value != event.value && (value == Value(false) || outcome_word(value) > ReportedOutcome::ok);
+  } else if (meaning.role >= Role::outcome && event.type == EventType::ok) {
+    const auto unknown = meaning.role == Role::error ? ReportedOutcome::info : ReportedOutcome::ok;
+    const ReportedOutcome outcome = outcome_in(meaning, value).value_or(unknown);
+    const bool is_known_already = outcome == ReportedOutcome::not_found && event.value.is_nil();
+    changes = outcome != ReportedOutcome::ok && applies_to(outcome, event.f) && !is_known_already;
+  }
+  return changes ? meaning.role : std::nullopt;
+}
+
+bool only_asks(std::string_view f) {
+  return is_among(f, " read get r dequeue pop drain scan list ");
 }
 
 std::string function_meant_by(std::string_view word) {
@@ -98,7 +212,7 @@ std::string function_meant_by(std::string_view word) {
   constexpr Word words[] = {{"r", "read"},          {"w", "write"},           {"set", "write"},
                             {"del", "delete"},      {"incr", "increment"},    {"decr", "decrement"},
                             {"transaction", "txn"}, {"compareandset", "cas"}, {"compareandswap", "cas"}};
-  const std::string text = in_lower_case(word), name = plain(word);
+  const std::string text = in_lower_case(word.substr(word.starts_with(':') ? 1 : 0)), name = plain_word(word);
   const Word* found =
       std::find_if(std::begin(words), std::end(words), [&](const Word& one) { return one.text == name; });
   return found == std::end(words) ? text : std::string(found->function);

@@ -30,7 +30,10 @@ void add(const Value& value, std::size_t line, std::vector<Record>& out) {
     for (const Value& one : *list) add(one, line, out);
   } else if (const Map* map = value.get_if<Map>()) {
     const auto inner = std::find_if(map->begin(), map->end(), [](const Field& one) { return holds_maps(one.second); });
-    const bool is_event = RecordWords(*map).find(Meaning::client) != nullptr;
+    const bool is_event = std::ranges::any_of(*map, [](const Field& one) {
+      const NameMeaning meaning = meaning_of_name(one.first, Side::top);
+      return meaning.role == Role::client || (meaning.role == Role::op && one.second.get_if<std::string>() != nullptr);
+    });
     if (!is_event && inner != map->end()) return add(inner->second, line, out);
     out.push_back({*map, line});
   }
@@ -45,9 +48,11 @@ Value parse_tagged_edn(Cursor& cursor) {
 }
 
 // JSON or EDN from begin to end. nullopt: something else stands in the text, too.
-std::optional<std::vector<Record>> read_document(std::string_view text, const std::string& file_name, Parser parse) {
+std::optional<std::vector<Record>> read_document(std::string_view text, const std::string& file_name, Parser parse,
+                                                 ReadMemory memory) {
   std::vector<Record> out;
-  Cursor cursor(text, file_name);
+  Cursor cursor(text, file_name, 0, memory);
+  cursor.expect_document();
   std::size_t line = 1, counted = 0;
   try {
     while (true) {
@@ -118,7 +123,7 @@ std::string json_of_python(std::string_view line) {
 
 // One object in each line, behind whatever else stands there. Nothing, if an object cannot be read, unless it is the
 // last one.
-Records read_lines(const std::vector<std::string_view>& lines, const std::string& file_name) {
+Records read_lines(const std::vector<std::string_view>& lines, const std::string& file_name, ReadMemory memory) {
   Records out{.all = {}, .format = "JSON"};
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::size_t begin = lines[i].find('{');
@@ -130,7 +135,7 @@ Records read_lines(const std::vector<std::string_view>& lines, const std::string
     if (is_pythons) out.format = "Python";
     const std::string object =
         is_pythons ? json_of_python(lines[i].substr(begin)) : std::string(lines[i].substr(begin));
-    Cursor cursor(object, file_name, i);
+    Cursor cursor(object, file_name, i, memory);
     try {
       add(parse_json(cursor), i + 1, out.all);
     } catch (const FormatError&) {
@@ -169,12 +174,12 @@ void drop_empty_end(std::vector<std::string>& cells, std::size_t wanted) {
 }
 
 // 3, [1, 2] and true as JSON has them, nothing as nil, and anything else as a text.
-Value cell_value(const std::string& cell) {
+Value cell_value(const std::string& cell, const std::string& file_name, std::size_t line, ReadMemory memory) {
   for (const std::string_view nothing : {"", "null", "nil", "None", "NULL", "NaN", "\\N"}) {
     if (cell == nothing) return Nil();
   }
   try {
-    Cursor cursor(cell, "");
+    Cursor cursor(cell, file_name, line - 1, memory);
     Value value = parse_json(cursor);
     if (cursor.at_end()) return value;
   } catch (const FormatError&) {
@@ -192,7 +197,8 @@ bool names_columns(std::vector<std::string> cells) {
 }
 
 // `may_be_cut`: the last line has no end.
-Records read_table(const std::vector<std::string_view>& lines, const std::string& file_name, bool may_be_cut) {
+Records read_table(const std::vector<std::string_view>& lines, const std::string& file_name, bool may_be_cut,
+                   ReadMemory memory) {
   const auto first = std::find_if_not(lines.begin(), lines.end(), is_blank_line);
   if (first == lines.end() || first->find('{') != first->npos) return {};
   char separator = '\0';
@@ -215,7 +221,7 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
   }
   std::vector<std::string> names = cells_of(*names_at, separator);
   drop_empty_end(names, 0);
-  Records out{.all = {}, .format = "a table"};
+  Records out{.all = {}, .format = "a table", .columns = names};
   for (auto line = names_at + 1; line != lines.end(); ++line) {
     if (is_blank_line(*line)) continue;
     std::vector<std::string> cells = cells_of(*line, separator);
@@ -232,7 +238,8 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
                       "needs quotes around that cell",
                       file_name, record.line, cells.size(), names.size()));
     }
-    for (std::size_t i = 0; i < cells.size(); ++i) record.fields.emplace_back(names[i], cell_value(cells[i]));
+    for (std::size_t i = 0; i < cells.size(); ++i)
+      record.fields.emplace_back(names[i], cell_value(cells[i], file_name, record.line, memory));
     out.all.push_back(std::move(record));
   }
   return out;
@@ -240,7 +247,7 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
 
 }  // namespace
 
-Records records_in(std::string_view text, const std::string& file_name) {
+Records records_in(std::string_view text, const std::string& file_name, ReadMemory memory) {
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   const std::string_view head = text.substr(0, judged_bytes);
   const bool is_text = std::none_of(
@@ -248,12 +255,14 @@ Records records_in(std::string_view text, const std::string& file_name) {
   if (!is_text || text.substr(std::min(text.find_first_not_of(white_space), text.size())).starts_with('<')) return {};
   const bool is_pythons = text.find("{'") != text.npos;
   if (!is_pythons) {
-    if (auto all = read_document(text, file_name, parse_json)) return {.all = std::move(*all), .format = "JSON"};
-    if (auto all = read_document(text, file_name, parse_tagged_edn)) return {.all = std::move(*all), .format = "EDN"};
+    if (auto all = read_document(text, file_name, parse_json, memory))
+      return {.all = std::move(*all), .format = "JSON"};
+    if (auto all = read_document(text, file_name, parse_tagged_edn, memory))
+      return {.all = std::move(*all), .format = "EDN"};
   }
   const std::vector<std::string_view> lines = lines_of(text);
-  Records records = read_lines(lines, file_name);
-  return records.format.empty() ? read_table(lines, file_name, !text.ends_with('\n') && !text.ends_with('\r'))
+  Records records = read_lines(lines, file_name, memory);
+  return records.format.empty() ? read_table(lines, file_name, !text.ends_with('\n') && !text.ends_with('\r'), memory)
                                 : records;
 }
 

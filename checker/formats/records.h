@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checker/formats/input_limits.h"
 #include "checker/value.h"
 
 namespace ordeal::checker {
@@ -25,11 +26,12 @@ struct Record {
 
 struct Records {
   std::vector<Record> all;
-  std::string format;           // "JSON", "EDN", "Python", "a table"; empty: there are no records in the text
-  std::size_t passed_over = 0;  // lines without any
+  std::string format;                     // "JSON", "EDN", "Python", "a table"; empty: there are no records in the text
+  std::size_t passed_over = 0;            // lines without any
+  std::vector<std::string> columns = {};  // of a table
 };
 
 // Throws FormatError for a table whose columns have no names.
-Records records_in(std::string_view text, const std::string& file_name);
+Records records_in(std::string_view text, const std::string& file_name, ReadMemory memory);
 
 }  // namespace ordeal::checker

@@ -220,7 +220,7 @@ TEST(UnderstoodTexts, NeedNotSayWhichProcessWasAnsweredIfOnlyOneCanBe) {
   EXPECT_THAT(
       refusal_of(read + read + answer),
       HasSubstr("h: event 2: found a completed read that may answer event 0 or 1; expected each event to have"));
-  EXPECT_THAT(refusal_of(answer), HasSubstr("found a completed read that nobody called"));
+  EXPECT_THAT(refusal_of("{:type :invoke :f :write}" + answer), HasSubstr("found a completed read that nobody called"));
   EXPECT_THAT(refusal_of(read + "{:process 1 :type :invoke :f :read}"), HasSubstr("event 0: found an event without"));
 }
 
@@ -372,7 +372,7 @@ TEST(Refusals, NameTheRealCause) {
       {"JEPSEN\x01", "found Jepsen's own binary form; expected the history.edn"},
       {"nodes: 3\n", "h:1:1: found 'nodes:'; expected a history: JSON Lines"},
       {R"([{"ClientId":1,"Input":{"op":1},"Call":1,"Output":{},"Return":2}])",
-       "found an operation of Porcupine's whose Input is none of etcd's requests"},
+       "--field op=Input.op:0=get,1=put,2=append"},
   };
   for (const auto& [text, cause] : cases) EXPECT_THAT(refusal_of(text), HasSubstr(cause)) << text;
   EXPECT_THAT(understood("{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"Stra\xdf"

@@ -70,6 +70,13 @@ void name_processes(History& events, const std::string& file_name) {
   const auto named = std::ranges::find_if(
       events, [&](const Event& event) { return !is_unnamed(event) && event.process != nemesis_process; });
   if (named != events.end()) refuse_unnamed(file_name, *first, "an event without process");
+  if (std::ranges::none_of(events,
+                           [&](const Event& one) { return is_unnamed(one) && one.type == EventType::invoke; })) {
+    for (Event& event : events) {
+      if (is_unnamed(event)) event.process = static_cast<Process>(event.index);
+    }
+    return;
+  }
   OpenCalls calls(file_name);
   for (Event& event : events) {
     if (!is_unnamed(event)) continue;

@@ -7,6 +7,7 @@
 // process that is free, and that never had an operation of unknown outcome.
 //
 // Where several calls fit, the verdict may depend on which of them was answered. Then the history is refused.
+// In a history without any call, each completion gets its own process: its index.
 
 #pragma once
 

@@ -28,15 +28,6 @@ std::optional<Action> action_of(const std::string& f) {
   return *acquires ? Action::acquire : Action::release;
 }
 
-std::optional<std::int64_t> token_in(const Value& value) {
-  const Value* said = &value;
-  for (const char* field : {"token", "fence"}) {
-    if (const Value* inner = value.find(field)) said = inner;
-  }
-  const auto* token = said->get_if<std::int64_t>();
-  return token == nullptr ? std::nullopt : std::optional(*token);
-}
-
 std::string lock_name(const Key& key) {
   return key && !key->empty() ? "lock " + *key : "the lock";
 }
@@ -82,6 +73,15 @@ std::string said_of(const LockViolation& violation) {
 
 }  // namespace
 
+std::optional<std::int64_t> fencing_token(const Value& value) {
+  const Value* said = &value;
+  for (const char* field : {"token", "fence", "fencing_token", "fencing-token"}) {
+    if (const Value* inner = value.find(field)) said = inner;
+  }
+  const auto* token = said->get_if<std::int64_t>();
+  return token == nullptr ? std::nullopt : std::optional(*token);
+}
+
 struct LockCheck::State {
   std::map<Key, Lock> locks;
   std::unordered_map<Process, LockCall> open;
@@ -113,7 +113,7 @@ struct LockCheck::State {
       return not_released(lock, call, place, completion);
     if (completion.type != EventType::ok) return;
     if (call.action == Action::acquire) {
-      const std::optional<std::int64_t> token = token_in(completion.value);
+      const std::optional<std::int64_t> token = fencing_token(completion.value);
       if (!token) refuse_acquire(completion);
       ++acquires;
       acquired(lock, call, {.process = completion.process, .token = *token, .acquire = place});
@@ -231,7 +231,7 @@ struct LockCheck::State {
 
   void was_read(Lock& lock, const LockCall& call, OperationPlace place, const Event& read) {
     if (lock.is_broken || !call.last) return;
-    const std::optional<std::int64_t> token = token_in(read.value);
+    const std::optional<std::int64_t> token = fencing_token(read.value);
     if (token && *token >= call.last->token) return;
     if (read.value.get_if<Map>() != nullptr || read.value.get_if<List>() != nullptr) refuse_read(read);
     complain(lock, {.key = call.key,

@@ -31,6 +31,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -38,6 +39,9 @@
 #include "checker/event_check.h"
 
 namespace ordeal::checker {
+
+// The token in the result of an acquire; nullopt: there is none.
+std::optional<std::int64_t> fencing_token(const Value& value);
 
 class LockCheck final : public ObjectCheck {
  public:

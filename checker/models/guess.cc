@@ -5,6 +5,10 @@
 #include <algorithm>
 #include <string_view>
 
+#include "checker/lock/lock_check.h"
+#include "checker/models/mutex.h"
+#include "checker/unique/unique_check.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -24,6 +28,8 @@ enum class WordKind : std::uint8_t {
   transfer,
   queue,
   watch,
+  generate,
+  insert,
   past
 };
 
@@ -42,7 +48,8 @@ constexpr Word words[] = {
     {"inc", WordKind::count},         {"decrement", WordKind::count}, {"dec", WordKind::count},
     {"transfer", WordKind::transfer}, {"enqueue", WordKind::queue},   {"dequeue", WordKind::queue},
     {"drain", WordKind::queue},       {"change", WordKind::watch},    {"watch", WordKind::watch},
-    {"read-at", WordKind::past},      {"events", WordKind::past},
+    {"read-at", WordKind::past},      {"events", WordKind::past},     {"generate", WordKind::generate},
+    {"insert", WordKind::insert},
 };
 
 // Functions that identify objects for which there is no judge.
@@ -50,9 +57,8 @@ struct Unjudged {
   std::string_view f, what;
 };
 constexpr Unjudged unjudged[] = {
-    {"send", "a log of messages"},
-    {"poll", "a log of messages"},
-    {"generate", "a generator of unique numbers"},
+    {"send", "a log of messages"},      {"poll", "a log of messages"}, {"assign", "a log of messages"},
+    {"subscribe", "a log of messages"}, {"echo", "an echo server"},
 };
 
 // Other words for functions that some judge understands.
@@ -85,7 +91,8 @@ const std::string* access_function(const Value& value) {
 
 // Which kinds of functions a history calls.
 struct JudgeGuesser::Functions {
-  bool kinds[12] = {};
+  bool kinds[static_cast<std::size_t>(WordKind::past) + 1] = {};
+  const Unjudged* unjudged = nullptr;
   std::string unknown = {};  // the first function that no judge understands
   bool operator()(WordKind kind) const { return kinds[static_cast<std::size_t>(kind)]; }
 };
@@ -128,6 +135,9 @@ void JudgeGuesser::see(const CompactEvent& event, const Vocabulary& vocabulary) 
       adds_again_ = adds_again_ || event.value == last_added_;
       last_added_ = event.value;
     }
+    if (inserts_pairs_ && vocabulary.verb_name(event.f) == "insert") {
+      inserts_pairs_ = is_g2_insert(vocabulary.value(event.value));
+    }
     if (event.value.is_named()) note_accesses(vocabulary.named(event.value));
     (verb::reads(event.f) ? asked_ : event.f == verb::append ? appended_ : written_).note(event.value, vocabulary);
     return;
@@ -138,10 +148,9 @@ void JudgeGuesser::see(const CompactEvent& event, const Vocabulary& vocabulary) 
   if (event.value.is_named() && vocabulary.verb_name(event.f) == "inc") {
     times_ = times_ || vocabulary.named(event.value).get_if<List>() != nullptr;
   }
-  if (event.f == verb::acquire && !written_.numbers) {
-    Shapes answer;
-    answer.note(event.value, vocabulary);
-    tokens_ = tokens_ || answer.numbers;
+  if (!tokens_ && acquires_lock(vocabulary.verb_name(event.f)).value_or(false)) {
+    const Value answer = vocabulary.value(event.value);
+    tokens_ = fencing_token(answer) && (answer.get_if<Map>() != nullptr || !written_.numbers);
   }
 }
 
@@ -163,7 +172,9 @@ JudgeGuesser::Functions JudgeGuesser::functions(const Vocabulary& vocabulary) co
     if (!seen_[f]) continue;
     const std::string& name = vocabulary.verb_name(static_cast<Verb>(f));
     const Word* word = std::find_if(std::begin(words), std::end(words), [&](const Word& one) { return one.f == name; });
-    if (word != std::end(words)) {
+    const Unjudged* known = std::ranges::find(unjudged, name, &Unjudged::f);
+    if (saw.unjudged == nullptr && known != std::end(unjudged)) saw.unjudged = known;
+    if (word != std::end(words) && (word->kind != WordKind::insert || inserts_pairs_)) {
       saw.kinds[static_cast<std::size_t>(word->kind)] = true;
     } else if (saw.unknown.empty()) {
       saw.unknown = name;
@@ -218,12 +229,17 @@ JudgeGuess JudgeGuesser::guess_transactions() const {
 
 JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
   const Functions saw = functions(vocabulary);
-  for (const Unjudged& one : unjudged) {
-    if (saw.unknown == one.f) return none_yet(fmt::format("{} (\"{}\")", one.what, one.f));
-  }
+  if (saw.unjudged != nullptr) return none_yet(fmt::format("{} (\"{}\")", saw.unjudged->what, saw.unjudged->f));
   if (!saw.unknown.empty()) {
     return {.judge = nullptr,
             .why = fmt::format("no model, because none knows \"{}\"; {}", saw.unknown, cure_for(saw.unknown))};
+  }
+  if (saw(WordKind::generate) || saw(WordKind::insert)) {
+    const auto kinds = std::count(std::begin(saw.kinds), std::end(saw.kinds), true);
+    if (kinds > (saw(WordKind::insert) && saw(WordKind::read) ? 2 : 1))
+      return no_guess("none knows all of its operations together");
+    return saw(WordKind::insert) ? chosen("adya-g2", "it inserts pairs of rows, as Jepsen's G2 test does")
+                                 : chosen("unique-ids", "it generates ids");
   }
   if (saw(WordKind::watch)) return chosen("watch", "it changes keys, and watches them");
   if (saw(WordKind::transfer)) return chosen("bank", "it transfers between accounts");
@@ -246,7 +262,9 @@ JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
     return no_guess("none knows all of its operations together");
   }
   if (locks && tokens_) {
-    return chosen("mutex", "it acquires and releases; lock would also ask whether its fencing tokens rise");
+    JudgeGuess guess = chosen("mutex", "it acquires and releases; lock would also ask whether its fencing tokens rise");
+    guess.stricter = "lock";
+    return guess;
   }
   if (locks) return chosen("mutex", "it acquires and releases; owned-mutex would also ask who releases");
   if (revisions_) return chosen("kv-revisions", "its answers carry revisions");

@@ -2,7 +2,7 @@
 //
 // It looks only at the names of functions and the shapes of values. If the history does not tell, it prefers the judge
 // that forbids least, and it gives its reason, so that a person can disagree. Operations that no judge understands
-// (logs of messages, generators of numbers) are named as what they are, and never judged as something else.
+// (such as logs of messages) are named as what they are, and never judged as something else.
 
 #pragma once
 
@@ -21,6 +21,8 @@ struct JudgeGuess {
   std::string why = {};          // a sentence without a full stop: "cas-register, because ..."
   // The judge of a milder promise that such a history may be about; empty: the one that the judge itself names.
   std::string_view milder = {};
+  // The judge of a stricter guarantee that the history suggests but does not prove; empty: none.
+  std::string_view stricter = {};
 };
 
 // Call see() for as many events as are cheap to look at, in order, then guess().
@@ -51,9 +53,10 @@ class JudgeGuesser {
   std::vector<bool> seen_;  // by Verb
   // Arguments of reads; results of reads; arguments of other operations; those of appends.
   Shapes asked_, read_, written_, appended_;
-  bool revisions_ = false;  // some answer is a map with a revision
-  bool tokens_ = false;     // some acquire returned a number that its call did not have
-  bool times_ = false;      // some inc returned [time, number]
+  bool revisions_ = false;     // some answer is a map with a revision
+  bool tokens_ = false;        // some acquire returned a number that its call did not have, or a named token
+  bool inserts_pairs_ = true;  // every insert looks like one of Jepsen's G2 test
+  bool times_ = false;         // some inc returned [time, number]
   Atom last_added_ = Atom::absent();
   bool adds_again_ = false;  // the same number was added twice in a row
   // Whether each transaction only reads, or only writes 1 to a single register; and whether one reads several.

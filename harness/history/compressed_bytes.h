@@ -10,7 +10,8 @@
 namespace ordeal::harness {
 
 // `compressed` must be at its beginning. Data of several members (gzip) or frames (zstd) is read to its end. If it is
-// cut off or damaged, reading throws checker::FormatError with name and byte.
+// cut off or damaged, reading throws checker::FormatError with name and byte; if it expands beyond the
+// limit of checker/formats/input_limits.h, checker::InputTooLarge.
 std::unique_ptr<checker::ByteSource> gunzipped(std::unique_ptr<checker::ByteSource> compressed, std::string name);
 std::unique_ptr<checker::ByteSource> unzstded(std::unique_ptr<checker::ByteSource> compressed, std::string name);
 

@@ -42,6 +42,8 @@ class Gunzipped final : public checker::ByteSource {
         refuse(stream_.msg != nullptr ? stream_.msg : "the data is damaged");
       }
     }
+    expanded_ += room - stream_.avail_out;
+    checker::check_expansion(name_, before_ + filled_ - stream_.avail_in, expanded_);
     return room - stream_.avail_out;
   }
 
@@ -49,7 +51,7 @@ class Gunzipped final : public checker::ByteSource {
     compressed_->rewind();
     inflateReset(&stream_);
     stream_.avail_in = 0;
-    before_ = 0;
+    before_ = expanded_ = 0;
     filled_ = 0;
     between_members_ = false;
   }
@@ -71,6 +73,7 @@ class Gunzipped final : public checker::ByteSource {
   std::string name_;
   std::vector<char> input_;
   std::uint64_t before_ = 0;  // number of bytes before those of input_
+  std::uint64_t expanded_ = 0;
   std::size_t filled_ = 0;
   bool between_members_ = false;
   z_stream stream_ = {};

@@ -29,6 +29,8 @@ class Unzstded final : public checker::ByteSource {
       between_frames_ = outcome == 0;
       flushing_ = out.pos == out.size && !between_frames_;  // there may be more output without further input
     }
+    expanded_ += out.pos;
+    checker::check_expansion(name_, before_ + in_.pos, expanded_);
     return out.pos;
   }
 
@@ -36,7 +38,7 @@ class Unzstded final : public checker::ByteSource {
     compressed_->rewind();
     ZSTD_DCtx_reset(context_.get(), ZSTD_reset_session_only);
     in_ = {};
-    before_ = 0;
+    before_ = expanded_ = 0;
     between_frames_ = flushing_ = false;
   }
 
@@ -59,6 +61,7 @@ class Unzstded final : public checker::ByteSource {
   std::vector<char> input_;
   ZSTD_inBuffer in_ = {};
   std::uint64_t before_ = 0;  // number of bytes before those of input_
+  std::uint64_t expanded_ = 0;
   bool between_frames_ = false, flushing_ = false;
   std::unique_ptr<ZSTD_DCtx, Free> context_{ZSTD_createDCtx()};
 };

@@ -28,6 +28,8 @@ int report_failure(const std::function<int()>& body) {
     return fail(ExitCode::usage, error);
   } catch (const checker::FormatError& error) {
     return fail(ExitCode::usage, error);
+  } catch (const checker::InputTooLarge& error) {
+    return fail(ExitCode::usage, error);
   } catch (const checker::MalformedHistory& error) {
     return fail(ExitCode::usage, error);
   } catch (const std::exception& error) {

@@ -1,0 +1,50 @@
+// The argument of --field, which declares the meaning of a field in another program's log. Plain values; any thread.
+//
+//   outcome=Output.Ok                          ROLE=PATH; a dot selects a field of a nested object
+//   op=Input.Op:0=get,1=put                    with the meaning of each value
+//   outcome=status:200=ok,404=absent,*=info    * matches every other value
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace ordeal::checker {
+
+// A record has at most one field of each role before `outcome`, and any number of the others.
+enum class Role : std::uint8_t {
+  client,
+  id,    // pairs a call with its return, if a client has several open calls
+  type,  // whether the record is a call or a return
+  op,
+  key,
+  value,
+  expected,
+  replacement,  // "new"
+  result,
+  start,
+  end,
+  node,
+  outcome,
+  error,  // like outcome, but an empty value means success, and an unknown value means an indeterminate outcome
+  found,  // false: a read found no such key
+  ignore,
+};
+
+struct FieldMapping {
+  Role role = Role::ignore;
+  std::string path;
+  std::vector<std::pair<std::string, std::string>> meanings = {};
+};
+
+// Throws std::invalid_argument with a message for the user.
+FieldMapping parse_field_mapping(std::string_view text);
+
+std::string to_string(const FieldMapping& mapping);   // the inverse
+std::string field_flag(const FieldMapping& mapping);  // "--field ...", quoted for a shell where necessary
+std::string role_names();                             // "client, id, type, ..."
+
+}  // namespace ordeal::checker
