@@ -8,6 +8,7 @@
 #include <string>
 
 #include "checker/catalogue.h"
+#include "checker/formats/field_mapping.h"
 #include "checker/transactions/consistency.h"
 #include "harness/check/machine.h"
 #include "harness/cli/check_history.h"
@@ -100,6 +101,17 @@ Action declare_check(CLI::App& app) {
          "called with [key nil]")
       ->check(one_of({"auto", "tuples", "no"}))
       ->capture_default_str();
+  app.add_option("--nil-reads", flags->nil_reads,
+                 "Whether reads of nil are checked when the initial value is not nil. auto ignores them in Jepsen's "
+                 "formats, as Knossos does")
+      ->check(one_of({"auto", "checked", "ignored"}))
+      ->capture_default_str();
+  app.add_option("--field", flags->fields,
+                 "Declare the role of a field in another program's log, and optionally the meaning of its values: "
+                 "outcome=Output.Ok, op=Input.Op:0=get,1=put. Repeatable. Roles: " +
+                     checker::role_names())
+      ->allow_extra_args(false)
+      ->type_name("ROLE=FIELD");
   app.add_option("--time-limit", flags->time_limit, "seconds, then the verdict is unknown")
       ->check(above_zero("a number of seconds above 0, as 30 or 0.5"))
       ->capture_default_str();
@@ -109,7 +121,8 @@ Action declare_check(CLI::App& app) {
       ->capture_default_str();
   const std::vector<std::string_view> consistency_models = checker::consistency_names();
   app.add_option("--consistency-model,--consistency-models", flags->consistency_model,
-                 "of transactions, what was promised; the strongest by default. Names as Elle's")
+                 "of transactions, what was promised; by default what a store directory records, or else the "
+                 "strongest. Names as Elle's")
       ->transform(usual_name)
       ->check(one_of({consistency_models.begin(), consistency_models.end()}))
       ->type_name("NAME");

@@ -6,17 +6,20 @@
 #include <boost/json/serialize.hpp>
 #include <limits>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "checker/formats/history_reader.h"
 #include "checker/formats/history_stream.h"
 #include "checker/linearizability/orders.h"
-#include "harness/cli/judge_history.h"
+#include "harness/cli/client_names.h"
+#include "harness/cli/history_answers.h"
 #include "harness/history/open_bytes.h"
 #include "harness/report/escape.h"
 #include "harness/report/exit_code.h"
 #include "harness/report/history_digest.h"
 #include "harness/report/summary.h"
+#include "harness/report/terminal_text.h"
 #include "harness/report/witness_json.h"
 #include "harness/report/witness_timeline.h"
 #include "harness/run/run_folder.h"
@@ -26,8 +29,13 @@ namespace {
 
 using Orders = std::vector<checker::ObjectOrder>;
 
-void print_json(const CheckFlags& flags, const Assumed& assumed, const checker::LinearizableResult& result,
-                const Orders& orders) {
+ClientNames escaped_names(ClientNames names, std::string (*escape)(std::string_view)) {
+  for (auto& [process, name] : names) name = escape(name);
+  return names;
+}
+
+boost::json::object answer_json(const HistoryAnswer& answer) {
+  const auto& [assumed, result] = answer;
   boost::json::object object{{"verdict", checker::to_string(result.finding.verdict)},
                              {"read_as", assumed.read_as},
                              {"model", assumed.judge.name},
@@ -44,37 +52,62 @@ void print_json(const CheckFlags& flags, const Assumed& assumed, const checker::
   for (const std::string& detail : result.finding.details) details.emplace_back(valid_utf8(detail));
   object["details"] = details;
   if (const auto& witness = result.finding.witness) object["witness"] = witness_json(*witness);
-  if (flags.explain && result.finding.verdict == checker::Verdict::valid) object["orders"] = orders_json(orders);
+  return object;
+}
+
+// The fields describe the worst part.
+void print_json(const CheckFlags& flags, const HistoryAnswers& answers, const Orders& orders) {
+  boost::json::object object = answer_json(answers.parts.front());
+  if (answers.parts.size() > 1) {
+    boost::json::array parts;
+    for (const HistoryAnswer& part : answers.parts) parts.push_back(answer_json(part));
+    object["parts"] = std::move(parts);
+  }
+  boost::json::object clients;
+  for (const auto& [process, name] : answers.history->notes().clients)
+    clients[std::to_string(process)] = valid_utf8(name);
+  if (!clients.empty()) object["clients"] = std::move(clients);
+  if (flags.explain && answers.verdict() == checker::Verdict::valid) object["orders"] = orders_json(orders);
   fmt::print("{}\n", boost::json::serialize(object));
 }
 
 // The same summary as that of a run, but from a history alone.
-void print_text(const Assumed& assumed, checker::HistoryStream& history, const checker::LinearizableResult& result) {
+std::string answers_text(const HistoryAnswers& answers) {
   Results results;
-  results.verdict = result.finding.verdict;
-  results.findings = {result.finding};
+  results.verdict = answers.verdict();
+  std::size_t operations = 0, keys = 0;
+  std::set<std::string_view> counted;  // parts of the same model check the same operations
+  std::string models;
+  for (const auto& [assumed, result] : answers.parts) {
+    results.findings.push_back(result.finding);
+    if (counted.insert(assumed.judge.name).second) {
+      operations += result.operations;
+      keys += result.keys;
+    }
+    models += fmt::format("model       {}, initially {}{}{}\npromise     {}\n", assumed.judge.name, assumed.initial,
+                          assumed.why.empty() ? "" : "; assumed: ", assumed.why, assumed.judge.promise);
+  }
   // Counting reads the history again: not a large one, and not after a limit has ended the check.
-  if (result.operations <= most_read_again && results.verdict != checker::Verdict::unknown) {
+  if (operations <= most_read_again && results.verdict != checker::Verdict::unknown) {
     HistoryDigest digest;
-    history.for_each([&](const checker::Event& event) {
+    answers.history->for_each([&](const checker::Event& event) {
       digest.observe(event);
       return true;
     });
     digest.count_into(results);
   }
-  fmt::print("{}read as     {}; {} operations on {} {}\nmodel       {}, initially {}{}{}\npromise     {}\n",
-             to_summary(results, "", colour_on_standard_output()), history.format(), result.operations, result.keys,
-             result.keys == 1 ? "object" : "objects", assumed.judge.name, assumed.initial,
-             assumed.why.empty() ? "" : "; assumed: ", assumed.why, assumed.judge.promise);
+  return fmt::format("{}read as     {}; {} operations on {} {}\n{}",
+                     to_summary(results, "", colour_on_standard_output()), answers.history->format(), operations, keys,
+                     keys == 1 ? "object" : "objects", models);
 }
 
-void write_picture(const CheckFlags& flags, const std::optional<checker::Witness>& witness) {
+void write_picture(const CheckFlags& flags, const std::optional<checker::Witness>& witness, const ClientNames& names) {
   if (flags.svg.empty()) return;
   if (!witness) {
     fmt::print(stderr, "ordeal: {} was not written: there is no violation to draw\n", flags.svg);
     return;
   }
-  write_file(flags.svg, witness_svg(*witness));
+  write_file(flags.svg, with_client_names(witness_svg(*witness), escaped_names(names, escape_markup), "&quot;"));
 }
 
 Orders orders_of(checker::HistoryStream& history, const checker::LinearizableOptions& options) {
@@ -87,21 +120,22 @@ Orders orders_of(checker::HistoryStream& history, const checker::LinearizableOpt
 
 int check_history(const CheckFlags& flags) {
   const std::unique_ptr<checker::ByteSource> bytes = open_bytes(flags.path);
-  std::unique_ptr<checker::HistoryStream> history =
-      checker::open_history(*bytes, shown_name(flags.path), *checker::keyed_named(flags.keyed));
-  const auto& [assumptions, result] = answer_to(flags, history);
-  for (const std::string& warning : history->warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
-  const bool valid = result.finding.verdict == checker::Verdict::valid;
-  const bool has_orders = flags.explain && valid && assumptions.judge.model;
-  const Orders orders = has_orders ? orders_of(*history, assumptions.options) : Orders();
+  HistoryAnswers answers = answers_to(flags, *bytes);
+  checker::HistoryStream& history = *answers.history;
+  for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
+  const ClientNames names = escaped_names(history.notes().clients, for_terminal);
+  for (HistoryAnswer& part : answers.parts) name_clients(part.result.finding, names);
+  const auto& [assumptions, result] = answers.parts.front();
+  const bool has_orders = flags.explain && answers.verdict() == checker::Verdict::valid && answers.parts.size() == 1 &&
+                          assumptions.judge.model;
+  const Orders orders = has_orders ? orders_of(history, assumptions.options) : Orders();
   if (flags.json) {
-    print_json(flags, assumptions, result, orders);
+    print_json(flags, answers, orders);
   } else {
-    print_text(assumptions, *history, result);
-    fmt::print("{}", orders_text(orders));
+    fmt::print("{}", with_client_names(answers_text(answers) + orders_text(orders), names));
   }
-  write_picture(flags, result.finding.witness);
-  return static_cast<int>(exit_code_of(result.finding.verdict));
+  write_picture(flags, result.finding.witness, names);
+  return static_cast<int>(exit_code_of(answers.verdict()));
 }
 
 }  // namespace ordeal::harness

@@ -16,8 +16,10 @@ struct CheckFlags {
   std::string initial;  // empty: the model's initial value, or one that the history shows
   std::string failed_cas = "by-error";
   std::string keyed = "auto";
-  double time_limit = 300;       // seconds
-  std::size_t memory_limit = 0;  // MiB
+  std::string nil_reads = "auto";
+  std::vector<std::string> fields;  // "ROLE=FIELD"
+  double time_limit = 300;          // seconds
+  std::size_t memory_limit = 0;     // MiB
   bool json = false;
   bool explain = false;
   std::string svg;

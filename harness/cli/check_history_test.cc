@@ -33,6 +33,7 @@ class OrdealCheck : public testing::Test {
 
   // `flags` are words that need no quotes in a shell, or that stand in quotes.
   Finished check(const std::string& name, const std::string& text, const std::string& flags) {
+    fs::create_directories((folder_ / name).parent_path());
     std::ofstream(folder_ / name, std::ios::binary) << text;
     const std::string command = fmt::format("{} check {} '{}' 2>&1", ORDEAL_PROGRAM, flags, (folder_ / name).string());
     FILE* pipe = ::popen(command.c_str(), "r");
@@ -242,6 +243,66 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "acquiring is refused: it is held"},
       {"a lock that a process acquires again", "", "0 invoke acquire; 0 ok acquire; 0 invoke acquire; 0 ok acquire", 2,
        "it is none"},
+      {"fencing tokens that fall", "",
+       "0 invoke acquire; 0 ok acquire {:fence 12}; 0 invoke release; 0 ok release; 1 invoke acquire; 1 ok acquire "
+       "{:fence 9}",
+       2, "With --model lock"},
+      {"fencing tokens that rise", "",
+       "0 invoke acquire; 0 ok acquire 9; 0 invoke release; 0 ok release; 1 invoke acquire; 1 ok acquire 12", 0,
+       "valid"},
+      // Maelstrom's errors.
+      {"a key that disappears", "",
+       "0 invoke write 2; 0 ok write 2; 1 invoke read; 1 fail read nil :error [:key-does-not-exist nil]", 1,
+       "read of nil"},
+      {"a key that is not yet written", "",
+       "1 invoke read; 1 fail read nil :error [:key-does-not-exist nil]; 0 invoke write 2; 0 ok write 2", 0,
+       "initially nil"},
+      {"a read that timed out", "",
+       "0 invoke write 2; 0 ok write 2; 1 invoke read; 1 fail read nil :error :net-timeout", 0, "valid"},
+      {"a cas that should have matched", "",
+       "0 invoke write 2; 0 ok write 2; 1 invoke cas [2 3]; 1 fail cas [2 3] :error [:precondition-failed nil]", 1,
+       "failed cas"},
+      // Reads of nil, and initial values.
+      {"an ignored read of nil", "", "0 invoke read; 0 ok read 0; 0 invoke read; 0 ok read nil", 0,
+       "1 read of nil not checked"},
+      {"a checked read of nil", "--nil-reads checked", "0 invoke read; 0 ok read 0; 0 invoke read; 0 ok read nil", 1,
+       "read of nil"},
+      {"a failed cas that cannot have written", "", "2 invoke cas [4 0]; 2 fail cas [4 0]; 0 invoke read; 0 ok read 0",
+       0, "initially 0"},
+      {"a failed cas that can have written", "",
+       "1 invoke write 4; 2 invoke cas [4 0]; 2 fail cas [4 0]; 0 invoke read; 0 ok read 0", 1, "cannot be linearized"},
+      // Violations that need no strong guarantee.
+      {"a counter that shows a failed add", "--model eventual-counter",
+       "3 invoke read; 4 invoke add 2; 4 fail add 2; 3 ok read 2; 4 invoke add 1; 4 ok add 1; 3 invoke read; 3 ok read "
+       "1",
+       1, "read as 2"},
+      {"an old read before a final read that timed out", "--model eventual-counter",
+       "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read 0; 1 invoke read; 1 info read; 0 invoke read; 0 ok read 1",
+       0, "fit"},
+      {"G0 on registers", "--model txn --consistency-model read-uncommitted",
+       "0 invoke txn; 1 invoke txn; 0 ok txn [[:w :a 1] [:r :b 5] [:w :b 6]]; 1 ok txn [[:w :b 5] [:r :a 1] [:w :a 2]]",
+       1, "G0"},
+      {"G1c on registers is no G0", "--model txn --consistency-model read-uncommitted",
+       "0 invoke txn; 1 invoke txn; 0 ok txn [[:w :a 1] [:r :b 5]]; 1 ok txn [[:w :b 5] [:r :a 1] [:w :a 2]]", 0,
+       "G1c"},
+      // Unique ids, and Adya's G2.
+      {"distinct ids", "", "0 invoke generate; 0 ok generate 1; 1 invoke generate; 1 ok generate 2", 0,
+       "all are distinct"},
+      {"a repeated id", "", "0 invoke generate; 0 ok generate 1; 1 invoke generate; 1 ok generate 1", 1,
+       "the id 1 was generated twice"},
+      {"one insert of two", "",
+       "0 invoke insert [7 [nil 1]]; 1 invoke insert [7 [2 nil]]; 0 ok insert [7 [nil 1]]; 1 fail insert [7 [2 nil]]",
+       0, "at most one for each key"},
+      {"both inserts", "",
+       "0 invoke insert [7 [nil 1]]; 1 invoke insert [7 [2 nil]]; 0 ok insert [7 [nil 1]]; 1 ok insert [7 [2 nil]]", 1,
+       "G2: two inserts for key 7"},
+      {"a log of messages after a crash", "", "0 invoke crash; 0 info crash; 1 invoke send 1; 1 ok send 1", 254,
+       "a log of messages"},
+      // Only completions.
+      {"completions in a valid order", "", "0 ok write [1 1]; 0 ok write [2 5]; 0 ok read [1 1]", 0,
+       "completions only"},
+      {"completions that may have overlapped", "", "0 ok write 1; 0 ok write 2; 1 ok read 1", 2, "may have overlapped"},
+      {"completions that no timing explains", "", "0 ok write 1; 0 ok write 2; 0 ok read 1", 1, "cannot be linearized"},
       // Registers that hold maps, and values that look alike.
       {"a register that holds maps", "",
        "0 invoke write {:value \"a\" :version 1}; 0 ok write {:value \"a\" :version 1}; 1 invoke read; "
@@ -259,6 +320,102 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
     EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out;
     EXPECT_NE(finished.out.find(c.said), std::string::npos) << finished.out;
   }
+}
+
+// Porcupine's operations, one after the other: a request and a response for each.
+std::string porcupine(const std::vector<std::pair<std::string, std::string>>& operations) {
+  std::string text;
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    text += fmt::format(R"({{"ClientId":0,"Input":{{{}}},"Call":{},"Output":{{{}}},"Return":{}}})"
+                        "\n",
+                        operations[i].first, 2 * i + 1, operations[i].second, 2 * i + 2);
+  }
+  return text;
+}
+
+TEST_F(OrdealCheck, UnderstandsOrNamesEveryOutcomeInOtherProgramsLogs) {
+  // Puts a, puts b with the given response, and gets with the given response.
+  const auto log = [](const std::string& first, const std::string& second, const std::string& get) {
+    return porcupine(
+        {{R"("Op":"put","Value":"a")", first}, {R"("Op":"put","Value":"b")", second}, {R"("Op":"get")", get}});
+  };
+  const std::string a = R"("Value":"a")", b = R"("Value":"b")", table = "client,op,value,start,end,";
+  const std::string coded = porcupine({{R"("Op":1,"Value":"a")", ""}, {R"("Op":0)", a}});
+  const std::string sessions = R"([[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true},
+    {"events":[{"Read":{"variable":0,"version":null}}],"committed":true}]])";
+  const std::vector<Case> cases = {
+      {"false, without effect", "", log(R"("Ok":true)", R"("Ok":false)", a), 0, "valid"},
+      {"false, with effect", "", log(R"("Ok":true)", R"("Ok":false)", b), 2, "--field outcome=Output.Ok:false=fail"},
+      {"false, declared to be a failure", "--field outcome=Output.Ok:false=fail", log("", R"("Ok":false)", b), 1,
+       "had failed"},
+      {"a definite error", "", log(R"("Err":"OK")", R"("Err":"ErrVersion")", b), 1, "had failed"},
+      {"an indefinite error", "", log(R"("Err":"OK")", R"("Err":"ErrMaybe")", b), 0, "valid"},
+      {"a missing key", "", log("", "", R"("Value":"","Err":"ErrNoKey")"), 1, "get of nil"},
+      {"found is false after a timeout", "", log("", "", R"("Found":false,"Err":"timeout")"), 0, "valid"},
+      {"an unknown field", "", log(R"("Code":0)", R"("Code":7)", a), 254, "--field outcome=Output.Code:0=ok,7=info"},
+      {"that field, declared", "--field outcome=Output.Code:0=ok,7=info", log(R"("Code":0)", R"("Code":7)", a), 0,
+       "valid"},
+      {"that field, ignored", "--field ignore=Output.Code", log(R"("Code":0)", R"("Code":7)", a), 1,
+       "cannot be linearized"},
+      {"a misspelled field", "--field outcome=Output.Oc", log("", "", a), 254, "no record has this field"},
+      {"numbered operations", "", coded, 254, "--field op=Input.Op:0=get,1=put,2=append"},
+      {"numbered operations, declared", "--field op=Input.Op:0=get,1=put", coded, 0, "valid"},
+      {"a cas in two fields", "",
+       porcupine({{R"("Op":"put","Value":"a")", ""}, {R"("Op":"cas","From":"a","To":"b")", ""}, {R"("Op":"get")", b}}),
+       0, "valid"},
+      {"a result that is a status", "", table + "result\n0,put,a,1,2,ok\n1,get,a,3,4,ok\n", 0, "initially nil"},
+      {"a flag that could explain a violation", "",
+       table + "good\n0,put,a,1,2,true\n0,put,b,3,4,false\n0,get,a,5,6,true\n", 254, "--field ignore=good"},
+      {"clients with names", "", table + "err\nbob,put,a,1,2,OK\nbob,put,b,3,4,OK\neve,get,a,5,6,OK\n", 1,
+       "Client eve read"},
+      {"a table without rows", "", table + "err\n", 2, "holds no operation"},
+      {"our own fields with a result", "", R"({"process":0,"type":"invoke","f":"write","value":1}
+{"process":0,"type":"ok","f":"write","value":1}
+{"process":0,"type":"invoke","f":"read"}
+{"process":0,"type":"ok","f":"read","result":1})",
+       0, "valid"},
+      {"dbcop's sessions", "", sessions, 1, "not strong-session-serializable"},
+      {"dbcop has no times", "--consistency-model strict-serializable", sessions, 254, "has no times"},
+      {"Porcupine's visualization", "", R"({"Partitions":[{"History":[{"ClientId":0}],"PartialLinearizations":[]}]})",
+       254, "Porcupine's visualization"},
+  };
+  for (const Case& c : cases) {
+    SCOPED_TRACE(c.about);
+    const Finished finished = check("log", c.events, c.flags);
+    EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out;
+    EXPECT_NE(finished.out.find(c.said), std::string::npos) << finished.out;
+  }
+}
+
+TEST_F(OrdealCheck, UsesTheWorkloadAndModelThatAStoreDirectoryRecords) {
+  const std::string lost_update =
+      edn("0 invoke txn; 0 ok txn [[:r 4 nil] [:w 4 1]]; 1 invoke txn; 1 ok txn [[:r 4 nil] [:w 4 2]]");
+  const std::string late =
+      edn("0 invoke broadcast 0; 0 ok broadcast 0; 1 invoke read; 1 ok read []; 1 invoke read; 1 ok read [0]");
+  const std::string leftover = edn("0 invoke read; 0 ok read 4");
+  EXPECT_EQ(check("lin-kv/20260301T100000.000Z/history.edn", leftover, "").exit_code, 1);
+  EXPECT_EQ(check("lin-kv/20260301T100000.000Z/history.edn", leftover, "--initial 4").exit_code, 0);
+  std::ofstream(folder_ / "jepsen.log") << "jepsen.core: Running test:\n{:args []\n :workload :broadcast}\n";
+  EXPECT_EQ(check("history.edn", late, "").exit_code, 0);
+  EXPECT_EQ(check("history.edn", late, "--model set").exit_code, 1);
+  std::ofstream(folder_ / "jepsen.log")
+      << "jepsen.core: Running test:\n{:workload :txn-rw-register\n :consistency-models\n (:read-committed)}\n";
+  EXPECT_EQ(check("history.edn", lost_update, "").exit_code, 0);
+  EXPECT_EQ(check("history.edn", lost_update, "--consistency-model serializable").exit_code, 1);
+}
+
+TEST_F(OrdealCheck, ChecksEachWorkloadOfAMixedRunByItself) {
+  const auto mixed = [](int read) {
+    return edn(fmt::format(
+        R"(0 invoke add 1 :key "set.0"; 0 ok add 1 :key "set.0"; 0 invoke read nil :key "set.0"; )"
+        R"(0 ok read [1] :key "set.0"; 1 invoke write 3 :key "register.0"; 1 ok write 3 :key "register.0"; )"
+        R"(1 invoke read nil :key "register.0"; 1 ok read {} :key "register.0")",
+        read));
+  };
+  const Finished valid = check("history.edn", mixed(3), "");
+  EXPECT_EQ(valid.exit_code, 0) << valid.out;
+  EXPECT_NE(valid.out.find("model set"), std::string::npos) << valid.out;
+  EXPECT_EQ(check("history.edn", mixed(4), "").exit_code, 1);
 }
 
 // Logs of clients that were put one behind the other.

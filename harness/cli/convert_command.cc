@@ -9,6 +9,7 @@
 #include "checker/formats/history_stream.h"
 #include "checker/formats/history_writer.h"
 #include "harness/cli/given_path.h"
+#include "harness/cli/history_answers.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
@@ -27,6 +28,7 @@ struct ConvertFlags {
   std::string from, to;
   std::string format;  // empty: by the ending of `to`
   std::string keyed = "auto";
+  std::vector<std::string> fields;
   bool by_key = false;
 };
 
@@ -46,6 +48,15 @@ void refuse_same_file(const ConvertFlags& flags) {
   if (flags.to != "-" && std::filesystem::equivalent(flags.from, flags.to, ignored)) {
     throw ConfigError(fmt::format("{}: would be overwritten while it is read; name another file", flags.to));
   }
+}
+
+// The written formats hold only events.
+void warn_about_lost_notes(const checker::HistoryNotes& notes, const std::string& name) {
+  const auto warn = [&](std::string_view what) { fmt::print(stderr, "ordeal: warning: {}: {}\n", name, what); };
+  if (!notes.clients.empty()) warn("some clients are renumbered in the output");
+  if (!notes.has_real_time) warn("the input has no times; check the output only with a model without real-time order");
+  if (notes.starts_empty) warn("the keys start absent; check the output with --initial nil");
+  if (!notes.unread_outcome.empty()) fmt::print(stderr, "ordeal: warning: {}\n", notes.unread_outcome);
 }
 
 int convert_by_key(const ConvertFlags& flags, checker::HistoryStream& history) {
@@ -73,7 +84,13 @@ int convert(const ConvertFlags& flags) {
   must_exist(flags.from);
   refuse_same_file(flags);
   const auto bytes = open_bytes(flags.from);
-  const auto history = checker::open_history(*bytes, shown_name(flags.from), *checker::keyed_named(flags.keyed));
+  CheckFlags reading;
+  reading.path = flags.from;
+  reading.keyed = flags.keyed;
+  reading.fields = flags.fields;
+  reading.memory_limit = SIZE_MAX >> 20;
+  const auto history = open_given_history(*bytes, reading);
+  warn_about_lost_notes(history->notes(), shown_name(flags.from));
   if (flags.by_key) return convert_by_key(flags, *history);
   const auto sink = open_sink(flags.to);
   const auto writer = checker::make_history_writer(format, *sink, history->nil_reads_say_nothing());
@@ -110,6 +127,10 @@ Action declare_convert(CLI::App& app) {
   app.add_option("--keyed", flags->keyed, "as `ordeal check` has it: whether values are [key value]")
       ->check(one_of({"auto", "tuples", "no"}))
       ->capture_default_str();
+  app.add_option("--field", flags->fields,
+                 "Declare the role of a field in another program's log, as for `ordeal check`")
+      ->allow_extra_args(false)
+      ->type_name("ROLE=FIELD");
   app.add_flag("--by-key", flags->by_key, "TO is a folder: an EDN file for each key, as Knossos takes them");
   app.footer(
       "Example: ordeal convert store/latest/history.jsonl history.ordh.zst\n"

@@ -18,13 +18,14 @@
 #include "checker/bank/bank_check.h"
 #include "checker/catalogue.h"
 #include "checker/exercised.h"
-#include "checker/formats/continued_processes.h"
+#include "checker/formats/cursor.h"
 #include "checker/formats/history_reader.h"
 #include "checker/formats/history_stream.h"
 #include "checker/formats/order_of_times.h"
 #include "checker/history.h"
 #include "checker/models/guess.h"
 #include "checker/models/initial_value.h"
+#include "checker/models/multi_register.h"
 #include "checker/models/reported_initial.h"
 #include "checker/sessions/session_check.h"
 #include "checker/transactions/transaction_check.h"
@@ -59,7 +60,20 @@ void end_on_interrupt() {
   ::sigaction(SIGINT, &action, nullptr);
 }
 
-checker::Judge judge_of(const CheckFlags& flags, checker::HistoryStream& history, std::string& why) {
+checker::Judge judge_of(const CheckFlags& flags, const Background& background, checker::HistoryStream& history,
+                        Assumed& assumed) {
+  if (!history.notes().has_real_time) {
+    if (flags.model == "auto" || flags.model == "txn" || flags.model == "rw-register")
+      return *checker::judge_named("txn");
+    throw ConfigError(
+        fmt::format("--model {}: {} holds transactions without times; use --model txn", flags.model, history.format()));
+  }
+  if (flags.model == "auto" && !background.model.empty()) {
+    checker::Judge judge = *checker::judge_named(background.model);
+    if (!background.may_guarantee_less) judge.weaker = {};
+    assumed.why = fmt::format("{}, because {}", judge.name, background.reason);
+    return judge;
+  }
   const bool is_elles = flags.model == "rw-register" || flags.model == "list-append";
   if (flags.model != "auto" && !is_elles) return *checker::judge_named(flags.model);
   checker::JudgeGuess guess = checker::guess_judge(history);
@@ -73,7 +87,9 @@ checker::Judge judge_of(const CheckFlags& flags, checker::HistoryStream& history
     for (const checker::Judge& judge : checker::judges()) names.push_back(judge.name);
     throw ConfigError(fmt::format("{}: {} (--model: {})", shown_name(flags.path), guess.why, fmt::join(names, ", ")));
   }
-  why = std::move(guess.why);
+  if (guess.judge->name == "long-fork" && !flags.consistency_model.empty()) return *checker::judge_named("txn");
+  assumed.why = std::move(guess.why);
+  assumed.stricter = guess.stricter;
   checker::Judge judge = *guess.judge;
   if (!guess.milder.empty()) judge.weaker = guess.milder;
   return judge;
@@ -101,8 +117,35 @@ std::map<std::uint64_t, std::int64_t> given_order(const std::vector<std::string>
   return order;
 }
 
+checker::Consistency consistency_of(const CheckFlags& flags, const Background& background, bool has_real_time,
+                                    std::string& why) {
+  const auto explain = [&](const std::string& reason) { why += (why.empty() ? "" : "; ") + reason; };
+  if (flags.consistency_model.empty() && !background.consistency_model.empty()) {
+    const std::optional<checker::Consistency> recorded = checker::consistency_named(background.consistency_model);
+    if (!recorded) {
+      throw ConfigError(fmt::format(
+          "{}: jepsen.log records the consistency model {}, which is unknown here; choose one with --consistency-model",
+          flags.path, checker::printable(background.consistency_model)));
+    }
+    explain(fmt::format("{}, because jepsen.log records it", checker::to_string(*recorded)));
+    return *recorded;
+  }
+  if (flags.consistency_model.empty()) {
+    if (has_real_time) return checker::Consistency::strict_serializable;
+    explain("strong-session-serializable, because the history has sessions but no times");
+    return checker::Consistency::strong_session_serializable;
+  }
+  const checker::Consistency model = *checker::consistency_named(flags.consistency_model);
+  if (has_real_time || checker::promised_order(model) != checker::PromisedOrder::real_time) return model;
+  throw ConfigError(
+      fmt::format("--consistency-model {}: this history has no times, so real-time order cannot be checked; use a "
+                  "model such as strong-session-serializable",
+                  flags.consistency_model));
+}
+
 // The judge with the consistency model that the flags promise; flags that belong to another judge are refused.
-checker::Judge as_promised(checker::Judge judge, const CheckFlags& flags) {
+checker::Judge as_promised(checker::Judge judge, const CheckFlags& flags, const Background& background,
+                           bool has_real_time, Assumed& assumed) {
   const bool claims =
       flags.linearizable_keys || flags.sequential_keys || flags.wfr_keys || !flags.transaction_order.empty();
   if ((claims || !flags.consistency_model.empty()) && judge.name != "txn") {
@@ -118,19 +161,20 @@ checker::Judge as_promised(checker::Judge judge, const CheckFlags& flags) {
                     judge.name));
   }
   if (judge.name == "txn") {
-    checker::TransactionPromise promise;
-    if (!flags.consistency_model.empty()) promise.model = *checker::consistency_named(flags.consistency_model);
+    checker::TransactionPromise promise{.model = consistency_of(flags, background, has_real_time, assumed.why),
+                                        .has_real_time = has_real_time};
     promise.options = {.claims = {.sequential_keys = flags.sequential_keys,
                                   .linearizable_keys = flags.linearizable_keys,
                                   .given = given_order(flags.transaction_order)},
-                       .others_wrote_too = claims};
+                       .others_wrote_too = claims,
+                       .starts_empty = assumed.starts_empty && !claims};
     judge.promise = checker::to_string(promise.model);
     judge.event_check = [promise] { return checker::transaction_judge(promise); };
   }
   if (judge.name == "bank") {
-    const checker::BankRules rules{.total = flags.total_amount,
+    const checker::BankRules rules{.total = flags.total_amount ? flags.total_amount : background.total_amount,
                                    .accounts = {flags.accounts.begin(), flags.accounts.end()},
-                                   .may_be_negative = flags.negative_balances};
+                                   .may_be_negative = flags.negative_balances || background.negative_balances};
     judge.event_check = [rules] { return checker::bank_judge(rules); };
   }
   return judge;
@@ -157,36 +201,69 @@ void settle_initial(Assumed& assumed, checker::HistoryStream& history) {
     assumed.initial = checker::to_string(assumed.options.initial);
     return;
   }
-  const std::optional<checker::InitialValue> seen = checker::initial_value(history, model);
+  const std::optional<checker::InitialValue> seen =
+      assumed.starts_empty ? std::nullopt : checker::initial_value(history, model);
   if (seen) assumed.options.initial = seen->value;
   assumed.begins_differ = seen && !seen->agreed;
   assumed.initial = checker::to_string(assumed.options.initial);
   if (seen) assumed.initial += fmt::format(", which explains what was read at event {}", seen->event);
 }
 
-Assumed assumed(const CheckFlags& flags, checker::HistoryStream& history) {
+Assumed assumed(const CheckFlags& flags, const Background& background, checker::HistoryStream& history) {
   Assumed out;
   checker::LinearizableOptions& options = out.options;
   lend_machine(options);  // first, because the guess takes time and memory as well
-  out.judge = as_promised(judge_of(flags, history, out.why), flags);
+  const bool starts_empty = background.starts_empty || history.notes().starts_empty;
+  out.starts_empty = starts_empty && flags.initial.empty();
+  out.judge =
+      as_promised(judge_of(flags, background, history, out), flags, background, history.notes().has_real_time, out);
   options.failed_cas = flags.failed_cas == "observes"  ? checker::FailedCas::observes
                        : flags.failed_cas == "ignored" ? checker::FailedCas::ignored
                                                        : checker::FailedCas::by_error;
-  options.nil_reads_say_nothing = history.nil_reads_say_nothing();
+  options.nil_reads_say_nothing =
+      flags.nil_reads == "auto" ? history.nil_reads_say_nothing() && !starts_empty : flags.nil_reads == "ignored";
   options.time_limit =
       std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(flags.time_limit));
   options.memory_limit = flags.memory_limit << 20;
   options.cancelled = [] { return interrupted_at.load() != 0; };
   out.read_as = history.format();
   if (!flags.initial.empty()) out.reported = checker::parse_value(flags.initial);
+  if (out.starts_empty && out.judge.name.ends_with("set")) out.reported = checker::List();
+  if (out.starts_empty && out.judge.name.ends_with("counter")) out.reported = 0;
   if (out.judge.model) settle_initial(out, history);
   return out;
+}
+
+// A valid verdict must say if reads of nil were left out of it.
+void report_ignored_reads(checker::Finding& finding, const checker::LinearizableOptions& options,
+                          checker::HistoryStream& history) {
+  if (finding.verdict != checker::Verdict::valid || !options.nil_reads_say_nothing || options.initial.is_nil()) return;
+  std::size_t ignored = 0;
+  history.rewind();
+  for (auto batch = history.next(); !batch.empty(); batch = history.next()) {
+    for (const checker::CompactEvent& event : batch) {
+      if (event.type != checker::EventType::ok) continue;
+      if (checker::verb::reads(event.f) && event.value.is_nil()) ++ignored;
+      if (options.model != checker::ModelName::multi_register || !event.value.is_named()) continue;
+      const auto accesses = checker::register_accesses(event.f, history.vocabulary().named(event.value));
+      if (accesses && std::ranges::any_of(*accesses, [](const auto& one) { return !one.writes && one.value.is_nil(); }))
+        ++ignored;
+    }
+  }
+  history.rewind();
+  if (ignored == 0) return;
+  finding.summary += fmt::format("; {} {} of nil not checked", ignored, ignored == 1 ? "read" : "reads");
+  finding.details.emplace_back(
+      "Knossos treats a read of nil as a read of an unknown value. If nil means that the value is missing, pass "
+      "--nil-reads checked.");
 }
 
 checker::LinearizableResult judged_by(const checker::Judge& judge, Assumed& assumed, checker::HistoryStream& history) {
   if (judge.model) {
     assumed.options.model = *judge.model;
-    return checker::check_linearizable(history, assumed.options);
+    checker::LinearizableResult result = checker::check_linearizable(history, assumed.options);
+    report_ignored_reads(result.finding, assumed.options, history);
+    return result;
   }
   const checker::Value* reported = assumed.reported ? &*assumed.reported : nullptr;
   EventJudgement judgement =
@@ -195,9 +272,11 @@ checker::LinearizableResult judged_by(const checker::Judge& judge, Assumed& assu
   return std::move(judgement.result);
 }
 
-void leave_open(checker::Finding& finding, std::string why) {
-  finding.verdict = checker::Verdict::unknown;
-  finding.details.insert(finding.details.begin(), std::move(why));
+std::string depends_on_guarantee(const checker::Judge& stricter, const checker::Judge& weaker) {
+  return fmt::format(
+      "Whether this is a violation depends on what was promised, which a history does not "
+      "say. With --model {} ({}) it is one; with --model {} ({}) it is none.",
+      stricter.name, stricter.promise, weaker.name, weaker.promise);
 }
 
 // The history does not say which guarantee was promised. So if a weaker one holds, the verdict stays open.
@@ -214,9 +293,22 @@ void leave_open_if_weaker_holds(checker::Finding& finding, Assumed& assumed, che
     }
     return;
   }
-  leave_open(finding, fmt::format("Whether this is a violation depends on what was promised, which a history does not "
-                                  "say. With --model {} ({}) it is one; with --model {} ({}) it is none.",
-                                  assumed.judge.name, assumed.judge.promise, weaker.name, weaker.promise));
+  leave_open(finding, depends_on_guarantee(assumed.judge, weaker));
+}
+
+// The other way round: the history suggests a stricter guarantee, such as rising fencing tokens.
+void leave_open_if_stricter_fails(checker::Finding& finding, Assumed assumed, checker::HistoryStream& history) {
+  if (assumed.stricter.empty()) return;
+  const checker::Judge& stricter = *checker::judge_named(assumed.stricter);
+  assumed.reported.reset();
+  try {
+    checker::Finding strict = judged_by(stricter, assumed, history).finding;
+    if (strict.verdict != checker::Verdict::invalid) return;
+    finding = std::move(strict);
+    leave_open(finding, depends_on_guarantee(stricter, assumed.judge));
+  } catch (const checker::MalformedHistory& error) {
+    finding.details.push_back(fmt::format("The model {} was not checked: {}", stricter.name, error.what()));
+  }
 }
 
 // Asks the stricter judge first, since a history that passes it keeps the weaker promise, too. If it does not pass, the
@@ -248,6 +340,7 @@ checker::LinearizableResult judged(Assumed& assumed, checker::HistoryStream& his
                "and one value was taken for all. Judge the keys one by one, or say with --initial what all of "
                "them began with.");
   }
+  if (finding.verdict == checker::Verdict::valid) leave_open_if_stricter_fails(finding, assumed, history);
   if (finding.verdict != checker::Verdict::valid) return result;
   if (const std::string why = checker::why_nothing_is_proven(history); !why.empty()) {
     finding.verdict = checker::Verdict::not_exercised;
@@ -258,7 +351,7 @@ checker::LinearizableResult judged(Assumed& assumed, checker::HistoryStream& his
 
 // The verdict by the order of the lines stays open if that contradicts the times, by which there is another one.
 void leave_open_if_times_disagree(checker::LinearizableResult& result, const CheckFlags& flags,
-                                  checker::HistoryStream& history) {
+                                  const Background& background, checker::HistoryStream& history) {
   checker::Finding& finding = result.finding;
   const bool valid = finding.verdict == checker::Verdict::valid;
   if (!valid && finding.verdict != checker::Verdict::invalid) return;
@@ -267,7 +360,7 @@ void leave_open_if_times_disagree(checker::LinearizableResult& result, const Che
   if (!contradiction) return;
   try {
     const std::unique_ptr<checker::HistoryStream> sorted = checker::in_order_of_times(history);
-    Assumed again = assumed(flags, *sorted);
+    Assumed again = assumed(flags, background, *sorted);
     if (judged(again, *sorted).finding.verdict == finding.verdict) return;
   } catch (const checker::MalformedHistory&) {  // a return before its call, or the like
   }
@@ -275,26 +368,19 @@ void leave_open_if_times_disagree(checker::LinearizableResult& result, const Che
   leave_open(finding, std::move(*contradiction));
 }
 
-HistoryAnswer judged_as_it_stands(const CheckFlags& flags, checker::HistoryStream& history) {
-  HistoryAnswer answer{.assumptions = assumed(flags, history), .result = {}};
-  answer.result = judged(answer.assumptions, history);
-  leave_open_if_times_disagree(answer.result, flags, history);
-  return answer;
-}
-
 }  // namespace
 
-// Clients of other programs go on under the same number after a timeout.
-HistoryAnswer answer_to(const CheckFlags& flags, std::unique_ptr<checker::HistoryStream>& history) {
+void leave_open(checker::Finding& finding, std::string why) {
+  finding.verdict = checker::Verdict::unknown;
+  finding.details.insert(finding.details.begin(), std::move(why));
+}
+
+HistoryAnswer answer_to(const CheckFlags& flags, const Background& background, checker::HistoryStream& history) {
   end_on_interrupt();
-  try {
-    return judged_as_it_stands(flags, *history);
-  } catch (const checker::MalformedHistory&) {
-    std::unique_ptr<checker::HistoryStream> other = checker::with_new_processes_after_info(*history);
-    if (other == nullptr) throw;
-    history = std::move(other);
-    return judged_as_it_stands(flags, *history);
-  }
+  HistoryAnswer answer{.assumptions = assumed(flags, background, history), .result = {}};
+  answer.result = judged(answer.assumptions, history);
+  leave_open_if_times_disagree(answer.result, flags, background, history);
+  return answer;
 }
 
 }  // namespace ordeal::harness

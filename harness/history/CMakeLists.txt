@@ -11,6 +11,7 @@ ordeal_library(harness_history PART_OF harness_busy
     key_files.cc
     open_bytes.cc
     open_sink.cc
+    recorded_test.cc
   LINK checker_formats ZLIB::ZLIB ${ZSTD_LIBRARY})
 
 ordeal_test(harness_history_test SOURCES open_bytes_test.cc history_folder_test.cc LINK harness_history checker_testing)
