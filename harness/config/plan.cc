@@ -7,6 +7,7 @@
 #include "harness/config/fault_values.h"
 #include "harness/config/input_file.h"
 #include "harness/config/nemesis_section.h"
+#include "harness/config/path_setting.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/promise_section.h"
 #include "harness/config/reader.h"
@@ -187,7 +188,7 @@ Plan read_plan(const Setting& setting) {
                                   "nemesis", "knobs",  "checks", "promises",    "availability", "recovery", "check"});
   Plan plan;
   plan.name = name_of(section.require("name", "it names the folder of the runs, such as name: quickstart"));
-  if (const auto target = section.find("target")) plan.target = text_of(*target);
+  if (const auto target = section.find("target")) plan.target = name_or_path_of(*target);
   read_nodes_and_spares(section, plan);
   if (const auto duration = section.find("duration")) plan.duration = duration_of(*duration);
   if (const auto seed = section.find("seed")) plan.seed = seed_of(*seed);
