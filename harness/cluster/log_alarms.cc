@@ -57,17 +57,10 @@ std::size_t find_outside_paths(std::string_view text, const std::string& alarm) 
 // Takes the bytes of one log and collects its alarms.
 class Scanner {
  public:
-  Scanner(const std::vector<std::string>& alarms, const std::vector<std::string>& patterns, std::size_t at_most)
-      : at_most_(at_most), overlap_(patterns.empty() ? 0 : longest_match) {
-    for (const std::string& pattern : patterns) {
-      patterns_.push_back(std::make_unique<re2::RE2>(pattern, re2::RE2::Quiet));
-    }
-    for (const std::string& alarm : alarms)
-      if (!alarm.empty()) alarms_.push_back(alarm);
-    for (const std::string& alarm : alarms_) overlap_ = std::max(overlap_, alarm.size() - 1);
-  }
+  Scanner(const AlarmMatcher& alarms, std::size_t at_most)
+      : alarms_(alarms), at_most_(at_most), overlap_(alarms.overlap()) {}
 
-  bool wants_more() const { return !(alarms_.empty() && patterns_.empty()) && counted_ < at_most_; }
+  bool wants_more() const { return !alarms_.empty() && counted_ < at_most_; }
 
   void feed(std::string_view bytes) {
     while (!bytes.empty() && wants_more()) {
@@ -114,9 +107,7 @@ class Scanner {
 
   void search(std::string_view piece, bool continues) {
     if (line_found_ || (!in_pieces_ && piece.starts_with(harness_mark))) return;
-    std::size_t first = std::string_view::npos;
-    for (const std::string& alarm : alarms_) first = std::min(first, find_outside_paths(piece, alarm));
-    for (const auto& pattern : patterns_) first = std::min(first, find_pattern(piece, *pattern));
+    const std::size_t first = alarms_.find(piece, in_pieces_);
     if (first == std::string_view::npos) return;
     line_found_ = true;
     if (permitted_because_.empty()) ++counted_;
@@ -132,17 +123,7 @@ class Scanner {
         {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
   }
 
-  // A pattern's ^ must not match where a piece continues a line.
-  std::size_t find_pattern(std::string_view piece, const re2::RE2& pattern) const {
-    re2::StringPiece match;
-    const re2::StringPiece text(piece.data(), piece.size());
-    const std::size_t from = in_pieces_ && !piece.empty() ? 1 : 0;
-    if (!pattern.Match(text, from, text.size(), re2::RE2::UNANCHORED, &match, 1)) return std::string_view::npos;
-    return static_cast<std::size_t>(match.data() - text.data());
-  }
-
-  std::vector<std::string> alarms_;
-  std::vector<std::unique_ptr<re2::RE2>> patterns_;
+  const AlarmMatcher& alarms_;
   std::size_t at_most_;
   std::size_t overlap_;
   std::string pending_;
@@ -183,15 +164,47 @@ std::vector<std::string> node_folders(const std::filesystem::path& nodes) {
 
 }  // namespace
 
+AlarmMatcher::AlarmMatcher(const std::vector<std::string>& alarms, const std::vector<std::string>& patterns) {
+  for (const std::string& alarm : alarms)
+    if (!alarm.empty()) alarms_.push_back(alarm);
+  for (const std::string& pattern : patterns) patterns_.push_back(std::make_shared<re2::RE2>(pattern, re2::RE2::Quiet));
+}
+
+std::size_t AlarmMatcher::overlap() const {
+  std::size_t overlap = patterns_.empty() ? 0 : longest_match;
+  for (const std::string& alarm : alarms_) overlap = std::max(overlap, alarm.size() - 1);
+  return overlap;
+}
+
+std::size_t AlarmMatcher::find(std::string_view piece, bool continues_line) const {
+  std::size_t first = std::string_view::npos;
+  for (const std::string& alarm : alarms_) first = std::min(first, find_outside_paths(piece, alarm));
+  const re2::StringPiece text(piece.data(), piece.size());
+  const std::size_t from = continues_line && !piece.empty() ? 1 : 0;
+  for (const auto& pattern : patterns_) {
+    re2::StringPiece match;
+    if (!pattern->Match(text, from, text.size(), re2::RE2::UNANCHORED, &match, 1)) continue;
+    first = std::min(first, static_cast<std::size_t>(match.data() - text.data()));
+  }
+  return first;
+}
+
+bool AlarmMatcher::may_be_in(std::string_view lines) const {
+  return !patterns_.empty() || std::ranges::any_of(alarms_, [&](const std::string& alarm) {
+    return ::memmem(lines.data(), lines.size(), alarm.data(), alarm.size()) != nullptr;
+  });
+}
+
 std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const std::vector<std::string>& alarms,
                                 std::size_t per_node, const std::vector<std::string>& patterns) {
+  const AlarmMatcher matcher(alarms, patterns);
   std::vector<LogAlarm> all;
   for (const std::string& node : node_folders(run_folder / "nodes")) {
     std::size_t left = per_node;
     for (const char* name : {standard_error, standard_output}) {
       const std::filesystem::path file = std::filesystem::path("nodes") / node / name;
       if (left == 0 || !std::filesystem::exists(run_folder / file)) continue;
-      for (LogAlarm& alarm : scan_file(run_folder / file, Scanner(alarms, patterns, left))) {
+      for (LogAlarm& alarm : scan_file(run_folder / file, Scanner(matcher, left))) {
         alarm.node = node;
         alarm.file = file;
         if (alarm.permitted_because.empty() && left-- == 0) break;

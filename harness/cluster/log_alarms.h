@@ -4,8 +4,14 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
+
+namespace re2 {
+class RE2;
+}  // namespace re2
 
 namespace ordeal::harness {
 
@@ -18,6 +24,23 @@ struct LogAlarm {
   // "its disk failed a call". Empty: it was not allowed to, so the alarm counts.
   std::string permitted_because{};
   bool operator==(const LogAlarm&) const = default;
+};
+
+// Decides whether a line contains an alarm, by the rules of scan_logs(). Any thread.
+class AlarmMatcher {
+ public:
+  AlarmMatcher(const std::vector<std::string>& alarms, const std::vector<std::string>& patterns);
+
+  bool empty() const { return alarms_.empty() && patterns_.empty(); }
+  std::size_t overlap() const;  // by how many bytes the pieces of a long line must overlap
+  // Where the first alarm begins; npos: there is none. A pattern's ^ does not match if `piece` continues a line.
+  std::size_t find(std::string_view piece, bool continues_line) const;
+  // A quick test of many lines; false: find() would find nothing in any of them.
+  bool may_be_in(std::string_view lines) const;
+
+ private:
+  std::vector<std::string> alarms_;
+  std::vector<std::shared_ptr<const re2::RE2>> patterns_;
 };
 
 // Finds every line of nodes/*/{stdout,stderr}.log that contains one of `alarms` as a plain substring, or matches one of

@@ -1,44 +1,62 @@
 #include "harness/cluster/log_tail.h"
 
-#include <fstream>
-#include <sstream>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
 #include <system_error>
 
 #include "harness/cluster/node_log.h"
+#include "harness/history/descriptor.h"
 
 namespace ordeal::harness {
+namespace {
+
+// Calls `visit` with each complete line from the byte `next` on, and with the offset of the line that follows. Updates
+// `next` and `begun`, the incomplete last line. Skips the holes of log_limit.h, and cuts lines after about 1 MiB.
+void read_new_lines(const std::filesystem::path& file, std::uint64_t& next, std::string& begun, const auto& visit) {
+  constexpr std::uint64_t block_bytes = 64 << 10, longest_bytes = 1 << 20;
+  std::error_code error;
+  const std::uint64_t size = std::filesystem::file_size(file, error);
+  if (error || size <= next) return;
+  const OwnedDescriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  std::string block(std::min(size - next, block_bytes), '\0');
+  while (next < size) {
+    const off_t data = ::lseek(input.get(), static_cast<off_t>(next), SEEK_DATA);
+    if (data > 0) next = static_cast<std::uint64_t>(data);
+    const ssize_t got = ::pread(input.get(), block.data(), block.size(), static_cast<off_t>(next));
+    if (got <= 0) return;
+    for (std::string_view rest(block.data(), static_cast<std::size_t>(got)); !rest.empty();) {
+      const std::size_t newline = rest.find('\n');
+      if (begun.size() < longest_bytes) begun += rest.substr(0, newline);
+      const std::size_t used = newline == std::string_view::npos ? rest.size() : newline + 1;
+      rest.remove_prefix(used);
+      next += used;
+      if (newline == std::string_view::npos) break;
+      visit(std::string_view(begun), next);
+      begun.clear();
+    }
+  }
+}
+
+}  // namespace
 
 bool LogTail::wrote(std::string_view text) {
-  std::error_code error;
-  const std::uint64_t size = std::filesystem::file_size(file_, error);
-  if (error || size <= next_) return false;
-  std::ifstream input(file_, std::ios::binary);
-  input.seekg(static_cast<std::streamoff>(next_));
-  std::string piece(size - next_, '\0');
-  input.read(piece.data(), static_cast<std::streamsize>(piece.size()));
-  piece.resize(static_cast<std::size_t>(input.gcount()));
-  next_ += piece.size();
-  begun_ += piece;
   bool found = false;
-  std::size_t begin = 0;
-  for (std::size_t end = begun_.find('\n'); end != std::string::npos; end = begun_.find('\n', begin)) {
-    const std::string_view line = std::string_view(begun_).substr(begin, end - begin);
+  read_new_lines(file_, next_, begun_, [&](std::string_view line, std::uint64_t) {
     found = found || (!line.starts_with(harness_mark) && line.find(text) != std::string_view::npos);
-    begin = end + 1;
-  }
-  begun_.erase(0, begin);
+  });
   return found;
 }
 
 std::uint64_t present_life(const std::filesystem::path& file) {
-  std::ifstream input(file, std::ios::binary);
-  std::ostringstream all;
-  all << input.rdbuf();
-  const std::string text = all.str();
-  const std::size_t mark = text.rfind(std::string(harness_mark) + "starting");
-  if (mark == std::string::npos) return 0;
-  const std::size_t end = text.find('\n', mark);
-  return end == std::string::npos ? text.size() : end + 1;
+  const std::string mark = std::string(harness_mark) + std::string(starting_mark);
+  std::uint64_t next = 0, begin = 0;
+  std::string begun;
+  read_new_lines(file, next, begun, [&](std::string_view line, std::uint64_t end) {
+    if (line.starts_with(mark)) begin = end;
+  });
+  return begin;
 }
 
 }  // namespace ordeal::harness

@@ -242,6 +242,7 @@ std::vector<nemesis::Node> NodeProcesses::stop_all(milliseconds grace) {
     killed.push_back(node->name());
     kill_all_of(*node);
   }
+  monitor_->logs.finish();
   return killed;
 }
 

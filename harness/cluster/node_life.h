@@ -13,6 +13,7 @@
 #include <string>
 #include <thread>
 
+#include "harness/cluster/log_limit.h"
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/node_log.h"
 #include "harness/cluster/node_processes.h"
@@ -55,12 +56,15 @@ struct NodeProcesses::Node {
 };
 
 struct NodeProcesses::Monitor {
-  Monitor() : thread([this] { loop.run(); }) {}
+  Monitor(std::vector<std::filesystem::path> node_folders, const Target& target)
+      : logs(std::move(node_folders), AlarmMatcher(target.log_alarms, target.log_alarm_patterns)),
+        thread([this] { loop.run(); }) {}
   ~Monitor() {
     loop.stop();
     thread.join();
   }
 
+  LogLimiter logs;
   boost::asio::io_context loop{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running{loop.get_executor()};
   std::thread thread;

@@ -46,7 +46,9 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
     }
   }
   if (target.leader) poller_ = std::make_unique<LeaderPoller>();
-  monitor_ = std::make_unique<Monitor>();
+  std::vector<std::filesystem::path> folders;
+  for (const NodeDescription& node : descriptions_) folders.push_back(node.folder);
+  monitor_ = std::make_unique<Monitor>(std::move(folders), target);
   for (const NodeDescription& node : descriptions_) {
     const NodeProbes probes = probes_of(node.sandbox.name);
     if (probes.leader) poller_->follow(monitor_->loop, probes.node, *probes.leader, *probes.claim);

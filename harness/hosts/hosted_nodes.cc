@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/cluster/cluster_error.h"
+#include "harness/cluster/log_limit.h"
 #include "harness/hosts/host_packet_watch.h"
 
 namespace ordeal::harness {
@@ -218,6 +219,7 @@ std::vector<nemesis::Node> HostedNodes::stop_all(std::chrono::milliseconds grace
   for (auto& [node, stopped] : stopping) {
     if (stopped.get().number("killed") > 0) killed.push_back(node);
     fetch_data(node);
+    compact_logs(data_folder(node).parent_path());
   }
   return killed;
 }

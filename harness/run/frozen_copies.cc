@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/cluster/log_limit.h"
 #include "harness/report/escape.h"
 #include "harness/report/quantities.h"
 #include "harness/run/run_folder.h"
@@ -65,7 +66,9 @@ FrozenNode FrozenCopies::copy(const std::string& node, const fs::path& data, con
     copied.skip(frozen / "status.json", failure.code().message());
   }
   // The logs first, since they are small, and a person reads them first.
-  for (const char* log : {"stdout.log", "stderr.log"}) copy_file(copied.root / log, frozen / log, copied);
+  for (const char* log : {"stdout.log", "stderr.log"}) {
+    if (!copy_trimmed_log(copied.root / log, frozen / log)) copy_file(copied.root / log, frozen / log, copied);
+  }
   copy_folder(data, frozen / "data", copied);
   if (copied.skipped > most_skipped) {
     copied.node.skipped.push_back(fmt::format("and {} more", copied.skipped - most_skipped));
