@@ -89,7 +89,7 @@ int be_agent() {
     undo_host();
     const Login found = login();
     task = prepare(*hello, found);
-    write_frame(to_harness.get(), {{{"address", found.address}}});
+    write_frame(to_harness.get(), {{{"address", found.address}, {"port", found.port}}});
   } catch (const std::runtime_error& error) {
     write_frame(to_harness.get(), {{{"error", error.what()}}});
     return 1;

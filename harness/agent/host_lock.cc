@@ -3,8 +3,10 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <string>
 #include <string_view>
 #include <thread>
 
@@ -22,6 +24,7 @@ OwnedDescriptor lock_host(std::chrono::milliseconds within) {
   OwnedDescriptor lock(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const auto deadline = std::chrono::steady_clock::now() + within;
   while (::bind(lock.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0) {
+    if (errno != EADDRINUSE) throw ClusterError(std::string("cannot lock the host: ") + std::strerror(errno));
     if (std::chrono::steady_clock::now() >= deadline) {
       throw ClusterError("another run of ordeal has a node there; wait until it ends, or name another host");
     }

@@ -144,7 +144,9 @@ class Host:
         (self.folder / "passwd").write_text(Path("/etc/passwd").read_text() + "guest:x:1000:1000::/home:/bin/sh\n")
         (self.folder / "shadow").write_text("root:*:1::::::\nguest:*:1::::::\n")  # no password, and not locked
         config = self.folder / "sshd_config"
+        self.private_address = f"10.99.0.{number}"  # to which there is no route
         config.write_text(f"""ListenAddress {self.address}
+ListenAddress {self.private_address}
 HostKey {WORLD}/key
 AuthorizedKeysFile {WORLD}/key.pub
 PidFile none
@@ -157,6 +159,7 @@ mount --bind {self.folder}/home /root && mount --bind {self.folder}/tmp /var/tmp
 mount --bind {self.folder}/empty {ORDEAL.parent} && mount --bind {self.folder}/guest /home &&
 mount --bind {self.folder}/passwd /etc/passwd && mount --bind {self.folder}/shadow /etc/shadow &&
 ip link set lo up && ip address add {self.address}/24 dev eth0 && ip link set eth0 up &&
+ip address add {self.private_address}/32 dev lo &&
 exec /usr/sbin/sshd -D -e -f {config}"""
         with open(self.folder / "sshd.log", "w", encoding="utf-8") as log:
             self.sshd = subprocess.Popen(["unshare", "--net", "--mount", "sh", "-c", script], stdin=subprocess.PIPE,
@@ -169,7 +172,7 @@ exec /usr/sbin/sshd -D -e -f {config}"""
         assert self.sshd.stdin is not None
         self.sshd.stdin.write("go\n")
         self.sshd.stdin.flush()
-        await_that(lambda: self.sshd.poll() is not None or "listening" in self.said(), f"sshd of {name}")
+        await_that(lambda: self.sshd.poll() is not None or self.said().count("listening") == 2, f"sshd of {name}")
         assert self.sshd.poll() is None, self.said()
 
     def said(self) -> str:
@@ -338,6 +341,22 @@ class NodesOnHosts(unittest.TestCase):
         self.assertIn("host a: ssh does not get there; let ssh log in without a password: ssh-copy-id a",
                       self.printed())
         self.assertFalse((self.folder / "run").exists(), "nothing was begun")
+
+    def test_a_host_behind_nat_is_rejected_unless_its_own_address_is_reachable_too(self) -> None:
+        host = HOSTS[3]
+        nat = ["nsenter", "--net", "--target", str(host.sshd.pid), "iptables", "-t", "nat"]
+        rule = ["PREROUTING", "-p", "tcp", "--dport", "22", "-j", "DNAT", "--to-destination", host.private_address]
+        run(*nat, "-A", *rule)
+        self.addCleanup(run, *nat, "-D", *rule)
+        plan = "{name: nat, nodes: 1, hosts: [d], duration: 1s, clients: 1, rate: 100}"
+        self.assertEqual(self.start(plan).wait(), 255, self.printed())
+        self.assertIn("host d: is behind NAT or a forwarded port: ssh connects to 10.88.0.4, but the node would listen "
+                      "on 10.99.0.4", self.printed())
+        self.await_nothing_left()
+        run("ip", "route", "add", host.private_address, "via", host.address)
+        self.addCleanup(run, "ip", "route", "delete", host.private_address)
+        self.assertIn(self.start(plan).wait(), (0, 2), self.printed())
+        self.await_nothing_left()
 
     def test_a_library_that_a_host_lacks_is_named(self) -> None:
         ldd = self.folder / "ldd"

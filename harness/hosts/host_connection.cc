@@ -25,8 +25,7 @@ constexpr seconds undone_within{10};         // after the connection has ended
 constexpr seconds sign_of_life{1};           // the agent ends when it hears nothing for much longer (agent_work.cc)
 
 std::vector<std::string> ssh_command(const std::string& host) {
-  std::vector<std::string> words{"ssh"};
-  if (const char* config = std::getenv("ORDEAL_SSH_CONFIG")) words.insert(words.end(), {"-F", config});
+  std::vector<std::string> words = ssh_with_config();
   // Overrides what the user's configuration says about terminals, forwardings and commands: that is meant for people.
   for (const char* option : {"BatchMode=yes", "ConnectTimeout=15", "ServerAliveInterval=5", "ServerAliveCountMax=6",
                              "ClearAllForwardings=yes", "RemoteCommand=none", "RequestTTY=no"}) {
@@ -52,6 +51,12 @@ AdapterProgram start_ssh(const std::string& host, int errors) {
 }
 
 }  // namespace
+
+std::vector<std::string> ssh_with_config() {
+  std::vector<std::string> words{"ssh"};
+  if (const char* config = std::getenv("ORDEAL_SSH_CONFIG")) words.insert(words.end(), {"-F", config});
+  return words;
+}
 
 HostConnection::HostConnection(std::string host)
     : host_(std::move(host)),

@@ -32,6 +32,9 @@ struct CopiedProgram {
   std::string sha256;
 };
 
+// The beginning of every ssh command: the program, and the file that $ORDEAL_SSH_CONFIG names.
+std::vector<std::string> ssh_with_config();
+
 class HostConnection {
  public:
   // `host`: a name for ssh, which follows the user's configuration, or the file that $ORDEAL_SSH_CONFIG names. Throws

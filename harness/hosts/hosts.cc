@@ -7,6 +7,7 @@
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/version.h"
 #include "harness/config/nemesis_section.h"
+#include "harness/hosts/host_address.h"
 
 namespace ordeal::harness {
 namespace {
@@ -42,7 +43,11 @@ Hosts connect_hosts(const Plan& plan, const std::string& target_yaml,
   for (const std::string& node : node_names(plan.nodes + plan.spares)) {
     hosts.push_back({.node = node, .connection = std::make_unique<HostConnection>(plan.hosts[hosts.size()])});
   }
-  for (HostOfNode& host : hosts) host.address = host.connection->install(programs, hello).text("address");
+  for (HostOfNode& host : hosts) {
+    const Frame login = host.connection->install(programs, hello);
+    host.address = login.text("address");
+    require_reachable_address(host.connection->host(), host.address, static_cast<std::uint16_t>(login.number("port")));
+  }
   require_apart(hosts);
   return hosts;
 }

@@ -15,7 +15,7 @@ namespace ordeal::harness {
 
 struct HostOfNode {
   std::string node;       // "n1"
-  std::string address{};  // at which ssh reached the host; other nodes and clients reach the node there, too
+  std::string address{};  // the host's own end of the ssh connection; other nodes and clients connect to it
   std::unique_ptr<HostConnection> connection{};
 };
 using Hosts = std::vector<HostOfNode>;
