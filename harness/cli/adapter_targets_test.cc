@@ -172,7 +172,9 @@ const Shipped shipped_plans[] = {
      {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
      {"duration=20s", "nemesis.lasting=1s..2s"}},
     // A fault of this plan would fill all of a shorter run, and a replica takes over only at its end.
-    {"postgresql", {"patroni", "/usr/lib/postgresql/15/bin/postgres"}, {"duration=14s"}},
+    {"postgresql",
+     {"patroni", "/usr/lib/postgresql/15/bin/postgres"},
+     {"duration=14s", "nemesis.lasting=2s..4s", "nemesis.faults=[{kill: {targets: [one]}}]"}},
 };
 
 INSTANTIATE_TEST_SUITE_P(Plans, ShippedTargets, testing::ValuesIn(shipped_plans), [](const auto& one) {
