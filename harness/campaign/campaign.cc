@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/config/input_file.h"
+#include "harness/config/path_setting.h"
 #include "harness/config/plan.h"
 #include "harness/config/reader.h"
 #include "harness/config/suggestion.h"
@@ -20,7 +21,7 @@ bool is_path(const std::string& name) {
 }
 
 fs::path file_of(const Setting& setting, const fs::path& folder, const char* noun) {
-  const std::string name = text_of(setting);
+  const std::string name = name_or_path_of(setting);
   const fs::path file = is_path(name) ? fs::path(name) : folder / (name + ".yaml");
   if (fs::exists(file)) return file;
   if (is_path(name)) refuse(setting, fmt::format("{} does not exist; give the path of a {}", described(setting), noun));
@@ -109,8 +110,9 @@ CampaignBuild build_of(const Setting& item) {
     const auto found = section.find(key);
     return found ? text_of(*found) : std::string();
   };
+  const auto target = section.find("target");
   CampaignBuild build{.name = text_of(section.require("name", "tables call it so: name: main")),
-                      .target = text("target"),
+                      .target = target ? name_or_path_of(*target) : "",
                       .binary = text("binary"),
                       .command = text("command"),
                       .repository = text("repository"),
@@ -131,7 +133,8 @@ std::vector<CampaignBuild> builds_of(const Section& section) {
   if (builds) {
     for (const Setting& item : items_of(*builds, "[{name: main, binary: main/raftd}]")) all.push_back(build_of(item));
   } else if (targets) {
-    for (const std::string& name : texts_of(*targets, "[raftd, etcd]")) {
+    for (const Setting& item : items_of(*targets, "[raftd, etcd]")) {
+      const std::string name = name_or_path_of(item);
       all.push_back({.name = is_path(name) ? fs::path(name).stem().string() : name, .target = name});
     }
   } else {
@@ -192,7 +195,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
   }
   if (const auto shrink = section.find("shrink")) campaign.shrink = duration_of(*shrink);
   if (const auto keep = section.find("keep")) campaign.keep = keep_rules(*keep);
-  if (const auto known = section.find("known")) campaign.known = text_of(*known);
+  if (const auto known = section.find("known")) campaign.known = file_path_of(*known);
   return campaign;
 }
 

@@ -1,9 +1,11 @@
 #include "harness/campaign/campaign_index.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
+#include <sstream>
 #include <string_view>
 
 #include "harness/config/config_error.h"
@@ -33,6 +35,15 @@ constexpr const char* migrations[] = {
        CREATE INDEX coverage_by_run ON coverage (run);)",
     R"(ALTER TABLE run ADD COLUMN shrunk_to TEXT NOT NULL DEFAULT '';
        ALTER TABLE coverage RENAME COLUMN is_fault TO kind;)",
+    R"(ALTER TABLE campaign ADD COLUMN shards TEXT NOT NULL DEFAULT '';
+       ALTER TABLE campaign ADD COLUMN shard_count INTEGER NOT NULL DEFAULT 0;
+       ALTER TABLE campaign ADD COLUMN definition TEXT NOT NULL DEFAULT '';
+       CREATE TABLE problem (
+         campaign INTEGER NOT NULL REFERENCES campaign, kind INTEGER NOT NULL, subject TEXT NOT NULL,
+         text TEXT NOT NULL, UNIQUE (campaign, kind, subject));
+       CREATE TABLE known (
+         campaign INTEGER NOT NULL REFERENCES campaign, failure TEXT NOT NULL, link TEXT NOT NULL,
+         until TEXT NOT NULL);)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -70,7 +81,8 @@ std::vector<RunRow> runs_of(Statement rows) {
   return runs;
 }
 
-constexpr const char* campaign_columns = "SELECT id, name, started, ended, seed, folder, spent_s FROM campaign ";
+constexpr const char* campaign_columns =
+    "SELECT id, name, started, ended, seed, folder, spent_s, shards, shard_count, definition FROM campaign ";
 
 std::vector<CampaignRow> campaigns_of(Statement rows) {
   std::vector<CampaignRow> campaigns;
@@ -81,7 +93,11 @@ std::vector<CampaignRow> campaigns_of(Statement rows) {
                          .ended = rows.text(3),
                          .seed = static_cast<std::uint64_t>(rows.number(4)),
                          .folder = rows.text(5),
-                         .spent_s = rows.real(6)});
+                         .spent_s = rows.real(6),
+                         .shard_count = static_cast<std::uint64_t>(rows.number(8)),
+                         .definition = rows.text(9)});
+    std::istringstream shards(rows.text(7));
+    for (std::uint64_t shard = 0; shards >> shard;) campaigns.back().shards.push_back(shard);
   }
   return campaigns;
 }
@@ -138,8 +154,11 @@ CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(fil
 }
 
 std::int64_t CampaignIndex::begin_campaign(const CampaignRow& campaign) {
-  database_.run("INSERT INTO campaign (name, started, ended, seed, folder) VALUES (?, ?, ?, ?, ?)", campaign.name,
-                campaign.started, campaign.ended, signed_of(campaign.seed), campaign.folder);
+  database_.run(
+      "INSERT INTO campaign (name, started, ended, seed, folder, shards, shard_count, definition) "
+      "VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+      campaign.name, campaign.started, campaign.ended, signed_of(campaign.seed), campaign.folder,
+      fmt::format("{}", fmt::join(campaign.shards, " ")), signed_of(campaign.shard_count), campaign.definition);
   return database_.last_id();
 }
 
@@ -164,6 +183,40 @@ std::optional<CampaignRow> CampaignIndex::newest(const std::string& name) {
 std::optional<CampaignRow> CampaignIndex::campaign(std::int64_t id) {
   const auto found = campaigns_of(database_.prepare(std::string(campaign_columns) + "WHERE id = ?", id));
   return found.empty() ? std::nullopt : std::optional(found.front());
+}
+
+void CampaignIndex::begin_attempt(std::int64_t campaign, const std::vector<KnownFailure>& known) {
+  Transaction transaction(database_);
+  database_.run("DELETE FROM problem WHERE campaign = ?", campaign);
+  database_.run("DELETE FROM known WHERE campaign = ?", campaign);
+  for (const KnownFailure& one : known) {
+    database_.run("INSERT INTO known VALUES (?, ?, ?, ?)", campaign, one.failure, one.link, one.until);
+  }
+  transaction.commit();
+}
+
+std::vector<KnownFailure> CampaignIndex::known_failures(std::int64_t campaign) {
+  Statement rows =
+      database_.prepare("SELECT failure, link, until FROM known WHERE campaign = ? ORDER BY rowid", campaign);
+  std::vector<KnownFailure> known;
+  while (rows.step()) known.push_back({.failure = rows.text(0), .link = rows.text(1), .until = rows.text(2)});
+  return known;
+}
+
+void CampaignIndex::add_problem(std::int64_t campaign, const Problem& problem) {
+  database_.run("INSERT OR IGNORE INTO problem VALUES (?, ?, ?, ?)", campaign, static_cast<int>(problem.kind),
+                problem.subject, problem.text);
+}
+
+std::vector<Problem> CampaignIndex::problems(std::int64_t campaign) {
+  Statement rows =
+      database_.prepare("SELECT kind, subject, text FROM problem WHERE campaign = ? ORDER BY rowid", campaign);
+  std::vector<Problem> problems;
+  while (rows.step()) {
+    problems.push_back(
+        {.kind = static_cast<ProblemKind>(rows.number(0)), .subject = rows.text(1), .text = rows.text(2)});
+  }
+  return problems;
 }
 
 void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std::optional<Results>& results) {
@@ -272,18 +325,23 @@ std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) 
 
 std::vector<CampaignTally> CampaignIndex::tallies(int most) {
   Statement rows = database_.prepare(
-      "SELECT night.id, sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), count(DISTINCT nullif(fingerprint, '')) "
+      "SELECT night.id, sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3), "
+      "count(DISTINCT nullif(fingerprint, '')) "
       "FROM (SELECT id FROM campaign ORDER BY started DESC, id DESC LIMIT ?) night "
       "JOIN run ON run.campaign = night.id GROUP BY night.id",
       most);
   std::vector<CampaignTally> tallies;
-  for (CampaignRow& campaign : nights("", most)) tallies.push_back({.campaign = std::move(campaign)});
+  for (CampaignRow& campaign : nights("", most)) {
+    const bool has_problems = !problems(campaign.id).empty();
+    tallies.push_back({.campaign = std::move(campaign), .has_problems = has_problems});
+  }
   while (rows.step()) {
     const auto tally =
         std::ranges::find(tallies, rows.number(0), [](const CampaignTally& one) { return one.campaign.id; });
     if (tally == tallies.end()) continue;  // it began just now
     int at = 1;
-    for (std::uint64_t* count : {&tally->passed, &tally->failed, &tally->silent, &tally->fingerprints}) {
+    for (std::uint64_t* count :
+         {&tally->passed, &tally->failed, &tally->silent, &tally->harness_failures, &tally->fingerprints}) {
       *count = static_cast<std::uint64_t>(rows.number(at++));
     }
   }

@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "harness/campaign/database.h"
+#include "harness/campaign/known_failures.h"
 #include "harness/campaign/played_run.h"
+#include "harness/campaign/problem.h"
 #include "harness/campaign/rate.h"
 #include "harness/report/results.h"
 
@@ -25,7 +27,15 @@ struct CampaignRow {
   std::uint64_t seed = 0;
   std::string folder{};  // contains its runs and reports; relative to the store
   double spent_s = 0;    // the part of its budget that was used
+  // It contains these shards, in ascending order, out of `shard_count`. A campaign without --shard is shard 1 of 1.
+  std::vector<std::uint64_t> shards{};
+  std::uint64_t shard_count = 0;  // 0: written by a version that recorded neither shards nor `definition`
+  std::string definition{};       // definition_of() the campaign
 };
+
+// The verdicts of runs that have no results.
+inline constexpr const char* harness_failure_verdict = "harness failure";
+inline constexpr const char* missing_verdict = "no verdict";  // the run was skipped or stopped
 
 // How much of a run folder still exists.
 enum class Kept : std::uint8_t { nothing, results, all };
@@ -37,7 +47,7 @@ struct RunRow {
   std::uint64_t seed = 0;
   std::string started{};
   RunStatus outcome = RunStatus::silent;
-  std::string verdict{};      // "harness failure" if there is none
+  std::string verdict{};      // of its results, or one of the two constants above
   std::string fingerprint{};  // only for a failure
   std::string why{};          // the reason if it did not pass
   std::string folder{};       // relative to the store
@@ -70,6 +80,8 @@ struct CampaignTally {
   CampaignRow campaign{};
   std::uint64_t passed = 0, failed = 0, silent = 0;
   std::uint64_t fingerprints = 0;  // how many different ones
+  std::uint64_t harness_failures = 0;
+  bool has_problems = false;  // the index has recorded a problem
 };
 
 // These numbers are stored in the index, and must not change.
@@ -102,6 +114,13 @@ class CampaignIndex {
   std::optional<CampaignRow> campaign(std::int64_t id);
   // The newest first; for an empty name those of all campaigns.
   std::vector<CampaignRow> nights(const std::string& name, int most);
+
+  // Call it whenever the campaign starts or resumes. Stores its known failures, and forgets its earlier problems.
+  void begin_attempt(std::int64_t campaign, const std::vector<KnownFailure>& known);
+  std::vector<KnownFailure> known_failures(std::int64_t campaign);
+  // Keeps the first problem of each kind and subject.
+  void add_problem(std::int64_t campaign, const Problem& problem);
+  std::vector<Problem> problems(std::int64_t campaign);
 
   // Adds a run that has ended. `results` contains its faults and operations.
   void add_run(std::int64_t campaign, const RunRow& run, const std::optional<Results>& results);

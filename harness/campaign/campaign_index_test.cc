@@ -70,6 +70,8 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
   Database(folder_.path() / "campaigns.sqlite")
       .run_all(
           "ALTER TABLE run DROP COLUMN shrunk_to; ALTER TABLE coverage RENAME COLUMN kind TO is_fault; "
+          "ALTER TABLE campaign DROP COLUMN shards; ALTER TABLE campaign DROP COLUMN shard_count; "
+          "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; "
           "PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");
@@ -148,6 +150,7 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   }
   index.add_run(id, run(number++, RunStatus::passed), {});
   index.add_run(id, run(number++, RunStatus::silent), {});
+  index.end_campaign(id, "2026-12-18T06:00:00Z");
   const std::vector<KnownFailure> known{{.failure = "known/*", .link = "javascript:alert(1)", .until = {}},
                                         {.failure = "never/seen", .link = {}, .until = {}}};
   const Night night = night_of(index, index.campaign(id).value(), known, "2026-12-18");
@@ -155,7 +158,7 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   for (const FailureGroup& group : night.failures) order.push_back(group.fingerprint);
   EXPECT_EQ(order, (std::vector<std::string>{"quite/new", "old/again", "known/one"}));
   EXPECT_EQ(night.new_failures(), 2);
-  EXPECT_EQ(headline(night), "2 new failures, 1 known; 1 run passed, 1 say nothing");
+  EXPECT_EQ(headline(night), "2 new failures, 1 known; 1 run passed, 1 inconclusive");
   ASSERT_EQ(night.long_not_seen.size(), 1U);
   EXPECT_EQ(night.long_not_seen[0].failure, "never/seen");
   EXPECT_EQ(night.trend.size(), 3U) << "two builds tonight, one the night before";

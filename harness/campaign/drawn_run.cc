@@ -1,5 +1,8 @@
 #include "harness/campaign/drawn_run.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -83,6 +86,15 @@ std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campai
     run.seed = nemesis::Draw(campaign_seed - odd * (run.plan + 1)).next_seed() / 2 + turn->before;
   }
   return run;
+}
+
+// Leaves out paths and the names of builds, which may be paths, since they differ between machines.
+std::string definition_of(const Campaign& campaign) {
+  std::string text = fmt::format("builds {}; seeds [{}]", campaign.builds.size(), fmt::join(campaign.seeds, ","));
+  for (const CampaignPlan& plan : campaign.plans) {
+    text += fmt::format("; {} {:.6g} {}", plan.name, plan.weight, plan.times);
+  }
+  return text;
 }
 
 }  // namespace ordeal::harness

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "harness/campaign/campaign.h"
 
@@ -30,6 +31,9 @@ struct DrawnRun {
 
 // nullopt: the campaign has fewer runs.
 std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number);
+
+// Describes what, apart from the campaign's seed, determines its runs. All shards of a campaign have the same text.
+std::string definition_of(const Campaign& campaign);
 
 // This is machine k of n; k begins at 1.
 struct Shard {

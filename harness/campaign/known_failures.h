@@ -17,6 +17,7 @@ struct KnownFailure {
   std::string failure{};  // a fingerprint; with a star at the end, all that begin with the text before it
   std::string link{};
   std::string until{};  // a day, "2027-03-01", after which the failure counts as new again; empty: never
+  bool operator==(const KnownFailure&) const = default;
 };
 
 // Throws ConfigError with place and cure.

@@ -1,9 +1,19 @@
 #include "harness/campaign/machine_use.h"
 
+#include <sched.h>
+
+#include <algorithm>
 #include <fstream>
 #include <string>
+#include <thread>
 
 namespace ordeal::harness {
+
+int usable_cpus() {
+  cpu_set_t allowed;
+  if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) return CPU_COUNT(&allowed);
+  return static_cast<int>(std::max(1U, std::thread::hardware_concurrency()));
+}
 
 double free_memory() {
   std::ifstream in("/proc/meminfo");

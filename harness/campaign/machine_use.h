@@ -6,6 +6,9 @@
 
 namespace ordeal::harness {
 
+// The number of CPUs on which this process may run, which a batch system may have restricted. At least 1.
+int usable_cpus();
+
 // The share of the memory that is still available; 1 if that is unknown.
 double free_memory();
 

@@ -56,7 +56,7 @@ std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRo
     Sum& sum = builds[run.build];
     ++sum.row.runs;
     sum.row.failed += run.outcome == RunStatus::failed ? 1 : 0;
-    sum.row.silent += run.outcome == RunStatus::silent ? 1 : 0;
+    sum.row.silent += is_conclusive(run.outcome) ? 0 : 1;
     sum.row.longest_stall_s = std::max(sum.row.longest_stall_s, run.longest_stall_s);
     sum.load_s += run.load_s;
     sum.ok += run.ok_operations;
@@ -103,7 +103,7 @@ void count_situations(CampaignIndex& index, Night& night) {
     night.situations.push_back(std::move(situation));
     times += row.times;
   }
-  const double minutes = index.campaign(night.campaign.id).value_or(night.campaign).spent_s / 60;
+  const double minutes = night.campaign.spent_s / 60;
   if (minutes > 0)
     night.situations_a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));
 }
@@ -154,16 +154,23 @@ int Night::new_failures() const {
 
 Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vector<KnownFailure>& known,
                const std::string& today) {
-  Night night{.campaign = campaign};
+  Night night{.campaign = index.campaign(campaign.id).value_or(campaign),
+              .recorded_problems = index.problems(campaign.id)};
+  std::map<std::string, bool> build_is_conclusive;
   std::set<std::string> workloads;
   const std::vector<RunRow> runs = index.runs(campaign.id);
   for (const RunRow& run : runs) {
-    ++(run.outcome == RunStatus::passed   ? night.passed
-       : run.outcome == RunStatus::failed ? night.failed
-                                          : night.silent);
+    night.passed += run.outcome == RunStatus::passed ? 1 : 0;
+    night.failed += run.outcome == RunStatus::failed ? 1 : 0;
+    build_is_conclusive[run.build] |= is_conclusive(run.outcome);
+    if (run.outcome == RunStatus::harness_failure) night.harness_failures.push_back(run);
     night.load_s += run.load_s;
     if (run.outcome == RunStatus::silent) night.silent_runs.push_back(run);
     if (!run.workload.empty()) workloads.insert(run.workload);
+  }
+  night.silent = static_cast<int>(night.silent_runs.size());
+  for (const auto& [build, conclusive] : build_is_conclusive) {
+    if (!conclusive) night.inconclusive_builds.push_back(build);
   }
   night.workloads = {workloads.begin(), workloads.end()};
   night.failures = groups_of(runs);

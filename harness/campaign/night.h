@@ -56,11 +56,14 @@ struct Night {
   std::vector<TrendRow> trend{};              // the newest night first
   std::vector<KnownFailure> long_not_seen{};  // known failures that did not occur in the last month
   std::vector<KnownFailure> expired{};        // known failures that count as new again
+  std::vector<RunRow> harness_failures{};
+  std::vector<std::string> inconclusive_builds{};  // builds that have runs, none of which passed or failed
+  std::vector<Problem> recorded_problems{};        // outcome_of() adds those that follow from the runs
 
   int new_failures() const;  // how many groups are new
 };
 
-// `today`: "2026-12-18".
+// Reads the campaign's current row from the index. `today`: "2026-12-18".
 Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vector<KnownFailure>& known,
                const std::string& today);
 

@@ -6,6 +6,7 @@
 
 #include "checker/coverage/situations.h"
 #include "harness/campaign/night_reports.h"
+#include "harness/campaign/outcome.h"
 #include "harness/report/coverage_words.h"
 #include "harness/report/escape.h"
 #include "harness/report/quantities.h"
@@ -24,6 +25,9 @@ std::string section(const std::string& title, const std::string& body) {
 }
 
 std::string run_link(const RunRow& run, const char* page) {
+  if (run.outcome == RunStatus::harness_failure) {
+    return fmt::format("<a href=\"{}.log\">run {}</a>", escape_path_segment(folder_name(run)), run.number);
+  }
   if (run.kept == Kept::nothing) return fmt::format("run {}", run.number);
   return fmt::format("<a href=\"{}/{}\">run {}</a>", escape_path_segment(folder_name(run)), page, run.number);
 }
@@ -126,7 +130,7 @@ std::string coverage(const Night& night) {
 }
 
 std::string trend(const Night& night) {
-  constexpr const char* figures[] = {"runs",        "failed",        "say nothing",
+  constexpr const char* figures[] = {"runs",        "failed",        "inconclusive",
                                      "ok a second", "longest pause", "until a failure was seen"};
   std::string head = "<th>night</th><th>build</th>", rows;
   for (const char* figure : figures) head += fmt::format("<th class=\"number\">{}</th>", figure);
@@ -146,30 +150,47 @@ std::string trend(const Night& night) {
   return "<table class=\"list\"><thead><tr>" + head + "</tr></thead><tbody>\n" + rows + "</tbody></table>\n";
 }
 
-std::string silent_runs(const Night& night, const char* run_page) {
+std::string runs_without_verdict(const std::vector<RunRow>& runs, const char* run_page) {
   constexpr std::size_t most = 50;
   std::string rows;
-  for (std::size_t at = 0; at < std::min(night.silent_runs.size(), most); ++at) {
-    const RunRow& run = night.silent_runs[at];
+  for (std::size_t at = 0; at < std::min(runs.size(), most); ++at) {
+    const RunRow& run = runs[at];
     rows += fmt::format("<tr><td class=\"short\">{}</td><td>{}</td><td class=\"short\">{}</td><td>{}</td></tr>\n",
                         run_link(run, run_page), shown(run.plan), shown(run.build), shown(run.why));
   }
   return table("<th>run</th><th>plan</th><th>build</th><th>why</th>", rows);
 }
 
+std::string problem_list(const CampaignOutcome& outcome) {
+  std::string items;
+  for (const Problem& problem : outcome.problems) {
+    items += fmt::format("<li><code>{}</code> {}</li>\n", problem_name(problem.kind), shown(problem.text, 2000));
+  }
+  return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
+}
+
+const char* header_class(ExitCode code) {
+  if (code == ExitCode::valid) return "valid";
+  if (code == ExitCode::violated) return "invalid";
+  return code == ExitCode::inconclusive ? "not-exercised" : "unavailable";
+}
+
 }  // namespace
 
 std::string to_sections(const Night& night, const char* run_page, const std::string& first) {
-  const char* colour = night.new_failures() > 0 ? "invalid" : night.passed > 0 ? "valid" : "not-exercised";
+  const CampaignOutcome outcome = outcome_of(night);
   const std::string known = known_part(night.long_not_seen, "Known, but not seen for a month; is it mended?") +
                             known_part(night.expired, "Known until a day that is over:");
   return fmt::format(
              "<header class=\"{}\">\n<h1>{}</h1>\n<p>{}</p>\n<p class=\"run\">{} · {} of load · seed "
              "{}</p>\n</header>\n",
-             colour, shown(night.campaign.name), headline(night), shown(night.campaign.started),
-             seconds_text(night.load_s), night.campaign.seed) +
-         first + section("Failures", failures(night, run_page)) + section("Known failures", known) +
-         section("What was covered", coverage(night)) + section("Runs that say nothing", silent_runs(night, run_page)) +
+             header_class(outcome.code), shown(night.campaign.name), shown(headline(night), 1000),
+             shown(night.campaign.started), seconds_text(night.load_s), night.campaign.seed) +
+         section("Problems", problem_list(outcome)) + first + section("Failures", failures(night, run_page)) +
+         section("Known failures", known) +
+         section("Harness failures", runs_without_verdict(night.harness_failures, run_page)) +
+         section("What was covered", coverage(night)) +
+         section("Inconclusive runs", runs_without_verdict(night.silent_runs, run_page)) +
          section("The last nights", trend(night));
 }
 

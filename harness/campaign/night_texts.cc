@@ -4,8 +4,10 @@
 #include <boost/json.hpp>
 
 #include <algorithm>
+#include <cctype>
 
 #include "harness/campaign/night_reports.h"
+#include "harness/campaign/outcome.h"
 #include "harness/report/escape.h"
 #include "harness/report/quantities.h"
 #include "harness/report/terminal_text.h"
@@ -24,6 +26,39 @@ std::string code(const std::string& text) {
   std::string quoted = for_terminal(text);
   std::ranges::replace(quoted, '`', '\'');
   return "`" + quoted + "`";
+}
+
+// Returns the text as it is if it contains only letters, digits and `harmless` characters, and as code otherwise.
+std::string plain_or_code(const std::string& text, std::string_view harmless) {
+  const bool is_plain = std::ranges::all_of(text, [&](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || harmless.find(c) != std::string_view::npos;
+  });
+  return is_plain ? text : code(text);
+}
+
+// `quote` escapes the text of the problem.
+std::string headline_with(const Night& night, std::string (*quote)(const std::string&)) {
+  constexpr std::size_t longest_problem = 500;
+  const std::vector<Problem> problems = outcome_of(night).problems;
+  std::string text;
+  if (!problems.empty()) {
+    const ProblemKind kind = problems.front().kind;
+    const char* label = kind == ProblemKind::rejected          ? "NOT STARTED"
+                        : kind <= ProblemKind::harness_failure ? "HARNESS FAILURE"
+                                                               : "INCOMPLETE";
+    text = fmt::format("{} ({})", label, quote(elided(for_terminal(problems.front().text), longest_problem)));
+    if (problems.size() > 1) text += " and " + counted(problems.size() - 1, "other problem");
+    if (night.campaign.started.empty()) return text;  // nothing is known about its runs
+    text += "; ";
+  }
+  const auto fresh = static_cast<std::uint64_t>(night.new_failures());
+  const std::size_t known = night.failures.size() - fresh;
+  text += fresh == 0 ? "no new failure" : counted(fresh, "new failure");
+  if (known > 0) text += fmt::format(", {} known", known);
+  text += fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
+  if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
+  if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
+  return text;
 }
 
 json::value json_of(const RunRow& run) {
@@ -68,13 +103,7 @@ json::array json_of(const std::vector<NightSituation>& situations) {
 }  // namespace
 
 std::string headline(const Night& night) {
-  const auto fresh = static_cast<std::uint64_t>(night.new_failures());
-  const std::size_t known = night.failures.size() - fresh;
-  std::string text = fresh == 0 ? "no new failure" : counted(fresh, "new failure");
-  if (known > 0) text += fmt::format(", {} known", known);
-  text += fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
-  if (night.silent > 0) text += fmt::format(", {} say nothing", night.silent);
-  return text;
+  return headline_with(night, [](const std::string& text) { return text; });
 }
 
 std::string thoroughness(const Night& night) {
@@ -92,12 +121,15 @@ std::string thoroughness(const Night& night) {
 }
 
 std::string to_markdown(const Night& night, const std::string& folder) {
-  std::string text = fmt::format("**{}**: {}\n", for_terminal(night.campaign.name), headline(night));
+  std::string text = fmt::format("**{}**: {}\n", plain_or_code(night.campaign.name, "-"), headline_with(night, code));
+  for (const Problem& problem : outcome_of(night).problems) {
+    text += fmt::format("\n- {}: {}\n", problem_name(problem.kind), code(problem.text));
+  }
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
     text += fmt::format("\n- {} {}, {}: {}\n", word_of(group), code(group.fingerprint),
                         counted(group.runs.size(), "run"), code(best.why));
-    if (!group.link.empty()) text += fmt::format("  - {}\n", for_terminal(group.link));
+    if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
     if (best.replays.runs > 0) text += fmt::format("  - played again it failed {}\n", to_string(best.replays));
     if (is_shrunk(best)) {
       text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),
@@ -111,7 +143,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
     text += fmt::format("\n- known, but not seen for a month: {}\n", code(one.failure));
   }
   if (night.failures.empty() && !night.situations.empty()) text += "\n" + for_terminal(thoroughness(night)) + "\n";
-  return text + fmt::format("\nAll of it: {}\n", code(folder + "/campaign.html"));
+  return folder.empty() ? text : text + fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));
 }
 
 std::string to_junit(const Night& night) {
@@ -132,20 +164,30 @@ std::string to_junit(const Night& night) {
     cases += fmt::format("  <testcase classname=\"ordeal.{}\" name=\"{}\">{}</testcase>\n",
                          escape_markup(night.campaign.name), escape_markup(group.fingerprint), body);
   }
-  std::string all = fmt::format("<system-out>{}</system-out>", escape_markup(headline(night)));
-  const bool nothing = night.passed + night.failed == 0;
-  if (nothing) all = "<error message=\"no run says anything\"/>";
+  const std::vector<Problem> problems = outcome_of(night).problems;
+  for (const Problem& problem : problems) {
+    cases +=
+        fmt::format("  <testcase classname=\"ordeal.{}\" name=\"{}{}{}\"><error message=\"{}\"/></testcase>\n",
+                    escape_markup(night.campaign.name), problem_name(problem.kind), problem.subject.empty() ? "" : ": ",
+                    escape_markup(problem.subject), escape_markup(problem.text));
+  }
+  const std::string all = fmt::format("<system-out>{}</system-out>", escape_markup(headline(night)));
   cases += fmt::format("  <testcase classname=\"ordeal.{}\" name=\"runs\" time=\"{:.3f}\">{}</testcase>\n",
                        escape_markup(night.campaign.name), night.load_s, all);
   return fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"ordeal.{}\" tests=\"{}\" failures=\"{}\" "
       "errors=\"{}\" skipped=\"{}\" timestamp=\"{}\">\n{}</testsuite>\n",
-      escape_markup(night.campaign.name), night.failures.size() + 1, night.new_failures(), nothing ? 1 : 0, skipped,
-      night.campaign.started.substr(0, 19), cases);
+      escape_markup(night.campaign.name), night.failures.size() + problems.size() + 1, night.new_failures(),
+      problems.size(), skipped, night.campaign.started.substr(0, 19), cases);
 }
 
 std::string to_json(const Night& night) {
-  json::array failures, trend, silent;
+  const CampaignOutcome outcome = outcome_of(night);
+  json::array problems, failures, trend, silent, harness_failures;
+  for (const Problem& problem : outcome.problems) {
+    problems.push_back({{"kind", std::string(problem_name(problem.kind))}, {"text", valid_utf8(problem.text)}});
+  }
+  for (const RunRow& run : night.harness_failures) harness_failures.push_back(json_of(run));
   for (const FailureGroup& group : night.failures) {
     json::array runs;
     for (const RunRow& run : group.runs) runs.push_back(json_of(run));
@@ -169,6 +211,10 @@ std::string to_json(const Night& night) {
   json::array workloads;
   for (const std::string& name : night.workloads) workloads.emplace_back(name);
   const json::value all{{"campaign", valid_utf8(night.campaign.name)},
+                        {"outcome", std::string(outcome_name(outcome.code))},
+                        {"exit_code", static_cast<int>(outcome.code)},
+                        {"headline", headline(night)},
+                        {"problems", std::move(problems)},
                         {"started", night.campaign.started},
                         {"seed", night.campaign.seed},
                         {"new_failures", night.new_failures()},
@@ -178,6 +224,7 @@ std::string to_json(const Night& night) {
                         {"load_s", night.load_s},
                         {"failures", std::move(failures)},
                         {"silent_runs", std::move(silent)},
+                        {"harness_failures", std::move(harness_failures)},
                         {"workloads", std::move(workloads)},
                         {"faults", json_of(night.faults, "with_effect")},
                         {"operations", json_of(night.operations, "ok")},

@@ -3,12 +3,10 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/wait.h>
 
 #include <map>
 #include <set>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/campaign/kept_folders.h"
 #include "harness/campaign/machine_use.h"
@@ -17,7 +15,6 @@
 #include "harness/children/crew.h"
 #include "harness/config/input_file.h"
 #include "harness/config/plan.h"
-#include "harness/report/exit_code.h"
 #include "harness/report/history_digest.h"
 #include "harness/report/quantities.h"
 #include "harness/report/results.h"
@@ -63,7 +60,9 @@ class Player {
       if (end == CampaignEnd::done) end = start_more();
       if (crew_.size() == 0) break;
       look_at_processors(static_cast<int>(crew_.size()));
-      for (const ChildCrew::Ended& ended : crew_.wait()) store(ended);
+      for (const ChildCrew::Ended& ended : crew_.wait()) {
+        if (!options_.interrupted() || counts_when_cut_short(ended)) store(ended);
+      }
       if (enough_) {
         cut_short(Clock::now() + grace_when_enough);
         return CampaignEnd::enough;
@@ -84,7 +83,7 @@ class Player {
   };
 
   static Throttle throttle_for(const Campaign& campaign) {
-    const int processors = static_cast<int>(std::max(1U, std::thread::hardware_concurrency()));
+    const int processors = usable_cpus();
     if (campaign.at_once > 0) return {campaign.at_once, campaign.at_once, /*fixed=*/true};
     return {2 * processors, 16 * processors};
   }
@@ -95,8 +94,10 @@ class Player {
   // The folder in which the run is played: on the scratch disk if one is set, else the folder where it stays.
   fs::path played_in(std::uint64_t number) const {
     if (options_.scratch.empty()) return folder_of(number);
-    const std::string night = fs::path(row_.folder).filename().string();
-    return fs::absolute(options_.scratch) / fmt::format("ordeal-{}-{:05}", night, number);
+    // Other campaigns may share the scratch directory. The name stays the same on --resume, which removes leftovers.
+    const std::size_t campaign = std::hash<std::string>()(
+        fmt::format("{} {} {}", (fs::absolute(options_.store) / row_.folder).string(), row_.seed, row_.started));
+    return fs::absolute(options_.scratch) / fmt::format("ordeal-{:016x}-{:05}", campaign, number);
   }
   fs::path output_of(std::uint64_t number) const { return folder_of(number).string() + ".log"; }
 
@@ -146,8 +147,11 @@ class Player {
     if (!options_.scratch.empty()) free = std::min<std::uint64_t>(free, fs::space(options_.scratch).available);
     const std::uint64_t wanted = campaign_.keep.free + (crew_.size() + 1) * largest_;
     if (free >= wanted) return true;
-    options_.say(fmt::format("the disk has {} left, and {} are to stay free with the runs that go on: no more is begun",
-                             bytes_text(free), bytes_text(wanted)));
+    const std::string text =
+        fmt::format("no more runs were started: the disk has {} of free space, and keep.free and the next runs need {}",
+                    bytes_text(free), bytes_text(wanted));
+    options_.say(text);
+    index_.add_problem(row_.id, {.kind = ProblemKind::stopped_early, .text = text});
     return false;
   }
 
@@ -195,7 +199,7 @@ class Player {
     playing_.erase(ended.id);
     const RunFolder folder(played_in(ended.id));
     PlayedRun played = read_played_run(folder.path(), ended.wait_status, output_of(ended.id));
-    if (ended.hung) played.why = "it hung, and was killed";
+    if (ended.hung) played = {.outcome = RunStatus::harness_failure, .why = "ordeal hung and was killed"};
     RunRow row{.number = ended.id,
                .plan = campaign_.plans[playing.run.plan].name,
                .workload = workload_of(folder.plan()),
@@ -203,7 +207,7 @@ class Player {
                .seed = playing.run.seed,
                .started = playing.started,
                .outcome = played.outcome,
-               .verdict = "harness failure",
+               .verdict = played.outcome == RunStatus::harness_failure ? harness_failure_verdict : missing_verdict,
                .why = played.why,
                .folder = (fs::path(row_.folder) / folder_of(ended.id).filename()).string()};
     if (played.results) tell_results(*played.results, row);
@@ -215,9 +219,7 @@ class Player {
     note_spent_time();
     if (played.results) fs::remove(output_of(ended.id));
     done_.insert(ended.id);
-    const bool was_skipped =
-        WIFEXITED(ended.wait_status) && WEXITSTATUS(ended.wait_status) == static_cast<int>(ExitCode::inconclusive);
-    if (!played.results && !was_skipped) ++failed_to_run_;
+    if (played.outcome == RunStatus::harness_failure) ++failed_to_run_;
     largest_ = std::max(largest_, row.bytes);
     if (played.results) {
       ++judged_;
@@ -229,15 +231,20 @@ class Player {
     enough_ = enough_ || options_.is_enough(row);
   }
 
-  // Ends the running runs early. One that has already found a violation counts; the others will be repeated when the
-  // campaign is continued. Those that have not ended by `deadline` are killed.
+  // A run that has already found a violation counts, and so does a crash. Other errors may result from the signal.
+  bool counts_when_cut_short(const ChildCrew::Ended& ended) const {
+    const PlayedRun played = read_played_run(played_in(ended.id), ended.wait_status, output_of(ended.id));
+    return played.crashed || played.outcome == RunStatus::failed;
+  }
+
+  // Ends the running runs early. Those that do not count will be repeated when the campaign is resumed. Those that have
+  // not ended by `deadline` are killed.
   void cut_short(Clock::time_point deadline = Clock::time_point::max()) {
     crew_.ask_to_end();
     while (crew_.size() > 0) {
       if (Clock::now() > deadline) crew_.kill();
       for (const ChildCrew::Ended& ended : crew_.wait()) {
-        const PlayedRun played = read_played_run(played_in(ended.id), ended.wait_status, output_of(ended.id));
-        if (played.outcome == RunStatus::failed) store(ended);
+        if (counts_when_cut_short(ended)) store(ended);
       }
     }
     for (const auto& [number, playing] : playing_) {

@@ -1,6 +1,7 @@
 #include "harness/campaign/play_on_slurm.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <fstream>
@@ -9,6 +10,7 @@
 
 #include "harness/campaign/merge.h"
 #include "harness/campaign/slurm.h"
+#include "harness/children/death_watch.h"
 #include "harness/children/last_words.h"
 #include "harness/report/quantities.h"
 #include "harness/report/terminal_text.h"
@@ -46,14 +48,12 @@ class ClusterNight {
         options_(options),
         index_(index),
         folder_(folder_of_shards(row, fs::absolute(options.store))),
-        slurm_(folder_) {}
+        folder_of_name_(folder_.parent_path().parent_path()),
+        slurm_(slurm_options.sbatch) {}
 
   CampaignEnd play() {
     find_shards();
-    submit();
-    is_submitted_ = true;
-    const CampaignEnd end = follow();
-    fs::remove(jobs_file());
+    const CampaignEnd end = submit_and_follow();
     const bool whole = end == CampaignEnd::done || end == CampaignEnd::enough;
     for (const ShardState& shard : shards_) {
       take_runs(store_of(shard), options_.store, row_, index_);
@@ -68,6 +68,24 @@ class ClusterNight {
   fs::path log_of(const ShardState& shard) const { return folder_ / fmt::format("{}.log", shard.number); }
   // A line "1234 7" for shard 7 in job 1234. The file exists while the jobs are followed.
   fs::path jobs_file() const { return folder_ / "jobs"; }
+
+  // However this ends, no job is left in the queue.
+  CampaignEnd submit_and_follow() {
+    const DeathWatch watch([this] {
+      shards_.clear();  // their logs have been printed already
+      cancel_all();
+    });
+    try {
+      submit();
+      is_submitted_ = true;
+      const CampaignEnd end = follow();
+      cancel_all();
+      return end;
+    } catch (...) {
+      cancel_all();
+      throw;
+    }
+  }
 
   void find_shards() {
     fs::create_directories(folder_);
@@ -90,7 +108,10 @@ class ClusterNight {
   // the element starts, so that with NFS this machine sees at once what others write into it.
   void prepare(const ShardState& shard) const {
     CampaignIndex part(store_of(shard));
-    if (!part.newest(row_.name)) part.begin_campaign(row_);
+    CampaignRow row = row_;
+    row.shards = {static_cast<std::uint64_t>(shard.number)};
+    row.shard_count = shards_.size();
+    if (!part.newest(row_.name)) part.begin_campaign(row);
     std::ofstream(log_of(shard), std::ios::app);
   }
 
@@ -102,19 +123,20 @@ class ClusterNight {
       if (shard.open && shard.job.empty()) numbers.push_back(shard.number);
     }
     if (numbers.empty()) return;
+    cancel_stray_jobs();
     for (const int number : numbers) prepare(shards_[static_cast<std::size_t>(number) - 1]);
     std::string job;
     try {
       const fs::path script = folder_ / "element.sh";
       write_file(script, element_script);
-      job = slurm_.submit(array_words({.name = "ordeal-" + row_.name,
-                                       .numbers = numbers,
-                                       .of = slurm_options_.shards,
-                                       .time = campaign_.budget + campaign_.shrink + for_the_last_runs,
-                                       .script = script,
-                                       .folder = folder_,
-                                       .sbatch = slurm_options_.sbatch,
-                                       .command = slurm_options_.command}));
+      job = slurm_.submit({.name = "ordeal-" + row_.name,
+                           .numbers = numbers,
+                           .of = slurm_options_.shards,
+                           .time = campaign_.budget + campaign_.shrink + for_the_last_runs,
+                           .script = script,
+                           .folder = folder_,
+                           .sbatch = slurm_options_.sbatch,
+                           .command = slurm_options_.command});
       options_.say(fmt::format("job {} plays {}", job, counted(numbers.size(), "shard")));
     } catch (const std::runtime_error& error) {
       if (!is_submitted_) throw;
@@ -124,7 +146,7 @@ class ClusterNight {
     for (ShardState& shard : shards_) {
       if (shard.open && shard.job.empty()) {
         shard.job = job;
-        if (job.empty() && ++shard.fruitless >= most_fruitless) give_up(shard, "Slurm takes no job");
+        if (job.empty() && ++shard.fruitless >= most_fruitless) give_up(shard, "sbatch rejected its job");
       }
       if (!shard.job.empty()) jobs += fmt::format("{} {}\n", shard.job, shard.number);
     }
@@ -137,17 +159,13 @@ class ClusterNight {
     while (std::ranges::any_of(shards_, &ShardState::open)) {
       if (options_.interrupted()) {
         options_.say("interrupted: the jobs are cancelled");
-        cancel();
         return CampaignEnd::interrupted;
       }
       if (Clock::now() >= next_look) {
         for (ShardState& shard : shards_) pass_on_log(shard);
         look();
+        if (enough_) return CampaignEnd::enough;
         submit();
-        if (enough_) {
-          cancel();
-          return CampaignEnd::enough;
-        }
         // Ask ever less often, so that a short campaign ends promptly and a long one does not burden Slurm.
         next_look =
             Clock::now() + std::clamp<Clock::duration>((Clock::now() - began) / 8, std::chrono::milliseconds(200),
@@ -208,7 +226,7 @@ class ClusterNight {
     CampaignIndex part(store_of(shard));
     if (const auto row = part.newest(row_.name)) {
       for (const RunRow& run : part.runs(row->id)) {
-        telling += run.outcome == RunStatus::silent ? 0 : 1;
+        telling += is_conclusive(run.outcome) ? 1 : 0;
         enough_ = enough_ || options_.is_enough(run);
       }
     }
@@ -234,25 +252,39 @@ class ClusterNight {
   }
 
   void give_up(ShardState& shard, const std::string& why) {
-    options_.say(fmt::format("shard {}: given up: {}", shard.number, why));
+    const std::string subject = fmt::format("shard {}", shard.number), text = subject + ": given up: " + why;
+    options_.say(text);
+    index_.add_problem(row_.id, {.kind = ProblemKind::stopped_early, .subject = subject, .text = text});
     shard.open = false;
     ++given_up_;
   }
 
-  // Waits until all jobs have ended, since runs that are cut short still write down what they found.
-  void cancel() {
-    const std::set<std::string> jobs = open_jobs();
-    if (jobs.empty()) return;
+  // Cancels jobs that nobody follows: those of an earlier campaign whose machine died, and those that Slurm accepted
+  // although sbatch failed.
+  void cancel_stray_jobs() const {
+    std::set<std::string> jobs = slurm_.jobs_below(folder_of_name_).value_or(std::set<std::string>());
+    for (const std::string& followed : open_jobs()) jobs.erase(followed);
     slurm_.cancel(jobs);
+  }
+
+  // Waits until all jobs have ended, since runs that are cut short still write down what they found.
+  void cancel_all() {
+    std::error_code ignored;
+    fs::remove(jobs_file(), ignored);  // otherwise --resume would give up these shards as cancelled by the user
+    std::set<std::string> jobs = open_jobs(), cancelled;
     for (const auto until = Clock::now() + longest_end; Clock::now() < until;) {
+      const auto unfinished = slurm_.jobs_below(folder_of_name_);
       for (ShardState& shard : shards_) pass_on_log(shard);
-      const auto queue = slurm_.queue(jobs);
-      const bool goes_on = !queue || std::ranges::any_of(*queue, [](const auto& element) {
-        return element.second.state == ElementState::runs || element.second.state == ElementState::waits;
-      });
-      if (!goes_on) return;
+      if (unfinished) jobs = *unfinished;
+      if (jobs.empty()) return;
+      // A second signal would end an element without its results, so a job is cancelled only until Slurm confirms it.
+      std::set<std::string> fresh = jobs;
+      std::erase_if(fresh, [&](const std::string& job) { return cancelled.contains(job); });
+      if (slurm_.cancel(fresh)) cancelled.merge(fresh);
       std::this_thread::sleep_for(std::chrono::milliseconds(500));
     }
+    options_.say(
+        fmt::format("warning: Slurm has not confirmed that the jobs ended; run: scancel {}", fmt::join(jobs, " ")));
   }
 
   void pass_on_log(ShardState& shard) const {
@@ -273,6 +305,7 @@ class ClusterNight {
   const CampaignOptions& options_;
   CampaignIndex& index_;
   const fs::path folder_;
+  const fs::path folder_of_name_;  // of all campaigns with this name; the caller holds its lock
   const Slurm slurm_;
   std::vector<ShardState> shards_;
   std::string said_;

@@ -75,7 +75,7 @@ class Replayer {
 }  // namespace
 
 void ReplayTally::add(const PlayedRun& run, const std::string& like) {
-  if (run.outcome == RunStatus::silent) {
+  if (!is_conclusive(run.outcome)) {
     ++silent;
     why_silent = run.why;
     return;

@@ -29,6 +29,14 @@ std::string_view cut_until(char end, std::string_view& rest) {
   return part;
 }
 
+// sbatch accepts "--name=value", "--name value", "-n value" and "-nvalue".
+bool has_option(const std::vector<std::string>& words, std::initializer_list<std::string_view> names) {
+  return std::ranges::any_of(words, [&](std::string_view word) {
+    const std::string_view name = word.starts_with("--") ? word.substr(0, word.find('=')) : word.substr(0, 2);
+    return std::ranges::find(names, name) != names.end();
+  });
+}
+
 }  // namespace
 
 std::map<std::pair<std::string, int>, Element> parse_queue(std::string_view text) {
@@ -74,10 +82,28 @@ std::vector<std::string> array_words(const ArrayJob& job) {
                                  "--output=/dev/null",
                                  "--error=" + log_folder + "/%a.log",
                                  "--open-mode=append"};
+  // With --nodes=1 alone, a job gets a single CPU and the default memory.
+  if (!has_option(job.sbatch, {"-c", "--cpus-per-task", "-n", "--ntasks", "--ntasks-per-node", "--mincpus", "-s",
+                               "--oversubscribe"})) {
+    words.emplace_back("--exclusive");
+    if (!job.memory_is_set && !has_option(job.sbatch, {"--mem", "--mem-per-cpu", "--mem-per-gpu"}))
+      words.emplace_back("--mem=0");
+  }
   words.insert(words.end(), job.sbatch.begin(), job.sbatch.end());
   words.insert(words.end(), {job.script, std::to_string(job.of), job.folder});
   words.insert(words.end(), job.command.begin(), job.command.end());
   return words;
+}
+
+std::string clusters_in(const std::vector<std::string>& sbatch) {
+  std::string clusters;
+  for (auto word = sbatch.begin(); word != sbatch.end(); ++word) {
+    if (!has_option({*word}, {"-M", "--cluster", "--clusters"})) continue;
+    const std::size_t equals = word->find('=');
+    clusters = !word->starts_with("--") ? word->substr(2) : equals != std::string::npos ? word->substr(equals + 1) : "";
+    if (clusters.empty() && word + 1 != sbatch.end()) clusters = *(word + 1);
+  }
+  return clusters;
 }
 
 std::vector<std::string> split_words(std::string_view text) {

@@ -65,10 +65,15 @@ struct ArrayJob {
   std::chrono::nanoseconds time;  // how long an element may take
   std::string script, folder;     // below `folder` shard 3 has its store 3 and its log 3.log
   std::vector<std::string> sbatch, command;
+  bool memory_is_set = false;  // by a variable such as SBATCH_MEM_PER_CPU
 };
 
 // The arguments for sbatch. Of two options that contradict each other it takes the later one, so `job.sbatch` wins.
+// Each element requests all CPUs and all memory of a node, unless `job.sbatch` specifies a size.
 std::vector<std::string> array_words(const ArrayJob& job);
+
+// The value of the last --clusters or -M among options for sbatch; empty: there is none.
+std::string clusters_in(const std::vector<std::string>& sbatch);
 
 // The words of `--sbatch "--partition=night --comment='not now'"`. Throws ConfigError for a quote without an end.
 std::vector<std::string> split_words(std::string_view text);

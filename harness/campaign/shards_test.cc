@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "harness/config/config_error.h"
 
 namespace ordeal::harness {
@@ -58,8 +60,39 @@ TEST(Shards, AreSubmittedWithTheOptionsOfTheUserAfterOurs) {
                                                       .command = {"ordeal", "campaign", "it's $(mine).yaml"}});
   EXPECT_THAT(words, testing::ElementsAre("--job-name=ordeal-night", "--array=2-3", "--nodes=1", "--time=2",
                                           "--signal=B:TERM@60", "--no-requeue", "--output=/dev/null",
-                                          "--error=/50%%/shards/%a.log", "--open-mode=append", "--time=8:00:00", "e.sh",
-                                          "16", "/50%/shards", "ordeal", "campaign", "it's $(mine).yaml"));
+                                          "--error=/50%%/shards/%a.log", "--open-mode=append", "--exclusive", "--mem=0",
+                                          "--time=8:00:00", "e.sh", "16", "/50%/shards", "ordeal", "campaign",
+                                          "it's $(mine).yaml"));
+}
+
+TEST(Shards, RequestAWholeNodeUnlessTheUserSpecifiesASize) {
+  const struct {
+    const char* sbatch;
+    bool all_cpus, all_memory;
+  } table[] = {{"--partition=night --comment=-c", true, true},
+               {"--mem=8G", true, false},
+               {"--mem-per-cpu 1G", true, false},
+               {"-c4", false, false},
+               {"--cpus-per-task 4", false, false},
+               {"--oversubscribe", false, false}};
+  for (const auto& [sbatch, all_cpus, all_memory] : table) {
+    const std::vector<std::string> words = array_words({.name = "n",
+                                                        .numbers = {1},
+                                                        .time = std::chrono::hours(1),
+                                                        .script = "e.sh",
+                                                        .folder = "f",
+                                                        .sbatch = split_words(sbatch),
+                                                        .command = {}});
+    EXPECT_EQ(std::ranges::count(words, "--exclusive") > 0, all_cpus) << sbatch;
+    EXPECT_EQ(std::ranges::count(words, "--mem=0") > 0, all_memory) << sbatch;
+  }
+}
+
+TEST(SbatchOptions, NameTheClusterInAnyOfTheirForms) {
+  for (const char* options : {"-M b", "-Mb", "--clusters=b", "-M a --clusters b -p night"}) {
+    EXPECT_EQ(clusters_in(split_words(options)), "b") << options;
+  }
+  EXPECT_EQ(clusters_in(split_words("--cluster-constraint=b --mem=1G")), "");
 }
 
 TEST(SbatchOptions, AreSplitAtBlanksOutsideOfQuotes) {

@@ -2,14 +2,18 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <sstream>
 #include <stdexcept>
 
 #include "harness/children/crew.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
+#include "harness/history/descriptor.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {
@@ -21,6 +25,19 @@ std::string on_one_line(std::string text) {
   while (text.ends_with('\n')) text.pop_back();
   std::ranges::replace(text, '\n', ' ');
   return text;
+}
+
+// The beginning of a command that runs a program without the variables that set defaults for squeue and scancel, and
+// without SBATCH_WAIT, which would block sbatch until the job has ended.
+std::vector<std::string> without_user_defaults() {
+  std::vector<std::string> words{"/usr/bin/env"};
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view variable = *entry, name = variable.substr(0, variable.find('='));
+    if (name.starts_with("SQUEUE_") || name.starts_with("SCANCEL_") || name == "SBATCH_WAIT") {
+      words.insert(words.end(), {"-u", std::string(name)});
+    }
+  }
+  return words;
 }
 
 }  // namespace
@@ -35,46 +52,72 @@ void require_slurm() {
   }
 }
 
-Slurm::Said Slurm::run(const std::string& program, std::vector<std::string> words) const {
-  require_slurm();
-  words.insert(words.begin(), find_on_path(program).value().string());
-  const std::filesystem::path output = folder_ / (program + ".out");
-  std::filesystem::remove(output);
+Slurm::Slurm(const std::vector<std::string>& sbatch) : clusters_(clusters_in(sbatch)) {
+  const char* from_environment = std::getenv("SBATCH_CLUSTERS");
+  if (clusters_.empty() && from_environment != nullptr) clusters_ = from_environment;
+}
+
+Slurm::Said Slurm::run(const std::string& program, const std::vector<std::string>& arguments) const {
+  std::vector<std::string> words = without_user_defaults();
+  words.push_back(program);
+  if (!clusters_.empty()) words.push_back("--clusters=" + clusters_);
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  const OwnedDescriptor memory(::memfd_create("ordeal-slurm", MFD_CLOEXEC));
+  const std::filesystem::path output = fmt::format("/proc/self/fd/{}", memory.get());
   ChildCrew crew;
   crew.start({.id = 0, .words = words, .output = output, .patience = longest_command});
   while (true) {
-    for (const ChildCrew::Ended& ended : crew.wait()) {
-      Said said{.wait_status = ended.wait_status, .text = read_file(output)};
-      std::filesystem::remove(output);
-      return said;
-    }
+    for (const ChildCrew::Ended& ended : crew.wait())
+      return {.wait_status = ended.wait_status, .text = read_file(output)};
   }
 }
 
-std::string Slurm::submit(std::vector<std::string> words) const {
+std::string Slurm::submit(ArrayJob array) const {
+  for (const char* name : {"SBATCH_MEM_PER_NODE", "SBATCH_MEM_PER_CPU", "SBATCH_MEM_PER_GPU"}) {
+    array.memory_is_set = array.memory_is_set || std::getenv(name) != nullptr;
+  }
+  std::vector<std::string> words = array_words(array);
   words.insert(words.begin(), "--parsable");
-  const Said said = run("sbatch", std::move(words));
+  const Said said = run("sbatch", words);
   std::string job;  // "1234", or "1234;cluster", after warnings if there are any
   std::istringstream lines(said.text);
   for (std::string line; std::getline(lines, line);) {
     if (const std::size_t digits = line.find_first_not_of("0123456789"); digits != 0) job = line.substr(0, digits);
   }
   if (said.wait_status != 0 || job.empty()) {
-    throw std::runtime_error(fmt::format("Slurm takes no job: {}", on_one_line(said.text)));
+    std::string message = "sbatch rejected the job: " + on_one_line(said.text);
+    if (said.text.find("Invalid job array specification") != std::string::npos) {
+      message += fmt::format("; --shards {} must be less than the cluster's MaxArraySize (see `scontrol show config`)",
+                             array.of);
+    }
+    throw std::runtime_error(message);
   }
   return job;
 }
 
 std::optional<std::map<std::pair<std::string, int>, Element>> Slurm::queue(const std::set<std::string>& jobs) const {
-  const Said said = run("squeue", {"--noheader", "--array", "--states=all",
+  const Said said = run("squeue", {"--noheader", "--all", "--array", "--states=all",
                                    fmt::format("--jobs={}", fmt::join(jobs, ",")), queue_format});
   const bool forgotten = said.text.find("Invalid job id") != std::string::npos;
   if (said.wait_status != 0 && !forgotten) return std::nullopt;
   return parse_queue(said.text);
 }
 
-void Slurm::cancel(const std::set<std::string>& jobs) const {
-  if (!jobs.empty()) run("scancel", {jobs.begin(), jobs.end()});
+std::optional<std::set<std::string>> Slurm::jobs_below(const std::filesystem::path& folder) const {
+  const Said said = run("squeue", {"--noheader", "--all", fmt::format("--user={}", ::getuid()), "--format=%F|%o"});
+  if (said.wait_status != 0) return std::nullopt;
+  const std::string below = "|" + (folder / "").string();
+  std::set<std::string> jobs;
+  std::istringstream lines(said.text);
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t bar = line.find('|');
+    if (bar != std::string::npos && line.substr(bar).starts_with(below)) jobs.insert(line.substr(0, bar));
+  }
+  return jobs;
+}
+
+bool Slurm::cancel(const std::set<std::string>& jobs) const {
+  return jobs.empty() || run("scancel", {jobs.begin(), jobs.end()}).wait_status == 0;
 }
 
 }  // namespace ordeal::harness

@@ -1,7 +1,7 @@
 # The command line. One file a subcommand; main.cc holds the table of them.
 ordeal_program(ordeal
   SOURCES
-    main.cc program.cc adapter_command.cc agent_command.cc campaign_command.cc campaign_flags.cc fitted_plan.cc given_path.cc run_command.cc check_command.cc
+    main.cc program.cc adapter_command.cc agent_command.cc campaign_command.cc campaign_flags.cc campaign_report.cc fitted_plan.cc given_path.cc run_command.cc check_command.cc
     check_history.cc client_names.cc history_answers.cc judge_history.cc judge_events.cc compare_command.cc convert_command.cc report_command.cc replay_command.cc
     shrink_command.cc study_failures.cc doctor_command.cc complete_command.cc help_command.cc init_command.cc one_of.cc plan_command.cc
     run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc plan_keys.cc playable_scenarios.cc

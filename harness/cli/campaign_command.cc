@@ -3,23 +3,23 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <signal.h>
+#include <fmt/ranges.h>
 #include <sys/file.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cstdio>
+#include <cerrno>
 #include <memory>
 #include <stdexcept>
 #include <thread>
 
 #include "harness/campaign/make_build.h"
 #include "harness/campaign/merge.h"
-#include "harness/campaign/night_reports.h"
 #include "harness/campaign/play_campaign.h"
 #include "harness/campaign/play_on_slurm.h"
 #include "harness/campaign/recorded_run.h"
 #include "harness/cli/campaign_flags.h"
+#include "harness/cli/campaign_report.h"
 #include "harness/cli/fitted_plan.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/playable_scenarios.h"
@@ -29,10 +29,8 @@
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
-#include "harness/report/exit_code.h"
 #include "harness/report/quantities.h"
 #include "harness/run/interruption.h"
-#include "harness/run/outlive_readers.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {
@@ -52,20 +50,42 @@ OwnedDescriptor locked(const fs::path& folder, std::chrono::seconds patience) {
   OwnedDescriptor lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!lock.is_open()) throw std::system_error(errno, std::generic_category(), "cannot open " + file.string());
   for (const auto until = std::chrono::steady_clock::now() + patience; ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0;) {
+    if (const int error = errno; error != EWOULDBLOCK && error != EINTR) {
+      throw std::system_error(
+          error, std::generic_category(),
+          fmt::format("cannot lock {} (--store must be on a file system that supports flock)", as_typed(file)));
+    }
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
     if (std::chrono::steady_clock::now() < until && !interrupted()) continue;
-    throw std::runtime_error(
-        fmt::format("{}: a campaign of this name goes on; wait for it, or choose another --store", as_typed(folder)));
+    throw std::runtime_error(fmt::format(
+        "{}: a campaign with this name is running; wait for it, or choose another --store", as_typed(folder)));
   }
   return lock;
 }
 
-// The row of the campaign that was interrupted, or a new one. A shard may also resume a campaign that was never begun,
-// since engines repeat the same command after a failure.
+// Whether --resume continues `last`. A batch system runs the same --shard command after a failure and on the next
+// night, so a shard continues only the same shard with the same seed.
+bool is_resumable(const CampaignRow& last, const Campaign& campaign, const CampaignFlags& flags) {
+  if (!last.ended.empty()) return false;
+  if (flags.shard.empty()) return true;
+  const Shard shard = shard_of(flags.shard);
+  const bool same_shard = last.shard_count == 0 || (last.shard_count == shard.n && last.shards == std::vector{shard.k});
+  return same_shard && campaign.seed.value_or(last.seed) == last.seed;
+}
+
+// The row of the campaign that --resume continues, or a new one.
 CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, CampaignIndex& index) {
+  const Shard shard = shard_of(flags.shard);
   const std::optional<CampaignRow> last = index.newest(campaign.name);
-  if (flags.resume && last && last->ended.empty()) return *last;
-  if (flags.resume && (last || flags.shard.empty())) {
+  if (flags.resume && last && is_resumable(*last, campaign, flags)) {
+    if (flags.shard.empty() && last->shard_count > 1) {
+      throw ConfigError(
+          fmt::format("--resume: this campaign was begun with --shard {}/{}; resume it with the same flag",
+                      fmt::join(last->shards, ","), last->shard_count));
+    }
+    return *last;
+  }
+  if (flags.resume && flags.shard.empty()) {
     throw ConfigError(fmt::format("--resume: no campaign {} was interrupted in {}; start one without it", campaign.name,
                                   flags.store));
   }
@@ -75,8 +95,12 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
   CampaignRow row{.name = campaign.name,
                   .started = started,
                   .ended = {},
-                  .seed = campaign.seed.value_or(drawn_seed()),
-                  .folder = fmt::format("campaigns/{}/{}", campaign.name, folder)};
+                  // Shards need no seed if the campaign lists its seeds, but they must agree on one.
+                  .seed = campaign.seed.value_or(flags.shard.empty() ? drawn_seed() : 0),
+                  .folder = fmt::format("campaigns/{}/{}", campaign.name, folder),
+                  .shards = {shard.k},
+                  .shard_count = shard.n,
+                  .definition = definition_of(campaign)};
   for (int attempt = 2; fs::exists(fs::path(flags.store) / row.folder); ++attempt) {
     row.folder = fmt::format("campaigns/{}/{}-{}", campaign.name, folder, attempt);
   }
@@ -109,65 +133,80 @@ std::vector<std::chrono::nanoseconds> try_plans(const Campaign& campaign, const 
   return patience;
 }
 
-// A build that cannot be made is left out, so that the others still get their runs.
-void make_builds(const CampaignFlags& flags, const Campaign& campaign, CampaignOptions& options) {
-  std::string first_error = "--built: leaves out every build";
-  for (std::size_t at = 0; at < campaign.builds.size(); ++at) {
+// A build that fails is left out, so that the others still get their runs. Returns a problem for each.
+std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& campaign, CampaignOptions& options) {
+  std::vector<Problem> problems;
+  for (const CampaignBuild& build : campaign.builds) {
     options.binaries.emplace_back();
-    if (const auto built = built_already(flags, campaign.builds[at].name)) {
-      options.binaries[at] = *built;
-      if (built->empty()) options.missing.insert(at);
-      continue;
-    }
     try {
-      options.binaries[at] = make_build(campaign.builds[at], options.store, interrupted);
+      const auto built = built_already(flags, build.name);
+      if (built && built->empty())
+        throw std::runtime_error(fmt::format("build {}: --built names no program", build.name));
+      options.binaries.back() = built ? *built : make_build(build, options.store, interrupted);
     } catch (const std::runtime_error& error) {
-      options.missing.insert(at);
+      options.missing.insert(options.binaries.size() - 1);
       options.say(fmt::format("left out: {}", error.what()));
-      if (options.missing.size() == 1) first_error = error.what();
+      problems.push_back({.kind = ProblemKind::build_failed, .subject = build.name, .text = error.what()});
     }
   }
-  if (options.missing.size() == campaign.builds.size()) throw std::runtime_error(first_error);
+  return problems;
 }
 
 void print_run(const RunRow& run) {
-  const char* words[] = {"passed", "FAILED", "says nothing"};
-  fmt::print(stderr, "{:>6}  {:<12}  {} on {}, seed {}{}{}\n", run.number, words[static_cast<int>(run.outcome)],
-             run.plan, run.build, run.seed, run.fingerprint.empty() ? "" : "; " + run.fingerprint,
-             run.outcome == RunStatus::silent ? "; " + run.why : "");
+  const char* words[] = {"passed", "FAILED", "inconclusive", "HARNESS FAILURE"};
+  const std::string& detail = is_conclusive(run.outcome) ? run.fingerprint : run.why;
+  print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, words[static_cast<int>(run.outcome)],
+                             run.plan, run.build, run.seed, detail.empty() ? "" : "; ", detail));
 }
 
-void notify(const std::string& command, const std::string& text) {
-  if (command.empty()) return;
-  std::FILE* pipe = ::popen(command.c_str(), "we");
-  ::signal(SIGPIPE, SIG_IGN);  // the command need not read the text; not before it starts, since it would inherit this
-  if (pipe != nullptr) std::fwrite(text.data(), 1, text.size(), pipe);
-  if (pipe == nullptr || ::pclose(pipe) != 0) fmt::print(stderr, "ordeal: warning: --notify {} failed\n", command);
+// Executes the runs and studies the failures. Marks the campaign as ended unless something stops it early.
+void play_to_the_end(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
+                     const CampaignOptions& options, CampaignIndex& index) {
+  if (options.missing.size() == campaign.builds.size()) {
+    throw std::runtime_error("no build is usable: " + index.problems(row.id).front().text);
+  }
+  const CampaignEnd end = slurm.shards > 0 ? play_on_slurm(campaign, row, slurm, options, index)
+                                           : play_campaign(campaign, row, options, index);
+  if (end == CampaignEnd::hopeless) {
+    const std::vector<RunRow> runs = index.runs(row.id);
+    throw std::runtime_error(
+        fmt::format("no run reached a verdict: {}; if the program belongs to another target than that of the plans, "
+                    "name it with --target",
+                    runs.empty() ? "no run was started" : runs.front().why));
+  }
+  const bool all_played = end == CampaignEnd::done || end == CampaignEnd::enough;
+  // Shards have each done this themselves.
+  if (all_played && slurm.shards == 0) {
+    study_failures(campaign, night_of(index, row, index.known_failures(row.id), today()), fs::absolute(options.store),
+                   index);
+  }
+  if (all_played && !interrupted()) {
+    index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
+  } else {
+    options.say("continue this campaign with --resume");
+  }
 }
 
-void report_night(const Night& night, const CampaignFlags& flags) {
-  const fs::path folder = fs::absolute(flags.store) / night.campaign.folder;
-  const std::string markdown = to_markdown(night, as_typed(folder));
-  write_file(folder / "campaign.html", to_html(night));
-  write_file(folder / "campaign.md", markdown);
-  write_file(folder / "campaign.json", to_json(night));
-  write_file(folder / "junit.xml", to_junit(night));
-  fmt::print("{}", flags.json ? to_json(night) : markdown);
-  std::fflush(stdout);
-  notify(flags.notify, markdown);
+// Reports the runs that ended before an error, even if the index can no longer be written.
+Night aborted_night(const CampaignRow& row, const std::vector<KnownFailure>& known, const std::string& error,
+                    CampaignIndex& index) {
+  const Problem problem{.kind = ProblemKind::aborted, .text = error};
+  Night night = night_of(index, row, known, today());
+  night.recorded_problems.push_back(problem);
+  try {
+    index.add_problem(row.id, problem);
+  } catch (const std::runtime_error&) {
+    // The campaign has not ended, so the index does not show it as green either.
+  }
+  return night;
 }
 
-int exit_code_for(const Night& night, bool whole) {
-  if (night.new_failures() > 0) return static_cast<int>(ExitCode::violated);
-  const bool proven = whole && night.passed + night.failed > 0;
-  return static_cast<int>(proven ? ExitCode::valid : ExitCode::inconclusive);
-}
-
-int play_night(const CampaignFlags& flags) {
+Night play_night(const CampaignFlags& flags) {
   Campaign campaign = load_campaign(flags);
+  const auto say = [](const std::string& line) { print_progress("ordeal: " + line); };
   if (const std::size_t left_out = leave_out_unplayable(campaign); left_out > 0) {
-    fmt::print(stderr, "ordeal: {} left out; `ordeal list scenarios --target {}` says why\n",
-               counted(left_out, "scenario"), campaign.builds.front().target);
+    say(fmt::format("{} left out; `ordeal list scenarios --target {}` says why", counted(left_out, "scenario"),
+                    campaign.builds.front().target));
   }
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);
@@ -181,49 +220,37 @@ int play_night(const CampaignFlags& flags) {
                                 return flags.stop_on_failure && run.outcome == RunStatus::failed &&
                                        find_known(known, run.fingerprint, today()) == nullptr;
                               },
-                          .say = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); },
+                          .say = say,
                           .interrupted = interrupted};
   remember_interruptions();
-  outlive_readers();
   const OwnedDescriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));
-  make_builds(flags, campaign, options);
+  const std::vector<Problem> failed_builds = make_builds(flags, campaign, options);
   options.patience = try_plans(campaign, options);
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);
-  options.say(fmt::format("campaign {}, seed {}; runs in {}", campaign.name, row.seed,
-                          as_typed(fs::absolute(flags.store) / row.folder)));
+  say(fmt::format("campaign {}, seed {}; runs in {}", campaign.name, row.seed,
+                  as_typed(fs::absolute(flags.store) / row.folder)));
   refuse_another_engine(flags, row);
   slurm.command = command_of_shard(flags, campaign, row.seed, options);
-  const CampaignEnd end = slurm.shards > 0 ? play_on_slurm(campaign, row, slurm, options, index)
-                                           : play_campaign(campaign, row, options, index);
-  const bool all_played = end == CampaignEnd::done || end == CampaignEnd::enough;
-  // Shards have each done this themselves.
-  if (all_played && slurm.shards == 0) {
-    study_failures(campaign, night_of(index, row, known, today()), fs::absolute(flags.store), index);
+  try {
+    index.begin_attempt(row.id, known);
+    for (const Problem& problem : failed_builds) index.add_problem(row.id, problem);
+    play_to_the_end(campaign, row, slurm, options, index);
+  } catch (const std::exception& error) {
+    return aborted_night(row, known, error.what(), index);
   }
-  const bool whole = all_played && !interrupted();
-  if (whole) index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
-  const Night night = night_of(index, row, known, today());
-  report_night(night, flags);
-  if (end == CampaignEnd::hopeless) {
-    throw std::runtime_error(
-        fmt::format("no run came to anything: {}; if that is no build of the plans' target, say of "
-                    "which with --target",
-                    night.silent_runs.empty() ? "none was played" : night.silent_runs.front().why));
-  }
-  if (!whole) options.say("it goes on with --resume");
-  return exit_code_for(night, whole && options.missing.empty());
+  return night_of(index, row, known, today());
 }
 
-int merge(const CampaignFlags& flags) {
+Night merge(const CampaignFlags& flags) {
   const std::vector<fs::path> stores(flags.words.begin() + 1, flags.words.end());
   if (stores.empty()) throw ConfigError("merge: names no store; write ordeal campaign merge shard1 shard2 --store all");
+  MergeOptions options{.seed = flags.seed};
+  if (!flags.known.empty()) options.known = known_failures(flags.known);
   CampaignIndex index(flags.store);
-  const CampaignRow row = merge_campaigns(stores, flags.store, index);
-  const Night night = night_of(index, row, known_failures(flags.known), today());
-  report_night(night, flags);
-  return exit_code_for(night, /*whole=*/!row.ended.empty());
+  const CampaignRow row = merge_campaigns(stores, flags.store, options, index);
+  return night_of(index, row, index.known_failures(row.id), today());
 }
 
 }  // namespace
@@ -247,7 +274,9 @@ Action declare_campaign(CLI::App& app) {
   app.add_flag("--stop-on-failure", flags->stop_on_failure, "end at the first new failure");
   app.add_option("--at-once", flags->at_once, "runs at the same time, instead of what the file says")
       ->check(CLI::Range(1, 1000));
-  app.add_option("--seed", flags->seed, "of the draws: the same seed draws the same runs")->transform(seed_number());
+  app.add_option("--seed", flags->seed,
+                 "Seed that determines the runs; with merge, the seed that every shard must have")
+      ->transform(seed_number());
   app.add_option("--known", flags->known, "the file of known failures, instead of what the campaign says")
       ->type_name("FILE");
   app.add_option("--shard", flags->shard, "play this part of the runs only, such as 3/16")->type_name("K/N");
@@ -255,7 +284,7 @@ Action declare_campaign(CLI::App& app) {
       ->check(one_of({"slurm"}));
   app.add_option("--shards", flags->shards, "of an engine: in so many parts, each on a node")
       ->check(CLI::Range(1, 1'000'000));
-  app.add_option("--sbatch", flags->sbatch, "more options for sbatch, such as '--partition=night --exclusive'")
+  app.add_option("--sbatch", flags->sbatch, "more options for sbatch, such as '--partition=night --cpus-per-task=8'")
       ->type_name("OPTIONS");
   app.add_option("--built", flags->built,
                  "the program of this build, which is not made anew; without one its runs are left out")
@@ -263,19 +292,23 @@ Action declare_campaign(CLI::App& app) {
   app.add_option("--scratch", flags->scratch,
                  "play the runs there, on a disk of the machine, when the store is on a network")
       ->type_name("DIR");
-  app.add_flag("--resume", flags->resume,
-               "go on with the last one, which was interrupted; with --shard begin where there is none");
-  app.add_option("--notify", flags->notify, "a shell command that gets the summary on its standard input")
+  app.add_flag(
+      "--resume", flags->resume,
+      "Continue the interrupted campaign; with --shard, start a new one unless this shard and seed were interrupted");
+  app.add_option("--notify", flags->notify,
+                 "Shell command that receives the summary on standard input, also after an error")
       ->type_name("COMMAND");
   app.add_flag("--json", flags->json, "the summary as JSON instead of Markdown");
   app.footer(
       "Example: ordeal campaign night --budget 8h --notify 'mail -s night team@example.org'\n"
       "         ordeal campaign general --target ./my-server.yaml --stop-on-failure\n"
-      "         ordeal campaign night --engine slurm --shards 16 --sbatch '--partition=night --exclusive'\n"
+      "         ordeal campaign night --engine slurm --shards 16 --sbatch '--partition=night'\n"
       "         ordeal campaign merge shard-1 shard-2 --store night\n"
-      "Exit code: 1 a new failure, 0 none, 2 none but the campaign was cut short, a build is missing, or no run says\n"
-      "anything, 254 usage, 255 harness failure.");
-  return [flags] { return flags->words.front() == "merge" ? merge(*flags) : play_night(*flags); };
+      "Exit code: 0 passed, 1 a new failure, 2 incomplete (interrupted, a build or shard is missing, or no run was\n"
+      "conclusive), 254 usage, 255 harness failure (in the campaign or in one of its runs).");
+  return [flags] {
+    return run_and_report(*flags, [&] { return flags->words.front() == "merge" ? merge(*flags) : play_night(*flags); });
+  };
 }
 
 }  // namespace ordeal::harness

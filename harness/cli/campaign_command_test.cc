@@ -1,10 +1,16 @@
 // Many runs as a user starts them: replays, and campaigns. Every run is short.
 
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <signal.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
 
 #include <filesystem>
 #include <string>
+#include <thread>
 
 #include "harness/cli/testing/ordeal_program.h"
 
@@ -92,7 +98,7 @@ steps:
   Ordeal begun(folder_, command);
   begun.await_text("shrinking run");
   ::kill(begun.pid(), SIGTERM);
-  EXPECT_TRUE(contains(begun.wait().err, "it goes on with --resume"));
+  EXPECT_TRUE(contains(begun.wait().err, "continue this campaign with --resume"));
   const Finished night = ordeal(with(command, {"--resume"}));
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
   EXPECT_TRUE(contains(night.out, "shrunk to 2 steps, failing ")) << night.out << night.err;
@@ -123,7 +129,7 @@ TEST_F(OrdealRunsOnClusters, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
   write_all(folder_ / "none.yaml", "name: none\nbudget: 10m\nplans: [{plan: ./short.yaml}, {scenario: split-brain}]\n");
   const Finished none = ordeal({"campaign", "none.yaml", "--binary", "/bin/false"});
   EXPECT_EQ(none.exit_code, 255) << none.out;
-  EXPECT_TRUE(contains(none.err, "no run came to anything")) << none.err;
+  EXPECT_TRUE(contains(none.err, "no run reached a verdict")) << none.err;
   EXPECT_TRUE(contains(none.err, "--target")) << none.err;
   const Finished unknown = ordeal({"campaign", "none.yaml", "--without", "split-brian"});
   EXPECT_EQ(unknown.exit_code, 254);
@@ -145,6 +151,151 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
   EXPECT_EQ(rest.exit_code, 0) << rest.out << rest.err;
   EXPECT_TRUE(played_without_failure(rest.out, 3)) << rest.out;
   EXPECT_EQ(ordeal({"campaign", "night.yaml", "--resume"}).exit_code, 254) << "it was ended";
+}
+
+constexpr const char* one_short_run = "at-once: 1\nbudget: 1s\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n";
+
+TEST_F(OrdealRunsOnClusters, ReportAFailedBuildInEveryOutputAndEscapeNames) {
+  write_all(folder_ / "night.yaml", std::string(R"(name: "<b>\e[2J"
+builds: [{name: "main\e[2J"}, {name: unbuildable, command: "false", binary: x}]
+)") + one_short_run);
+  const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told"});
+  EXPECT_EQ(night.exit_code, 2) << night.out << night.err;
+  EXPECT_TRUE(night.out.starts_with("**`<b>\\x1b[2J`**: INCOMPLETE (`build unbuildable: exit status 1")) << night.out;
+  EXPECT_FALSE(contains(night.out + night.err, "\x1b"));
+  EXPECT_EQ(read_all(folder_ / "told"), night.out);
+  const fs::path folder = only_folder_in(only_folder_in(folder_ / "store/campaigns"));
+  for (const char* file : {"campaign.html", "campaign.json", "junit.xml"}) {
+    EXPECT_TRUE(contains(read_all(folder / file), "build unbuildable: exit status 1")) << file;
+  }
+  EXPECT_EQ(ordeal({"campaign", "merge", "store", "--store", "all"}).exit_code, 2);
+}
+
+// The process whose parent is `parent` and whose name begins with "ordeal"; 0: there is none.
+pid_t ordeal_child_of(pid_t parent) {
+  for (const auto& entry : fs::directory_iterator("/proc")) {
+    const std::string status = read_all(entry.path() / "status");
+    if (status.starts_with("Name:\tordeal") && contains(status, "\nPPid:\t" + std::to_string(parent) + "\n")) {
+      return std::stoi(entry.path().filename());
+    }
+  }
+  return 0;
+}
+
+TEST_F(OrdealRunsOnClusters, NameACrashOfOrdealInTheHeadlineOfTheCampaign) {
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], plans: [{plan: ./short.yaml, set: [duration=60s]}]}");
+  Ordeal campaign(folder_, {"campaign", "night.yaml"}, [] {
+    const rlimit no_core{0, 0};
+    return ::setrlimit(RLIMIT_CORE, &no_core) == 0;
+  });
+  campaign.await_text("runs in");
+  const fs::path history = only_folder_in(folder_ / "store/campaigns/night") / "00001/history.jsonl";
+  while (campaign.running() && !contains(read_all(history), "\"ok\""))
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  pid_t harness = campaign.pid();
+  for (int level = 0; level < 3 && harness > 0; ++level) harness = ordeal_child_of(harness);  // run, init, harness
+  ASSERT_GT(harness, 0) << campaign.err();
+  ::kill(harness, SIGABRT);
+  const Finished night = campaign.wait();
+  EXPECT_EQ(night.exit_code, 255) << night.out << night.err;
+  const std::string headline = night.out.substr(0, night.out.find('\n'));
+  EXPECT_TRUE(contains(headline, "HARNESS FAILURE") && contains(headline, "SIGABRT")) << night.out;
+  EXPECT_EQ(ordeal({"campaign", "merge", "store", "--store", "all"}).exit_code, 255);
+}
+
+TEST_F(OrdealRunsOnClusters, ResumeAShardOnlyIfItWasInterruptedWithTheSameSeed) {
+  write_all(folder_ / "night.yaml", "{name: night, plans: [{scenario: answer-lost, times: 1}]}");
+  // The second shard has no runs, and a build that fails leaves the campaign unfinished.
+  const auto campaigns_after = [&](const char* seed, const Words& more) {
+    const Finished shard = ordeal(with({"campaign", "night.yaml", "--shard", "2/2", "--resume", "--seed", seed}, more));
+    EXPECT_EQ(shard.exit_code, more.empty() ? 2 : 255) << shard.err;
+    return std::ranges::count_if(fs::directory_iterator(folder_ / "store/campaigns/night"),
+                                 [](const fs::directory_entry& entry) { return entry.is_directory(); });
+  };
+  const Words unfinished{"--binary", "missing"};
+  EXPECT_EQ(campaigns_after("1", unfinished), 1);
+  EXPECT_EQ(campaigns_after("2", unfinished), 2) << "the next night has another seed";
+  EXPECT_EQ(campaigns_after("2", {}), 2) << "a restart resumes";
+  EXPECT_EQ(campaigns_after("2", {}), 3) << "the next night has the same seed";
+}
+
+TEST_F(OrdealRunsOnClusters, ShareAScratchDirectoryBetweenCampaignsThatStartTogether) {
+  write_all(folder_ / "night.yaml", std::string("name: night\nseed: 1\n") + one_short_run);
+  Ordeal first(folder_, {"campaign", "night.yaml", "--scratch", "disk", "--store", "a"});
+  const Finished second = ordeal({"campaign", "night.yaml", "--scratch", "disk", "--store", "b"});
+  const std::string errors = first.wait().err + second.err;
+  for (const char* store : {"a", "b"}) {
+    EXPECT_TRUE(fs::exists(only_folder_in(folder_ / store / "campaigns/night") / "00001/results.json")) << errors;
+  }
+}
+
+// Makes flock() fail as on a network file system without a lock manager.
+bool break_flock() {
+  sock_filter filter[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_flock, 0, 1),
+                          BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOLCK),
+                          BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+  const sock_fprog program{.len = std::size(filter), .filter = filter};
+  return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+}
+
+TEST_F(OrdealRuns, NotifyOnceOfEveryErrorThatEndsACampaign) {
+  write_all(folder_ / "night.yaml", std::string("name: night\n") + one_short_run);
+  write_all(folder_ / "greedy.yaml", std::string("name: greedy\nkeep: {free: 1000000GiB}\n") + one_short_run);
+  const struct {
+    Words arguments;
+    std::function<bool()> before_exec;
+    int exit_code;
+    const char* message;
+  } table[] = {{{"missing.yaml"}, {}, 254, "missing.yaml: no such file"},
+               {{"merge", "nowhere"}, {}, 254, "nowhere: holds no campaign"},
+               {{"night.yaml", "--store", "night.yaml/store"}, {}, 255, "Not a directory"},
+               {{"night.yaml", "--binary", "missing"}, {}, 255, "no build is usable"},
+               {{"night.yaml"}, break_flock, 255, "No locks available"},
+               {{"greedy.yaml"}, {}, 2, "of free space"}};
+  for (const auto& [arguments, before_exec, exit_code, message] : table) {
+    fs::remove(folder_ / "told");
+    const Finished night = ordeal(with({"campaign", "--notify", "head -n 1 >> told"}, arguments), before_exec);
+    const std::string told = read_all(folder_ / "told");
+    EXPECT_EQ(night.exit_code, exit_code) << night.err;
+    EXPECT_TRUE(contains(told, message)) << told;
+    EXPECT_EQ(std::ranges::count(told, '\n'), 1) << told;
+  }
+}
+
+TEST_F(OrdealRuns, NotifyWhenACampaignIsKilled) {
+  // The parent of the build's shell is the campaign.
+  write_all(folder_ / "night.yaml",
+            std::string("name: night\nbuilds: [{name: a, command: kill -9 $PPID, binary: x}]\n") + one_short_run);
+  EXPECT_EQ(ordeal({"campaign", "night.yaml", "--notify", "cat > part && mv part told"}).exit_code, 128 + SIGKILL);
+  while (!fs::exists(folder_ / "told")) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  EXPECT_TRUE(contains(read_all(folder_ / "told"), "HARNESS FAILURE (`ordeal was killed or crashed"));
+}
+
+TEST_F(OrdealRuns, FindFilesBesideThePlanOrCampaignThatNamesThem) {
+  fs::create_directory(folder_ / "project");
+  write_all(folder_ / "project/mine.yaml", "{extends: raftd, name: mine}");
+  write_all(folder_ / "project/plan.yaml", "{name: beside, target: ./mine.yaml}");
+  write_all(folder_ / "project/known.yaml", "[{failure: exits/*}]");
+  write_all(folder_ / "project/night.yaml",
+            "{name: night, plans: [./plan.yaml], targets: [./mine.yaml], known: known.yaml, keep: {free: 1000000GiB}}");
+  EXPECT_TRUE(contains(ordeal({"campaign", "project/night.yaml"}).out, "of free space")) << "all files were read";
+  EXPECT_TRUE(contains(ordeal({"plan", "check", "project/plan.yaml"}).out, "project/mine.yaml"));
+  EXPECT_EQ(ordeal({"plan", "check", "project/plan.yaml", "--set", "target=./mine.yaml"}).exit_code, 254);
+  write_all(folder_ / "mine.yaml", "not a target");
+  EXPECT_EQ(ordeal({"plan", "check", "project/plan.yaml"}).exit_code, 254) << "the working directory comes first";
+}
+
+TEST_F(OrdealRunsOnClusters, LimitTheLogOfANodeAndStillFindItsAlarm) {
+  write_all(folder_ / "noisy.yaml", R"(extends: raftd
+name: noisy
+log_alarms: [needle]
+command: [sh, -c, 'flood() { yes "$0$0$0$0" | head -c 50000000; echo; }; flood; echo needle; flood; exec "$@"', haystack,
+  "${binary}", "--id=${id}", "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
+)");
+  write_all(folder_ / "plan.yaml", "{name: noisy, target: ./noisy.yaml, nodes: 1, duration: 1s, rate: 50}");
+  const Finished run = ordeal({"run", "plan.yaml", "--folder", "run"});
+  EXPECT_TRUE(contains(run.out, "n1 wrote \"needle\"")) << run.out << run.err;
+  EXPECT_LT(fs::file_size(folder_ / "run/nodes/n1/stdout.log"), std::uintmax_t{66} << 20);
 }
 
 }  // namespace

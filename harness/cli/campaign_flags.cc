@@ -108,7 +108,8 @@ SlurmOptions slurm_options(const CampaignFlags& flags) {
 
 void refuse_another_engine(const CampaignFlags& flags, const CampaignRow& row) {
   const int shards = count_shards(row, flags.store);
-  if (!flags.resume || shards == flags.shards) return;
+  // A campaign that failed before it submitted a job may be resumed with any number of shards.
+  if (!flags.resume || shards == flags.shards || (shards == 0 && row.spent_s == 0)) return;
   throw ConfigError(shards == 0
                         ? "--resume: this campaign was begun without --engine slurm; go on without it"
                         : fmt::format("--resume: this campaign was begun with --engine slurm --shards {}; go on "

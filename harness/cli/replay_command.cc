@@ -50,7 +50,9 @@ void print_replay(const Replay& replay) {
   if (run.outcome == RunStatus::failed) {
     text = fmt::format("FAILED  {}; {}", run.results->fingerprint, as_typed(replay.folder));
   } else if (run.outcome == RunStatus::silent) {
-    text = "says nothing: " + run.why;
+    text = "inconclusive: " + run.why;
+  } else if (run.outcome == RunStatus::harness_failure) {
+    text = "HARNESS FAILURE: " + run.why;
   }
   fmt::print(stderr, "{:>4}  {}\n", replay.number, text);
 }

@@ -57,9 +57,17 @@ TEST_F(OnSlurm, ANightThatLosesItsNodesIsPlayedToItsEnd) {
   }
 }
 
+// Defaults that users keep in their profile. With them, squeue and scancel would not see the jobs.
+bool set_slurm_defaults() {
+  return ::setenv("SQUEUE_PARTITION", "other", 1) == 0 && ::setenv("SQUEUE_NAMES", "other", 1) == 0 &&
+         ::setenv("SCANCEL_PARTITION", "other", 1) == 0 && ::setenv("SBATCH_WAIT", "1", 1) == 0;
+}
+
 TEST_F(OnSlurm, ANightThatIsInterruptedLeavesNoJobAndGoesOnLater) {
-  Ordeal campaign(folder_, on_two_nodes());
+  Ordeal campaign(folder_, on_two_nodes(), set_slurm_defaults);
   await_a_run(campaign);
+  EXPECT_FALSE(contains(campaign.err(), "submitted again")) << campaign.err();
+  EXPECT_EQ(cluster_->ask({"squeue", "--noheader", "--states=all", "--format=%C"}).output, "2\n2\n") << "CPUs per job";
   ::kill(campaign.pid(), SIGINT);
   const Finished part = campaign.wait();
   EXPECT_EQ(part.exit_code, 2) << part.out << part.err;
@@ -74,6 +82,19 @@ TEST_F(OnSlurm, WhatSlurmRefusesIsSaidInItsWords) {
   const Finished refused = ordeal(on_two_nodes({"--sbatch", "--partition=none"}));
   EXPECT_EQ(refused.exit_code, 255);
   EXPECT_TRUE(contains(refused.err, "invalid partition specified: none")) << refused.err;
+  const Finished too_many =
+      ordeal({"campaign", "night.yaml", "--engine", "slurm", "--shards", "10", "--notify", "cat > told"});
+  EXPECT_EQ(too_many.exit_code, 255);
+  EXPECT_TRUE(contains(read_all(folder_ / "told"), "less than the cluster's MaxArraySize")) << too_many.err;
+}
+
+TEST_F(OnSlurm, ACampaignThatIsKilledLeavesNoJob) {
+  Ordeal campaign(folder_, on_two_nodes({"--sbatch", "--hold", "--notify", "touch told"}));
+  campaign.await_text("2 wait");
+  ASSERT_TRUE(campaign.running()) << campaign.wait().err;
+  ::kill(campaign.pid(), SIGKILL);
+  while (!fs::exists(folder_ / "told")) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  EXPECT_EQ(cluster_->ask({"squeue", "--noheader"}).output, "");
 }
 
 }  // namespace

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 
+#include "harness/campaign/machine_use.h"
 #include "harness/campaign/replay.h"
 #include "harness/cli/program.h"
 #include "harness/report/fingerprint.h"
@@ -66,8 +66,7 @@ class FailureStudy {
   // As many as a campaign begins with, but no more than it takes to learn that a plan passes.
   int jobs() const {
     constexpr int most = 4;
-    const int processors = static_cast<int>(std::thread::hardware_concurrency());
-    return campaign_.at_once > 0 ? campaign_.at_once : std::clamp(2 * processors, 1, most);
+    return campaign_.at_once > 0 ? campaign_.at_once : std::clamp(2 * usable_cpus(), 1, most);
   }
 
   std::filesystem::path empty_folder_beside(const RunRow& run) const {

@@ -19,7 +19,6 @@ namespace ordeal::harness {
 namespace {
 
 constexpr int again_after_s = 2;
-constexpr const char* no_verdict = "harness failure";  // the campaign index stores this as the verdict of such runs
 
 std::string section(const std::string& title, const std::string& body) {
   return fmt::format("<section>\n<h2>{}</h2>\n{}</section>\n", title, body);
@@ -42,7 +41,8 @@ std::string badge(const RunRow& run) {
 // Links to what says most about a run: its report, or its log if it came to no verdict.
 std::string best_file_of(const RunRow& run) {
   const std::string folder = "/store/" + linked(run.folder);
-  if (run.verdict == no_verdict) return fmt::format("<a href=\"{}.log\">log</a>", folder);
+  const bool has_no_results = run.verdict == harness_failure_verdict || run.verdict == missing_verdict;
+  if (has_no_results) return fmt::format("<a href=\"{}.log\">log</a>", folder);
   return run.kept == Kept::nothing ? "removed" : fmt::format("<a href=\"{}/report.html\">report</a>", folder);
 }
 
@@ -71,8 +71,10 @@ std::string run_table(const std::vector<RunRow>& runs) {
 
 std::string share_of(const CampaignTally& tally) {
   std::string parts;
-  for (const auto& [count, colour] :
-       {std::pair{tally.failed, "--invalid"}, {tally.passed, "--valid"}, {tally.silent, "--soft"}}) {
+  for (const auto& [count, colour] : {std::pair{tally.failed, "--invalid"},
+                                      {tally.harness_failures, "--unavailable"},
+                                      {tally.passed, "--valid"},
+                                      {tally.silent, "--soft"}}) {
     if (count > 0) parts += fmt::format("<i style=\"flex-grow:{};background:var({})\"></i>", count, colour);
   }
   return "<span class=\"share\">" + parts + "</span>";
@@ -84,12 +86,16 @@ std::string campaign_row(const CampaignTally& tally) {
     const std::string text = number == 0 ? "0" : fmt::format("<a href=\"{}\">{}</a>", link, grouped(number));
     return fmt::format("<td class=\"number\" data-unit=\"{}\">{}</td>", unit, text);
   };
-  const std::uint64_t all = tally.passed + tally.failed + tally.silent;
+  const std::uint64_t all = tally.passed + tally.failed + tally.silent + tally.harness_failures;
+  const char* note = tally.harness_failures > 0 ? "harness failure"
+                     : campaign.ended.empty()   ? "has not ended"
+                     : tally.has_problems       ? "incomplete"
+                                                : "";
   return fmt::format(
       "<tr><td><a href=\"/store/{}/\">{}</a></td><td class=\"when\">{}</td><td class=\"soft\">{}</td>{}{}{}"
       "<td class=\"wide\">{}</td></tr>\n",
-      linked(campaign.folder), shown(campaign.name), moment(campaign.started),
-      campaign.ended.empty() ? "has not ended" : "", count(all, "runs", runs_link({.campaign = campaign.id})),
+      linked(campaign.folder), shown(campaign.name), moment(campaign.started), note,
+      count(all, "runs", runs_link({.campaign = campaign.id})),
       count(tally.failed, "failed", runs_link({.campaign = campaign.id, .verdict = "failed"})),
       fmt::format("<td class=\"number\" data-unit=\"fingerprints\">{}</td>", grouped(tally.fingerprints)),
       share_of(tally));
@@ -132,7 +138,7 @@ std::string filter_form(const RunPage& page) {
   const RunFilter& filter = page.filter;
   std::string verdicts;
   for (const char* verdict :
-       {"", "failed", "valid", "invalid", "unavailable", "unknown", "not-exercised", no_verdict}) {
+       {"", "failed", "valid", "invalid", "unavailable", "unknown", "not-exercised", harness_failure_verdict}) {
     const std::string_view words = *verdict == '\0'                        ? "any"
                                    : std::string_view(verdict) == "failed" ? "any failure"
                                                                            : verdict;

@@ -192,11 +192,11 @@ class OrdealRunsOnClusters : public OrdealRuns {
   }
 };
 
-// Whether a campaign says that it played so many runs without a failure. On a busy machine some of them say nothing.
+// Whether a campaign says that it played so many runs without a failure. On a busy machine some are inconclusive.
 inline bool played_without_failure(const std::string& summary, int runs) {
   for (int silent = 1; silent < runs; ++silent) {
     const std::string passed = runs - silent == 1 ? "1 run" : std::to_string(runs - silent) + " runs";
-    if (contains(summary, "; " + passed + " passed, " + std::to_string(silent) + " say")) return true;
+    if (contains(summary, "; " + passed + " passed, " + std::to_string(silent) + " inconclusive")) return true;
   }
   return contains(summary, "; " + std::to_string(runs) + " runs passed\n");
 }

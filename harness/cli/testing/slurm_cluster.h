@@ -1,4 +1,4 @@
-// Starts a Slurm cluster for a test: two nodes with a processor each, with all daemons on the loopback and all files in
+// Starts a Slurm cluster for a test: two nodes with two CPUs each, with all daemons on the loopback and all files in
 // one folder. The machine's own Slurm is not touched, and no cgroup is needed. It ends with this object. For tests;
 // from the main thread only.
 
@@ -125,9 +125,9 @@ class SlurmCluster {
            "\nProctrackType=proctrack/linuxproc\nTaskPlugin=task/none\nJobAcctGatherType=jobacct_gather/none\n"
            "MpiDefault=none\nSelectType=select/cons_tres\nSelectTypeParameters=CR_CPU\nReturnToService=2\n"
            "SlurmdParameters=config_overrides\nSchedulerParameters=batch_sched_delay=0,sched_interval=1\n"
-           "NodeName=n1 NodeHostname=localhost NodeAddr=127.0.0.1 Port=" +
+           "MaxArraySize=10\nNodeName=n1 CPUs=2 NodeHostname=localhost NodeAddr=127.0.0.1 Port=" +
            std::to_string(ports[1]) +
-           "\nNodeName=n2 NodeHostname=localhost NodeAddr=127.0.0.1 Port=" + std::to_string(ports[2]) +
+           "\nNodeName=n2 CPUs=2 NodeHostname=localhost NodeAddr=127.0.0.1 Port=" + std::to_string(ports[2]) +
            "\nPartitionName=all Nodes=n1,n2 Default=YES State=UP\n";
   }
 

@@ -1,0 +1,109 @@
+#include "harness/campaign/merge.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/campaign/night_reports.h"
+#include "harness/cluster/testing/temporary_folder.h"
+#include "harness/config/config_error.h"
+
+namespace ordeal::harness {
+namespace {
+
+class MergedShards : public testing::Test {
+ protected:
+  static CampaignRow shard_row(std::uint64_t k, std::uint64_t n) {
+    return {.name = "night",
+            .started = "2026-12-18T05:00:00Z",
+            .ended = "2026-12-18T06:00:00Z",
+            .seed = 7,
+            .folder = "campaigns/night/1",
+            .shards = {k},
+            .shard_count = n,
+            .definition = "swarm"};
+  }
+
+  std::filesystem::path new_store() { return folder_.path() / std::to_string(++stores_); }
+
+  // A store with one run, which fails if it has a fingerprint. The campaign knows the failures `known/*`.
+  std::filesystem::path store_with(const CampaignRow& row, const std::string& fingerprint = "",
+                                   const std::vector<Problem>& problems = {}) {
+    std::filesystem::path store = new_store();
+    CampaignIndex index(store);
+    const std::int64_t id = index.begin_campaign(row);
+    index.begin_attempt(id, {{.failure = "known/*"}});
+    for (const Problem& problem : problems) index.add_problem(id, problem);
+    index.add_run(id,
+                  {.number = stores_,
+                   .outcome = fingerprint.empty() ? RunStatus::passed : RunStatus::failed,
+                   .fingerprint = fingerprint,
+                   .folder = row.folder + "/1"},
+                  {});
+    return store;
+  }
+
+  // The headline of the merged campaign, or the error.
+  std::string merged(const std::vector<std::filesystem::path>& stores, const MergeOptions& options = {}) {
+    last_ = new_store();
+    CampaignIndex index(last_);
+    try {
+      const CampaignRow row = merge_campaigns(stores, last_, options, index);
+      return headline(night_of(index, row, index.known_failures(row.id), "2026-12-18"));
+    } catch (const ConfigError& error) {
+      return error.what();
+    }
+  }
+
+  const TemporaryFolder folder_;
+  std::uint64_t stores_ = 0;
+  std::filesystem::path last_;  // the store of the last merge
+};
+
+TEST_F(MergedShards, AreIncompleteUntilAllArePresent) {
+  EXPECT_EQ(merged({store_with(shard_row(2, 16))}),
+            "INCOMPLETE (missing shards: 1, 3-16 of 16); no new failure; 1 run passed");
+  EXPECT_THAT(merged({store_with(shard_row(3, 3)), store_with(shard_row(1, 3))}), testing::HasSubstr("shards: 2 of 3"));
+  EXPECT_EQ(merged({last_, store_with(shard_row(2, 3))}), "no new failure; 3 runs passed");
+}
+
+TEST_F(MergedShards, MustBelongToOneCampaign) {
+  const struct {
+    void (*change)(CampaignRow&);
+    const char* message;
+  } table[] = {{[](CampaignRow& row) { row.name = "day"; }, "the name is night in"},
+               {[](CampaignRow& row) { row.seed = 8; }, "the seed is 7 in"},
+               {[](CampaignRow& row) { row.shard_count = 3; }, "the number of shards is 2 in"},
+               {[](CampaignRow& row) { row.definition = "bank"; }, "differ in their plans"},
+               {[](CampaignRow& row) { row.shards = {1}; }, "both contain shard 1"},
+               {[](CampaignRow& row) { row.ended.clear(); }, "INCOMPLETE (shard 2 has not finished);"}};
+  const std::filesystem::path first = store_with(shard_row(1, 2));
+  for (const auto& [change, message] : table) {
+    CampaignRow second = shard_row(2, 2);
+    change(second);
+    EXPECT_THAT(merged({first, store_with(second)}), testing::HasSubstr(message));
+  }
+  EXPECT_THAT(merged({first}, {.seed = 8}), testing::HasSubstr("with seed 7, not 8"));
+}
+
+TEST_F(MergedShards, OfVersionsThatRecordedNoShardsAreAccepted) {
+  CampaignRow old = shard_row(1, 0);
+  old.shards.clear();
+  old.seed = 8;
+  EXPECT_EQ(merged({store_with(old), store_with(shard_row(2, 2))}), "no new failure; 2 runs passed");
+}
+
+TEST_F(MergedShards, KeepTheirKnownFailuresUnlessOthersAreGiven) {
+  const std::filesystem::path store = store_with(shard_row(1, 1), "known/one");
+  EXPECT_EQ(merged({store}), "no new failure, 1 known; 0 runs passed");
+  EXPECT_EQ(merged({store}, {.known = std::vector<KnownFailure>()}), "1 new failure; 0 runs passed");
+}
+
+TEST_F(MergedShards, KeepTheirProblemsAndNameAFailedBuildOnce) {
+  const Problem build{.kind = ProblemKind::build_failed, .subject = "mine", .text = "build mine failed"};
+  const Problem error{.kind = ProblemKind::aborted, .text = "disk full"};
+  EXPECT_EQ(merged({store_with(shard_row(1, 2), "", {build}), store_with(shard_row(2, 2), "", {build, error})}),
+            "HARNESS FAILURE (shard 2: disk full) and 1 other problem; no new failure; 2 runs passed");
+}
+
+}  // namespace
+}  // namespace ordeal::harness

@@ -1,0 +1,113 @@
+#include "harness/cli/campaign_report.h"
+
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <cstdio>
+#include <optional>
+#include <sstream>
+#include <system_error>
+
+#include "harness/campaign/night_reports.h"
+#include "harness/campaign/outcome.h"
+#include "harness/children/death_watch.h"
+#include "harness/config/config_error.h"
+#include "harness/report/terminal_text.h"
+#include "harness/run/outlive_readers.h"
+#include "harness/run/run_folder.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+void notify(const std::string& command, const std::string& text) {
+  if (command.empty()) return;
+  std::FILE* pipe = ::popen(command.c_str(), "we");
+  ::signal(SIGPIPE, SIG_IGN);  // the command need not read the text; not before it starts, since it would inherit this
+  if (pipe != nullptr) std::fwrite(text.data(), 1, text.size(), pipe);
+  if (pipe == nullptr || ::pclose(pipe) != 0)
+    print_progress(fmt::format("ordeal: warning: --notify {} failed", command));
+}
+
+// A campaign of which only the problem is known. It is named as on the command line, and has no directory.
+Night night_without_runs(const CampaignFlags& flags, ProblemKind kind, const std::string& text) {
+  return {.campaign = {.name = flags.words.front()}, .recorded_problems = {{.kind = kind, .text = text}}};
+}
+
+Night night_or_error(const CampaignFlags& flags, const std::function<Night()>& work) {
+  try {
+    return work();
+  } catch (const ConfigError& error) {
+    return night_without_runs(flags, ProblemKind::rejected, error.what());
+  } catch (const std::exception& error) {
+    return night_without_runs(flags, ProblemKind::aborted, error.what());
+  }
+}
+
+// Returns the first error; empty: all files were written. A file that cannot be written is removed, so that no report
+// with another outcome remains.
+std::string write_campaign_files(const Night& night, const fs::path& folder) {
+  const std::pair<const char*, std::string> files[] = {{"campaign.html", to_html(night)},
+                                                       {"campaign.md", to_markdown(night, as_typed(folder))},
+                                                       {"campaign.json", to_json(night)},
+                                                       {"junit.xml", to_junit(night)}};
+  std::string first_error;
+  for (const auto& [name, content] : files) {
+    try {
+      write_file(folder / name, content);
+    } catch (const std::system_error& error) {
+      if (first_error.empty()) first_error = error.what();
+      std::error_code ignored;
+      fs::remove(folder / name, ignored);
+    }
+  }
+  return first_error;
+}
+
+void print_errors(const CampaignOutcome& outcome) {
+  for (const Problem& problem : outcome.problems) {
+    if (problem.kind > ProblemKind::aborted) continue;
+    std::istringstream lines("ordeal: error: " + problem.text);
+    for (std::string line; std::getline(lines, line);) print_progress(line);
+  }
+}
+
+}  // namespace
+
+void print_progress(const std::string& line) {
+  std::fputs((for_terminal(line) + "\n").c_str(), stderr);
+}
+
+int run_and_report(const CampaignFlags& flags, const std::function<Night()>& work) {
+  outlive_readers();
+  std::optional<DeathWatch> watch;
+  Night night = night_or_error(flags, [&] {
+    if (flags.notify.empty()) return work();
+    watch.emplace([&] {
+      const std::string text =
+          fmt::format("ordeal was killed or crashed before it could report; finished runs are in {}", flags.store);
+      notify(flags.notify, to_markdown(night_without_runs(flags, ProblemKind::aborted, text), ""));
+    });
+    return work();
+  });
+  std::string shown_folder;
+  if (!night.campaign.folder.empty()) {
+    const fs::path folder = fs::absolute(flags.store) / night.campaign.folder;
+    shown_folder = as_typed(folder);
+    if (const std::string error = write_campaign_files(night, folder); !error.empty()) {
+      night.recorded_problems.push_back({.kind = ProblemKind::aborted, .subject = "reports", .text = error});
+      write_campaign_files(night, folder);
+    }
+  }
+  const CampaignOutcome outcome = outcome_of(night);
+  const std::string summary = to_markdown(night, shown_folder);
+  if (flags.json || !shown_folder.empty()) std::fputs((flags.json ? to_json(night) : summary).c_str(), stdout);
+  std::fflush(stdout);
+  print_errors(outcome);
+  watch.reset();
+  notify(flags.notify, summary);
+  return static_cast<int>(outcome.code);
+}
+
+}  // namespace ordeal::harness
