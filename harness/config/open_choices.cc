@@ -77,6 +77,10 @@ std::vector<workloads::WorkloadSpec> possible_workloads(const Plan& plan, const 
     possible.insert(possible.end(), times, spec);
   });
   std::erase_if(possible, [&](const auto& workload) { return !is_able(workload, "linearizable", target); });
+  if (allows_stale_reads(target, "linearizable")) {  // only the check of registers can allow for that
+    std::erase_if(possible,
+                  [](const auto& workload) { return !std::holds_alternative<workloads::RegisterSpec>(workload); });
+  }
   return possible;
 }
 
@@ -92,6 +96,8 @@ void draw_read_mode(const Target& target, nemesis::Draw& draw, workloads::Worklo
   const auto read = [&](const std::string& mode) { std::visit([&](auto& spec) { spec.read = mode; }, workload); };
   read("any");
   const std::vector<std::string> modes = read_modes_of(workload, target.client);
+  const auto is_weaker = [&](const std::string& mode) { return allows_stale_reads(target, mode); };
+  if (std::ranges::any_of(modes, is_weaker)) return read("linearizable");  // a history has one consistency model
   if (!reads_by_leases(workload, target)) return read(modes[draw.below(modes.size())]);
   if (draw.below(4) == 0) read("linearizable");
 }

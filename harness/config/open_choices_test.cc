@@ -216,6 +216,19 @@ TEST(DrawOpenChoices, AWorkloadThatTheClientsCannotDoIsNotDrawn) {
   }
 }
 
+TEST(DrawOpenChoices, NoWorkloadOrReadModeDemandsMoreThanTheTargetsConsistencyModel) {
+  Target weak, weak_leases;
+  weak.promises = {{"", {"linearizable-writes"}}};
+  weak_leases.promises = {{"lease", {"sequential"}}};
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    Plan plan = plan_with_any_workload(seed), other = plan;
+    draw_open_choices(plan, weak);
+    EXPECT_TRUE(std::holds_alternative<workloads::RegisterSpec>(plan.workload));
+    draw_open_choices(other, weak_leases);
+    EXPECT_EQ(workloads::read_mode_of(other.workload), "linearizable");
+  }
+}
+
 TEST(DrawOpenChoices, AMixHasWhatTheClientsCanDo) {
   Target target;
   target.client.kind = ClientKind::etcd_v3;

@@ -78,4 +78,10 @@ Promised promised_in(const Plan& plan, const Target& target) {
   return promised;
 }
 
+bool allows_stale_reads(const Target& target, const std::string& read_mode) {
+  Plan plan;
+  plan.workload = workloads::RegisterSpec{.read = read_mode};
+  return !promised_in(plan, target).registers.empty();
+}
+
 }  // namespace ordeal::harness

@@ -35,4 +35,7 @@ struct Promised {
 // The promises by which a run is judged: those of the plan, or else those of the target for the plan's read mode.
 Promised promised_in(const Plan& plan, const Target& target);
 
+// Whether the target's consistency model lets a read in this mode return stale values.
+bool allows_stale_reads(const Target& target, const std::string& read_mode);
+
 }  // namespace ordeal::harness
