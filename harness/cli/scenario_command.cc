@@ -146,15 +146,12 @@ Row row_of(const PlayedScenario& played) {
   return row;
 }
 
-// Whether the only problem is that a step did not happen in time, or as the next ones need it. A directed test depends
-// on a narrow order of events, which a busy machine may miss. If something is wrong with the target, it will show
-// again.
+// Whether the only problem is that a step missed its state. A directed test depends on a narrow order of events, so a
+// second attempt may reach it.
 bool may_be_chance(const Scenario& scenario, const PlayedScenario& played) {
-  if (scenario.explores || !played.results) return false;
-  const Verdict verdict = played.results->verdict;
-  if (verdict != Verdict::unavailable && verdict != Verdict::not_exercised) return false;
+  if (scenario.explores || !played.results || played.results->verdict != Verdict::not_exercised) return false;
   return std::ranges::all_of(played.results->findings, [&](const checker::Finding& finding) {
-    return finding.check == "steps" || finding.verdict != verdict;
+    return finding.check == "steps" || finding.verdict != Verdict::not_exercised;
   });
 }
 

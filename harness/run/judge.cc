@@ -153,8 +153,10 @@ Anomalies anomalies_in(const Pass& pass) {
     if (std::string anomaly = check.anomaly(); !anomaly.empty()) anomalies.emplace(check.name(), std::move(anomaly));
   }
   const std::vector<PlayedStep>& steps = pass.stages.steps;
-  const auto failed = std::ranges::find(steps, StepResult::failed, &PlayedStep::result);
-  if (failed != steps.end()) anomalies.emplace("steps", failed->text);
+  const auto failed = std::ranges::find_if(steps.rbegin(), steps.rend(), [](const PlayedStep& step) {
+    return step.result == StepResult::failed;  // the last one, since a step that blames the target ends the scenario
+  });
+  if (failed != steps.rend()) anomalies.emplace("steps", failed->text);
   return anomalies;
 }
 

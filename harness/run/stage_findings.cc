@@ -182,12 +182,14 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
       finding.details.push_back("skipped: " + sentence);
     }
     if (step.result != StepResult::failed) continue;
-    if (finding.summary.empty()) {
-      finding.summary = sentence;
-    } else {
+    // The summary names the first of the worst steps.
+    if (checker::worse(finding.verdict, step.verdict) == finding.verdict) {
       finding.details.push_back(sentence);
+      continue;
     }
-    finding.verdict = checker::worse(finding.verdict, step.verdict);
+    if (!finding.summary.empty()) finding.details.push_back(finding.summary);
+    finding.summary = sentence;
+    finding.verdict = step.verdict;
   }
   const Overload& overload = stages.overload_under_load;
   if (finding.verdict == Verdict::unavailable && overload.seconds > 0 && stages.load_ended &&

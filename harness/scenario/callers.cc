@@ -25,6 +25,10 @@ using checker::Process;
 // Identifies a client's connection: by node, read mode, length of written numbers, and the nodes for retries.
 using ConnectionKey = std::tuple<std::string, std::string, std::string, std::uint64_t, std::vector<std::string>>;
 
+ConnectionKey connection_of(const Call& call, const Endpoint& at) {
+  return {call.by, at.node, call.read_mode, call.bytes, call.retry_at};
+}
+
 // A step asks a certain node. The request may only be redirected to a node that this one names. If clients could find
 // the leader in another way, a node that is cut off would seem to serve.
 ClientSpec through_the_asked_node(ClientSpec spec) {
@@ -46,7 +50,7 @@ struct Callers::State {
 
   // The arguments are copies, since the coroutine outlives the step.
   asio::awaitable<Event> recorded(ClientProcess& process, Call call, Endpoint at, std::vector<Endpoint> retry_at) {
-    ConnectionKey key{call.by, at.node, call.read_mode, call.bytes, call.retry_at};
+    const ConnectionKey key = connection_of(call, at);
     auto found = clients.find(key);
     if (found == clients.end()) {
       found = clients.emplace(key, RecordedClient(at.node, connect(call, at, retry_at), recorder)).first;
@@ -75,7 +79,7 @@ struct Callers::State {
   std::map<ConnectionKey, RecordedClient> clients;  // used only by the loop's thread
 
   ProcessNumbers numbers{0};
-  std::map<std::string, ClientProcess> processes;
+  std::map<ConnectionKey, ClientProcess> processes;
   std::set<std::string> keys;
   std::map<std::string, std::future<Event>> underway;
   std::thread thread;
@@ -94,10 +98,12 @@ void Callers::send(const std::string& as, const Call& call, const Endpoint& at, 
   State& state = *state_;
   assert(!state.underway.contains(as));
   std::future<Event> completion;
-  if (call.read_mode == "local") {
+  // A session guarantee holds for one connection, so each connection of a client is a process of its own.
+  const ConnectionKey connection = connection_of(call, at);
+  if (!call.recorded) {
     completion = asio::co_spawn(state.io, state.unrecorded(call, at), asio::use_future);
   } else {
-    const auto process = state.processes.try_emplace(call.by, state.numbers).first;
+    const auto process = state.processes.try_emplace(connection, state.numbers).first;
     state.keys.insert(call.key);
     completion = asio::co_spawn(state.io, state.recorded(process->second, call, at, retry_at), asio::use_future);
   }

@@ -22,8 +22,7 @@ class Callers {
   Callers(const Callers&) = delete;
   Callers& operator=(const Callers&) = delete;
 
-  // Begins an operation. `at` and `retry_at` are the nodes that the call's names stand for. A local read is not
-  // recorded: it may return old values, so there is nothing to judge.
+  // Begins an operation. `at` and `retry_at` are the nodes that the call's names stand for.
   void send(const std::string& as, const Call& call, const Endpoint& at, const std::vector<Endpoint>& retry_at);
   // Waits for the operation's return, within the time that Client::invoke promises. Throws what the recorder throws.
   checker::Event answer(const std::string& as);

@@ -134,7 +134,8 @@ DrawnSteps::DrawnSteps(std::uint64_t seed, const Target& target) : draw_(seed), 
   if (writes_long_numbers(target.client) && granted(theme_->long_writes, 8)) long_writes_left_ = 36;
   // For an adapter that was not asked what it can do, only registers are certain.
   const bool is_known = target.client.kind != ClientKind::adapter || !target.client.operations.empty();
-  const bool can_count = is_known && why_not_able(target.client, "increment", "").empty();
+  const bool can_count =
+      is_known && why_not_able(target.client, "increment", "").empty() && !allows_stale_reads(target, "linearizable");
   // Counters are read in one mode only, and clocks matter to the others.
   counts_ = can_count && long_writes_left_ == 0 && !theme_->sets_clocks && draw_.below(4) == 0;
   read_modes_ = read_modes_of(workloads::RegisterSpec{.read = counts_ ? "linearizable" : "any"}, target.client);

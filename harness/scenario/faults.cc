@@ -25,6 +25,16 @@ nemesis::Selector only(const Node& node) {
   return {.target = nemesis::NodeChoice::named, .named = {node}};
 }
 
+bool is_drop(const Fault& fault) {
+  return std::holds_alternative<nemesis::Partition>(fault);
+}
+
+bool is_degradation(const Fault& fault) {
+  const bool stops_node =
+      std::holds_alternative<nemesis::PowerFailure>(fault) || std::holds_alternative<nemesis::CorruptFile>(fault);
+  return !stops_node && !is_drop(fault);
+}
+
 // A step names its nodes itself, so the words of a plan for how they were chosen, "isolate-one", would be untrue.
 checker::Event event_of_step(const nemesis::ScheduledFault& fault, std::string_view phase, const Aim& aim,
                              const Evidence& evidence) {
@@ -89,6 +99,7 @@ Evidence ScenarioFaults::delay(const Delay& delay, const Grudge& links) {
 }
 
 Evidence ScenarioFaults::strike(const std::string& as, const Fault& fault, const nemesis::Nodes& nodes) {
+  if (std::holds_alternative<nemesis::CorruptFile>(fault)) damaged_.insert(nodes.begin(), nodes.end());
   return inject(fault, {.nodes = nodes}, named_, as);
 }
 
@@ -135,6 +146,28 @@ std::set<Node> ScenarioFaults::down() const {
 
 std::set<Node> ScenarioFaults::paused() const {
   return names_in(paused_);
+}
+
+Grudge ScenarioFaults::dropped() const {
+  Grudge all;
+  for (const auto& [name, active] : named_) {
+    for (const auto& [receiver, senders] : active.aim.grudge) all[receiver].insert(senders.begin(), senders.end());
+  }
+  return all;
+}
+
+void ScenarioFaults::heal_degradations() {
+  heal_if(is_degradation);
+}
+
+void ScenarioFaults::heal_drops() {
+  heal_if(is_drop);
+}
+
+void ScenarioFaults::heal_if(bool (*is_wanted)(const Fault&)) {
+  for (const std::string& name : to_heal()) {
+    if (is_wanted(named_.at(name).fault.fault)) heal(name);
+  }
 }
 
 }  // namespace ordeal::harness

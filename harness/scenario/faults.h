@@ -39,6 +39,13 @@ class ScenarioFaults {
   std::vector<std::string> to_heal() const;  // the names of active drops, delays and strikes
   std::set<nemesis::Node> down() const;      // nodes that were killed or stopped, and not started again
   std::set<nemesis::Node> paused() const;
+  // Nodes that hold a damaged file, or held one: they may refuse to take part from then on.
+  const nemesis::Nodes& damaged() const { return damaged_; }
+  nemesis::Grudge dropped() const;  // the links on which a drop is active
+
+  // Heals the faults that leave a node running but slow or erratic: delays, and faults of disks and clocks.
+  void heal_degradations();
+  void heal_drops();
 
  private:
   struct Active {
@@ -49,10 +56,13 @@ class ScenarioFaults {
                            const std::string& name);
   nemesis::Evidence undo(std::map<std::string, Active>& from, const std::string& name);
 
+  void heal_if(bool (*is_wanted)(const nemesis::Fault&));
+
   Recorder& recorder_;
   std::unique_ptr<nemesis::Injector> injector_;
   std::uint64_t last_id_ = 0;
   std::map<std::string, Active> named_, down_, paused_;  // by the names of faults, or of nodes
+  nemesis::Nodes damaged_;
 };
 
 // A grudge in which nothing from `from` reaches `to`; with `both` also the reverse. Pure.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/config/client_abilities.h"
+#include "harness/config/promise_section.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/stage.h"
 
@@ -48,17 +49,16 @@ std::string need_of(const Step& step, const Target& target) {
 
 // An assertion of several conditions becomes several, so that only those are skipped that the target does not tell.
 void add_assertions(std::vector<Step>& steps, const Step& step, const Assert& assertion, const Target& target) {
-  Assert reported;
+  std::vector<Condition> reported;
   std::vector<Condition> others;
   for (const Condition& condition : assertion.conditions) {
-    (untold(mentioned_in(condition), target).empty() ? reported.conditions : others).push_back(condition);
+    (untold(mentioned_in(condition), target).empty() ? reported : others).push_back(condition);
   }
-  const auto add = [&](Assert one) {
+  for (const std::vector<Condition>& conditions : {reported, others}) {
+    if (conditions.empty()) continue;
     steps.push_back(step);
-    steps.back().what = std::move(one);
-  };
-  if (!reported.conditions.empty()) add(std::move(reported));
-  if (!others.empty()) add({.conditions = std::move(others)});
+    std::get<Assert>(steps.back().what).conditions = conditions;
+  }
 }
 
 void choose_read_mode(Call& call, const Target& target) {
@@ -67,6 +67,33 @@ void choose_read_mode(Call& call, const Target& target) {
     if (!why_not_able(target.client, call.f, mode).empty()) continue;
     call.read_mode = mode;
     return;
+  }
+}
+
+Expectation* expectation_in(Step& step) {
+  if (auto* invoke = std::get_if<Invoke>(&step.what)) return &invoke->expectation;
+  auto* answer = std::get_if<Answer>(&step.what);
+  return answer == nullptr ? nullptr : &answer->expectation;
+}
+
+// A history is checked against one model: that of the default read mode. Reads in a mode with a weaker model of its own
+// stay out of it. A read that may be stale may return any value, and may succeed at a node that is cut off.
+void fit_reads_to_model(std::vector<Step>& steps, const Target& target) {
+  std::map<std::string, Call> sent;
+  for (Step& step : steps) {
+    Call* call = call_in(step);
+    if (const auto* send = std::get_if<Send>(&step.what)) sent[send->as] = send->call;
+    if (const auto* answer = std::get_if<Answer>(&step.what)) call = &sent[answer->to];
+    if (call == nullptr || call->f != "read") continue;
+    const std::string& mode = call->read_mode;
+    const bool may_be_stale = allows_stale_reads(target, mode);
+    call->recorded = mode != "local" && !(may_be_stale && mode != Call().read_mode && target.promises.contains(mode));
+    Expectation* expectation = expectation_in(step);
+    if (!may_be_stale || expectation == nullptr) continue;
+    expectation->sees.clear();
+    if (std::ranges::count(expectation->types, checker::EventType::ok) == 0) {
+      expectation->types.push_back(checker::EventType::ok);
+    }
   }
 }
 
@@ -82,6 +109,7 @@ void fit_steps(Scenario& scenario, const Target& target) {
     }
   }
   scenario.steps = std::move(steps);
+  fit_reads_to_model(scenario.steps, target);
   if (!watches_wire(scenario, target)) return;
   for (Step& step : scenario.steps) {
     if (Call* call = call_in(step)) call->key.insert(0, marked_keys);
@@ -133,6 +161,9 @@ std::vector<std::string> why_not_playable(const Scenario& scenario, const Target
   };
   if (silent(scenario.arguments) || silent(scenario.joining)) {
     add(fmt::format("the scenario needs special settings, and its `arguments` name none for {}", target.name));
+  }
+  if (scenario.workload == ScenarioWorkload::counter && allows_stale_reads(target, Call().read_mode)) {
+    add("the counter check needs linearizable reads, and the target declares a weaker consistency model");
   }
   for (const auto& [knob, choice] : scenario.knobs) {
     const auto choices = target.knobs.find(knob);

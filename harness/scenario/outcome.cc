@@ -8,8 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "checker/availability/lasting_majority.h"
 #include "checker/formats/event_fields.h"
 #include "harness/report/quantities.h"
+#include "nemesis/plan/links.h"
 
 namespace ordeal::harness {
 
@@ -49,15 +51,18 @@ std::string one_of_text(const std::vector<Value>& values) {
 }  // namespace
 
 StepOutcome passed(std::string detail) {
-  return {.result = StepResult::passed, .verdict = Verdict::valid, .detail = std::move(detail)};
+  return {StepEnd::passed, std::move(detail)};
 }
 
-StepOutcome skipped(std::string why) {
-  return {.result = StepResult::skipped, .verdict = Verdict::valid, .detail = std::move(why)};
-}
-
-StepOutcome failed(Verdict verdict, std::string why) {
-  return {.result = StepResult::failed, .verdict = verdict, .detail = std::move(why)};
+PlayedStep as_played(const Step& step, const StepOutcome& outcome) {
+  PlayedStep played{.line = step.line, .text = step.text, .detail = outcome.detail};
+  if (outcome.end == StepEnd::skipped) played.result = StepResult::skipped;
+  if (!outcome.failed()) return played;
+  played.result = StepResult::failed;
+  played.verdict = outcome.end == StepEnd::violated      ? Verdict::invalid
+                   : outcome.end == StepEnd::unavailable ? Verdict::unavailable
+                                                         : Verdict::not_exercised;
+  return played;
 }
 
 bool may_be_asked_again(const Expectation& expectation, const Event& completion) {
@@ -69,54 +74,39 @@ bool is_asked_again(const Expectation& expectation, const Event& completion, int
   return may_be_asked_again(expectation, completion) && (attempts == 1 || !time_is_up);
 }
 
-StepOutcome judge_return(const Expectation& expectation, const Event& completion) {
-  const bool expected = std::ranges::find(expectation.types, completion.type) != expectation.types.end();
-  if (!expected) {
-    std::string wanted;
-    for (const EventType type : expectation.types) {
-      wanted += fmt::format("{}{}", wanted.empty() ? "" : " or ", checker::name_of(type));
+StepOutcome judge_return(const Expectation& expectation, const Event& completion, bool retried) {
+  if (std::ranges::find(expectation.types, completion.type) == expectation.types.end()) {
+    std::vector<std::string_view> wanted;
+    for (const EventType type : expectation.types) wanted.push_back(checker::name_of(type));
+    const std::string detail = fmt::format("expected {}, got {}", fmt::join(wanted, " or "), reported(completion));
+    if (expectation.kind == Expectation::Kind::needs) return {StepEnd::missed, detail};
+    if (expectation.kind == Expectation::Kind::assert_ && completion.type == EventType::ok) {
+      return {StepEnd::violated, "the invariant does not hold: " + detail};
     }
-    const bool took_effect = completion.type == EventType::ok || completion.error == "mismatch";
-    const Verdict verdict = expectation.only_needed      ? Verdict::not_exercised
-                            : took_effect                ? Verdict::invalid
-                            : wants_only_ok(expectation) ? Verdict::unavailable
-                                                         : Verdict::not_exercised;
-    StepOutcome outcome = failed(verdict, fmt::format("{} was expected, not {}", wanted, reported(completion)));
-    const bool may_stay_open = std::ranges::find(expectation.types, EventType::info) != expectation.types.end();
-    if (verdict == Verdict::invalid && may_stay_open && completion.type == EventType::ok) {
-      outcome.detail += completion.f == "read" ? "; it looks as if reads are answered without asking a majority"
-                                               : "; it looks as if changes are acknowledged before they are committed";
-    }
-    outcome.at_any_stage = verdict == Verdict::invalid;  // such as an answer although no majority could be reached
-    return outcome;
+    return {retried ? StepEnd::timed_out : StepEnd::unexpected, detail};
   }
-  if (shows_something(completion) && !expectation.sees.empty()) {
-    const Value shown = shown_by(completion);
-    if (std::ranges::find(expectation.sees, shown) == expectation.sees.end()) {
-      return failed(Verdict::invalid,
-                    fmt::format("it must show {}, not {}", one_of_text(expectation.sees), to_string(shown)));
-    }
+  const Value shown = shown_by(completion);
+  const std::vector<Value>& sees = expectation.sees;
+  if (shows_something(completion) && !sees.empty() && std::ranges::find(sees, shown) == sees.end()) {
+    return {StepEnd::unexpected, fmt::format("expected the value {}, got {}", one_of_text(sees), to_string(shown))};
   }
   return passed(reported(completion));
 }
 
-StepOutcome judge_assertion(const Judged& judged) {
+StepOutcome judge_assertion(const Judged& judged, const Assert& assertion) {
   if (judged.holds.value_or(false)) return passed(judged.seen);
-  if (judged.holds) {
-    StepOutcome outcome = failed(Verdict::invalid, fmt::format("does not hold: {}", judged.seen));
-    outcome.at_any_stage = true;
-    return outcome;
-  }
-  if (!judged.lacking.empty()) return skipped(judged.lacking);
-  return failed(Verdict::unavailable, judged.silent);
+  if (!judged.lacking.empty()) return {StepEnd::skipped, judged.lacking};
+  if (!judged.holds) return {StepEnd::unexpected, judged.silent};
+  if (assertion.is_assumption) return {StepEnd::unexpected, "this state was not reached: " + judged.seen};
+  return {StepEnd::violated, "the invariant does not hold: " + judged.seen};
 }
 
-StepOutcome judge_waiting(const Judged& judged, const Await& await) {
+StepOutcome judge_waiting(const Judged& judged, const Await& await, std::chrono::nanoseconds within) {
   if (judged.holds.value_or(false)) return passed(judged.seen);
-  if (!judged.lacking.empty()) return failed(Verdict::not_exercised, judged.lacking);
-  const std::string last = judged.silent.empty() ? judged.seen : judged.silent;
-  return failed(await.is_a_stage ? Verdict::not_exercised : Verdict::unavailable,
-                fmt::format("not within {}: {}", duration_text(await.within), last));
+  if (!judged.lacking.empty()) return {StepEnd::missed, judged.lacking};
+  return {await.is_a_stage ? StepEnd::missed : StepEnd::timed_out,
+          fmt::format("this state was not reached within {}: {}", duration_text(within),
+                      judged.silent.empty() ? judged.seen : judged.silent)};
 }
 
 Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists) {
@@ -136,12 +126,31 @@ Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists) {
   return {.holds = views.size() == 1, .seen = fmt::format("{}", fmt::join(said, "; "))};
 }
 
-StepOutcome after_inferred_stage(StepOutcome outcome) {
-  const bool blames = outcome.verdict == Verdict::invalid || outcome.verdict == Verdict::unavailable;
-  if (outcome.result != StepResult::failed || outcome.at_any_stage || !blames) return outcome;
-  outcome.verdict = Verdict::not_exercised;
-  outcome.detail += "; how far the requests had come was only seen on the wire, so this proves nothing";
-  return outcome;
+nemesis::Nodes connected_majority(const nemesis::Nodes& voters, const nemesis::Nodes& failed,
+                                  const nemesis::Grudge& dropped) {
+  const std::vector<nemesis::Node> names(voters.begin(), voters.end());
+  const auto is_cut = [&](const nemesis::Node& one, const nemesis::Node& other) {
+    const auto drops = [&](const auto& to, const auto& from) {
+      return dropped.contains(to) && dropped.at(to).contains(from);
+    };
+    return drops(one, other) || drops(other, one);
+  };
+  checker::Wholeness whole;
+  std::vector<std::size_t> numbers;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    numbers.push_back(i);
+    if (failed.contains(names[i]) || is_cut(names[i], nemesis::Node(nemesis::clients_name))) {
+      whole.nodes[i] = checker::not_now;
+    }
+    for (std::size_t j = 0; j < i; ++j) {
+      if (is_cut(names[j], names[i])) whole.links[{j, i}] = checker::not_now;
+    }
+  }
+  nemesis::Nodes majority;
+  if (const auto found = checker::lasting_majority(whole, numbers)) {
+    for (const std::size_t number : found->nodes) majority.insert(names[number]);
+  }
+  return majority;
 }
 
 }  // namespace ordeal::harness

@@ -15,67 +15,59 @@ checker::Event completion(EventType type, const std::string& f, checker::Value v
   return {.type = type, .f = f, .value = std::move(value), .error = error};
 }
 
-TEST(StepOutcome, ARefusalIsALackOfProgressAndAWrongAnswerAViolation) {
+TEST(StepOutcome, AnUnexpectedResponseIsAViolationOnlyWhereTheStepAssertsAnInvariant) {
+  using enum Expectation::Kind;
   const Expectation ok{.types = {EventType::ok}, .sees = {1, checker::Nil{}}};
-  const Expectation none{.types = {EventType::fail, EventType::info}, .sees = {}};
-  const Expectation unknown{.types = {EventType::info}, .sees = {}};
+  const Expectation none{.types = {EventType::fail, EventType::info}};
+  const Expectation needs_ok{.kind = needs}, never_ok{.types = {EventType::info}, .kind = assert_};
   const checker::Map sum{{"value", 1}, {"index", 9}};
   const struct {
     Expectation expectation;
     checker::Event completion;
-    Verdict verdict;
+    StepEnd end;
   } table[] = {
-      {ok, completion(EventType::ok, "read", 1), Verdict::valid},
-      {ok, completion(EventType::ok, "read", checker::Nil{}), Verdict::valid},
-      {ok, completion(EventType::ok, "read", 2), Verdict::invalid},
-      {ok, completion(EventType::ok, "increment", sum), Verdict::valid},
-      {ok, completion(EventType::ok, "write", 7), Verdict::valid},
-      {ok, completion(EventType::info, "write", 7, "timeout"), Verdict::unavailable},
-      {ok, completion(EventType::fail, "cas", 7, "mismatch"), Verdict::invalid},
-      {none, completion(EventType::info, "write", 7, "timeout"), Verdict::valid},
-      {none, completion(EventType::ok, "write", 7), Verdict::invalid},
-      {unknown, completion(EventType::fail, "write", 7, "no_leader"), Verdict::not_exercised},
+      {ok, completion(EventType::ok, "read", 1), StepEnd::passed},
+      {ok, completion(EventType::ok, "read", checker::Nil{}), StepEnd::passed},
+      {ok, completion(EventType::ok, "read", 2), StepEnd::unexpected},
+      {ok, completion(EventType::ok, "increment", sum), StepEnd::passed},
+      {ok, completion(EventType::ok, "write", 7), StepEnd::passed},
+      {ok, completion(EventType::info, "write", 7, "timeout"), StepEnd::unexpected},
+      {ok, completion(EventType::fail, "cas", 7, "mismatch"), StepEnd::unexpected},
+      {none, completion(EventType::info, "write", 7, "timeout"), StepEnd::passed},
+      {none, completion(EventType::ok, "write", 7), StepEnd::unexpected},
+      {needs_ok, completion(EventType::ok, "write", 7), StepEnd::passed},
+      {needs_ok, completion(EventType::info, "write", 7, "timeout"), StepEnd::missed},
+      {never_ok, completion(EventType::ok, "write", 7), StepEnd::violated},
+      {never_ok, completion(EventType::fail, "write", 7, "no_leader"), StepEnd::unexpected},
   };
   for (const auto& row : table) {
     const StepOutcome outcome = judge_return(row.expectation, row.completion);
-    EXPECT_EQ(outcome.verdict, row.verdict) << outcome.detail;
-    EXPECT_EQ(outcome.result == StepResult::passed, row.verdict == Verdict::valid) << outcome.detail;
+    EXPECT_EQ(outcome.end, row.end) << outcome.detail;
   }
+  EXPECT_EQ(judge_return(ok, completion(EventType::info, "write", 7), /*retried=*/true).end, StepEnd::timed_out);
 }
 
-TEST(StepOutcome, AfterAStageThatWasOnlySeenOnTheWireItProvesOnlyWhatIsWrongAtAnyStage) {
-  const Expectation sees_two{.sees = {2}};
-  const Expectation no_answer{.types = {EventType::fail, EventType::info}};
+TEST(StepOutcome, BlamesTheTargetOnlyForAViolatedInvariantOrMissingService) {
   const struct {
-    Expectation expectation;
-    checker::Event completion;
+    StepEnd end;
+    StepResult result;
     Verdict verdict;
+    bool ends_scenario;
   } table[] = {
-      {sees_two, completion(EventType::ok, "read", 2), Verdict::valid},
-      {sees_two, completion(EventType::ok, "read", 1), Verdict::not_exercised},  // the write may not have come so far
-      {sees_two, completion(EventType::info, "read", 1, "timeout"), Verdict::not_exercised},
-      {no_answer, completion(EventType::ok, "write", 2), Verdict::invalid},  // an answer without a majority
+      {StepEnd::passed, StepResult::passed, Verdict::valid, false},
+      {StepEnd::skipped, StepResult::skipped, Verdict::valid, false},
+      {StepEnd::unexpected, StepResult::failed, Verdict::not_exercised, false},
+      {StepEnd::missed, StepResult::failed, Verdict::not_exercised, true},
+      {StepEnd::timed_out, StepResult::failed, Verdict::not_exercised, true},
+      {StepEnd::violated, StepResult::failed, Verdict::invalid, true},
+      {StepEnd::unavailable, StepResult::failed, Verdict::unavailable, true},
   };
   for (const auto& row : table) {
-    const StepOutcome outcome = after_inferred_stage(judge_return(row.expectation, row.completion));
-    EXPECT_EQ(outcome.verdict, row.verdict) << outcome.detail;
+    const StepOutcome outcome{row.end};
+    EXPECT_EQ(as_played({}, outcome).result, row.result);
+    EXPECT_EQ(as_played({}, outcome).verdict, row.verdict);
+    EXPECT_EQ(outcome.ends_scenario(), row.ends_scenario);
   }
-}
-
-TEST(StepOutcome, OfAnAnswerThatCannotHaveComeNamesTheBugThatItLooksLike) {
-  const Expectation no_answer{.types = {EventType::fail, EventType::info}}, refused{.types = {EventType::fail}};
-  const auto says = [](const Expectation& expectation, const char* f, const char* words) {
-    return judge_return(expectation, completion(EventType::ok, f, 2)).detail.find(words) != std::string::npos;
-  };
-  EXPECT_TRUE(says(no_answer, "write", "acknowledged before they are committed"));
-  EXPECT_TRUE(says(no_answer, "read", "without asking a majority"));
-  EXPECT_FALSE(says(refused, "cas", "looks as if"));
-}
-
-TEST(StepOutcome, WhatLaterStepsNeedIsNoDemand) {
-  const Expectation needs_ok{.only_needed = true};
-  EXPECT_EQ(judge_return(needs_ok, completion(EventType::info, "write", 7, "timeout")).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judge_return(needs_ok, completion(EventType::ok, "write", 7)).verdict, Verdict::valid);
 }
 
 TEST(StepOutcome, IsAskedForAgainUnlessItCouldHappenTwice) {
@@ -96,16 +88,46 @@ TEST(StepOutcome, OfOneRequestThatWasLostIsNotTheLastWord) {
   EXPECT_FALSE(is_asked_again({}, completion(EventType::info, "cas", 7, "timeout"), 1, /*time_is_up=*/true));
 }
 
-TEST(StepOutcome, WhatTheTargetDoesNotTellIsSkippedByAnAssertionAndProvesNothingWhenItIsWaitedFor) {
-  const Judged lacking{.lacking = "no field"};
-  EXPECT_EQ(judge_assertion(lacking).result, StepResult::skipped);
-  EXPECT_EQ(judge_waiting(lacking, Await()).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judge_assertion({.holds = false, .seen = "x"}).verdict, Verdict::invalid);
-  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, Await()).verdict, Verdict::unavailable);
-  const std::string yaml = "name: x\nteaches: nothing\nsteps: [{await: {leader: L}}, {await: {needs: L.term > 9}}]\n";
-  const Step stage = parse_scenario(yaml, "x.yaml").steps.back();
-  EXPECT_EQ(judge_waiting({.holds = false, .seen = "x"}, std::get<Await>(stage.what)).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judge_assertion({.silent = "timeout"}).verdict, Verdict::unavailable);
+TEST(StepOutcome, OfAConditionDependsOnWhetherItIsAssertedAssumedAwaitedOrNeeded) {
+  using enum StepEnd;
+  const std::string yaml = R"(name: x
+teaches: nothing
+steps: [{assert: now > 9}, {assume: now > 9}, {await: now > 9}, {await: {needs: now > 9}}]
+)";
+  const std::vector<Step> steps = parse_scenario(yaml, "x.yaml").steps;
+  const struct {
+    Judged judged;
+    StepEnd asserted, assumed, awaited, needed;
+  } table[] = {
+      {{.holds = true}, passed, passed, passed, passed},
+      {{.holds = false, .seen = "x"}, violated, unexpected, timed_out, missed},
+      {{.silent = "timeout"}, unexpected, unexpected, timed_out, missed},
+      {{.lacking = "no field"}, skipped, skipped, missed, missed},
+  };
+  for (const auto& row : table) {
+    EXPECT_EQ(judge_assertion(row.judged, std::get<Assert>(steps[0].what)).end, row.asserted);
+    EXPECT_EQ(judge_assertion(row.judged, std::get<Assert>(steps[1].what)).end, row.assumed);
+    EXPECT_EQ(judge_waiting(row.judged, std::get<Await>(steps[2].what), {}).end, row.awaited);
+    EXPECT_EQ(judge_waiting(row.judged, std::get<Await>(steps[3].what), {}).end, row.needed);
+  }
+}
+
+TEST(ConnectedMajority, ExcludesFailedNodesAndLinksThatDropInEitherDirection) {
+  const struct {
+    const char* what;
+    nemesis::Nodes failed;
+    nemesis::Grudge dropped;
+    nemesis::Nodes majority;
+  } table[] = {
+      {"one node is down", {"n1"}, {}, {"n2", "n3"}},
+      {"two nodes are down", {"n1", "n2"}, {}, {}},
+      {"one node receives nothing", {}, {{"n2", {"n1", "n3"}}}, {"n1", "n3"}},
+      {"the only link left drops one way", {"n1"}, {{"n2", {"n3"}}}, {}},
+      {"clients reach only one running node", {"n1"}, {{"n2", {"clients"}}}, {}},
+  };
+  for (const auto& row : table) {
+    EXPECT_EQ(connected_majority({"n1", "n2", "n3"}, row.failed, row.dropped), row.majority) << row.what;
+  }
 }
 
 TEST(SameMembers, AreThoseThatAllNodesListWhichListThemselves) {
@@ -125,7 +147,7 @@ TEST(SameMembers, AreThoseThatAllNodesListWhichListThemselves) {
     EXPECT_EQ(judged.holds, row.holds) << row.seen;
     EXPECT_EQ(judged.seen, row.seen);
   }
-  EXPECT_EQ(judge_waiting(compare_members({}), Await()).verdict, Verdict::not_exercised);
+  EXPECT_EQ(judge_waiting(compare_members({}), Await(), {}).end, StepEnd::missed);
 }
 
 }  // namespace

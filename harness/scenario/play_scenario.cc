@@ -99,19 +99,20 @@ int play(const Scenario& scenario, const SessionOptions& options, bool compact) 
                          .cluster = session.cluster(),
                          .control = session.control(),
                          .recorder = session.recorder(),
+                         .service_bound = options.plan.availability_within,
                          .say = [&](const std::string& line) { session.say(line); },
                          .interrupted = interrupted,
                          .has_failed = [&] { return is_violated() || (watch && session.lost_a_node()); }});
   const JudgeInput recorded{.plan = options.plan, .target = session.target(), .folder = options.folder};
   if (!session.start()) return judge_and_report(recorded, {.compact = compact});
   session.recorder().record(stage_event(stage::load_began));
-  const bool a_step_failed = !player.play(scenario);
+  const bool is_blamed = !player.play(scenario);
   session.recorder().record(stage_event(stage::load_ended));
   player.finish();
   session.restart_ended_nodes();
   const std::vector<workloads::Operation> reads = reads_of(player.keys());
   const workloads::Operation probe = reads.empty() ? reads_of({"x"}).front() : reads.front();
-  if (is_violated() || (scenario.searches() && a_step_failed)) {
+  if (is_violated() || (scenario.searches() && is_blamed)) {
     session.await_majority(probe, player.next_process());
   } else {
     session.await_recovery(probe, player.next_process());

@@ -14,7 +14,6 @@ namespace ordeal::harness {
 namespace {
 
 using namespace std::chrono_literals;
-using checker::Verdict;
 using Clock = std::chrono::steady_clock;
 
 std::string evidence_text(const nemesis::Evidence& evidence) {
@@ -30,7 +29,7 @@ std::string evidence_text(const nemesis::Evidence& evidence) {
 // A fault without an effect proves nothing.
 StepOutcome judge_evidence(const nemesis::Evidence& evidence) {
   if (evidence.effect) return passed(evidence_text(evidence));
-  return failed(Verdict::not_exercised, evidence_text(evidence));
+  return {StepEnd::missed, evidence_text(evidence)};
 }
 
 // For a note that the target does not tell: whether it stands for the moment from which packets count (stage.h).
@@ -59,18 +58,24 @@ bool ScenarioPlayer::play(const Scenario& scenario) {
     if (const auto* note = std::get_if<Note>(&step.what)) noted_[note->name] = Clock::now();
     StepOutcome outcome = skip.empty()         ? play(step)
                           : begins_stage(step) ? passed("what comes on the wire from now on counts")
-                                               : skipped(skip);
-    if (world_.has_failed()) return true;  // the step may have been cut short, so its outcome says nothing
-    if (inferred_) outcome = after_inferred_stage(std::move(outcome));
-    if (!scenario.demands && outcome.result == StepResult::failed) outcome = passed(outcome.detail);
-    if (scenario.explores && outcome.verdict == Verdict::not_exercised) outcome = passed(outcome.detail);
-    if (world_.interrupted()) outcome = failed(Verdict::unknown, "interrupted");
-    record({.line = step.line,
-            .text = step.text,
-            .result = outcome.result,
-            .verdict = outcome.verdict,
-            .detail = outcome.detail});
-    if (outcome.result == StepResult::failed) return false;
+                                               : StepOutcome{StepEnd::skipped, skip};
+    const bool is_tolerated = !scenario.demands || (scenario.explores && outcome.end == StepEnd::missed);
+    if (outcome.failed() && is_tolerated) outcome.end = StepEnd::passed;
+    if (outcome.end == StepEnd::violated && !on_course_) {
+      outcome = {StepEnd::skipped, "an earlier step missed its state, so this invariant does not apply"};
+    }
+    if (outcome.end == StepEnd::timed_out && !must_end()) outcome = after_timeout(step, outcome.detail);
+    if (world_.has_failed()) return true;  // the step may have been cut short, so its outcome proves nothing
+    PlayedStep played = as_played(step, outcome);
+    const bool interrupted = world_.interrupted();
+    if (interrupted) {
+      played.result = StepResult::failed;
+      played.verdict = checker::Verdict::unknown;
+      played.detail = "interrupted";
+    }
+    record(played);
+    on_course_ = on_course_ && played.result != StepResult::failed;
+    if (interrupted || outcome.ends_scenario()) return played.verdict == checker::Verdict::not_exercised;
   }
   return true;
 }
@@ -89,9 +94,10 @@ void ScenarioPlayer::bind_anyone(const Step& step) {
 
 void ScenarioPlayer::record(const PlayedStep& step) {
   world_.recorder.record(step_event(step));
-  const std::string_view mark = step.result == StepResult::failed    ? "FAILED: "
-                                : step.result == StepResult::skipped ? "skipped: "
-                                                                     : "";
+  const std::string_view mark = step.verdict == checker::Verdict::not_exercised ? "MISSED: "
+                                : step.result == StepResult::failed             ? "FAILED: "
+                                : step.result == StepResult::skipped            ? "skipped: "
+                                                                                : "";
   world_.say(
       fmt::format("{:4}  {}{}{}{}", step.line, step.text, step.detail.empty() ? "" : "  -> ", mark, step.detail));
 }
@@ -102,9 +108,10 @@ void ScenarioPlayer::finish() {
   for (const std::string& node : faults_.down()) faults_.start(node);
   for (const std::string& node : removed_) world_.control.retire(node);
   callers_.await_all();
-  // A learner need not serve, and a search may have left out the step that promotes or removes it.
-  if (searches_) doubtful_.merge(learners_);
-  for (const std::string& node : doubtful_) settle(node);
+  // A learner need not serve, and the step that promotes or removes it may have been left out.
+  if (searches_ || !on_course_) doubtful_.merge(learners_);
+  if (!on_course_) doubtful_.merge(attempted_);
+  for (const std::string& node : std::set(doubtful_)) settle(node);  // a copy, since settling changes the set
 }
 
 // It is unknown whether a change was made that was never answered. So the server is removed for certain; otherwise
@@ -118,14 +125,27 @@ StepOutcome ScenarioPlayer::play(const Step& step) {
   return std::visit([this](const auto& what) { return play_one(what); }, step.what);
 }
 
-StepOutcome ScenarioPlayer::play_one(const Await& await) {
-  const Clock::time_point began = Clock::now(), deadline = began + await.within;
+std::chrono::nanoseconds ScenarioPlayer::default_wait() const {
+  return std::max<std::chrono::nanoseconds>(15s, world_.service_bound);
+}
+
+Judged ScenarioPlayer::poll(std::chrono::nanoseconds within, const std::function<Judged()>& look) const {
+  const Clock::time_point began = Clock::now();
   for (;;) {
-    const Judged judged = std::visit([&](const auto& what) { return look_for(what, began); }, await.what);
-    if (judged.holds.value_or(false) || !judged.lacking.empty() || must_end()) return judge_waiting(judged, await);
-    if (Clock::now() > deadline) return judge_waiting(look_for_a_silent_leader(await).value_or(judged), await);
+    Judged judged = look();
+    const bool is_decided = judged.holds.value_or(false) || !judged.lacking.empty();
+    if (is_decided || must_end() || Clock::now() > began + within) return judged;
     pause_in_step(began);
   }
+}
+
+StepOutcome ScenarioPlayer::play_one(const Await& await) {
+  const Clock::time_point began = Clock::now();
+  const std::chrono::nanoseconds within = await.within.value_or(default_wait());
+  Judged judged =
+      poll(within, [&] { return std::visit([&](const auto& what) { return look_for(what, began); }, await.what); });
+  if (judged.holds == false && !must_end()) judged = look_for_a_silent_leader(await).value_or(judged);
+  return judge_waiting(judged, await, within);
 }
 
 // Some servers (Consul's) do not tell their state while they wait for a peer that is stopped, and lead all the same. A
@@ -187,7 +207,6 @@ Judged ScenarioPlayer::look_for(const AwaitConditions& await, WireTime since) {
       reported.push_back(condition);
       continue;
     }
-    inferred_ = true;
     Judged judged = look_for(*stage, since);
     if (!judged.holds.value_or(false)) return judged;
   }
@@ -228,14 +247,14 @@ void ScenarioPlayer::look(const Mentioned& mentioned) {
 
 StepOutcome ScenarioPlayer::play_one(const Assert& assertion) {
   look(mentioned_in(assertion.conditions));
-  return judge_assertion(decide(assertion.conditions, known_));
+  return judge_assertion(decide(assertion.conditions, known_), assertion);
 }
 
 StepOutcome ScenarioPlayer::play_one(const Note& note) {
   look(mentioned_in(note.value));
   const Judged judged = evaluate(note.value, known_);
-  if (!judged.lacking.empty()) return skipped(judged.lacking);  // and so is whatever asks for the note
-  if (!judged.value) return failed(Verdict::not_exercised, judged.silent);
+  if (!judged.lacking.empty()) return {StepEnd::skipped, judged.lacking};  // and so is whatever asks for the note
+  if (!judged.value) return {StepEnd::missed, judged.silent};
   known_.notes[note.name] = *judged.value;
   return passed(fmt::format("{} = {}", note.name, to_string(*judged.value)));
 }
@@ -243,7 +262,7 @@ StepOutcome ScenarioPlayer::play_one(const Note& note) {
 StepOutcome ScenarioPlayer::play_one(const Report& report) {
   look(mentioned_in(report.value));
   const Judged judged = evaluate(report.value, known_);
-  if (!judged.value) return skipped(judged.silent + judged.lacking);
+  if (!judged.value) return {StepEnd::skipped, judged.silent + judged.lacking};
   return passed(fmt::format("{}: {}", report.name, to_string(*judged.value)));
 }
 
@@ -258,18 +277,19 @@ void ScenarioPlayer::send(const std::string& as, const Call& call) {
 
 StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
   const std::string as = "by " + invoke.call.by;  // no name in a scenario contains a blank
-  const Clock::time_point began = Clock::now(), deadline = began + invoke.call.timeout;
+  const Clock::time_point began = Clock::now(), deadline = began + std::max(invoke.call.timeout, world_.service_bound);
   Call call = invoke.call;
+  // The node that a step names may be losing its leadership, so a write is retried at the current leader.
+  const bool asks_any_leader = call.f == "write" && world_.target.leader;
   // A search does not know who will still lead, so it waits at no single node for long.
-  const bool asks_any_leader = searches_ && call.f == "write" && world_.target.leader;
-  if (asks_any_leader) call.timeout = std::min<Clock::duration>(call.timeout, 2s);
+  if (asks_any_leader && searches_) call.timeout = std::min<Clock::duration>(call.timeout, 2s);
   for (int attempts = 1;; ++attempts) {
     send(as, call);
     const checker::Event completion = callers_.answer(as);
     if (!is_asked_again(invoke.expectation, completion, attempts, Clock::now() > deadline) || must_end()) {
-      return judge_return(invoke.expectation, completion);
+      return judge_return(invoke.expectation, completion, may_be_asked_again(invoke.expectation, completion));
     }
-    if (completion.error == not_leader || asks_any_leader) {
+    if ((completion.error == not_leader && world_.target.leader) || asks_any_leader) {
       call.at = observer_.leader({}).value_or(node(invoke.call.at));
     }
     pause_in_step(began);
@@ -303,7 +323,7 @@ StepOutcome ScenarioPlayer::play_one(const Heal& heal) {
   std::optional<StepOutcome> first_failure;  // heals all of them, even if one fails
   for (const std::string& name : heal.names.empty() ? faults_.to_heal() : heal.names) {
     const StepOutcome outcome = judge_evidence(faults_.heal(name));
-    if (outcome.result == StepResult::failed && !first_failure) first_failure = outcome;
+    if (outcome.failed() && !first_failure) first_failure = outcome;
     text += fmt::format("{}{}", text.empty() ? "" : "; ", outcome.detail);
   }
   return first_failure.value_or(passed(text));
@@ -314,7 +334,7 @@ StepOutcome ScenarioPlayer::play_one(const Act& act) {
   std::optional<StepOutcome> first_failure;  // a search goes on after it, and counts on the other nodes
   for (const std::string& name : act.nodes) {
     const StepOutcome outcome = act_on(act.action, node(name));
-    if (outcome.result == StepResult::failed && !first_failure) first_failure = outcome;
+    if (outcome.failed() && !first_failure) first_failure = outcome;
     text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", node(name), outcome.detail);
   }
   if (!act.lasting) return first_failure.value_or(passed(text));
@@ -332,10 +352,10 @@ StepOutcome ScenarioPlayer::act_on(ProcessAction action, const std::string& at) 
     case ProcessAction::pause:
       return judge_evidence(faults_.pause(at));
     case ProcessAction::start:
-      if (!faults_.down().contains(at)) return failed(Verdict::not_exercised, at + " was not down");
+      if (!faults_.down().contains(at)) return {StepEnd::missed, at + " was not down"};
       return passed(evidence_text(faults_.start(at)));
     case ProcessAction::resume:
-      if (!faults_.paused().contains(at)) return failed(Verdict::not_exercised, at + " was not paused");
+      if (!faults_.paused().contains(at)) return {StepEnd::missed, at + " was not paused"};
       return passed(evidence_text(faults_.resume(at)));
   }
   return {};

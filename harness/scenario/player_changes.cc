@@ -4,19 +4,18 @@
 
 #include <algorithm>
 
+#include "harness/report/quantities.h"
 #include "harness/scenario/player.h"
 
 namespace ordeal::harness {
 namespace {
 
 using namespace std::chrono_literals;
-using checker::Verdict;
 using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds change_within{2000};  // for a single request, when the change is wanted
-// After the target has answered: the time until another node leads.
+// After the target has accepted a transfer: the time until another node leads, or the request is repeated.
 constexpr std::chrono::milliseconds seen_within{5000};
-constexpr auto taken_over_within = 15s;
 
 }  // namespace
 
@@ -53,39 +52,65 @@ void ScenarioPlayer::restart_if_it_gave_up(const std::string& joining) {
 
 void ScenarioPlayer::note_change(Change change, const std::string& changed) {
   learners_.erase(changed);
+  doubtful_.erase(changed);
+  attempted_.erase(changed);
   if (change == Change::add && world_.target.members->promote) learners_.insert(changed);
   if (change == Change::remove && !removed_.insert(changed).second) return;
-  nemesis::Nodes voters;
-  for (const nemesis::Node& node : world_.cluster.nodes()) {
-    if (!removed_.contains(node) && !learners_.contains(node)) voters.insert(node);
+  faults_.members_changed(changed, voters());
+}
+
+// Makes another node the leader, as an operator does before removing a leader that will not remove itself.
+void ScenarioPlayer::depose(const std::string& leader) {
+  nemesis::Nodes others = healthy_voters();
+  others.erase(leader);
+  if (others.empty()) return;
+  if (world_.target.transfer) {
+    world_.control.transfer(leader, *others.begin(), change_within);
+    await_successor(leader, seen_within);
+    return;
   }
-  faults_.members_changed(changed, voters);
+  faults_.pause(leader);
+  poll(world_.service_bound, [&] { return Judged{.holds = observer_.leader({leader}).has_value()}; });
+  faults_.resume(leader);
 }
 
 StepOutcome ScenarioPlayer::play_one(const Member& member) {
-  const bool done_wanted = member.expect == ChangeReply::done;
-  const Clock::time_point began = Clock::now(), deadline = began + member.within;
-  const auto within = std::chrono::duration_cast<std::chrono::milliseconds>(member.within);
+  const std::string changed = node(member.node);
+  const auto within = std::chrono::duration_cast<std::chrono::milliseconds>(member.within.value_or(default_wait()));
+  const bool changes_servers = member.change != Change::promote;
   std::string asked = node(member.ask);
-  for (;;) {
-    const nemesis::Reply reply = ask_for(member, asked, done_wanted ? std::min(within, change_within) : within);
-    if (reply.accepted) note_change(member.change, node(member.node));
-    if (!reply.accepted && member.expect == ChangeReply::any && member.change != Change::promote) {
-      doubtful_.insert(node(member.node));
+  if (member.expect != ChangeReply::done) {
+    // Some systems reject a change that is impossible now, and others let it wait. Some respond before it is committed,
+    // so even an accepted change is no violation.
+    const nemesis::Reply reply = ask_for(member, asked, within);
+    const bool is_any = member.expect == ChangeReply::any;
+    if (reply.accepted) note_change(member.change, changed);
+    if (!reply.accepted && changes_servers) (is_any ? doubtful_ : attempted_).insert(changed);
+    if (is_any || !reply.accepted) return passed(reply.said);
+    return {StepEnd::unexpected, "expected the change to fail, but it was accepted: " + reply.said};
+  }
+  Clock::time_point deadline = Clock::now() + within, next_deposal = Clock::now() + change_within;
+  std::string remark;
+  for (const Clock::time_point began = Clock::now();; pause_in_step(began)) {
+    const nemesis::Reply reply = ask_for(member, asked, std::min(within, change_within));
+    if (reply.accepted) {
+      note_change(member.change, changed);
+      return passed(reply.said + remark);
     }
-    if (member.expect == ChangeReply::any) return passed(reply.said);
-    if (reply.accepted && !done_wanted) {
-      StepOutcome outcome = failed(Verdict::invalid, "it was done, which must not be possible now: " + reply.said);
-      outcome.at_any_stage = true;
-      return outcome;
+    if (Clock::now() > deadline || must_end()) {
+      if (changes_servers) doubtful_.insert(changed);
+      return {StepEnd::timed_out,
+              fmt::format("the change was not made within {}: {}", duration_text(within), reply.said)};
     }
-    if (reply.accepted) return passed(reply.said);
-    // Some systems refuse a change that is impossible now, others let it wait. Only doing it would be wrong.
-    if (!done_wanted) return passed(reply.said);
-    if (Clock::now() > deadline || must_end()) return failed(Verdict::unavailable, reply.said);
-    if (member.change == Change::promote) restart_if_it_gave_up(node(member.node));
-    asked = observer_.leader({}).value_or(asked);  // another node may lead by now
-    pause_in_step(began);
+    if (member.change == Change::promote) restart_if_it_gave_up(changed);
+    const std::optional<std::string> leader = observer_.leader({});
+    if (member.change == Change::remove && leader == changed && Clock::now() > next_deposal) {
+      if (remark.empty()) deadline += world_.service_bound;
+      remark = fmt::format("; {} did not remove itself, so another node was made the leader first", changed);
+      depose(changed);
+      next_deposal = Clock::now() + change_within;
+    }
+    asked = leader.value_or(asked);  // another node may lead by now
   }
 }
 
@@ -103,30 +128,31 @@ StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {
   const auto answer_within = std::chrono::duration_cast<std::chrono::milliseconds>(transfer.within);
   const std::string from = node(transfer.from), to = node(transfer.to);
   const bool fails = transfer.end == TransferTo::End::failed;
-  const Clock::time_point deadline = Clock::now() + taken_over_within;
+  const Clock::time_point deadline = Clock::now() + default_wait();
   for (;;) {
     const nemesis::Reply reply = world_.control.transfer(from, to, answer_within);
     if (transfer.end == TransferTo::End::any) return passed(reply.said);
     if (!reply.accepted && fails) return passed(reply.said);
     const std::optional<std::string> leader = await_successor(from, fails ? answer_within : seen_within);
     const std::string seen = fmt::format("{}; {} leads", reply.said, leader.value_or("nobody"));
-    if (fails) return leader == to ? failed(Verdict::not_exercised, "it did not fail: " + seen) : passed(seen);
+    if (fails) return leader == to ? StepOutcome{StepEnd::missed, "it did not fail: " + seen} : passed(seen);
     if (leader == to) return passed(seen);
     // Raft does not promise that one hand-over succeeds: a third node may win, or the old leader go on and be asked
     // again.
-    if (leader != from) return failed(Verdict::not_exercised, seen);
-    if (Clock::now() > deadline || must_end()) return failed(Verdict::unavailable, seen);
+    if (leader != from) return {StepEnd::missed, seen};
+    if (Clock::now() > deadline || must_end())
+      return {StepEnd::timed_out, "the leadership was not transferred: " + seen};
   }
 }
 
 // Waits until a node other than `from` leads, and returns the leader at that time or at the end of the wait.
 std::optional<std::string> ScenarioPlayer::await_successor(const std::string& from, std::chrono::milliseconds within) {
-  const Clock::time_point began = Clock::now(), deadline = began + within;
-  for (;;) {
-    std::optional<std::string> leader = observer_.leader({});
-    if ((leader && leader != from) || Clock::now() > deadline) return leader;
-    pause_in_step(began);
-  }
+  std::optional<std::string> leader;
+  poll(within, [&] {
+    leader = observer_.leader({});
+    return Judged{.holds = leader && leader != from};
+  });
+  return leader;
 }
 
 }  // namespace ordeal::harness

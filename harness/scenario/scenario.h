@@ -46,12 +46,13 @@ struct AwaitSameMembers {  // until these nodes agree on who belongs to the clus
 };
 struct Await {
   std::variant<AwaitLeader, AwaitConditions, AwaitLine, AwaitSameMembers> what;
-  std::chrono::nanoseconds within = std::chrono::seconds(15);
-  bool is_a_stage = false;  // which a correct system need not come to
+  std::optional<std::chrono::nanoseconds> within{};  // nullopt: a default that suits the target's timing
+  bool is_a_stage = false;                           // which a correct system need not come to
 };
 
 struct Assert {
   std::vector<Condition> conditions;
+  bool is_assumption = false;  // `assume`: a state that the scenario aims for. `assert`: an invariant
 };
 struct Note {  // remembers a number
   std::string name;
@@ -74,12 +75,19 @@ struct Call {
   Names retry_at{};                             // only for an increment, which may be repeated
   std::chrono::nanoseconds timeout = std::chrono::seconds(2);
   std::uint64_t bytes = 0;  // written numbers are padded with zeros to this length; 0: they are not
+  bool recorded = true;     // false: it stays out of the history, because the history's model does not cover it
 };
+// What the scenario expects of a response. The checkers decide whether a value is a violation.
 struct Expectation {
+  // What another outcome means, by the key that names the types.
+  enum class Kind : std::uint8_t {
+    expect,  // the scenario has missed its state, and goes on
+    needs,   // the scenario has missed a state on which later steps build, and ends
+    assert_  // an invariant is violated
+  };
   std::vector<checker::EventType> types{checker::EventType::ok};  // any of these outcomes is accepted
   std::vector<checker::Value> sees{};  // accepted results of an ok read or increment; empty: any
-  // The outcome is a stage on which later steps build. Another one says nothing about the target.
-  bool only_needed = false;
+  Kind kind = Kind::expect;
 };
 struct Invoke {  // sends the call and waits for its return
   Call call;
@@ -128,7 +136,7 @@ struct Member {
   Change change;
   std::string node, ask;
   ChangeReply expect = ChangeReply::done;
-  std::chrono::nanoseconds within = std::chrono::seconds(15);
+  std::optional<std::chrono::nanoseconds> within{};  // nullopt: as for Await
 };
 struct TransferTo {
   std::string from, to;
@@ -184,7 +192,8 @@ Scenario parse_scenario(std::string_view yaml, const std::string& file);
 inline constexpr const char* other_targets = "others";
 
 // The scenario as this target can play it: only the steps that are meant for it, with reads in a mode that its clients
-// know. Where stages can only be seen on the wire, the names of keys begin with marked_keys (harness/scenario/stage.h).
+// know, and with no expectation of a read that is stricter than the target's consistency model. Where stages can only
+// be seen on the wire, the names of keys begin with marked_keys (harness/scenario/stage.h).
 Scenario for_target(Scenario scenario, const Target& target);
 
 // Whether its clients can pad the numbers that they write (Call::bytes).

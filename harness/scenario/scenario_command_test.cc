@@ -46,9 +46,16 @@ class ScenarioCommand : public ::testing::Test {
     return folder_.write("two-writes.yaml", replaced(two_writes, "SEEN", seen));
   }
 
-  std::string raftd_without_status() {
+  // The file of a target that is raftd with `part` of its file replaced.
+  std::string raftd_with(const std::string& part, const std::string& instead) {
     const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
-    return folder_.write("mute.yaml", replaced(raftd, "status: /status\n", ""));
+    return folder_.write("changed.yaml", replaced(raftd, part, instead));
+  }
+  std::string raftd_without_status() { return raftd_with("status: /status\n", ""); }
+  // raftd, started by a shell script that ends with `exec "$@"`.
+  std::string raftd_behind(const std::string& script) {
+    const std::string file = folder_.write("start.sh", script + R"(; exec "$@")");
+    return raftd_with("  - ${binary}\n", "  - sh\n  - " + file + "\n  - ${binary}\n");
   }
 
   // The file of a scenario with these steps.
@@ -66,13 +73,90 @@ TEST_F(ScenarioCommand, ThoseOfTheLeadersDeathPassOnRaftd) {
   EXPECT_THAT(ended.output, HasSubstr("3 passed, 0 failed, 0 skipped"));
 }
 
-TEST_F(ScenarioCommand, OneWhoseExpectationIsNotMetFailsAtItsLineAndCheckSaysTheSame) {
+TEST_F(ScenarioCommand, AnUnexpectedValueInAValidHistoryIsInconclusiveAndCheckSaysTheSame) {
   const EndedProgram ended = ordeal({"scenario", two_writes_that_show("1")});
-  EXPECT_EQ(ended.exit_code, 1) << ended.output;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("invalid"), HasSubstr("line 11,"), HasSubstr("it must show 1, not 2")));
+  EXPECT_EQ(ended.exit_code, 2) << ended.output;
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("line 11,"), HasSubstr("expected the value 1, got 2")));
   const EndedProgram checked = ordeal({"check", (folder_.path() / "store/latest").string()}, /*with_store=*/false);
-  EXPECT_EQ(checked.exit_code, 1) << checked.output;
-  EXPECT_THAT(checked.output, AllOf(HasSubstr("INVALID"), HasSubstr("it must show 1")));
+  EXPECT_EQ(checked.exit_code, 2) << checked.output;
+  EXPECT_THAT(checked.output, AllOf(HasSubstr("NOT EXERCISED"), HasSubstr("expected the value 1")));
+}
+
+TEST_F(ScenarioCommand, AFalseAssertionIsInvalidUnlessAnEarlierStepMissedItsState) {
+  const std::string leader = "  - await: {leader: L}\n", assertion = "  - assert: L.term == 0\n";
+  const EndedProgram violated = ordeal({"scenario", scenario("one", leader + assertion)});
+  EXPECT_EQ(violated.exit_code, 1) << violated.output;
+  EXPECT_THAT(violated.output, AllOf(HasSubstr("line 5,"), HasSubstr("the invariant does not hold: L.term = ")));
+  const EndedProgram missed = ordeal({"scenario", scenario("one", leader + "  - assume: L.term > 999\n" + assertion)});
+  EXPECT_EQ(missed.exit_code, 2) << missed.output;
+  EXPECT_THAT(missed.output, HasSubstr("line 5, assume: L.term > 999: this state was not reached"));
+}
+
+// Every node is a cluster of its own, so a write is acknowledged at once, and no other node ever sees it.
+TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModelDecides) {
+  const std::string name = scenario("lost", R"(  - invoke: {at: n1, write: 1}
+  - invoke: {at: n2, read: linearizable, sees: 1}
+  - invoke: {at: n1, read: linearizable, sees: 1}
+)");
+  const std::string apart = "  - \"--cluster=${id}=${ip}:7100\"\n  - --client-address=${ip}:8100\n  - --data=${data}\n";
+  const std::string target =
+      "extends: raftd\nname: apart\nstatus: null\ncommand:\n  - ${binary}\n  - --id=${id}\n" + apart;
+  const EndedProgram strict = ordeal({"scenario", name, "--steps", "--target", folder_.write("apart.yaml", target)});
+  EXPECT_EQ(strict.exit_code, 1) << strict.output;
+  EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: expected the value 1, got nil"), HasSubstr("-> ok, 1"),
+                                   HasSubstr("linearizable: not linearizable")));
+  const std::string weak = folder_.write("apart.yaml", target + "promises: linearizable-writes\n");
+  const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
+  EXPECT_EQ(allowed.exit_code, 0) << allowed.output;
+}
+
+TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGivesNoService) {
+  const struct {
+    const char *script, *before, *said;
+    int exit_code;
+  } cases[] = {
+      {"true", "invoke: {at: n1, write: 1}", "the cluster still accepts writes", 2},
+      {"true", "kill: [n2, n3]", "no service is due", 2},
+      {R"(set -- "$@" --cluster-name=c$$)", "note: {began: now}", "no write succeeded within another 10", 1},
+      {R"(case "$*" in *--id=3*) set -- "$@" --cluster-name=other;; esac)", "invoke: {at: n1, write: 1}",
+       "n3 has committed 0 of", 1},
+  };
+  for (const auto& [script, before, said, exit_code] : cases) {
+    const std::string steps =
+        std::string("  - ") + before + "\n  - await: {that: now < 0, within: 1ms}\nexplores: true\n";
+    const EndedProgram ended = ordeal({"scenario", scenario("waits", steps), "--target", raftd_behind(script)});
+    EXPECT_EQ(ended.exit_code, exit_code) << ended.output;
+    EXPECT_THAT(ended.output, AllOf(HasSubstr("now < 0, within: 1ms}: this state was not reached"), HasSubstr(said)));
+  }
+}
+
+TEST_F(ScenarioCommand, AnOperationIsRetriedBeyondItsTimeoutForAsLongAsTheTargetMayTakeToElect) {
+  const std::string name = scenario("patient", R"(  - await: {leader: L, followers: [F, G]}
+  - kill: L
+  - invoke: {at: F, read: linearizable, timeout: 20ms}
+)");
+  const EndedProgram ended = ordeal({"scenario", name});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+}
+
+TEST_F(ScenarioCommand, ALeaderThatRejectsItsOwnRemovalIsDeposedFirst) {
+  const std::string remove = folder_.write("remove.py", R"(import http.client, sys
+asked, member, number = sys.argv[1:]
+if asked == member:
+    sys.exit("cannot remove the leader")
+connection = http.client.HTTPConnection(asked, 8100)
+connection.request("DELETE", "/members/" + number)
+sys.exit(connection.getresponse().status != 200)
+)");
+  const std::string target =
+      "extends: raftd\nname: stays\nmembers: {remove: {http: null, method: null, command: [python3, " + remove +
+      R"(, "${ip}", "${member.ip}", "${member.id}"]}})" + "\n";
+  for (const char* transfer : {"", "transfer: null\n"}) {
+    const std::string file = folder_.write("stays.yaml", target + transfer);
+    const EndedProgram ended = ordeal({"scenario", "remove-the-leader", "--target", file, "--steps"});
+    EXPECT_EQ(ended.exit_code, 0) << ended.output;
+    EXPECT_THAT(ended.output, HasSubstr("did not remove itself"));
+  }
 }
 
 TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
@@ -148,11 +232,7 @@ TEST_F(ScenarioCommand, ALearnerThatASearchLeavesBehindNeedNotServe) {
 
 // etcd does so if the member that it asks has not heard of it yet.
 TEST_F(ScenarioCommand, AServerThatGivesUpWhenItJoinsIsStartedAgainToBePromoted) {
-  const std::string once =
-      folder_.write("once.sh", R"(case "$*" in *--join*) mkdir tried && exit 1;; esac; exec "$@")");
-  const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
-  const std::string shy =
-      folder_.write("shy.yaml", replaced(raftd, "  - ${binary}\n", "  - sh\n  - " + once + "\n  - ${binary}\n"));
+  const std::string shy = raftd_behind(R"(case "$*" in *--join*) mkdir tried && exit 1;; esac)");
   const std::string name = scenario("joins",
                                     "  - await: {leader: L, not: n4}\n  - invoke: {at: L, write: 1}\n"
                                     "  - member: {add: n4, ask: L}\n  - member: {promote: n4, ask: L}\nspares: 1\n");
@@ -170,7 +250,7 @@ TEST_F(ScenarioCommand, NodesListTheSameMembersOnlyWhenAllHaveHeardOfAChange) {
   - await: {same_members: [L, G], within: 50ms}
 )");
   const EndedProgram ended = ordeal({"scenario", name});
-  EXPECT_EQ(ended.exit_code, 1) << ended.output;
+  EXPECT_EQ(ended.exit_code, 2) << ended.output;  // a server that was removed need not learn of it
   EXPECT_THAT(ended.output, AllOf(HasSubstr("line 9,"), HasSubstr("the members are n1, n2, n3")));
 }
 
@@ -182,7 +262,7 @@ TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLead
     const char *before, *said;
     int exit_code;
   } cases[] = {{"invoke: {at: n1, write: 1, timeout: 20s}", "serves without saying who leads", 0},
-               {"kill: [n2, n3]", "nobody leads", 1}};
+               {"kill: [n2, n3]", "nobody leads", 2}};
   for (const auto& [before, said, exit_code] : cases) {
     const std::string steps = std::string("  - ") + before + "\n  - await: {leader: L, within: 1ms}\nexplores: true\n";
     const EndedProgram ended = ordeal({"scenario", scenario("asked", steps), "--target", silent, "--steps"});
@@ -261,7 +341,7 @@ TEST_F(ScenarioCommand, AFaultThatMetNothingProvesNothing) {
 TEST_F(ScenarioCommand, WhatDidNotComeAboutIsPlayedAgainBeforeItCounts) {
   const std::string name =
       scenario("never", "  - await: {leader: L}\n  - await: {that: L.term > 1000000, within: 100ms}\n");
-  EXPECT_EQ(ordeal({"scenario", name}).exit_code, 1);
+  EXPECT_EQ(ordeal({"scenario", name}).exit_code, 2);
   const std::filesystem::directory_iterator all(folder_.path() / "store/never");
   const auto is_a_run = [](const auto& entry) { return !entry.is_symlink(); };  // `latest` is a link to a run
   EXPECT_EQ(std::count_if(begin(all), end(all), is_a_run), 2);

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <set>
+#include <sstream>
 #include <string>
 
 #include "harness/config/config_error.h"
@@ -54,6 +55,16 @@ TEST(ScenarioFiles, NameOnlyMutantsThatThereAre) {
   for (const Mutant& mutant : load_mutants(MUTANTS)) known.push_back(mutant.name);
   for (const std::string& name : yaml_files(scenarios)) {
     for (const std::string& mutant : shipped(name).mutants) EXPECT_THAT(known, Contains(mutant)) << name;
+  }
+}
+
+TEST(ScenarioFiles, NameTheInvariantBesideEveryAssertion) {
+  for (const std::string& name : yaml_files(scenarios)) {
+    std::istringstream lines(read_input_file(scenarios / (name + ".yaml"), "scenario"));
+    for (std::string line; std::getline(lines, line);) {
+      if (line.find("assert:") == std::string::npos) continue;
+      EXPECT_THAT(line, HasSubstr("# invariant")) << name << ": a state that a correct Raft may miss is an `assume`";
+    }
   }
 }
 
@@ -116,6 +127,40 @@ TEST(Scenario, AReadIsMadeInTheFirstModeThatClientsKnow) {
   };
   EXPECT_EQ(mode_on("raftd"), "lease");
   EXPECT_EQ(mode_on("etcd"), "linearizable");
+}
+
+TEST(Scenario, ExpectsNoMoreOfAReadThanTheTargetsConsistencyModelGuarantees) {
+  const Scenario scenario = scenario_with(
+      "  - invoke: {at: L, read: linearizable, sees: 1}
+"
+      "  - send: {as: R, at: L, read: lease}
+"
+      "  - answer: {to: R, expect: [fail, info]}
+");
+  const struct {
+    PromisesByRead promises;
+    bool compares_value, lease_may_succeed, lease_is_recorded;
+  } table[] = {
+      {{}, true, false, true},
+      {{{"", {"linearizable-writes"}}}, false, true, true},
+      {{{"lease", {"sequential"}}}, true, true, false},
+      {{{"local", {"sequential"}}}, true, false, true},
+  };
+  for (const auto& row : table) {
+    Target target = load_target("raftd", ORDEAL_CONFIGS);
+    target.promises = row.promises;
+    const std::vector<Step> steps = for_target(scenario, target).steps;
+    EXPECT_EQ(!std::get<Invoke>(steps[1].what).expectation.sees.empty(), row.compares_value);
+    EXPECT_EQ(std::get<Send>(steps[2].what).call.recorded, row.lease_is_recorded);
+    EXPECT_EQ(std::ranges::count(std::get<Answer>(steps[3].what).expectation.types, checker::EventType::ok) > 0,
+              row.lease_may_succeed);
+  }
+}
+
+TEST(Scenario, UsesNoCounterOnATargetThatAllowsStaleReads) {
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
+  target.promises = {{"", {"linearizable-writes"}}};
+  EXPECT_EQ(for_target(shipped("answer-lost"), target).workload, ScenarioWorkload::register_);
 }
 
 TEST(Scenario, StepsKeepTheirLineAndText) {

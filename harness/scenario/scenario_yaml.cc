@@ -128,17 +128,20 @@ void demand_nothing(std::vector<Step>& steps) {
     return std::holds_alternative<Assert>(step.what) || std::holds_alternative<Report>(step.what);
   });
   const Expectation anything{.types = {checker::EventType::ok, checker::EventType::fail, checker::EventType::info}};
+  const auto shorten = [](std::optional<std::chrono::nanoseconds>& within, std::chrono::nanoseconds most) {
+    within = std::min(within.value_or(most), most);
+  };
   for (Step& step : steps) {
     if (auto* await = std::get_if<Await>(&step.what)) {
       const bool for_leader = std::holds_alternative<AwaitLeader>(await->what);
-      await->within = std::min<std::chrono::nanoseconds>(await->within, for_leader ? seconds(3) : seconds(1));
+      shorten(await->within, for_leader ? seconds(3) : seconds(1));
     }
     if (auto* invoke = std::get_if<Invoke>(&step.what)) invoke->expectation = anything;
     if (auto* answer = std::get_if<Answer>(&step.what)) answer->expectation = anything;
     if (auto* transfer = std::get_if<TransferTo>(&step.what)) transfer->end = TransferTo::End::any;
     if (auto* member = std::get_if<Member>(&step.what)) {
       member->expect = ChangeReply::any;
-      member->within = std::min<std::chrono::nanoseconds>(member->within, seconds(2));
+      shorten(member->within, seconds(2));
     }
   }
 }

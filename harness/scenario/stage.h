@@ -4,8 +4,8 @@
 //   F.commit_index == L.commit_index      F knows everything that L knows
 //
 // Where the target tells no such number, the packets between the nodes show nearly the same: an entry contains the key
-// that a client writes, and who has received it answers. Nearly, since nobody sees into the node. So a stage that was
-// only seen on the wire never accuses the target: outcome.h says what its later steps may prove.
+// that a client writes, and who has received it answers. Nearly, since the node's log is not visible. A stage that
+// was inferred wrongly makes a later step miss its state, which does not blame the target (outcome.h).
 //
 // Pure; any thread.
 

@@ -92,12 +92,17 @@ std::vector<Value> values_of(const Setting& setting) {
 
 Expectation expectation_of(const Section& section) {
   Expectation expectation;
-  const auto needs = section.find("needs"), expects = section.find("expect");
-  if (needs && expects) refuse(*needs, "stands beside expect; write needs for what later steps build on, else expect");
-  expectation.only_needed = needs.has_value();
-  if (const auto expect = needs ? needs : expects) {
+  using enum Expectation::Kind;
+  std::string_view given;
+  for (const auto& [key, kind] : {std::pair("expect", expect), {"needs", needs}, {"assert", assert_}}) {
+    const auto outcomes = section.find(key);
+    if (!outcomes) continue;
+    if (!given.empty())
+      refuse(*outcomes, fmt::format("stands beside {}; write only one of expect, needs, assert", given));
+    given = key;
+    expectation.kind = kind;
     expectation.types.clear();
-    for (const Setting& item : one_or_list_of(*expect, "[ok, info]")) {
+    for (const Setting& item : one_or_list_of(*outcomes, "[ok, info]")) {
       expectation.types.push_back(*checker::event_type_named(one_of(item, "outcome", {"ok", "fail", "info"})));
     }
   }
@@ -167,7 +172,7 @@ Call call_of(const Section& section, const Setting& body, const std::string& by,
 }
 
 What read_invoke(const Setting& body, ScenarioWorkload workload, const Scope& scope) {
-  const Section section(body, keys_of_call({"expect", "needs", "sees"}));
+  const Section section(body, keys_of_call({"expect", "needs", "assert", "sees"}));
   const Call call = call_of(section, body, "client", workload, scope);
   scope.require_free(body, call.by);
   return Invoke{.call = call, .expectation = expectation_of(section)};
@@ -183,7 +188,7 @@ What read_send(const Setting& body, ScenarioWorkload workload, Scope& scope) {
 }
 
 What read_answer(const Setting& body, Scope& scope) {
-  const Section section(body, {"to", "expect", "needs", "sees"});
+  const Section section(body, {"to", "expect", "needs", "assert", "sees"});
   const Setting to = section.require("to", "write the name under which it was sent");
   scope.end_call(to, text_of(to));
   return Answer{.to = text_of(to), .expectation = expectation_of(section)};
@@ -236,14 +241,16 @@ What read_transfer(const Setting& body, const Scope& scope) {
 }  // namespace
 
 std::vector<std::string_view> step_kinds() {
-  return {"await", "assert",        "note",     "report",    "invoke",    "send",     "answer",  "drop", "cut",
-          "delay", "power_failure", "io_error", "slow_disk", "disk_full", "clock",    "corrupt", "heal", "kill",
-          "stop",  "start",         "pause",    "resume",    "member",    "transfer", "repeat",  "only"};
+  return {"await", "assert", "assume",        "note",     "report",    "invoke",    "send",     "answer",  "drop",
+          "cut",   "delay",  "power_failure", "io_error", "slow_disk", "disk_full", "clock",    "corrupt", "heal",
+          "kill",  "stop",   "start",         "pause",    "resume",    "member",    "transfer", "repeat",  "only"};
 }
 
 What read_step(const std::string& kind, const Setting& body, ScenarioWorkload workload, Scope& scope) {
   if (kind == "await") return read_await(body, scope);
-  if (kind == "assert") return Assert{conditions_of(body, scope)};
+  if (kind == "assert" || kind == "assume") {
+    return Assert{.conditions = conditions_of(body, scope), .is_assumption = kind == "assume"};
+  }
   if (kind == "note") return read_named<Note>(body, scope);
   if (kind == "report") return read_named<Report>(body, scope);
   if (kind == "invoke") return read_invoke(body, workload, scope);
