@@ -15,13 +15,10 @@ std::string_view maelstrom_error_name(std::string_view error) {
 
 bool interpret_maelstrom_error(Event& event) {
   if (event.type != EventType::fail) return false;
-  const std::string_view name = maelstrom_error_name(event.error);
-  const bool is_missing = name == "key-does-not-exist";
+  const bool is_missing = maelstrom_error_name(event.error) == "key-does-not-exist";
   if (event.f == "read" && is_missing) {
     event.type = EventType::ok;
     event.error.clear();
-  } else if (event.f == "cas" && (is_missing || name == "precondition-failed")) {
-    event.error = "mismatch";
   }
   return is_missing;
 }

@@ -1,8 +1,6 @@
-// Maelstrom records every definite error as `fail`, including the errors that report the state of a key. This turns
-// them into the observations that they are. Pure; any thread.
-//
-//   fail read, key-does-not-exist                           an ok read of nil
-//   fail cas,  key-does-not-exist or precondition-failed    a mismatch: the key did not hold the expected value
+// Maelstrom records a read of a missing key as `fail` with the error key-does-not-exist. This turns it into the
+// observation that it is: an ok read of nil. A failed cas remains no evidence, as in Maelstrom's own checker, because a
+// server may reject a cas from stale data. Pure; any thread.
 
 #pragma once
 

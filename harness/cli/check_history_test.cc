@@ -259,9 +259,9 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "initially nil"},
       {"a read that timed out", "",
        "0 invoke write 2; 0 ok write 2; 1 invoke read; 1 fail read nil :error :net-timeout", 0, "valid"},
-      {"a cas that should have matched", "",
-       "0 invoke write 2; 0 ok write 2; 1 invoke cas [2 3]; 1 fail cas [2 3] :error [:precondition-failed nil]", 1,
-       "failed cas"},
+      {"a cas that was rejected, possibly from stale data", "",
+       "0 invoke write 2; 0 ok write 2; 1 invoke cas [2 3]; 1 fail cas [2 3] :error [:precondition-failed nil]", 0,
+       "valid"},
       // Reads of nil, and initial values.
       {"an ignored read of nil", "", "0 invoke read; 0 ok read 0; 0 invoke read; 0 ok read nil", 0,
        "1 read of nil not checked"},
