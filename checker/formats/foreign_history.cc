@@ -12,7 +12,6 @@
 #include "checker/formats/edn_forms.h"
 #include "checker/formats/event_fields.h"
 #include "checker/formats/log_outcomes.h"
-#include "checker/formats/text_format.h"
 
 namespace ordeal::checker {
 namespace {
@@ -330,12 +329,15 @@ HistoryFile read_foreign_history(std::string_view text, const std::string& file_
 
 std::optional<HistoryFile> try_foreign_history(std::string_view text, const std::string& file_name,
                                                bool only_with_times, ReadMemory memory) {
-  // Jepsen's text logs have no records, but their tabs make them look like a table without a header.
-  if (only_with_times && text_format(text.substr(0, judged_bytes), file_name) == TextFormat::jepsen_log)
-    return std::nullopt;
-  LogReader reader(text, file_name, no_mappings, memory);
-  if (!reader.is_usable() || (only_with_times && !reader.has_times())) return std::nullopt;
-  return reader.read();
+  std::optional<LogReader> reader;
+  try {
+    reader.emplace(text, file_name, no_mappings, memory);
+  } catch (const FormatError&) {
+    if (only_with_times) return std::nullopt;  // such as a Jepsen log, whose tabs make it look like a ragged table
+    throw;
+  }
+  if (!reader->is_usable() || (only_with_times && !reader->has_times())) return std::nullopt;
+  return reader->read();
 }
 
 }  // namespace ordeal::checker

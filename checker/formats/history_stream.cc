@@ -77,21 +77,23 @@ class FormatTrials {
       return held(read_foreign_history(text(), file_name_, error, memory_));
     }
     // Records with a start and an end can look like completions, and JSON behind a logger's prefix like an empty log.
-    if (first_type_ == EventType::invoke || head_.empty()) return history;
-    std::optional<HistoryFile> other = try_foreign_history(text(), file_name_, first_type_.has_value(), memory_);
+    if (is_certain_ || head_.empty()) return history;
+    std::optional<HistoryFile> other = try_foreign_history(text(), file_name_, has_events_, memory_);
     history->rewind();
     return other ? held(std::move(*other)) : std::move(history);
   }
 
  private:
-  void note_first_type(const History& events) {
-    const auto first = std::ranges::find_if(events, [](const Event& one) { return one.process != nemesis_process; });
-    if (first != events.end()) first_type_ = first->type;
+  void note_events(const History& events) {
+    const auto of_client = [](const Event& one) { return one.process != nemesis_process; };
+    const auto is_call = [&](const Event& one) { return of_client(one) && one.type == EventType::invoke; };
+    has_events_ = !events.empty();
+    is_certain_ = std::ranges::any_of(events, is_call) || (has_events_ && std::ranges::none_of(events, of_client));
   }
 
   std::unique_ptr<HistoryStream> open_whole() {
     HistoryFile file = read_history(text(), file_name_, memory_);
-    note_first_type(file.events);
+    note_events(file.events);
     return held(std::move(file));
   }
 
@@ -100,10 +102,10 @@ class FormatTrials {
     std::string_view whole_lines = head_;
     if (head_.size() == judged_bytes) whole_lines = whole_lines.substr(0, whole_lines.rfind('\n') + 1);
     if (whole_lines.starts_with(byte_order_mark)) whole_lines.remove_prefix(byte_order_mark.size());
-    note_first_type(read_json_lines(whole_lines, file_name_).events);
+    note_events(read_json_lines(whole_lines, file_name_).events);
     auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_);
     if (whole_lines.empty()) lines->for_each([](const Event&) { return false; });
-    if (!first_type_) first_type_ = EventType::invoke;  // a history of ours can begin with many events of the nemesis
+    is_certain_ = is_certain_ || !has_events_;
     if (auto warning = code_page_warning(head_, file_name_)) lines->warn(std::move(*warning));
     return lines;
   }
@@ -136,7 +138,8 @@ class FormatTrials {
   const ReadMemory memory_;
   const std::string head_;
   std::string text_;
-  std::optional<EventType> first_type_;  // of the first event of a client
+  bool has_events_ = false;
+  bool is_certain_ = false;  // the events cannot be another program's: there are calls, or only the nemesis so far
 };
 
 }  // namespace
