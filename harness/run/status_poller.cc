@@ -111,7 +111,9 @@ struct StatusPoller::State {
     const std::string& name = node.endpoint.node;
     std::optional<checker::LeaderClaim> previous;
     bool is_confirming = false;
-    while (!stopping) {
+    for (;;) {
+      // One request follows stop(), so that a run shorter than the interval also has a status from after its election.
+      const bool is_last = stopping;
       if (!is_confirming) node.timer.expires_after(status_interval);
       const std::int64_t life = life_of(name);
       const HttpAnswer answer = co_await exchange(node, request, poll_within);
@@ -125,8 +127,8 @@ struct StatusPoller::State {
         if (!is_new_claim) keep(name, recorder.record(std::move(*event)).time, reported);
       }
       is_confirming = is_new_claim && !is_confirming;
-      if (stopping) co_return;
-      if (!is_confirming) co_await node.timer.async_wait(asio::as_tuple(asio::use_awaitable));
+      if (is_last && !is_confirming) co_return;
+      if (!stopping && !is_confirming) co_await node.timer.async_wait(asio::as_tuple(asio::use_awaitable));
     }
   }
 

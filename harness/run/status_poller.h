@@ -59,7 +59,7 @@ class StatusPoller {
   StatusPoller& operator=(const StatusPoller&) = delete;
 
   void start(const std::vector<Endpoint>& nodes);
-  void stop();  // may be called twice, and without start()
+  void stop();  // asks every node once more; may be called twice, and without start()
 
   // Must be called when the node's process has ended, before the next one is started.
   void node_ended(const std::string& node);
