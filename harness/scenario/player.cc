@@ -283,9 +283,18 @@ StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
   const bool asks_any_leader = call.f == "write" && world_.target.leader;
   // A search does not know who will still lead, so it waits at no single node for long.
   if (asks_any_leader && searches_) call.timeout = std::min<Clock::duration>(call.timeout, 2s);
+  bool accepts_small_writes = false;
   for (int attempts = 1;; ++attempts) {
     send(as, call);
     const checker::Event completion = callers_.answer(as);
+    // A target may limit the size of values. Retrying such a write for the whole bound would look like an outage.
+    if (call.bytes > 0 && may_be_asked_again(invoke.expectation, completion)) {
+      if (accepts_small_writes) {
+        return {StepEnd::missed, fmt::format("the target accepts small writes, but not a value of {} bytes ({})",
+                                             call.bytes, completion.error)};
+      }
+      accepts_small_writes = try_write().holds == true;
+    }
     if (!is_asked_again(invoke.expectation, completion, attempts, Clock::now() > deadline) || must_end()) {
       return judge_return(invoke.expectation, completion, may_be_asked_again(invoke.expectation, completion));
     }

@@ -79,7 +79,7 @@ TEST_F(ScenarioCommand, AnUnexpectedValueInAValidHistoryIsInconclusiveAndCheckSa
   EXPECT_THAT(ended.output, AllOf(HasSubstr("line 11,"), HasSubstr("expected the value 1, got 2")));
   const EndedProgram checked = ordeal({"check", (folder_.path() / "store/latest").string()}, /*with_store=*/false);
   EXPECT_EQ(checked.exit_code, 2) << checked.output;
-  EXPECT_THAT(checked.output, AllOf(HasSubstr("NOT EXERCISED"), HasSubstr("expected the value 1")));
+  EXPECT_THAT(checked.output, AllOf(HasSubstr("NOT EXERCISED"), HasSubstr("the value 1, got 2")));
 }
 
 TEST_F(ScenarioCommand, AFalseAssertionIsInvalidUnlessAnEarlierStepMissedItsState) {
@@ -100,7 +100,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
 )");
   const std::string apart = "  - \"--cluster=${id}=${ip}:7100\"\n  - --client-address=${ip}:8100\n  - --data=${data}\n";
   const std::string target =
-      "extends: raftd\nname: apart\nstatus: null\ncommand:\n  - ${binary}\n  - --id=${id}\n" + apart;
+      "extends: raftd\nname: apart\nstatus: null\nleader: null\ncommand:\n  - ${binary}\n  - --id=${id}\n" + apart;
   const EndedProgram strict = ordeal({"scenario", name, "--steps", "--target", folder_.write("apart.yaml", target)});
   EXPECT_EQ(strict.exit_code, 1) << strict.output;
   EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: expected the value 1, got nil"), HasSubstr("-> ok, 1"),
@@ -137,6 +137,13 @@ TEST_F(ScenarioCommand, AnOperationIsRetriedBeyondItsTimeoutForAsLongAsTheTarget
 )");
   const EndedProgram ended = ordeal({"scenario", name});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
+}
+
+TEST_F(ScenarioCommand, AValueBeyondTheTargetsLimitIsInconclusiveAndNoOutage) {
+  const std::string name = scenario("long", "  - await: {leader: L}\n  - invoke: {at: L, write: 1, bytes: 1500KiB}\n");
+  const EndedProgram ended = ordeal({"scenario", name});
+  EXPECT_EQ(ended.exit_code, 2) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr("accepts small writes, but not a value of 1536000 bytes"));
 }
 
 TEST_F(ScenarioCommand, ALeaderThatRejectsItsOwnRemovalIsDeposedFirst) {

@@ -131,12 +131,9 @@ TEST(Scenario, AReadIsMadeInTheFirstModeThatClientsKnow) {
 
 TEST(Scenario, ExpectsNoMoreOfAReadThanTheTargetsConsistencyModelGuarantees) {
   const Scenario scenario = scenario_with(
-      "  - invoke: {at: L, read: linearizable, sees: 1}
-"
-      "  - send: {as: R, at: L, read: lease}
-"
-      "  - answer: {to: R, expect: [fail, info]}
-");
+      "  - invoke: {at: L, read: linearizable, sees: 1}\n"
+      "  - send: {as: R, at: L, read: lease}\n"
+      "  - answer: {to: R, expect: [fail, info]}\n");
   const struct {
     PromisesByRead promises;
     bool compares_value, lease_may_succeed, lease_is_recorded;
