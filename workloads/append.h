@@ -15,7 +15,7 @@ namespace ordeal::workloads {
 struct AppendSpec {
   static constexpr std::string_view name = "append";
   static constexpr std::string_view description =
-      "appends to lists by compare-and-set and reads them: lost, stale, duplicate and reordered elements";
+      "Appends to lists with compare-and-set and reads them. Finds lost, stale, duplicate and reordered elements";
   static constexpr std::string_view check = "list-append";
 
   int keys = 5, hot_percent = 0;

@@ -15,7 +15,7 @@ namespace ordeal::workloads {
 struct BankSpec {
   static constexpr std::string_view name = "bank";
   static constexpr std::string_view description =
-      "transfers between accounts and reads all of them at once: money that appears, vanishes or is spent twice";
+      "Transfers money between accounts and reads all balances atomically. Finds wrong totals and negative balances";
   static constexpr std::string_view check = "bank";
 
   int accounts = 8;
@@ -24,7 +24,9 @@ struct BankSpec {
   bool operator==(const BankSpec&) const = default;
 
   static void describe(auto& options) {
-    options.number({.name = "accounts", .help = "each begins with 100", .least = 2, .most = 60}, &BankSpec::accounts);
+    options.number(
+        {.name = "accounts", .help = "Number of accounts; each starts with a balance of 100", .least = 2, .most = 60},
+        &BankSpec::accounts);
     options.read_mode(&BankSpec::read);
     options.mix(Shares<BankSpec>{{"transfer", &BankSpec::transfer_share, true}, {"read", &BankSpec::read_share}});
   }

@@ -16,7 +16,7 @@ namespace ordeal::workloads {
 struct CausalReverseSpec {
   static constexpr std::string_view name = "causal-reverse";
   static constexpr std::string_view description =
-      "writes elements of a table and reads all of it at once: a write without one that had ended before it began";
+      "Inserts elements and reads the whole table atomically. Finds writes that become visible before earlier writes";
   static constexpr std::string_view check = "causal-reverse";
 
   int elements_per_table = 20;
@@ -25,7 +25,10 @@ struct CausalReverseSpec {
   bool operator==(const CausalReverseSpec&) const = default;
 
   static void describe(auto& options) {
-    options.number({.name = "elements-per-table", .help = "a transaction reads all of them", .least = 2, .most = 100},
+    options.number({.name = "elements-per-table",
+                    .help = "Elements per table; one transaction reads them all",
+                    .least = 2,
+                    .most = 100},
                    &CausalReverseSpec::elements_per_table);
     options.read_mode(&CausalReverseSpec::read);
     options.mix(Shares<CausalReverseSpec>{{"write", &CausalReverseSpec::write_share, true},

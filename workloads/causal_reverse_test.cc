@@ -22,7 +22,7 @@ TEST(CausalReverseWorkload, FindsAWriteThatWasSeenWithoutAnEarlierOne) {
   EXPECT_EQ(finding_on(Mistake::none).verdict, checker::Verdict::valid);
   const checker::Finding reversed = finding_on(Mistake::misses_last_but_one);
   EXPECT_EQ(reversed.verdict, checker::Verdict::invalid);
-  EXPECT_THAT(reversed.summary, testing::HasSubstr("was read without"));
+  EXPECT_THAT(reversed.summary, testing::HasSubstr("causal reverse: a read returned"));
 }
 
 TEST(CausalReverseWorkload, ReadsAllElementsOfATableInOneTransaction) {

@@ -15,7 +15,8 @@ namespace ordeal::workloads {
 struct CounterSpec {
   static constexpr std::string_view name = "counter";
   static constexpr std::string_view description =
-      "increments in client sessions, retried until answered: applied twice, lost, answered otherwise";
+      "Increments counters in client sessions, with retries. Finds lost or duplicated increments and inconsistent "
+      "retries";
   static constexpr std::string_view check = "counter";
 
   int keys = 5, hot_percent = 0;
@@ -31,11 +32,11 @@ struct CounterSpec {
     options.number(hot_key, &CounterSpec::hot_percent);
     options.number(workloads::operations_per_key, &CounterSpec::operations_per_key);
     options.number({.name = "operations-per-session",
-                    .help = "increments before a client begins a new session",
+                    .help = "Increments before a client starts a new session",
                     .most = 1'000'000'000},
                    &CounterSpec::operations_per_session);
-    options.number({.name = "again-percent",
-                    .help = "increments that are sent once more though they were answered",
+    options.number({.name = "resend-percent",
+                    .help = "Percentage of acknowledged increments that are sent again to test deduplication",
                     .least = 0,
                     .most = 100},
                    &CounterSpec::again_percent);

@@ -54,16 +54,16 @@ struct Example {
   std::optional<checker::Value> seen = {};  // the expected result of a read
 };
 
-inline constexpr About active_keys{.name = "keys", .help = "active keys"};
+inline constexpr About active_keys{.name = "keys", .help = "Number of keys in use at a time"};
 inline constexpr About hot_key{.name = "hot-percent",
-                               .help = "so many of the operations go to one of the keys; 0: all keys are alike",
+                               .help = "Percentage of operations directed to one hot key; 0 spreads them evenly",
                                .least = 0,
                                .most = 100};
 inline constexpr About operations_per_key{
-    .name = "operations-per-key", .help = "after so many a key is replaced by a fresh one", .most = 1'000'000'000};
+    .name = "operations-per-key", .help = "Operations on a key before a fresh key replaces it", .most = 1'000'000'000};
 inline constexpr About appends_per_key{
-    .name = "appends-per-key", .help = "after so many a list is replaced by a fresh one", .most = 9};
+    .name = "appends-per-key", .help = "Appends to a list before a fresh list replaces it", .most = 9};
 inline constexpr About accesses_of_txn{
-    .name = "accesses", .help = "reads and writes in one transaction, at most", .most = 100};
+    .name = "accesses", .help = "Maximum number of reads and writes in one transaction", .most = 100};
 
 }  // namespace ordeal::workloads

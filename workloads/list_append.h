@@ -15,7 +15,7 @@ namespace ordeal::workloads {
 struct ListAppendSpec {
   static constexpr std::string_view name = "list-append";
   static constexpr std::string_view description =
-      "appends to several lists and reads them in transactions: as txn, and the order of all writes shows";
+      "Appends to and reads several lists in transactions. Finds isolation anomalies; reads reveal the order of writes";
   static constexpr std::string_view check = "txn";
 
   int keys = 5, hot_percent = 0;

@@ -16,7 +16,8 @@ namespace ordeal::workloads {
 struct LockSpec {
   static constexpr std::string_view name = "lock";
   static constexpr std::string_view description =
-      "acquires and releases locks by compare-and-set: two holders at once, fencing tokens that do not rise";
+      "Acquires and releases locks with compare-and-set. Finds concurrent holders and fencing tokens that do not "
+      "increase";
   static constexpr std::string_view check = "lock";
 
   int keys = 5, hot_percent = 0;
@@ -27,15 +28,15 @@ struct LockSpec {
   bool operator==(const LockSpec&) const = default;
 
   static void describe(auto& options) {
-    options.number({.name = "keys", .help = "locks in use at a time", .most = 1000}, &LockSpec::keys);
+    options.number({.name = "keys", .help = "Number of locks in use at a time", .most = 1000}, &LockSpec::keys);
     options.number(hot_key, &LockSpec::hot_percent);
-    options.number({.name = "acquires-per-lock", .help = "after so many tries a lock is replaced by a fresh one"},
+    options.number({.name = "acquires-per-lock", .help = "Acquire attempts on a lock before a fresh lock replaces it"},
                    &LockSpec::acquires_per_lock);
-    options.number({.name = "lease",
-                    .help = "in ms: who holds a lock for longer may be replaced without knowing it, so that only "
-                            "fencing tokens protect; 0: never",
-                    .least = 0},
-                   &LockSpec::lease);
+    options.number(
+        {.name = "lease",
+         .help = "Lease duration in milliseconds, after which another client may take over the lock; 0 disables leases",
+         .least = 0},
+        &LockSpec::lease);
     options.read_mode(&LockSpec::read);
     options.mix(Shares<LockSpec>{{"release", &LockSpec::release_share, true}, {"read", &LockSpec::read_share}});
   }

@@ -68,7 +68,7 @@ TEST(LockWorkload, ReplacesSlowHoldersWhereThereAreLeases) {
   const LockSpec spec{.keys = 3, .lease = 20};
   const checker::Finding finding = finding_on(Fault::none, spec, 1);
   EXPECT_EQ(finding.verdict, checker::Verdict::valid) << finding.summary;
-  EXPECT_THAT(finding.summary, HasSubstr("then only tokens protect"));
+  EXPECT_THAT(finding.summary, HasSubstr("took over an expired lease"));
   EXPECT_EQ(finding_on(Fault::forgets, spec, 1).verdict, checker::Verdict::invalid);
 }
 

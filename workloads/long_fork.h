@@ -15,7 +15,8 @@ namespace ordeal::workloads {
 struct LongForkSpec {
   static constexpr std::string_view name = "long-fork";
   static constexpr std::string_view description =
-      "writes single keys and reads several at once: two clients that see two writes in different orders";
+      "Writes single keys and reads groups of keys atomically. Finds clients that observe two writes in opposite "
+      "orders";
   static constexpr std::string_view check = "long-fork";
 
   int group = 2;
@@ -23,7 +24,7 @@ struct LongForkSpec {
   bool operator==(const LongForkSpec&) const = default;
 
   static void describe(auto& options) {
-    options.number({.name = "group", .help = "keys that are read together", .least = 2, .most = 50},
+    options.number({.name = "group", .help = "Number of keys that are read together", .least = 2, .most = 50},
                    &LongForkSpec::group);
     options.read_mode(&LongForkSpec::read);
   }

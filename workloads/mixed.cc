@@ -212,7 +212,7 @@ std::vector<Example> MixedSpec::examples() {
 
 std::optional<std::string> MixedSpec::mistake(int) const {
   if (readers == 0 || register_share > 0) return std::nullopt;
-  return "readers only read registers, of which the mix has none; give register a share, or leave readers out";
+  return "readers only read registers, but the mix has no registers; set mix.register above 0, or remove readers";
 }
 
 std::string_view check_of_event(const checker::Event& event) {

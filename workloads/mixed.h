@@ -16,7 +16,7 @@ namespace ordeal::workloads {
 struct MixedSpec {
   static constexpr std::string_view name = "mixed";
   static constexpr std::string_view description =
-      "several workloads at once, each judged for itself: registers and counters, or what its mix names";
+      "Runs several workloads concurrently and checks each separately. The default mix is registers and counters";
   static constexpr std::string_view check = "linearizable";
 
   std::string read = "linearizable";
@@ -39,8 +39,9 @@ struct MixedSpec {
                                   {"long-fork", &MixedSpec::long_fork_share},
                                   {"causal-reverse", &MixedSpec::causal_reverse_share},
                                   {"monotonic", &MixedSpec::monotonic_share}});
-    options.number({.name = "readers", .help = "so many clients only read registers", .least = 0, .most = 10'000},
-                   &MixedSpec::readers);
+    options.number(
+        {.name = "readers", .help = "Number of clients that only read registers", .least = 0, .most = 10'000},
+        &MixedSpec::readers);
   }
   std::vector<std::string> requests() const;
   std::vector<std::string> checks() const;  // one for each workload in the mix

@@ -15,7 +15,7 @@ namespace ordeal::workloads {
 struct MonotonicSpec {
   static constexpr std::string_view name = "monotonic";
   static constexpr std::string_view description =
-      "takes the next number, which lies under one of several keys: numbers that fall, or that two clients get";
+      "Increments sequences that are spread over several keys. Finds values that decrease or are issued twice";
   static constexpr std::string_view check = "monotonic";
 
   int keys = 5, hot_percent = 0;
@@ -26,13 +26,13 @@ struct MonotonicSpec {
   bool operator==(const MonotonicSpec&) const = default;
 
   static void describe(auto& options) {
-    options.number({.name = "keys", .help = "sequences in use at a time"}, &MonotonicSpec::keys);
+    options.number({.name = "keys", .help = "Number of sequences in use at a time"}, &MonotonicSpec::keys);
     options.number(hot_key, &MonotonicSpec::hot_percent);
     options.number({.name = "operations-per-key",
-                    .help = "after so many a sequence is replaced by a fresh one",
+                    .help = "Operations on a sequence before a fresh sequence replaces it",
                     .most = 1'000'000'000},
                    &MonotonicSpec::operations_per_key);
-    options.number({.name = "tables", .help = "over which the numbers of a sequence are spread", .most = 50},
+    options.number({.name = "tables", .help = "Number of keys over which each sequence is spread", .most = 50},
                    &MonotonicSpec::tables);
     options.read_mode(&MonotonicSpec::read);
     options.mix(Shares<MonotonicSpec>{{"inc", &MonotonicSpec::inc_share, true}, {"read", &MonotonicSpec::read_share}});

@@ -15,7 +15,7 @@ namespace ordeal::workloads {
 struct QueueSpec {
   static constexpr std::string_view name = "queue";
   static constexpr std::string_view description =
-      "puts values into queues by compare-and-set and takes them out: lost, duplicate, reordered and made-up ones";
+      "Enqueues and dequeues values with compare-and-set. Finds lost, duplicate, reordered and unexpected values";
   static constexpr std::string_view check = "queue";
 
   int keys = 5, hot_percent = 0;
@@ -27,8 +27,9 @@ struct QueueSpec {
   static void describe(auto& options) {
     options.number(active_keys, &QueueSpec::keys);
     options.number(hot_key, &QueueSpec::hot_percent);
-    options.number({.name = "enqueues-per-key", .help = "after so many a queue is replaced by a fresh one", .most = 90},
-                   &QueueSpec::enqueues_per_key);
+    options.number(
+        {.name = "enqueues-per-key", .help = "Enqueues to a queue before a fresh queue replaces it", .most = 90},
+        &QueueSpec::enqueues_per_key);
     options.read_mode(&QueueSpec::read);
     options.mix(Shares<QueueSpec>{{"enqueue", &QueueSpec::enqueue_share, true},
                                   {"dequeue", &QueueSpec::dequeue_share},

@@ -172,7 +172,7 @@ std::vector<Example> RegisterSpec::examples() {
 std::optional<std::string> RegisterSpec::mistake(int clients) const {
   if (readers < clients) return std::nullopt;
   return "readers: " + std::to_string(readers) + " of " + std::to_string(clients) +
-         " clients only read; leave at least one that writes";
+         " clients would only read; lower readers or raise clients, so that at least one client writes";
 }
 
 }  // namespace ordeal::workloads

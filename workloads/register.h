@@ -16,7 +16,7 @@ namespace ordeal::workloads {
 struct RegisterSpec {
   static constexpr std::string_view name = "register";
   static constexpr std::string_view description =
-      "reads, writes of unique values, and compare-and-set on a few keys that are replaced by fresh ones";
+      "Runs reads, writes of unique values and compare-and-set on a few keys. Finds stale reads and lost writes";
   static constexpr std::string_view check = "linearizable";
 
   int keys = 5, hot_percent = 0;
@@ -33,11 +33,12 @@ struct RegisterSpec {
     options.read_mode(&RegisterSpec::read);
     options.mix(Shares<RegisterSpec>{
         {"read", &RegisterSpec::read_share}, {"write", &RegisterSpec::write_share}, {"cas", &RegisterSpec::cas_share}});
-    options.number({.name = "readers",
-                    .help = "so many clients only read; where a node is cut off, they go on when writers are stuck",
-                    .least = 0,
-                    .most = 10'000},
-                   &RegisterSpec::readers);
+    options.number(
+        {.name = "readers",
+         .help = "Number of read-only clients; they keep reading from a partitioned node while writers are blocked",
+         .least = 0,
+         .most = 10'000},
+        &RegisterSpec::readers);
   }
   std::vector<std::string> requests() const;
   std::unique_ptr<Generator> generator(std::uint64_t seed) const;

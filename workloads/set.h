@@ -15,7 +15,7 @@ namespace ordeal::workloads {
 struct SetSpec {
   static constexpr std::string_view name = "set";
   static constexpr std::string_view description =
-      "adds unique elements to sets and reads the sets: lost, stale, duplicate and phantom elements";
+      "Adds unique elements to sets and reads the sets. Finds lost, stale, duplicate and phantom elements";
   static constexpr std::string_view check = "set";
 
   int elements_per_set = 50;
@@ -24,8 +24,9 @@ struct SetSpec {
   bool operator==(const SetSpec&) const = default;
 
   static void describe(auto& options) {
-    options.number({.name = "elements-per-set", .help = "a read of a set takes one request for each element"},
-                   &SetSpec::elements_per_set);
+    options.number(
+        {.name = "elements-per-set", .help = "Elements per set; reading a set takes one request per element"},
+        &SetSpec::elements_per_set);
     options.read_mode(&SetSpec::read);
     options.mix(Shares<SetSpec>{{"add", &SetSpec::add_share, true}, {"read", &SetSpec::read_share}});
   }

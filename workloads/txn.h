@@ -15,7 +15,8 @@ namespace ordeal::workloads {
 struct TxnSpec {
   static constexpr std::string_view name = "txn";
   static constexpr std::string_view description =
-      "reads and writes several registers in transactions: half of one seen, lost updates, write skew, the past";
+      "Reads and writes several registers in transactions. Finds fractured reads, lost updates, write skew and stale "
+      "reads";
   static constexpr std::string_view check = "txn";
 
   int keys = 5, hot_percent = 0;

@@ -15,7 +15,8 @@ namespace ordeal::workloads {
 struct WatchSpec {
   static constexpr std::string_view name = "watch";
   static constexpr std::string_view description =
-      "changes keys and follows the stream of changes from node to node: lost, repeated, reordered and half ones";
+      "Changes keys and watches them, resuming on other nodes. Finds lost, duplicate, reordered and partial watch "
+      "events";
   static constexpr std::string_view check = "watch";
 
   int keys = 5;
@@ -26,9 +27,11 @@ struct WatchSpec {
 
   static void describe(auto& options) {
     options.number(active_keys, &WatchSpec::keys);
-    options.number({.name = "keys-per-change", .help = "set or deleted at once, at most", .most = 100},
+    options.number({.name = "keys-per-change",
+                    .help = "Maximum number of keys that one change sets or deletes atomically",
+                    .most = 100},
                    &WatchSpec::keys_per_change);
-    options.number({.name = "watchers", .help = "streams that are followed at a time", .most = 1000},
+    options.number({.name = "watchers", .help = "Number of concurrent watch streams", .most = 1000},
                    &WatchSpec::watchers);
     options.read_mode(&WatchSpec::read);
   }

@@ -126,7 +126,7 @@ struct AvailabilityCheck::State {
 
   void remember_causes(nanoseconds counted) {
     for (const HealthProblem& problem : health.problems()) wait.causes[problem.what] += counted;
-    if (health.problems().empty()) wait.causes["faults that had just ended"] += counted;
+    if (health.problems().empty()) wait.causes["recently healed faults"] += counted;
   }
 
   // A majority was whole for another `counted`, and no write succeeded.
@@ -156,17 +156,17 @@ struct AvailabilityCheck::State {
 
   std::string words_of_one_calm(const TimeAndEvent& began) const {
     return fmt::format(
-        "from {:.3f} s to {:.3f} s {} ran and heard each other, a majority, and no write succeeded for {:.1f} s "
-        "({} failed or timed out; the bound is {:.1f} s)",
-        seconds(began.time), seconds(now.time), fmt::join(health.names_of(*health.majority()), ", "),
-        seconds(now.time - began.time), attempts_since(began), seconds(within));
+        "no write succeeded for {:.1f} s, from {:.3f} s to {:.3f} s, although a majority ({}) was up and connected ({} "
+        "writes failed or timed out; the limit is {:.1f} s)",
+        seconds(now.time - began.time), seconds(began.time), seconds(now.time),
+        fmt::join(health.names_of(*health.majority()), ", "), attempts_since(began), seconds(within));
   }
 
   std::string words_of_all_calms() const {
     return fmt::format(
-        "from {:.3f} s to {:.3f} s no write succeeded ({} failed or timed out), though a connected majority ran for "
-        "{:.1f} s of that, up to {:.1f} s at a time; what those times had beyond {:.1f} s each adds up to {:.1f} s "
-        "(the bound is {:.1f} s)",
+        "no write succeeded from {:.3f} s to {:.3f} s ({} writes failed or timed out), although a majority was up and "
+        "connected for {:.1f} s of that time, in periods of up to {:.1f} s; allowing {:.1f} s per period for recovery "
+        "leaves {:.1f} s without progress (the limit is {:.1f} s)",
         seconds(wait.from.time), seconds(now.time), attempts_since(wait.from), seconds(wait.calm),
         seconds(wait.longest_calm), seconds(settled), seconds(wait.overdue), seconds(within));
   }
@@ -195,7 +195,7 @@ struct AvailabilityCheck::State {
     const nanoseconds length = now.awake - wait.from.awake;
     if (length > within) {
       unjudged += length;
-      causes["clients waited at nodes that were struck"] += length;
+      causes["clients were blocked on faulty nodes"] += length;
     }
     wait = Wait{.from = moment()};
   }
@@ -221,8 +221,8 @@ struct AvailabilityCheck::State {
   std::string judged_part() const {
     if (unjudged < std::chrono::milliseconds(100)) return "";
     return fmt::format(
-        "judged for {:.1f} of {:.1f} s, because for the rest no write succeeded and no majority was left alone for "
-        "long enough ({}); ",
+        "checked for {:.1f} of {:.1f} s, because in the remaining time no write succeeded and no majority stayed "
+        "healthy for long enough ({}); ",
         seconds(load - unjudged), seconds(load), most_frequent(causes));
   }
 };
@@ -260,18 +260,18 @@ Finding AvailabilityCheck::finding() const {
     std::string meanwhile;
     for (const HealthProblem& problem : seen.worst->meanwhile)
       meanwhile += (meanwhile.empty() ? "" : ", ") + words_of(problem);
-    finding.details.push_back(meanwhile.empty() ? "no fault was active at the end of that time"
-                                                : "active at the end of that time: " + meanwhile);
+    finding.details.push_back(meanwhile.empty() ? "no fault was active at the end of the outage"
+                                                : "faults active at the end of the outage: " + meanwhile);
     return finding;
   }
   if (seen.writes == 0) {
-    finding.summary = "not judged: no client wrote under load";
+    finding.summary = "not checked: no client attempted a write under load";
     return finding;
   }
   if (seen.unjudged * 2 > seen.load) finding.verdict = Verdict::not_exercised;
   finding.summary = fmt::format(
-      "{}no wait for a write was longer than {:.1f} s while a connected majority ran ({:.1f} of {:.1f} s of load), nor "
-      "than {:.1f} s at any time",
+      "{}the longest wait for a write was {:.1f} s while a majority was up and connected ({:.1f} of {:.1f} s of load), "
+      "and {:.1f} s overall",
       seen.judged_part(), seconds(seen.longest_while_well), seconds(seen.well), seconds(seen.load),
       seconds(seen.longest));
   return finding;

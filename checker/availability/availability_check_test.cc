@@ -231,7 +231,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
          }
          return story.ends(47);
        }(),
-       "up to 6.0 s at a time"},
+       "in periods of up to 6.0 s"},
       {"the same, and a write succeeded now and then",
        [] {
          Story story;
@@ -266,7 +266,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
 
 TEST(Availability, TheFindingSaysWhatWasStruckMeanwhile) {
   const Finding finding = Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2"}).timeouts(5, 20).ends(20);
-  EXPECT_THAT(finding.details, testing::ElementsAre("active at the end of that time: kill (n1, n2)"));
+  EXPECT_THAT(finding.details, testing::ElementsAre("faults active at the end of the outage: kill (n1, n2)"));
 }
 
 TEST(Availability, WhatWasNotJudgedIsSaidWithTheReason) {
@@ -274,7 +274,7 @@ TEST(Availability, WhatWasNotJudgedIsSaidWithTheReason) {
   story.writes(0, 30).strike(30, 1, "kill all", {"n1", "n2", "n3", "n4", "n5"}).timeouts(30, 45).heal(45, 1);
   const Finding finding = story.writes(45.5, 60).ends(60);
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_THAT(finding.summary, HasSubstr("judged for 44.4 of 60.0 s, because"));
+  EXPECT_THAT(finding.summary, HasSubstr("checked for 44.4 of 60.0 s, because"));
   EXPECT_THAT(finding.summary, HasSubstr("(kill all, "));
 }
 
@@ -285,13 +285,13 @@ TEST(Availability, WhileWritesGoOnEveryMomentIsJudgedWhateverIsStruck) {
   }
   const Finding finding = story.ends(60);
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_THAT(finding.summary, testing::StartsWith("no wait for a write was longer than"));
+  EXPECT_THAT(finding.summary, testing::StartsWith("the longest wait for a write was"));
 }
 
 TEST(Availability, OfAReadOnlyLoadNothingIsClaimed) {
   const Finding finding = Story().reads(0, 60).ends(60);
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_EQ(finding.summary, "not judged: no client wrote under load");
+  EXPECT_EQ(finding.summary, "not checked: no client attempted a write under load");
 }
 
 TEST(Availability, IsJudgedOfAnyNumberOfNodes) {

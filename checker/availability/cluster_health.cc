@@ -57,7 +57,7 @@ bool ClusterHealth::node_ended(const Event& event) {
   ++epoch_;
   Epoch& since = whole_.nodes[number_of(node)];
   if (since != not_now) since = epoch_;
-  if (expected != nullptr && !*expected) doubtful_.insert_or_assign(node, "an end by itself");
+  if (expected != nullptr && !*expected) doubtful_.insert_or_assign(node, "unexpected exit");
   look_again();
   return true;
 }
@@ -132,7 +132,7 @@ std::vector<HealthProblem> ClusterHealth::present_problems() const {
   std::set<HealthProblem> all;
   for (const auto& [id, fault] : active_) all.insert({.what = fault.words, .whom = fault.nodes});
   for (const auto& [node, why] : doubtful_) all.insert({.what = why, .whom = {node}});
-  if (!voters_known_) all.insert({.what = "a change of the membership that is not done"});
+  if (!voters_known_) all.insert({.what = "unfinished membership change"});
   return {all.begin(), all.end()};
 }
 

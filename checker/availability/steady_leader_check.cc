@@ -12,6 +12,7 @@
 
 #include "checker/availability/affected.h"
 #include "checker/availability/cluster_health.h"
+#include "checker/phrases.h"
 #include "checker/status/leader_claim.h"
 
 namespace ordeal::checker {
@@ -30,7 +31,7 @@ struct Deposition {
   nanoseconds time{0};
   std::string node;
   std::int64_t term = 0;  // in which it led
-  std::string under;      // which faults: "under partition (n3)"
+  std::string under;      // which faults: "during partition (n3)"
 };
 
 struct HealedFault {
@@ -70,7 +71,7 @@ std::vector<std::pair<std::string, std::size_t>> counted(const std::vector<Depos
   return sorted;
 }
 
-// "n1 4 times, n2 once; 3 times under partition (n3), twice while nothing was struck"
+// "n1 4 times, n2 once; 3 times during partition (n3), twice with no fault active"
 std::string who_and_when(const std::vector<Deposition>& all) {
   std::vector<std::string> who, when;
   for (const auto& [node, count] : counted(all, &Deposition::node)) who.push_back(node + " " + times(count));
@@ -144,9 +145,9 @@ struct SteadyLeaderCheck::State {
   std::string faults_at(nanoseconds time) const {
     std::set<std::string> active;
     for (const auto& [id, words] : active_faults) active.insert(words);
-    if (!active.empty()) return fmt::format("under {}", fmt::join(active, " and "));
+    if (!active.empty()) return fmt::format("during {}", fmt::join(active, " and "));
     if (last_healed && time - last_healed->time < settled) return "just after " + last_healed->words;
-    return "while nothing was struck";
+    return "with no fault active";
   }
 
   bool again_and_again() const {
@@ -182,26 +183,26 @@ Finding SteadyLeaderCheck::finding() const {
   Finding finding{.check = "steady-leader", .verdict = Verdict::valid};
   if (!seen.heard_any) {
     finding.verdict = Verdict::not_exercised;
-    finding.summary = "no node ever said whether it leads";
+    finding.summary = "no node ever reported whether it was the leader";
     return finding;
   }
   if (!seen.again_and_again()) {
     finding.summary = fmt::format(
-        "no healthy leader was deposed again and again: of {} that lost their leadership, {} ran and were "
-        "heard by a majority",
-        seen.ended, all.size());
+        "healthy leaders were not repeatedly deposed: {} stepped down, {} of them while up and connected to a majority",
+        quantity(seen.ended, "leader"), all.size());
     return finding;
   }
   finding.verdict = Verdict::unavailable;
-  finding.summary = fmt::format("leaders were deposed {} though they ran and a majority heard them: {}",
-                                times(all.size()), who_and_when(all));
+  finding.summary =
+      fmt::format("disruptive elections: leaders were deposed {} while up and connected to a majority: {}",
+                  times(all.size()), who_and_when(all));
   for (std::size_t i = 0; i < std::min(all.size(), most_told); ++i) {
     const Deposition& one = all[i];
-    finding.details.push_back(fmt::format("at {:.3f} s {}{}, {}", std::chrono::duration<double>(one.time).count(),
-                                          one.node, one.term == 0 ? "" : fmt::format(", leader in term {}", one.term),
-                                          one.under));
+    finding.details.push_back(
+        fmt::format("at {:.3f} s: {}{} was deposed {}", std::chrono::duration<double>(one.time).count(), one.node,
+                    one.term == 0 ? "" : fmt::format(" (leader in term {})", one.term), one.under));
   }
-  if (all.size() > most_told) finding.details.push_back(fmt::format("and {} times more", all.size() - most_told));
+  if (all.size() > most_told) finding.details.push_back(fmt::format("and {} more", all.size() - most_told));
   return finding;
 }
 

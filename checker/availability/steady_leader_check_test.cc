@@ -97,12 +97,13 @@ TEST(SteadyLeader, WhoWasDeposedWhenHowOftenAndUnderWhichFaultIsTold) {
                                                       leads(20, "n2", 9), follows(21, "n2")})
                               .finding();
   EXPECT_EQ(finding.summary,
-            "leaders were deposed 4 times though they ran and a majority heard them: n1 twice, n2 twice; twice under "
-            "partition (n3), once just after partition (n3), once while nothing was struck");
-  EXPECT_THAT(finding.details, testing::ElementsAre("at 11.000 s n1, leader in term 1, under partition (n3)",
-                                                    "at 12.000 s n2, leader in term 2, under partition (n3)",
-                                                    "at 13.000 s n1, leader in term 3, just after partition (n3)",
-                                                    "at 21.000 s n2, leader in term 9, while nothing was struck"));
+            "disruptive elections: leaders were deposed 4 times while up and connected to a majority: n1 twice, n2 "
+            "twice; twice during partition (n3), once just after partition (n3), once with no fault active");
+  EXPECT_THAT(finding.details,
+              testing::ElementsAre("at 11.000 s: n1 (leader in term 1) was deposed during partition (n3)",
+                                   "at 12.000 s: n2 (leader in term 2) was deposed during partition (n3)",
+                                   "at 13.000 s: n1 (leader in term 3) was deposed just after partition (n3)",
+                                   "at 21.000 s: n2 (leader in term 9) was deposed with no fault active"));
 }
 
 TEST(SteadyLeader, OfFaultsInQuickSuccessionOnlyTheActiveOnesOrElseTheLastAreTold) {
@@ -113,7 +114,7 @@ TEST(SteadyLeader, OfFaultsInQuickSuccessionOnlyTheActiveOnesOrElseTheLastAreTol
   const History later{injected(12.2, "packets", 4, n3_hears_nobody), healed(12.3, "packets", 4),
                       healed(12.5, "partition", 2), follows(13, "n1")};
   EXPECT_THAT(reported(check, faults + elections(10, 3) + later).finding().summary,
-              testing::EndsWith("; twice under partition (n3), once just after partition (n3)"));
+              testing::EndsWith("; twice during partition (n3), once just after partition (n3)"));
 }
 
 TEST(SteadyLeader, IsDemandedUnderLoadOnly) {

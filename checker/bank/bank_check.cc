@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checker/history.h"
+#include "checker/phrases.h"
 #include "checker/whole_number.h"
 
 namespace ordeal::checker {
@@ -37,8 +38,8 @@ void BankCheck::begin_with(const Value& initial) {
   std::int64_t total = 0;
   for (const Balance& balance : balances.value_or(std::vector<Balance>{{"", std::nullopt}})) {
     if (!balance.amount) {
-      throw std::invalid_argument(
-          fmt::format("a bank begins with {}; it must be a map from accounts to balances", to_string(initial)));
+      throw std::invalid_argument(fmt::format(
+          "the initial value of a bank is {}; it must be a map from accounts to balances", to_string(initial)));
     }
     total += *balance.amount;
     rules_.accounts.insert(balance.account);
@@ -73,18 +74,19 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
   for (const auto& [account, amount] : *balances) {
     if (is_first) rules_.accounts.insert(account);
     if (!amount) {
-      wrong = fmt::format("the balance of account {} was read as no number", account);
+      wrong = fmt::format("invalid balance: the balance of account {} is not an integer", account);
     } else if (!rules_.accounts.contains(account)) {
-      wrong = fmt::format("account {} was read, which does not exist", account);
+      wrong = fmt::format("unexpected account: a read returned account {}, which does not exist", account);
     } else if (*amount < 0 && !rules_.may_be_negative) {
-      wrong = fmt::format("the balance of account {} was read as {}", account, *amount);
+      wrong = fmt::format("negative balance: account {} has a balance of {}", account, *amount);
     }
-    if (amount && __builtin_add_overflow(total, *amount, &total)) wrong = "the balances are beyond all numbers";
+    if (amount && __builtin_add_overflow(total, *amount, &total))
+      wrong = "wrong total: the sum of the balances overflows a 64-bit integer";
   }
   if (is_first || !rules_.total) first_ = place;
   if (!rules_.total) rules_.total = total;
   if (wrong.empty() && total != *rules_.total) {
-    wrong = fmt::format("the total was read as {}, and it is {}", total, *rules_.total);
+    wrong = fmt::format("wrong total: the balances sum to {} instead of {}", total, *rules_.total);
   }
   if (wrong.empty()) return;
   ++wrong_;
@@ -94,22 +96,25 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
 }
 
 Finding BankCheck::finding(const History& history) const {
-  if (reads_ == 0) return {.check = "bank", .verdict = Verdict::not_exercised, .summary = "no balance was read"};
+  if (reads_ == 0)
+    return {.check = "bank", .verdict = Verdict::not_exercised, .summary = "no read of the balances succeeded"};
   Finding finding{.check = "bank", .verdict = Verdict::valid};
-  const std::string total = fmt::format("the total of {} accounts is {}", rules_.accounts.size(), *rules_.total);
-  finding.summary = fmt::format("{}, by {} reads", total, reads_);
-  const std::string taken = first_.call == OperationPlace::nowhere
-                                ? ""
-                                : fmt::format("; taken from the first read, at event {}", first_.completion);
+  const std::string total =
+      fmt::format("the total of {} is {}", quantity(rules_.accounts.size(), "account"), *rules_.total);
+  finding.summary = fmt::format("{} in {}", total, quantity(reads_, "read"));
+  const std::string taken =
+      first_.call == OperationPlace::nowhere
+          ? ""
+          : fmt::format("; the expected total comes from the first read, at event {}", first_.completion);
   finding.summary += taken;
   if (!violation_) return finding;
   finding.verdict = Verdict::invalid;
   finding.summary = *violation_ + taken;
   if (wrong_ > 1) finding.summary += fmt::format("; {} of {} reads were wrong", wrong_, reads_);
-  std::string why = fmt::format("In {} {}.", named_with_events(history, culprit_), *violation_);
+  std::string why = fmt::format("{}. See {}.", sentence_case(*violation_), named_with_events(history, culprit_));
   std::vector<OperationPlace> others;
   if (first_.call != OperationPlace::nowhere && first_ != culprit_) {
-    why += fmt::format(" The first read, {}, told what accounts there are and what is on them.",
+    why += fmt::format(" The expected accounts and total come from the first read, {}.",
                        named_with_events(history, first_));
     others.push_back(first_);
   }
@@ -118,7 +123,7 @@ Finding BankCheck::finding(const History& history) const {
 }
 
 std::string BankCheck::initially() const {
-  return rules_.total ? fmt::format("a total of {}", *rules_.total) : "nothing known";
+  return rules_.total ? fmt::format("a total of {}", *rules_.total) : "unknown";
 }
 
 std::unique_ptr<ObjectCheck> bank_judge(const BankRules& rules) {

@@ -44,16 +44,24 @@ TEST(Bank, IsHeldAgainstItsTotal) {
     std::string says;
   };
   const Case cases[] = {
-      {"no read", {}, {}, Verdict::not_exercised, "no balance was read"},
-      {"money moved", {held(10, 5), held(3, 12)}, {}, Verdict::valid, "the total of 2 accounts is 15, by 2 reads"},
-      {"money came from nowhere", {held(10, 5), held(10, 10)}, {}, Verdict::invalid, "read as 20, and it is 15"},
-      {"the total was said", {held(10, 5)}, {.total = 20}, Verdict::invalid, "read as 15, and it is 20"},
-      {"a debt", {held(16, -1)}, {}, Verdict::invalid, "account b was read as -1"},
+      {"no read", {}, {}, Verdict::not_exercised, "no read of the balances succeeded"},
+      {"money moved", {held(10, 5), held(3, 12)}, {}, Verdict::valid, "the total of 2 accounts is 15 in 2 reads"},
+      {"money came from nowhere", {held(10, 5), held(10, 10)}, {}, Verdict::invalid, "sum to 20 instead of 15"},
+      {"the total was said", {held(10, 5)}, {.total = 20}, Verdict::invalid, "sum to 15 instead of 20"},
+      {"a debt", {held(16, -1)}, {}, Verdict::invalid, "account b has a balance of -1"},
       {"an allowed debt", {held(16, -1)}, {.may_be_negative = true}, Verdict::valid, "is 15"},
-      {"an account more", {held(1, 2), Map{{"a", 1}, {"b", 2}, {"c", 0}}}, {}, Verdict::invalid, "account c was read"},
-      {"an account that was not named", {held(1, 2)}, {.accounts = {"a"}}, Verdict::invalid, "account b was read"},
-      {"balances in a row", {List{10, 5}, List{5, 5}}, {}, Verdict::invalid, "read as 10"},
-      {"no number", {Map{{"a", Nil()}}}, {}, Verdict::invalid, "no number"},
+      {"an account more",
+       {held(1, 2), Map{{"a", 1}, {"b", 2}, {"c", 0}}},
+       {},
+       Verdict::invalid,
+       "a read returned account c"},
+      {"an account that was not named",
+       {held(1, 2)},
+       {.accounts = {"a"}},
+       Verdict::invalid,
+       "a read returned account b"},
+      {"balances in a row", {List{10, 5}, List{5, 5}}, {}, Verdict::invalid, "sum to 10"},
+      {"no number", {Map{{"a", Nil()}}}, {}, Verdict::invalid, "not an integer"},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
@@ -63,9 +71,9 @@ TEST(Bank, IsHeldAgainstItsTotal) {
 
 TEST(Bank, SaysWhatItTookFromTheFirstRead) {
   const Finding finding = finding_of(reads_of({held(10, 5), held(10, 10)}));
-  EXPECT_THAT(finding.summary, HasSubstr("it is 15; taken from the first read, at event 1"));
+  EXPECT_THAT(finding.summary, HasSubstr("instead of 15; the expected total comes from the first read, at event 1"));
   EXPECT_THAT(finding_of(reads_of({held(10, 5)}), {.total = 15, .accounts = {"a", "b"}}).summary,
-              testing::Not(HasSubstr("taken")));
+              testing::Not(HasSubstr("first read")));
   EXPECT_EQ(finding.witness->operations.size(), 4U);
 }
 

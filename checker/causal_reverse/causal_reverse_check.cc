@@ -7,13 +7,14 @@
 #include <utility>
 
 #include "checker/history.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 
 void CausalReverseCheck::begin_with(const Value& initial) {
   if (!initial.is_nil() && initial.get_if<List>() == nullptr) {
     throw std::invalid_argument(
-        fmt::format("a table begins with {}; it must be a list of elements, or nil", to_string(initial)));
+        fmt::format("the initial value of a table is {}; it must be a list of elements, or nil", to_string(initial)));
   }
   began_with_ = initial;
 }
@@ -50,11 +51,12 @@ void CausalReverseCheck::wrote(const Event& event, const Open& call) {
   if (write == table.writes.end() || write->second.place.call != call.call) return;
   if (event.type == EventType::fail && !write->second.has_other_source) {
     if (write->second.seen_by.call != OperationPlace::nowhere) {
-      complain({.anomaly = "made-up",
-                .sentence = fmt::format("{} was read, although its write failed", in_words(call.value)),
-                .key = event.key,
-                .read = write->second.seen_by,
-                .writes = {{.call = call.call, .completion = event.index}}});
+      complain(
+          {.anomaly = "made-up",
+           .sentence = fmt::format("dirty read: a read returned {}, although its write failed", in_words(call.value)),
+           .key = event.key,
+           .read = write->second.seen_by,
+           .writes = {{.call = call.call, .completion = event.index}}});
     }
     table.writes.erase(write);
   }
@@ -77,7 +79,8 @@ void CausalReverseCheck::was_read(const Event& read, OperationPlace place) {
     if (write == table.writes.end()) {
       if (began_with(element)) continue;
       return complain({.anomaly = "made-up",
-                       .sentence = fmt::format("{} was read, which nobody had written", in_words(element)),
+                       .sentence = fmt::format("unexpected element: a read returned {}, which no client had written",
+                                               in_words(element)),
                        .key = read.key,
                        .read = place,
                        .writes = {}});
@@ -91,8 +94,8 @@ void CausalReverseCheck::was_read(const Event& read, OperationPlace place) {
     if (earlier->second.place.completion > newest->second.place.call) return;
     if (earlier->second.seen_by == place) continue;
     return complain({.anomaly = "causal-reverse",
-                     .sentence = fmt::format("{} was read without {}, although {} had been written before the write of "
-                                             "{} began",
+                     .sentence = fmt::format("causal reverse: a read returned {} without {}, although the write of {} "
+                                             "had completed before the write of {} began",
                                              in_words(newest->first), in_words(earlier->first),
                                              in_words(earlier->first), in_words(newest->first)),
                      .key = read.key,
@@ -111,19 +114,21 @@ void CausalReverseCheck::complain(Violation violation) {
 Finding CausalReverseCheck::finding(const History& history) const {
   Finding finding{.check = "causal-reverse", .verdict = Verdict::valid};
   if (!first_) {
-    finding.summary = fmt::format("{} reads of {} written elements saw with each write all that had ended before it",
-                                  reads_, written_);
+    finding.summary =
+        fmt::format("no causal reverse in {} of {}", quantity(reads_, "read"), quantity(written_, "written element"));
     if (reads_ > 0) return finding;
     finding.verdict = Verdict::not_exercised;
-    finding.summary = "no read saw an element";
+    finding.summary = "no read returned an element";
     return finding;
   }
   finding.verdict = Verdict::invalid;
   finding.summary = *violation_;
-  if (wrong_ > 1) finding.summary += fmt::format(" (and {} more reads)", wrong_ - 1);
-  std::string why = fmt::format("In {} {}.", named_with_events(history, first_->read), first_->sentence);
+  if (wrong_ > 1) finding.summary += fmt::format(" (and {})", quantity(wrong_ - 1, "more read"));
+  std::string why =
+      fmt::format("{}. See {}.", sentence_case(first_->sentence), named_with_events(history, first_->read));
   if (first_->writes.size() == 2) {
-    why += fmt::format(" First came {}, then {}.", named_with_events(history, first_->writes.front()),
+    why += fmt::format(" The earlier write is {}, and the later write is {}.",
+                       named_with_events(history, first_->writes.front()),
                        named_with_events(history, first_->writes.back()));
   }
   finding.witness = witness_of(history, first_->key, first_->read, first_->writes, std::move(why));

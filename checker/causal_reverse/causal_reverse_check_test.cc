@@ -26,23 +26,24 @@ TEST(CausalReverse, IsAWriteThatWasSeenWithoutAnEarlierOne) {
   const std::string together = "0 invoke write 1; 1 invoke write 2; 0 ok write 1; 1 ok write 2; ";
   const std::string unanswered = "0 invoke write 1; 0 info write 1; 1 invoke write 2; 1 ok write 2; ";
   const Case cases[] = {
-      {"no element", "0 invoke read; 0 ok read []", Verdict::not_exercised, "no read saw an element"},
-      {"both", one_then_two + "2 invoke read; 2 ok read [1 2]", Verdict::valid, "1 reads of 2 written elements"},
+      {"no element", "0 invoke read; 0 ok read []", Verdict::not_exercised, "no read returned an element"},
+      {"both", one_then_two + "2 invoke read; 2 ok read [1 2]", Verdict::valid, "1 read of 2 written elements"},
       {"the past", one_then_two + "2 invoke read; 2 ok read [1]", Verdict::valid, ""},
-      {"only the later one", one_then_two + "2 invoke read; 2 ok read [2]", Verdict::invalid, "2 was read without 1"},
+      {"only the later one", one_then_two + "2 invoke read; 2 ok read [2]", Verdict::invalid,
+       "a read returned 2 without 1"},
       {"later, while it was written", "0 invoke write 1; 0 ok write 1; 1 invoke write 2; 2 invoke read; 2 ok read [2]",
-       Verdict::invalid, "2 was read without 1"},
+       Verdict::invalid, "a read returned 2 without 1"},
       {"one of two at the same time", together + "2 invoke read; 2 ok read [2]", Verdict::valid, ""},
       {"an earlier one that may not exist", unanswered + "2 invoke read; 2 ok read [2]", Verdict::valid, ""},
       {"one that failed", "0 invoke write 1; 0 fail write 1; 1 invoke read; 1 ok read [1]", Verdict::invalid,
-       "1 was read, which nobody had written"},
+       "a read returned 1, which no client had written"},
       {"one that fails later", "0 invoke write 1; 1 invoke read; 1 ok read [1]; 0 fail write 1", Verdict::invalid,
-       "1 was read, although its write failed"},
+       "a read returned 1, although its write failed"},
       {"one that failed, and was written again meanwhile",
        "0 invoke write 1; 1 invoke write 1; 0 fail write 1; 1 ok write 1; 2 invoke read; 2 ok read [1]", Verdict::valid,
        ""},
       {"a read before its write", "1 invoke read; 1 ok read [1]; 0 invoke write 1; 0 ok write 1", Verdict::invalid,
-       "1 was read, which nobody had written"},
+       "a read returned 1, which no client had written"},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
@@ -55,8 +56,9 @@ TEST(CausalReverse, ShowsTheReadWithBothWrites) {
       history_of("0 invoke write 1; 0 ok write 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; 2 ok read [2]"));
   EXPECT_EQ(finding.witness->operations.size(), 6U);
   EXPECT_EQ(finding.witness->explanation,
-            "In process 2's read (events 4 to 5) 2 was read without 1, although 1 had been written before the write of "
-            "2 began. First came process 0's write (events 0 to 1), then process 1's write (events 2 to 3).");
+            "Causal reverse: a read returned 2 without 1, although the write of 1 had completed before the write of 2 "
+            "began. See process 2's read (events 4 to 5). The earlier write is process 0's write (events 0 to 1), and "
+            "the later write is process 1's write (events 2 to 3).");
 }
 
 TEST(CausalReverse, CannotSpanTwoTables) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checker/evidence.h"
+#include "checker/phrases.h"
 #include "checker/whole_number.h"
 
 namespace ordeal::checker {
@@ -87,7 +88,7 @@ class CounterCheck final : public ObjectCheck {
     const auto* number = initial.get_if<std::int64_t>();
     if (number == nullptr) {
       throw std::invalid_argument(
-          fmt::format("the initial value of a counter is {}; it must be a whole number", to_string(initial)));
+          fmt::format("the initial value of a counter is {}; it must be an integer", to_string(initial)));
     }
     initial_ = *number;
     initially_ = to_string(initial);
@@ -113,8 +114,9 @@ class CounterCheck final : public ObjectCheck {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no increment was acknowledged";
     } else if (all.empty()) {
-      finding.summary = fmt::format("all {} acknowledged increments of {} counters count once, as {} reads say",
-                                    increments_, counters_.size(), reads_);
+      finding.summary = fmt::format("every acknowledged increment was applied exactly once: {} and {} on {}",
+                                    quantity(increments_, "increment"), quantity(reads_, "read"),
+                                    quantity(counters_.size(), "counter"));
     } else {
       finding.verdict = Verdict::invalid;
       finding.summary = all.front().sentence;
@@ -176,7 +178,7 @@ class CounterCheck final : public ObjectCheck {
     if (!value && call.f == "read" && completion.value.is_nil()) value = 0;
     if (!value) {
       complain({call.key,
-                fmt::format("{} saw {}, which is no number", what(call), to_string(completion.value)),
+                fmt::format("{} returned {}, which is not an integer", what(call), to_string(completion.value)),
                 place,
                 {},
                 "no-number"});
@@ -184,7 +186,8 @@ class CounterCheck final : public ObjectCheck {
     }
     if (!initial_ && counter.observations.empty() && *value > counter.possible) {
       counter.begin_with(*value - call.delta);
-      if (initially_ == "0") initially_ = fmt::format("{}, as event {} says", counter.began_with, completion.index);
+      if (initially_ == "0")
+        initially_ = fmt::format("{}, inferred from event {}", counter.began_with, completion.index);
     }
     check_at_least(call, place, *value);
     check_at_most(call, place, *value, counter);
@@ -203,14 +206,15 @@ class CounterCheck final : public ObjectCheck {
     const std::int64_t before = value - call.delta;
     if (before < call.highest.value && call.highest.place.call != OperationPlace::nowhere) {
       complain({call.key,
-                fmt::format("{} saw {} though {} had been seen before it began", what(call), value, call.highest.value),
+                fmt::format("stale value or lost increment: {} returned {}, but the counter had already reached {} "
+                            "before that operation began",
+                            what(call), value, call.highest.value),
                 place,
                 {call.highest.place},
                 "went-back"});
     } else if (before < call.acknowledged) {
       complain({call.key,
-                fmt::format("{} saw {} though increments of {} in all had been acknowledged before it began: one is "
-                            "lost",
+                fmt::format("lost increment: {} returned {}, but the increments acknowledged before it began sum to {}",
                             what(call), value, call.acknowledged),
                 place,
                 {},
@@ -221,7 +225,7 @@ class CounterCheck final : public ObjectCheck {
   void check_at_most(const CounterCall& call, OperationPlace place, std::int64_t value, const Counter& counter) {
     if (value <= counter.possible) return;
     complain({call.key,
-              fmt::format("{} saw {} though increments of only {} in all had been asked for: one was applied twice",
+              fmt::format("increment applied twice: {} returned {}, but all increments invoked by then sum to only {}",
                           what(call), value, counter.possible),
               place,
               {},
@@ -237,7 +241,8 @@ class CounterCheck final : public ObjectCheck {
     }();
     if (overlaps != counter.steps.end()) {
       complain({call.key,
-                fmt::format("two increments saw {} and {}, so that one of them does not count", overlaps->first, value),
+                fmt::format("lost update: two increments returned {} and {}, so one of them did not see the other",
+                            overlaps->first, value),
                 place,
                 {overlaps->second.place},
                 "counted-once-for-two"});
@@ -253,8 +258,8 @@ class CounterCheck final : public ObjectCheck {
       const Value* twice = again->find(field);
       if (once == nullptr || twice == nullptr || *once == *twice) continue;
       complain({call.key,
-                fmt::format("an increment was answered with the {} {}, and a retry of it with {}: the retry must get "
-                            "the first answer, else it was applied twice",
+                fmt::format("inconsistent retry: an increment returned the {} {}, but its retry returned {}; a retry "
+                            "must return the original response and must not be applied again",
                             field, to_string(*once), to_string(*twice)),
                 place,
                 {},
@@ -279,22 +284,23 @@ class CounterCheck final : public ObjectCheck {
       const std::int64_t acknowledged =
           above == acknowledged_up_to.begin() ? counter.began_with : std::prev(above)->second;
       if (one.value <= acknowledged + unanswered) continue;
-      return CounterViolation{key,
-                              fmt::format("{}{} was seen, which is more than the {} of the acknowledged increments "
-                                          "up to there and the {} of those that nobody knows of: one was applied twice",
-                                          about_counter(key), one.value, acknowledged, unanswered),
-                              one.place,
-                              {},
-                              "applied-twice"};
+      return CounterViolation{
+          key,
+          fmt::format("{}increment applied twice: the counter reached {}, but the acknowledged increments up to that "
+                      "value sum to {} and the indeterminate increments to {}",
+                      about_counter(key), one.value, acknowledged, unanswered),
+          one.place,
+          {},
+          "applied-twice"};
     }
     return std::nullopt;
   }
 
   static Witness witness(const CounterViolation& violation, const History& history) {
-    std::string why = violation.sentence;
+    std::string why = sentence_case(violation.sentence);
     if (!history.empty()) {
-      why += fmt::format(". It is {}", named_with_events(history, violation.culprit));
-      for (const OperationPlace& other : violation.others) why += "; the other is " + named_with_events(history, other);
+      why += fmt::format(". See {}", named_with_events(history, violation.culprit));
+      for (const OperationPlace& other : violation.others) why += " and " + named_with_events(history, other);
     }
     return witness_of(history, violation.key, violation.culprit, violation.others, why + ".");
   }

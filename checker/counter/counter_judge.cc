@@ -14,6 +14,7 @@
 #include "checker/counter/adds_and_reads.h"
 #include "checker/counter/counter_check.h"
 #include "checker/history.h"
+#include "checker/phrases.h"
 #include "checker/whole_number.h"
 
 namespace ordeal::checker {
@@ -33,12 +34,8 @@ std::int64_t number(const Event& event, const char* field, std::optional<std::in
   if (event.value.is_nil() && when_nil) return *when_nil;
   const Value* inner = event.value.find(field);
   if (const auto whole = whole_number(inner == nullptr ? event.value : *inner)) return *whole;
-  throw MalformedHistory(event.index, fmt::format("the value of {} is {}; of a counter it must be a whole number",
-                                                  event.f, to_string(event.value)));
-}
-
-std::string counted(std::size_t adds) {
-  return adds == 1 ? "1 add" : fmt::format("{} adds", adds);
+  throw MalformedHistory(event.index, fmt::format("the value of {} is {}; for a counter it must be an integer", event.f,
+                                                  to_string(event.value)));
 }
 
 std::string reason(const CounterFault& fault, const History& history) {
@@ -46,25 +43,24 @@ std::string reason(const CounterFault& fault, const History& history) {
   const auto first_and_last = [&] {
     if (fault.others.empty()) return std::string();
     const std::string last = named_with_events(history, fault.others.back());
-    return fault.others.size() == 1 ? ": " + last : fmt::format(", the last of them {}", last);
+    return fault.others.size() == 1 ? ": " + last : fmt::format(", most recently {}", last);
   };
   switch (fault.kind) {
     case CounterFault::Kind::below_acknowledged:
-      return fmt::format("{} began when the counter was at least {}, by the adds that had been acknowledged before{}",
-                         read, fault.bound, first_and_last());
+      return fmt::format("{} began when acknowledged adds had already raised the counter to at least {}{}", read,
+                         fault.bound, first_and_last());
     case CounterFault::Kind::below_seen:
-      return fmt::format("{} began when the counter was at least {}: {} had returned what it was before{}", read,
-                         fault.bound, named_with_events(history, fault.others.front()),
-                         fault.others.size() == 1 ? "" : ", and since then came " + counted(fault.others.size() - 1));
+      return fmt::format("{} began when the counter was at least {}, as shown by {}{}", read, fault.bound,
+                         named_with_events(history, fault.others.front()),
+                         fault.others.size() == 1 ? "" : " and " + quantity(fault.others.size() - 1, "later add"));
     case CounterFault::Kind::above_called:
       return fmt::format(
-          "all adds that were called before the end of {} come to {} at the most, so that one of them "
-          "counts twice, or nobody called it",
+          "the adds invoked before {} completed sum to at most {}, so an add was applied twice or was never invoked",
           read, fault.bound);
     case CounterFault::Kind::no_sum:
-      return fmt::format("no selection of the adds that {} may have seen comes to that", read);
+      return fmt::format("no subset of the adds that {} could have observed sums to that value", read);
     case CounterFault::Kind::no_order:
-      return fmt::format("no order of the adds and of what other reads saw allows that at the time of {}", read);
+      return fmt::format("no order of the adds and the other reads yields that value during {}", read);
   }
   return {};
 }
@@ -73,14 +69,14 @@ std::string in_short(const CounterFault& fault) {
   switch (fault.kind) {
     case CounterFault::Kind::below_acknowledged:
     case CounterFault::Kind::below_seen:
-      return fmt::format(" when it was {} or more", fault.bound);
+      return fmt::format(" when its value was at least {}", fault.bound);
     case CounterFault::Kind::above_called:
-      return fmt::format(" when it was {} or less", fault.bound);
+      return fmt::format(" when its value was at most {}", fault.bound);
     case CounterFault::Kind::no_sum:
     case CounterFault::Kind::no_order:
       break;
   }
-  return ", which the adds do not allow";
+  return ", which the adds cannot explain";
 }
 
 class CounterJudge final : public ObjectCheck {
@@ -130,7 +126,7 @@ class CounterJudge final : public ObjectCheck {
       }
     }
     if (faults > 1)
-      out.details.push_back(fmt::format("{} counters are wrong; this is the one that failed first", faults));
+      out.details.push_back(fmt::format("{} counters have violations; the earliest violation is shown", faults));
     if (faults == 0) conclude(out, judged);
     return out;
   }
@@ -205,8 +201,7 @@ class CounterJudge final : public ObjectCheck {
   void look_for_begin(CounterHistory& counter, std::int64_t value, const Event& read) {
     if (reported_ || !counter.adds.empty() || !counter.reads.empty() || value == 0) return;
     counter.initial = value;
-    if (began_.empty())
-      began_ = fmt::format("{}, which was read at event {}, before anything was added", value, read.index);
+    if (began_.empty()) began_ = fmt::format("{}, which was read at event {}, before the first add", value, read.index);
   }
 
   static CounterHistory without_failed(const Counter& counter) {
@@ -218,10 +213,10 @@ class CounterJudge final : public ObjectCheck {
 
   static void blame(Finding& out, const Key& key, const CounterFault& fault, const History& history) {
     out.verdict = Verdict::invalid;
-    out.summary =
-        fmt::format("{} was read as {}{}", key ? "counter " + *key : "the counter", fault.read.value, in_short(fault));
+    out.summary = fmt::format("a read of {} returned {}{}", key ? "counter " + *key : "the counter", fault.read.value,
+                              in_short(fault));
     out.witness = witness_of(history, key, fault.read.place, fault.others,
-                             fmt::format("{} was read as {}, but {}.", key ? "Counter " + *key : "The counter",
+                             fmt::format("A read of {} returned {}, but {}.", key ? "counter " + *key : "the counter",
                                          fault.read.value, reason(fault, history)));
     out.witness->completion.index = fault.read.place.completion;
   }
@@ -231,17 +226,18 @@ class CounterJudge final : public ObjectCheck {
     if (acknowledged_ == 0 || judged == 0) {
       out.verdict = Verdict::not_exercised;
       out.summary = acknowledged_ == 0 ? "no add was acknowledged"
-                    : eventual         ? "nobody read the counter after the last add had ended"
+                    : eventual         ? "the counter was not read after the last add completed"
                                        : "the counter was never read";
       return;
     }
     const bool exact = std::all_of(counters_.begin(), counters_.end(),
                                    [](const auto& counter) { return has_one_size(without_failed(counter.second)); });
-    out.summary =
-        fmt::format("{} reads{} fit {} acknowledged adds{}", judged, eventual ? " at the end" : "", acknowledged_,
-                    exact || eventual ? ""
-                                      : "; as these differ in size, each read was held against what was "
-                                        "certain and what was possible, not against every order");
+    out.summary = fmt::format(
+        "{}{} matched {}{}", quantity(judged, "read"), eventual ? " at the end" : "",
+        quantity(acknowledged_, "acknowledged add"),
+        exact || eventual
+            ? ""
+            : "; the adds differ in size, so each read was checked against the possible sums, not against every order");
   }
 
   CounterPromise promise_;

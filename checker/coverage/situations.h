@@ -16,7 +16,7 @@ enum class Needs : std::uint8_t { nothing, leaders, commits, log_ends, log_begin
 
 struct Situation {
   std::string_view name;   // in results.json: "election-under-load"
-  std::string_view words;  // "a leader was elected while clients wrote"
+  std::string_view words;  // "a leader was elected while clients were writing"
   Needs needs = Needs::nothing;
   // The only kinds of fault that cause it; empty: any fault, or none, may cause it.
   std::vector<std::string_view> faults{};

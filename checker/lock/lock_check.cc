@@ -13,6 +13,7 @@
 #include "checker/evidence.h"
 #include "checker/history.h"
 #include "checker/models/mutex.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -61,15 +62,11 @@ struct LockCall {
 struct LockViolation {
   Key key;
   std::string anomaly;
-  std::string sentence;  // without the name of the lock, which is put in front
-  std::string reason;    // follows where the operations are named
+  std::string sentence;
+  std::string reason;  // follows where the operations are named
   OperationPlace culprit;
   std::vector<OperationPlace> others;
 };
-
-std::string said_of(const LockViolation& violation) {
-  return lock_name(violation.key) + " " + violation.sentence;
-}
 
 }  // namespace
 
@@ -94,7 +91,7 @@ struct LockCheck::State {
 
   void complain(Lock& lock, LockViolation violation) {
     lock.is_broken = true;
-    if (!first) first = said_of(violation);
+    if (!first) first = violation.sentence;
     violations.push_back(std::move(violation));
   }
 
@@ -125,16 +122,15 @@ struct LockCheck::State {
   }
 
   [[noreturn]] static void refuse_acquire(const Event& acquire) {
-    throw MalformedHistory(acquire.index,
-                           fmt::format("{} returned {}; it must return its fencing token, a whole number. Locks "
-                                       "without tokens are judged by mutex and owned-mutex",
-                                       acquire.f, in_words(acquire.value)));
+    throw MalformedHistory(acquire.index, fmt::format("{} returned {}; it must return an integer fencing token. For "
+                                                      "locks without tokens, use --model mutex or --model owned-mutex",
+                                                      acquire.f, in_words(acquire.value)));
   }
 
   [[noreturn]] static void refuse_read(const Event& read) {
-    throw MalformedHistory(read.index, fmt::format("a read of a lock returned {}; it must return the token that was "
-                                                   "given last",
-                                                   in_words(read.value)));
+    throw MalformedHistory(read.index,
+                           fmt::format("a read of a lock returned {}; it must return the most recently granted token",
+                                       in_words(read.value)));
   }
 
   void acquired(Lock& lock, const LockCall& call, const Grant& grant) {
@@ -169,11 +165,12 @@ struct LockCheck::State {
     LockViolation violation{
         .key = key,
         .anomaly = "overlap",
-        .sentence = fmt::format("was held {} at once: by process {} with token {}, and by process {} with token {}",
-                                holder.process == other.process ? "twice" : "by two", holder.process, holder.token,
-                                other.process, other.token),
-        .reason = fmt::format("got it while process {} still held it: {}", holder.process,
-                              failed_release ? "its release failed" : "it had not called release"),
+        .sentence = fmt::format("mutual exclusion violated: {} was held {} at the same time: by process {} with token "
+                                "{}, and by process {} with token {}",
+                                lock_name(key), holder.process == other.process ? "twice" : "by two processes",
+                                holder.process, holder.token, other.process, other.token),
+        .reason = fmt::format("acquired the lock while process {} still held it: {}", holder.process,
+                              failed_release ? "the holder's release failed" : "the holder had not invoked release"),
         .culprit = other.acquire,
         .others = {holder.acquire}};
     if (failed_release) violation.others.push_back(*failed_release);
@@ -182,17 +179,18 @@ struct LockCheck::State {
 
   static LockViolation low_token(const Key& key, const Grant& before, const Grant& grant) {
     const bool overtook = grant.acquire.call < before.acquire.completion;
-    return {.key = key,
-            .anomaly = "token",
-            .sentence = fmt::format("gave process {} token {}, though process {} had got {} before", grant.process,
-                                    grant.token, before.process,
-                                    grant.token == before.token ? "the same" : fmt::format("token {}", before.token)),
-            .reason = !overtook || grant.token == before.token
-                          ? "got a token that is not higher"
-                          : "got a lower token, so it must have held the lock first, and it cannot have released it "
-                            "before it was told",
-            .culprit = grant.acquire,
-            .others = {before.acquire}};
+    return {
+        .key = key,
+        .anomaly = "token",
+        .sentence = fmt::format(
+            "fencing token did not increase: {} granted token {} to process {} after granting token {} to process {}",
+            lock_name(key), grant.token, grant.process, before.token, before.process),
+        .reason = !overtook || grant.token == before.token
+                      ? "returned a token that is not higher"
+                      : "returned a lower token, so it must have held the lock first, but it cannot have released the "
+                        "lock before its acquire completed",
+        .culprit = grant.acquire,
+        .others = {before.acquire}};
   }
 
   // A release failed, so the process held the lock all the time, and nobody else may have got it. After a lease it may
@@ -211,19 +209,20 @@ struct LockCheck::State {
     if (call.held || lock.is_broken || lock.is_leased) return;
     if (!call.last && !lock.had_holder && !began_free) {
       lock.had_holder = true;
-      if (began_with.empty()) began_with = fmt::format("held, as the release at event {} shows", release.index);
+      if (began_with.empty()) began_with = fmt::format("held, inferred from the release at event {}", release.index);
       return;
     }
     LockViolation violation{
         .key = call.key,
         .anomaly = "no-holder",
-        .sentence = fmt::format("was released by process {}, which did not hold it", release.process),
-        .reason = "succeeded all the same",
+        .sentence = fmt::format("invalid release: {} was released by process {}, which did not hold it",
+                                lock_name(call.key), release.process),
+        .reason = "succeeded anyway",
         .culprit = place,
         .others = {}};
     if (call.last) {
       violation.sentence +=
-          fmt::format("; the last to get it was process {}, with token {}", call.last->process, call.last->token);
+          fmt::format("; the last holder was process {}, with token {}", call.last->process, call.last->token);
       violation.others.push_back(call.last->acquire);
     }
     complain(lock, std::move(violation));
@@ -234,20 +233,20 @@ struct LockCheck::State {
     const std::optional<std::int64_t> token = fencing_token(read.value);
     if (token && *token >= call.last->token) return;
     if (read.value.get_if<Map>() != nullptr || read.value.get_if<List>() != nullptr) refuse_read(read);
-    complain(lock, {.key = call.key,
-                    .anomaly = "lost",
-                    .sentence = fmt::format("was read by process {} to have given {}, though process {} had got token "
-                                            "{} before",
-                                            read.process, token ? fmt::format("token {} last", *token) : "no token",
-                                            call.last->process, call.last->token),
-                    .reason = "began after that, and did not see it",
-                    .culprit = place,
-                    .others = {call.last->acquire}});
+    complain(lock,
+             {.key = call.key,
+              .anomaly = "lost",
+              .sentence = fmt::format(
+                  "stale read or lost acquire: process {} read {} from {} after process {} had been granted token {}",
+                  read.process, token ? fmt::format("token {}", *token) : "no token", lock_name(call.key),
+                  call.last->process, call.last->token),
+              .reason = "began, and did not observe that token",
+              .culprit = place,
+              .others = {call.last->acquire}});
   }
 
   static std::string explanation(const LockViolation& violation, const History& history) {
-    std::string why = said_of(violation);
-    why.front() = static_cast<char>(why.front() - 'a' + 'A');
+    std::string why = sentence_case(violation.sentence);
     for (const OperationPlace& other : violation.others) {
       why += fmt::format("{} {}", &other == &violation.others.front() ? ". First came" : ", then",
                          named_with_events(history, other));
@@ -263,18 +262,20 @@ struct LockCheck::State {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no acquire succeeded";
     } else if (violations.empty()) {
-      finding.summary = fmt::format("fencing tokens rose over {} acquires of {} locks", acquires, locks.size());
-      finding.summary += overlaps == 0 ? ", and each lock had one holder at a time"
-                                       : fmt::format(
-                                             "; {} times a lock had a new holder before the old one, whose "
-                                             "lease had ended, released it: then only tokens protect",
-                                             overlaps);
+      finding.summary = fmt::format("fencing tokens increased over {} of {}", quantity(acquires, "acquire"),
+                                    quantity(locks.size(), "lock"));
+      finding.summary +=
+          overlaps == 0
+              ? ", and each lock had one holder at a time"
+              : fmt::format("; {} took over an expired lease before its holder released the lock, which leases allow",
+                            quantity(overlaps, "acquire"));
     } else {
       finding.verdict = Verdict::invalid;
-      finding.summary = said_of(violations.front());
-      if (violations.size() > 1) finding.summary += fmt::format(" (and {} more locks)", violations.size() - 1);
+      finding.summary = violations.front().sentence;
+      if (violations.size() > 1)
+        finding.summary += fmt::format(" (and {})", quantity(violations.size() - 1, "more lock"));
       for (std::size_t at = 1; at < std::min(violations.size(), most_details + 1); ++at) {
-        finding.details.push_back(said_of(violations[at]));
+        finding.details.push_back(violations[at].sentence);
       }
       const LockViolation& worst = violations.front();
       finding.witness = witness_of(history, worst.key, worst.culprit, worst.others, explanation(worst, history));

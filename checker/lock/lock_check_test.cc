@@ -44,7 +44,7 @@ TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
       {"one after the other",
        "1 invoke acquire; 1 ok acquire 5; 1 invoke release; 1 ok release; 2 invoke acquire; "
        "2 ok acquire 6",
-       Verdict::valid, "fencing tokens rose over 2 acquires of 1 locks, and each lock had one holder at a time"},
+       Verdict::valid, "fencing tokens increased over 2 acquires of 1 lock, and each lock had one holder at a time"},
       {"the next one gets it as soon as the release was called",
        "1 invoke acquire; 1 ok acquire 5; 2 invoke acquire; 1 invoke release; 2 ok acquire 6; 1 ok release",
        Verdict::valid, "2 acquires"},
@@ -54,26 +54,25 @@ TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
       {"an acquire without an answer need not have been one",
        "1 invoke acquire; 1 info acquire; 2 invoke acquire; 2 ok acquire 6", Verdict::valid, "1 acquires"},
       {"two hold it", "1 invoke acquire; 1 ok acquire 5; 2 invoke acquire; 2 ok acquire 6", Verdict::invalid,
-       "the lock was held by two at once: by process 1 with token 5, and by process 2 with token 6"},
+       "the lock was held by two processes at the same time: by process 1 with token 5, and by process 2 with token 6"},
       {"two hold it, since a release failed",
        "1 invoke acquire; 1 ok acquire 5; 1 invoke release; 2 invoke acquire; 2 ok acquire 6; 1 fail release",
-       Verdict::invalid, "held by two at once"},
+       Verdict::invalid, "held by two processes at the same time"},
       {"two hold it, since a release had failed",
        "1 invoke acquire; 1 ok acquire 5; 1 invoke release; 1 fail release; 2 invoke acquire; 2 ok acquire 6",
-       Verdict::invalid, "held by two at once"},
+       Verdict::invalid, "held by two processes at the same time"},
       {"one holds it twice", "1 invoke acquire; 1 ok acquire 5; 1 invoke acquire; 1 ok acquire 6", Verdict::invalid,
-       "held twice at once: by process 1 with token 5, and by process 1 with token 6"},
+       "held twice at the same time: by process 1 with token 5, and by process 1 with token 6"},
       {"a token is given twice", "1 invoke lock; 1 ok lock 5; 1 invoke unlock; 1 ok unlock; 2 invoke lock; 2 ok lock 5",
-       Verdict::invalid, "the lock gave process 2 token 5, though process 1 had got the same before"},
+       Verdict::invalid, "the lock granted token 5 to process 2 after granting token 5 to process 1"},
       {"a token is lower than the one before",
        "1 invoke acquire; 1 ok acquire 5; 1 invoke release; 1 ok release; 2 invoke acquire; 2 ok acquire 4",
-       Verdict::invalid, "the lock gave process 2 token 4, though process 1 had got token 5 before"},
+       Verdict::invalid, "the lock granted token 4 to process 2 after granting token 5 to process 1"},
       {"a lower token that is told late",
        "2 invoke acquire; 1 invoke acquire; 1 ok acquire 5; 1 invoke release; 1 ok release; 2 ok acquire 4",
-       Verdict::invalid, "the lock gave process 2 token 4"},
+       Verdict::invalid, "the lock granted token 4 to process 2"},
       {"a release by somebody else", "1 invoke acquire; 1 ok acquire 5; 2 invoke release; 2 ok release",
-       Verdict::invalid,
-       "released by process 2, which did not hold it; the last to get it was process 1, with token 5"},
+       Verdict::invalid, "released by process 2, which did not hold it; the last holder was process 1, with token 5"},
       {"somebody held it when the history began", "2 invoke release; 2 ok release; 1 invoke acquire; 1 ok acquire 5",
        Verdict::valid, "1 acquires"},
       {"two can not have held it then", "2 invoke release; 2 ok release; 1 invoke release; 1 ok release",
@@ -83,21 +82,20 @@ TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
        "3 ok read 6",
        Verdict::valid, "1 acquires"},
       {"a read sees a token of the past", "1 invoke acquire; 1 ok acquire 5; 3 invoke read; 3 ok read 4",
-       Verdict::invalid,
-       "the lock was read by process 3 to have given token 4 last, though process 1 had got token 5 before"},
+       Verdict::invalid, "process 3 read token 4 from the lock after process 1 had been granted token 5"},
       {"a read sees a lock that nobody ever got", "1 invoke acquire; 1 ok acquire 5; 3 invoke read; 3 ok read",
-       Verdict::invalid, "given no token"},
+       Verdict::invalid, "read no token"},
       {"a lease ends, and then two hold it",
        "1 invoke acquire leased; 1 ok acquire 5; 2 invoke acquire leased; 2 ok acquire 6; 1 invoke release; "
        "1 fail release",
-       Verdict::valid, "1 times a lock had a new holder before the old one, whose lease had ended"},
+       Verdict::valid, "1 acquire took over an expired lease before its holder released the lock"},
       {"a lower token with leases", "1 invoke acquire leased; 1 ok acquire 5; 2 invoke acquire leased; 2 ok acquire 4",
-       Verdict::invalid, "gave process 2 token 4, though process 1 had got token 5 before"},
+       Verdict::invalid, "the lock granted token 4 to process 2 after granting token 5 to process 1"},
       {"with leases a low token may be told late",
        "1 invoke acquire leased; 2 invoke acquire leased; 2 ok acquire 6; 1 ok acquire 5", Verdict::valid,
        "2 acquires"},
       {"but no two are the same", "1 invoke acquire leased; 2 invoke acquire leased; 2 ok acquire 6; 1 ok acquire 6",
-       Verdict::invalid, "gave process 1 token 6, though process 2 had got the same before"},
+       Verdict::invalid, "granted token 6 to process 1 after granting token 6 to process 2"},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
@@ -115,9 +113,10 @@ TEST(LockCheck, TheWitnessNamesBothHoldersAndHoldsNothingElse) {
   EXPECT_THAT(indexes_in(*finding.witness), ElementsAre(0, 2, 4, 5, 6, 7));
   EXPECT_EQ(finding.witness->completion.index, 7U);
   EXPECT_EQ(finding.witness->explanation,
-            "The lock was held by two at once: by process 1 with token 5, and by process 2 with token 6. First came "
-            "process 1's acquire (events 0 to 2), then process 1's release (events 4 to 5). Then process 2's acquire "
-            "(events 6 to 7) got it while process 1 still held it: its release failed.");
+            "Mutual exclusion violated: the lock was held by two processes at the same time: by process 1 with token "
+            "5, and by process 2 with token 6. First came process 1's acquire (events 0 to 2), then process 1's "
+            "release (events 4 to 5). Then process 2's acquire (events 6 to 7) acquired the lock while process 1 still "
+            "held it: the holder's release failed.");
 }
 
 TEST(LockCheck, KnowsAViolationAsSoonAsTheAcquireHasReturned) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checker/history.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -69,9 +70,11 @@ void MonotonicCheck::observe(const Event& event) {
   }
   std::optional<Reported> reported = reported_in(event.value);
   if (!reported) {
-    throw MalformedHistory(event.index, fmt::format("it was answered with {}; it must be a number, or [time, number], "
-                                                    "or a map with the number as \"val\"",
-                                                    in_words(event.value)));
+    throw MalformedHistory(
+        event.index,
+        fmt::format(
+            "the operation returned {}; it must return a number, [time, number], or a map with the number in \"val\"",
+            in_words(event.value)));
   }
   reported->place = {.call = call.call, .completion = event.index};
   was_told(event, call, *reported);
@@ -83,8 +86,8 @@ void MonotonicCheck::was_told(const Event& event, const Open& call, const Report
   if (takes(call.f)) {
     const auto [other, is_new] = sequence.taken.try_emplace(reported.number, reported.place);
     if (!is_new) {
-      complain(event, reported.place, "taken-twice", fmt::format("{} was given to two clients", reported.number),
-               {other->second});
+      complain(event, reported.place, "taken-twice",
+               fmt::format("duplicate value: two increments returned {}", reported.number), {other->second});
     }
   }
   if (call.f != "read" && reported.at) compare_by_clock(event, sequence, reported);
@@ -94,12 +97,13 @@ void MonotonicCheck::was_told(const Event& event, const Open& call, const Report
   const Reported before = std::exchange(last->second, reported);
   if (reported.number < before.number) {
     complain(event, reported.place, "fell",
-             fmt::format("process {} was told {}, and then {}", event.process, before.number, reported.number),
+             fmt::format("non-monotonic value: process {} observed {} and then {}", event.process, before.number,
+                         reported.number),
              {before.place});
   } else if (reported.at && before.at && *reported.at < *before.at) {
     complain(event, reported.place, "clock-fell",
-             fmt::format("the clock went back for process {}, from {} to {}", event.process, before.at->second,
-                         reported.at->second),
+             fmt::format("non-monotonic timestamp: process {} observed {} and then {}", event.process,
+                         before.at->second, reported.at->second),
              {before.place});
   }
 }
@@ -112,8 +116,8 @@ void MonotonicCheck::compare_by_clock(const Event& event, Sequence& sequence, co
   const auto falls = [&](const Reported& earlier, const Reported& later) {
     if (later.number >= earlier.number) return false;
     complain(event, reported.place, "fell-by-clock",
-             fmt::format("the number was {} at {}, and {} at {}", earlier.number, earlier.at->second, later.number,
-                         later.at->second),
+             fmt::format("non-monotonic value: the value was {} at timestamp {}, but {} at the later timestamp {}",
+                         earlier.number, earlier.at->second, later.number, later.at->second),
              {reported.place == earlier.place ? later.place : earlier.place});
     return true;
   };
@@ -133,20 +137,23 @@ void MonotonicCheck::was_read(const Event& read, const Open& call, const List& r
   for (const Value& value : rows) {
     const Row row = *row_in(value);
     const std::int64_t number = row.reported.number;
-    if (!numbers.insert(number).second) return wrong("duplicate", fmt::format("{} is there twice", number));
+    if (!numbers.insert(number).second)
+      return wrong("duplicate", fmt::format("duplicate value: a read returned {} twice", number));
     if (at && row.reported.at && *row.reported.at < *at) {
-      return wrong("unsorted", fmt::format("the rows are not in the order of their times, at {}", number));
+      return wrong("unsorted", fmt::format("unsorted rows: the row with value {} is out of timestamp order", number));
     }
     if (row.reported.at) at = row.reported.at;
     const auto [before, is_first] = last.try_emplace(row.client, number);
     if (!is_first && number < before->second) {
-      return wrong("fell-by-clock", fmt::format("by the times of the rows, {} came before {}", before->second, number));
+      return wrong("fell-by-clock",
+                   fmt::format("non-monotonic value: in timestamp order, {} precedes {}", before->second, number));
     }
     before->second = number;
   }
   for (const auto& [number, add] : sequences_[read.key.value_or("")].taken) {
     if (add.completion < place.call && !numbers.contains(number)) {
-      return wrong("lost", fmt::format("{} is missing, which had been acknowledged", number), {add});
+      return wrong("lost", fmt::format("lost write: {} was acknowledged, but is missing from a later read", number),
+                   {add});
     }
   }
 }
@@ -166,19 +173,20 @@ void MonotonicCheck::complain(const Event& event, OperationPlace culprit, std::s
 Finding MonotonicCheck::finding(const History& history) const {
   Finding finding{.check = "monotonic", .verdict = Verdict::valid};
   if (!first_) {
-    finding.summary = fmt::format("no number fell, and none was given twice: {} answers on {} {}", reported_,
-                                  sequences_.size(), sequences_.size() == 1 ? "sequence" : "sequences");
+    finding.summary = fmt::format("no value decreased or was issued twice: {} on {}", quantity(reported_, "response"),
+                                  quantity(sequences_.size(), "sequence"));
     if (reported_ > 0) return finding;
     finding.verdict = Verdict::not_exercised;
-    finding.summary = "no number was told";
+    finding.summary = "no operation returned a value";
     return finding;
   }
   finding.verdict = Verdict::invalid;
   finding.summary = *violation_;
-  if (wrong_ > 1) finding.summary += fmt::format(" (and {} more times)", wrong_ - 1);
-  std::string why = fmt::format("In {} {}.", named_with_events(history, first_->culprit), first_->sentence);
+  if (wrong_ > 1) finding.summary += fmt::format(" (and {} more)", wrong_ - 1);
+  std::string why =
+      fmt::format("{}. See {}.", sentence_case(first_->sentence), named_with_events(history, first_->culprit));
   if (!first_->others.empty()) {
-    why += fmt::format(" Compare {}.", named_with_events(history, first_->others.front()));
+    why += fmt::format(" It conflicts with {}.", named_with_events(history, first_->others.front()));
   }
   finding.witness = witness_of(history, first_->key, first_->culprit, first_->others, std::move(why));
   return finding;

@@ -30,23 +30,23 @@ void expect(const Case& one, const History& history) {
 
 TEST(Monotonic, NumbersNeverFallForWhoAsksAgain) {
   const Case cases[] = {
-      {"nothing", "0 invoke read; 0 info read", Verdict::not_exercised, "no number was told"},
+      {"nothing", "0 invoke read; 0 info read", Verdict::not_exercised, "no operation returned a value"},
       {"rising", "0 invoke inc; 0 ok inc 1; 0 invoke read; 0 ok read 1; 1 invoke inc; 1 ok inc 2", Verdict::valid,
-       "3 answers on 1 sequence"},
+       "3 responses on 1 sequence"},
       {"falling", "0 invoke read; 0 ok read 5; 0 invoke read; 0 ok read 4", Verdict::invalid,
-       "process 0 was told 5, and then 4"},
+       "process 0 observed 5 and then 4"},
       {"old, but not for this process", "0 invoke read; 0 ok read 5; 1 invoke read; 1 ok read 4", Verdict::valid, ""},
       {"given twice", "0 invoke inc; 1 invoke inc; 0 ok inc 3; 1 ok inc 3", Verdict::invalid,
-       "3 was given to two clients"},
+       "two increments returned 3"},
       {"falling by the clock", "0 invoke inc; 0 ok inc [7 1]; 1 invoke inc; 1 ok inc [5 2]", Verdict::invalid,
-       "the number was 2 at 5, and 1 at 7"},
+       "the value was 2 at timestamp 5, but 1 at the later timestamp 7"},
       {"the clock fell", "0 invoke read; 0 ok read [7 1]; 0 invoke read; 0 ok read [5 2]", Verdict::invalid,
-       "the clock went back for process 0, from 7 to 5"},
+       "non-monotonic timestamp: process 0 observed 7 and then 5"},
       {"the past", "0 invoke inc; 0 ok inc [7 1]; 0 invoke inc; 0 ok inc [9 2]; 0 invoke read-at; 0 ok read-at [8 1]",
        Verdict::valid, ""},
       {"another past",
        "0 invoke inc; 0 ok inc [7 1]; 0 invoke inc; 0 ok inc [9 2]; 0 invoke read-at; 0 ok read-at [8 0]",
-       Verdict::invalid, "the number was 1 at 7, and 0 at 8"},
+       Verdict::invalid, "the value was 1 at timestamp 7, but 0 at the later timestamp 8"},
   };
   for (const Case& one : cases) expect(one, history_of(one.history));
 }
@@ -56,10 +56,10 @@ TEST(Monotonic, TablesHoldEachNumberOnceAndInOrder) {
   const std::string row_1 = "{:val 1 :sts 100 :proc 0}", row_2 = "{:val 2 :sts 2000000000000000000001N :proc 1}";
   const Case cases[] = {
       {"in order", "[" + row_1 + row_2 + "]", Verdict::valid, ""},
-      {"lost", "[" + row_2 + "]", Verdict::invalid, "1 is missing, which had been acknowledged"},
-      {"twice", "[" + row_1 + row_1 + "]", Verdict::invalid, "1 is there twice"},
-      {"not sorted", "[" + row_2 + row_1 + "]", Verdict::invalid, "not in the order of their times"},
-      {"against the clock", "[" + row_1 + "{:val 0 :sts 101 :proc 0}]", Verdict::invalid, "1 came before 0"},
+      {"lost", "[" + row_2 + "]", Verdict::invalid, "1 was acknowledged, but is missing"},
+      {"twice", "[" + row_1 + row_1 + "]", Verdict::invalid, "a read returned 1 twice"},
+      {"not sorted", "[" + row_2 + row_1 + "]", Verdict::invalid, "out of timestamp order"},
+      {"against the clock", "[" + row_1 + "{:val 0 :sts 101 :proc 0}]", Verdict::invalid, "1 precedes 0"},
       {"against the clock of others", "[" + row_1 + "{:val 0 :sts 101 :proc 1}]", Verdict::valid, ""},
   };
   for (const Case& one : cases) {

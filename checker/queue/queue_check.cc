@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checker/history.h"
+#include "checker/phrases.h"
 #include "checker/queue/queue_evidence.h"
 
 namespace ordeal::checker {
@@ -82,7 +83,9 @@ struct QueueCheck::State {
       return;
     }
     if (event.value.is_nil())
-      throw MalformedHistory(event.index, "nil was enqueued, which is how an empty queue answers; write the value");
+      throw MalformedHistory(event.index,
+                             "cannot enqueue nil, because a dequeue returns nil for an empty queue; record the "
+                             "enqueued value in the invocation");
     call.item = number_of(queue, event.value);
     QueueItem& item = queue.record.items[call.item];
     if (item.enqueue.call != OperationPlace::nowhere && !item.failed) {
@@ -144,7 +147,7 @@ struct QueueCheck::State {
     const List* values = completion.value.get_if<List>();
     if (values == nullptr && !completion.value.is_nil()) {
       throw MalformedHistory(completion.index,
-                             fmt::format("a drain was answered with {}; it must be a list of the values that it took",
+                             fmt::format("a drain returned {}; it must return a list of the values that it removed",
                                          in_words(completion.value)));
     }
     std::optional<std::size_t> latest;  // among the values that it took before: the one whose enqueue was called last
@@ -192,8 +195,8 @@ struct QueueCheck::State {
         const auto& [item, place] = *queue.enqueued_again;
         finding.verdict = Verdict::unknown;
         finding.summary = fmt::format(
-            "{} was enqueued to {} twice, at events {} and {}, so that nobody can tell which of the two "
-            "came out; enqueue unique values",
+            "{} was enqueued to {} twice, at events {} and {}, so a dequeue of that value is ambiguous; enqueue unique "
+            "values",
             in_words(queue.record.items[item].value), queue_name(key), queue.record.items[item].enqueue.call,
             place.call);
         return finding;
@@ -208,12 +211,12 @@ struct QueueCheck::State {
     }
     if (acknowledged == 0 || came_out + empties == 0) {
       finding.verdict = Verdict::not_exercised;
-      finding.summary = acknowledged == 0 ? "no enqueue was acknowledged" : "no dequeue was answered";
+      finding.summary = acknowledged == 0 ? "no enqueue was acknowledged" : "no dequeue succeeded";
       return finding;
     }
-    finding.summary = fmt::format("{} values came out of {} {}, {}", came_out, used, used == 1 ? "queue" : "queues",
-                                  promise == QueuePromise::total ? "and none is lost" : "once each and in order");
-    if (left > 0) finding.summary += fmt::format("; {} are still inside, or were taken without an answer", left);
+    finding.summary = fmt::format("{} dequeued from {}, {}", quantity(came_out, "value"), quantity(used, "queue"),
+                                  promise == QueuePromise::total ? "none lost" : "exactly once and in order");
+    if (left > 0) finding.summary += fmt::format("; {} still queued or removed by indeterminate dequeues", left);
     return finding;
   }
 
@@ -225,7 +228,8 @@ struct QueueCheck::State {
                     .verdict = Verdict::invalid,
                     .summary = sentence(worst.fault, worst.queue.record, worst.key),
                     .witness = witness_of(worst.fault, worst.queue.record, worst.key, history)};
-    if (all.size() > 1) finding.summary += fmt::format("; {} queues are wrong, and this one was first", all.size());
+    if (all.size() > 1)
+      finding.summary += fmt::format("; {} queues have violations, and this is the earliest", all.size());
     for (const FaultyQueue& other : all) {
       if (&other == &worst || finding.details.size() == most_details) continue;
       finding.details.push_back(sentence(other.fault, other.queue.record, other.key));
@@ -239,8 +243,8 @@ QueueCheck::~QueueCheck() = default;
 
 void QueueCheck::begin_with(const Value& initial) {
   if (initial.is_nil() || initial == Value(List())) return;
-  throw std::invalid_argument(
-      fmt::format("the initial value of a queue is {}; it must be nil: queues begin empty", to_string(initial)));
+  throw std::invalid_argument(fmt::format(
+      "the initial value of a queue is {}; it must be nil, because queues start empty", to_string(initial)));
 }
 
 void QueueCheck::observe(const Event& event) {

@@ -38,48 +38,49 @@ TEST(QueueCheck, JudgesWhatCameOutAndWhen) {
   const std::string three = "0 invoke enqueue 3; 0 ok enqueue 3; ", four = "0 invoke enqueue 4; 0 ok enqueue 4; ";
   const std::vector<Case> cases = {
       {"", idle, idle, "no enqueue was acknowledged"},
-      {"0 invoke enqueue 3; 0 ok enqueue 3", idle, idle, "no dequeue was answered"},
-      {three + four + "1 invoke dequeue; 1 ok dequeue 3", valid, valid, "1 are still inside"},
-      {three + "1 invoke dequeue; 1 ok dequeue 3; 1 invoke dequeue; 1 ok dequeue", valid, valid, "1 values came out"},
+      {"0 invoke enqueue 3; 0 ok enqueue 3", idle, idle, "no dequeue succeeded"},
+      {three + four + "1 invoke dequeue; 1 ok dequeue 3", valid, valid, "1 still queued"},
+      {three + "1 invoke dequeue; 1 ok dequeue 3; 1 invoke dequeue; 1 ok dequeue", valid, valid, "1 value dequeued"},
       // Lost.
       {three + "1 invoke dequeue; 1 ok dequeue", invalid, invalid,
-       "Value 3 was enqueued to the queue and is lost: process 1's dequeue (events 2 to 3) found the queue empty, but "
-       "there was always something in it: 3, from process 0's enqueue (events 0 to 1), which never came out."},
+       "Lost value: 3 was enqueued to the queue and never dequeued. Process 1's dequeue (events 2 to 3) found the "
+       "queue empty, but it held a value throughout that operation: 3, from process 0's enqueue (events 0 to 1), which "
+       "was never dequeued."},
       {three + four + "1 invoke dequeue; 1 ok dequeue 4", invalid, valid,
-       "process 0's enqueue (events 0 to 1) had put 3 into the queue before process 0's enqueue (events 2 to 3) began "
-       "to put 4 there. Yet process 1's dequeue (events 4 to 5) answered 4, and 3 never came out."},
+       "Process 0's enqueue (events 0 to 1) added 3 to the queue before process 0's enqueue (events 2 to 3) began to "
+       "add 4. But process 1's dequeue (events 4 to 5) returned 4, and 3 was never dequeued."},
       // A dequeue without an answer may have taken the value; but only one value, and only after its call.
-      {three + "1 invoke dequeue; 1 info dequeue; 2 invoke dequeue; 2 ok dequeue", valid, valid, "taken without"},
-      {three + "2 invoke dequeue; 2 ok dequeue; 1 invoke dequeue", invalid, valid, "while 3 was in it"},
+      {three + "1 invoke dequeue; 1 info dequeue; 2 invoke dequeue; 2 ok dequeue", valid, valid,
+       "removed by indeterminate"},
+      {three + "2 invoke dequeue; 2 ok dequeue; 1 invoke dequeue", invalid, valid, "while it held 3"},
       {three + four + "2 invoke dequeue; 2 ok dequeue 4; 1 invoke dequeue", invalid, valid, "before 3"},
       {three + four + "1 invoke dequeue; 2 invoke dequeue; 2 ok dequeue", invalid, invalid,
-       "One dequeue without an answer may have taken something by then, but 2 values that should have come out did "
-       "not."},
-      {three + four + "1 invoke drain; 2 invoke dequeue; 2 ok dequeue", valid, valid, "taken without"},
+       "1 indeterminate dequeue may have removed a value by then, but 2 values are missing."},
+      {three + four + "1 invoke drain; 2 invoke dequeue; 2 ok dequeue", valid, valid, "removed by indeterminate"},
       // Reordered.
       {three + four + "1 invoke dequeue; 1 ok dequeue 4; 2 invoke dequeue; 2 ok dequeue 3", invalid, valid,
-       "value 4 came out of the queue before 3, which had been enqueued earlier"},
+       "FIFO order violated: 4 was dequeued from the queue before 3, which had been enqueued earlier"},
       {three + four + "1 invoke dequeue; 2 invoke dequeue; 1 ok dequeue 4; 2 ok dequeue 3", valid, valid, "in order"},
-      {three + four + "1 invoke drain; 1 ok drain [4 3]", invalid, valid, "value 4 came out of the queue before 3"},
-      {three + four + "1 invoke drain; 1 ok drain [3 4]", valid, valid, "2 values came out of 1 queue"},
+      {three + four + "1 invoke drain; 1 ok drain [4 3]", invalid, valid, "4 was dequeued from the queue before 3"},
+      {three + four + "1 invoke drain; 1 ok drain [3 4]", valid, valid, "2 values dequeued from 1 queue"},
       {three + four + "1 invoke drain; 1 ok drain [3]", invalid, invalid,
-       "value 4 was enqueued to the queue and is lost"},
+       "lost value: 4 was enqueued to the queue and never dequeued"},
       // Empty although it was not: 3 left only after 4 had come.
       {three + four +
            "1 invoke dequeue; 2 invoke dequeue; 2 ok dequeue 3; 1 ok dequeue; 2 invoke dequeue; 2 ok dequeue 4",
-       invalid, valid, "the queue was said to be empty while 4 was in it"},
+       invalid, valid, "the queue was reported empty while it held 4"},
       {three + "1 invoke dequeue; " + four +
            "2 invoke dequeue; 2 ok dequeue 3; 1 ok dequeue; 2 invoke dequeue; "
            "2 ok dequeue 4",
-       invalid, valid, "though there was always something in it"},
+       invalid, valid, "although it held a value the whole time"},
       // Values that were never enqueued, and values that came out twice.
-      {"1 invoke dequeue; 1 ok dequeue 3", invalid, invalid, "which nobody had begun to enqueue by then"},
+      {"1 invoke dequeue; 1 ok dequeue 3", invalid, invalid, "no enqueue of that value had been invoked by then"},
       {"1 invoke dequeue; 1 ok dequeue 3; 0 invoke enqueue 3; 0 ok enqueue 3", invalid, invalid,
-       "which nobody had begun to enqueue by then"},
+       "no enqueue of that value had been invoked by then"},
       {"0 invoke enqueue 3; 1 invoke dequeue; 1 ok dequeue 3; 0 fail enqueue 3", invalid, invalid,
-       "although process 0's enqueue (events 0 to 3) had failed"},
+       "although process 0's enqueue (events 0 to 3) failed"},
       {"0 invoke enqueue 3; 0 info enqueue 3; 1 invoke dequeue; 1 ok dequeue 3; 2 invoke dequeue; 2 ok dequeue 3",
-       invalid, idle, "value 3 came out of the queue twice"},
+       invalid, idle, "duplicate delivery: 3 was dequeued from the queue twice"},
       // The same value is enqueued again.
       {"0 invoke enqueue 3; 0 fail enqueue 3; " + three + "1 invoke dequeue; 1 ok dequeue 3", valid, valid, "in order"},
       {"0 invoke enqueue 3; 0 info enqueue 3; 1 invoke enqueue 3; 1 ok enqueue 3; 2 invoke dequeue; 2 ok dequeue 3",
@@ -112,8 +113,10 @@ TEST(QueueCheck, KnowsADuplicateAtOnceAndALossWhenTheQueueIsDrained) {
   };
   const std::string three = "0 invoke enqueue 3; 0 ok enqueue 3; 1 invoke dequeue; 1 ok dequeue";
   EXPECT_EQ(seen(three + " 3"), "");
-  EXPECT_EQ(seen(three + " 3; 1 invoke dequeue; 1 ok dequeue 3"), "value 3 came out of the queue twice");
-  EXPECT_EQ(seen(three + "; 1 invoke drain; 1 ok drain []"), "value 3 was enqueued to the queue and is lost");
+  EXPECT_EQ(seen(three + " 3; 1 invoke dequeue; 1 ok dequeue 3"),
+            "duplicate delivery: 3 was dequeued from the queue twice");
+  EXPECT_EQ(seen(three + "; 1 invoke drain; 1 ok drain []"),
+            "lost value: 3 was enqueued to the queue and never dequeued");
 }
 
 TEST(QueueCheck, TheWitnessHoldsWhatContradictsEachOtherAndNothingElse) {
@@ -122,7 +125,7 @@ TEST(QueueCheck, TheWitnessHoldsWhatContradictsEachOtherAndNothingElse) {
       "1 invoke dequeue; 1 ok dequeue 1; 1 invoke dequeue; 1 ok dequeue 4; 0 invoke enqueue 5; 0 ok enqueue 5");
   for (Event& event : history) event.key = "7";
   const Finding finding = judged(history);
-  EXPECT_EQ(finding.summary, "value 3 was enqueued to queue 7 and is lost");
+  EXPECT_EQ(finding.summary, "lost value: 3 was enqueued to queue 7 and never dequeued");
   ASSERT_TRUE(finding.witness);
   EXPECT_THAT(indexes_in(*finding.witness), ElementsAre(2, 3, 4, 5, 8, 9));
   EXPECT_EQ(finding.witness->completion.index, 9U);

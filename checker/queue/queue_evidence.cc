@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
+
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -22,33 +23,31 @@ struct QueueTeller {
   std::string who(OperationPlace place) const { return named_with_events(history, place); }
 
   std::string overtaken() const {
-    const std::string fate = item(0).came_out() ? fmt::format("came out only later, by {}", who(item(0).dequeue))
-                             : fault.lost       ? "never came out"
-                                                : "cannot have been taken by then";
-    return fmt::format("{} had put {} into {} before {} began to put {} there. Yet {} answered {}, and {} {}",
+    const std::string fate = item(0).came_out() ? fmt::format("was dequeued only later, by {}", who(item(0).dequeue))
+                             : fault.lost       ? "was never dequeued"
+                                                : "cannot have been dequeued by then";
+    return fmt::format("{} added {} to {} before {} began to add {}. But {} returned {}, and {} {}",
                        who(item(0).enqueue), value(0), queue_name(key), who(item(1).enqueue), value(1),
                        who(fault.culprit), value(1), value(0), fate);
   }
 
   std::string not_empty() const {
-    std::string text =
-        fmt::format("{} found {} empty, but there was always something in it: ", who(fault.culprit), queue_name(key));
+    std::string text = fmt::format(
+        "{} found {} empty, but it held a value throughout that operation: ", who(fault.culprit), queue_name(key));
     for (std::size_t i = 0; i < std::min(most_shown, fault.items.size()); ++i) {
-      const std::string fate = item(i).came_out()
-                                   ? fmt::format("which nobody asked for before {}", who(item(i).dequeue))
-                               : fault.lost ? "which never came out"
-                                            : "which cannot have been taken by then";
+      const std::string fate = item(i).came_out() ? fmt::format("which was not dequeued until {}", who(item(i).dequeue))
+                               : fault.lost       ? "which was never dequeued"
+                                                  : "which cannot have been dequeued by then";
       text += fmt::format("{}{}, from {}, {}", i == 0 ? "" : "; then ", value(i), who(item(i).enqueue), fate);
     }
-    if (fault.items.size() > most_shown) text += fmt::format("; and so on, {} in all", fault.items.size());
+    if (fault.items.size() > most_shown) text += fmt::format("; and so on, {} values in total", fault.items.size());
     return text;
   }
 
   std::string phantom() const {
-    const std::string answered = fmt::format("{} answered {}", who(fault.culprit), value(0));
-    if (!item(0).failed) return fmt::format("{}, which nobody had begun to enqueue by then", answered);
-    return fmt::format("{}, although {} had failed, which means that it never takes effect", answered,
-                       who(item(0).enqueue));
+    const std::string answered = fmt::format("{} returned {}", who(fault.culprit), value(0));
+    if (!item(0).failed) return fmt::format("{}, but no enqueue of that value had been invoked by then", answered);
+    return fmt::format("{}, although {} failed and must not take effect", answered, who(item(0).enqueue));
   }
 
   std::string story() const {
@@ -60,7 +59,7 @@ struct QueueTeller {
       case QueueFault::Kind::phantom:
         return phantom();
       case QueueFault::Kind::duplicate:
-        return fmt::format("{} answered {}, which {} had answered as well, though it was enqueued once",
+        return fmt::format("{} returned {}, which {} had also returned, although it was enqueued only once",
                            who(fault.culprit), value(0), who(item(0).dequeue));
     }
     return {};
@@ -70,9 +69,9 @@ struct QueueTeller {
   std::string about_unanswered() const {
     const std::size_t dequeues = fault.unanswered.size();
     if (dequeues == 0) return "";
-    return fmt::format(
-        " {} without an answer may have taken something by then, but {} values that should have come out did not.",
-        dequeues == 1 ? "One dequeue" : fmt::format("{} dequeues", dequeues), dequeues + 1);
+    return fmt::format(" {} may have removed {} by then, but {} values are missing.",
+                       quantity(dequeues, "indeterminate dequeue"), dequeues == 1 ? "a value" : "one value each",
+                       dequeues + 1);
   }
 };
 
@@ -86,25 +85,27 @@ std::string sentence(const QueueFault& fault, const QueueRecord& queue, const Qu
   const std::string name = queue_name(key);
   const auto value = [&](std::size_t at) { return in_words(queue.items[fault.items[at]].value); };
   if (fault.missing && !fault.unanswered.empty()) {
-    return fmt::format("{} values are missing from {}, and no more than {} can have been taken unseen",
-                       fault.unanswered.size() + 1, name, fault.unanswered.size());
+    return fmt::format(
+        "missing values: {} values are missing from {}, but indeterminate dequeues account for at most {}",
+        fault.unanswered.size() + 1, name, fault.unanswered.size());
   }
   if (fault.lost) {
     const auto lost = std::find_if(fault.items.begin(), fault.items.end(),
                                    [&](std::size_t item) { return !queue.items[item].came_out(); });
-    return fmt::format("value {} was enqueued to {} and is lost", in_words(queue.items[*lost].value), name);
+    return fmt::format("lost value: {} was enqueued to {} and never dequeued", in_words(queue.items[*lost].value),
+                       name);
   }
   switch (fault.kind) {
     case QueueFault::Kind::overtaken:
-      return fmt::format("value {} came out of {} before {}, which had been enqueued earlier", value(1), name,
-                         value(0));
+      return fmt::format("FIFO order violated: {} was dequeued from {} before {}, which had been enqueued earlier",
+                         value(1), name, value(0));
     case QueueFault::Kind::not_empty:
-      if (fault.items.size() > 1) return name + " was said to be empty though there was always something in it";
-      return fmt::format("{} was said to be empty while {} was in it", name, value(0));
+      if (fault.items.size() > 1) return name + " was reported empty although it held a value the whole time";
+      return fmt::format("{} was reported empty while it held {}", name, value(0));
     case QueueFault::Kind::phantom:
-      return fmt::format("value {} came out of {}, where nobody had put it", value(0), name);
+      return fmt::format("unexpected value: {} was dequeued from {} without having been enqueued", value(0), name);
     case QueueFault::Kind::duplicate:
-      return fmt::format("value {} came out of {} twice", value(0), name);
+      return fmt::format("duplicate delivery: {} was dequeued from {} twice", value(0), name);
   }
   return {};
 }
@@ -130,8 +131,8 @@ Witness witness_of(const QueueFault& fault, const QueueRecord& queue, const Queu
   }
   for (std::size_t i = 0; i < std::min(most_shown, fault.unanswered.size()); ++i) add(fault.unanswered[i]);
   const QueueTeller teller{fault, queue, key, history};
-  std::string why = sentence(fault, queue, key) + ": " + teller.story() + "." + teller.about_unanswered();
-  why.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(why.front())));
+  std::string why = sentence_case(sentence(fault, queue, key)) + ". " + sentence_case(teller.story()) + "." +
+                    teller.about_unanswered();
   return witness_of(history, key, fault.culprit, std::move(operations), std::move(why));
 }
 

@@ -45,10 +45,10 @@ bool RevisionFacts::collect(const OrderQuestion& question) {
 
 bool RevisionFacts::add_answered(const Effect& effect, std::uint32_t called, std::uint32_t returned,
                                  const Vocabulary& vocabulary) {
-  if (effect.result.is_absent()) return cannot_say("an answer without a revision");
+  if (effect.result.is_absent()) return cannot_say("a response without a revision");
   const AnsweredRevisions answer = answered_revisions(vocabulary.named(effect.result));
   if (answer.revision == AnsweredRevisions::unsaid) {
-    return cannot_say("an answer without a revision");
+    return cannot_say("a response without a revision");
   }
   if (answer.revision < first_) return contradicts({called});
   last_ = std::max(last_, answer.revision);

@@ -23,7 +23,8 @@ OrderResult revision_order(const OrderQuestion& question) {
     const std::uint64_t steps = steps_at_first + steps_an_operation * question.key.operations.size();
     const OrderResult::Answer answer = play_revisions(facts, plan, steps);
     if (answer == OrderResult::Answer::linearizable) return {.answer = answer};
-    if (answer == OrderResult::Answer::not_applicable) return {.why = "too many operations may have made a revision"};
+    if (answer == OrderResult::Answer::not_applicable)
+      return {.why = "too many operations could have created a revision"};
     // Makes the plan even so, as it can tell which operations contradict each other.
     if (question.explains && !any_gaps) plan = plan_gaps(facts);
   }

@@ -15,16 +15,16 @@ class FaultWords {
   std::string sentence() const {
     switch (fault_.kind) {
       case OrderFault::Kind::unwritten:
-        return fmt::format("Process {} {}, a value that nobody had written by then.", process(fault_.one),
+        return fmt::format("Process {} {}, but no client had written the observed value by then.", process(fault_.one),
                            did(fault_.one));
       case OrderFault::Kind::replaced_twice:
-        return fmt::format("Process {} {}, and process {} {}: only one of them can have found it.", process(fault_.one),
-                           did(fault_.one), process(fault_.other), did(fault_.other));
+        return fmt::format("Process {} {}, and process {} {}, but only one cas can replace a given value.",
+                           process(fault_.one), did(fault_.one), process(fault_.other), did(fault_.other));
       case OrderFault::Kind::from_the_begin:
         return fmt::format("{} But {} {}.", said(fault_.steps.front()), value(fault_.steps.front().later),
                            was_written(fault_.steps.front().later)
-                               ? "had replaced, by cas, what was there from the begin"
-                               : "was there from the begin");
+                               ? "directly follows the initial value through cas operations"
+                               : "is the initial value");
       case OrderFault::Kind::circle:
         break;
     }
@@ -34,8 +34,8 @@ class FaultWords {
       const ValueStep& next = fault_.steps[(i + 1) % fault_.steps.size()];
       text += said(step) + " ";
       if (step.later == next.earlier) continue;
-      text += fmt::format("Between {} and {} nothing else came, as each was replaced by cas. ", value(step.later),
-                          value(next.earlier));
+      text += fmt::format("No other write can come between {} and {}, because cas operations link them. ",
+                          value(step.later), value(next.earlier));
     }
     text.pop_back();
     return text;
@@ -54,15 +54,15 @@ class FaultWords {
     const std::string what = done.left.is_absent() ? fmt::format("read {}", value(done.found))
                              : done.found.is_absent()
                                  ? fmt::format("wrote {}", value(done.left))
-                                 : fmt::format("replaced {} by {}", value(done.found), value(done.left));
+                                 : fmt::format("replaced {} with {}", value(done.found), value(done.left));
     if (done.place.completion == OperationPlace::nowhere)
-      return fmt::format("{} (called at event {})", what, done.place.call);
+      return fmt::format("{} (invoked at event {})", what, done.place.call);
     return fmt::format("{} (events {} to {})", what, done.place.call, done.place.completion);
   }
 
   std::string said(const ValueStep& step) const {
-    const std::string claim = fmt::format("{} came before {}, as process {} {}", value(step.earlier), value(step.later),
-                                          process(step.first), did(step.first));
+    const std::string claim = fmt::format("{} must precede {}, because process {} {}", value(step.earlier),
+                                          value(step.later), process(step.first), did(step.first));
     if (step.first == step.second) return claim + ".";
     if (step.why != Demand::real_time) return fmt::format("{} and then {}.", claim, did(step.second));
     return fmt::format("{} before process {} {}.", claim, process(step.second), did(step.second));

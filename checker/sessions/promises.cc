@@ -16,26 +16,27 @@ const std::vector<SessionPromise>& session_promises() {
   const Demands sessions = demands({monotonic_reads, read_your_writes, monotonic_writes, writes_follow_reads});
   static const std::vector<SessionPromise> all{
       {.name = "ordered-sequential",
-       .meaning = "each key by itself: sequential, and writes take effect between their call and their return",
+       .meaning =
+           "per key: sequentially consistent, and each write takes effect between its invocation and its completion",
        .demands = sessions | writes},
       {.name = "sequential",
        .meaning =
-           "each key by itself: one order of all operations explains every answer, and keeps that of each process",
+           "per key: one total order of all operations explains every response and preserves the order of each process",
        .demands = sessions | demands({atomic_cas})},
       {.name = "linearizable-writes",
-       .meaning = "each key by itself: writes take effect between their call and their return; reads may be old",
+       .meaning = "per key: each write takes effect between its invocation and its completion; reads may be stale",
        .demands = writes},
       {.name = "read-your-writes",
-       .meaning = "each key by itself: what a process reads is no older than what it wrote",
+       .meaning = "per key: a process never reads a value older than its own last write",
        .demands = demands({read_your_writes})},
       {.name = "monotonic-reads",
-       .meaning = "each key by itself: what a process reads is no older than what it read before",
+       .meaning = "per key: a process never reads a value older than one that it has already read",
        .demands = demands({monotonic_reads})},
       {.name = "monotonic-writes",
-       .meaning = "each key by itself: writes of a process take effect in their order",
+       .meaning = "per key: the writes of a process take effect in the order in which it issued them",
        .demands = demands({monotonic_writes})},
       {.name = "writes-follow-reads",
-       .meaning = "each key by itself: what a process writes comes after what it had read",
+       .meaning = "per key: a write is ordered after every value that its process has already read",
        .demands = demands({writes_follow_reads})},
   };
   return all;

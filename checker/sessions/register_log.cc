@@ -15,10 +15,11 @@ void require_register(const CompactEvent& event, const Vocabulary& vocabulary) {
   if (verb::reads(event.f) || writes_register(event.f)) return;
   const std::string& f = vocabulary.verb_name(event.f);
   if (event.f != verb::cas) {
-    throw MalformedHistory(event.index, fmt::format("a register knows no {}; it knows read, write and cas", f));
+    throw MalformedHistory(
+        event.index, fmt::format("a register does not support the operation {}; it supports read, write and cas", f));
   }
   if (event.second.is_absent()) {
-    throw MalformedHistory(event.index, "the value of a cas must be a list of two, [expected, new]");
+    throw MalformedHistory(event.index, "the value of a cas must be a list of two elements, [expected, new]");
   }
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checker/evidence.h"
+#include "checker/phrases.h"
 #include "checker/sessions/fault_words.h"
 #include "checker/sessions/register_log.h"
 #include "checker/sessions/repeated_values.h"
@@ -84,8 +85,8 @@ class SessionCheck final : public ObjectCheck {
       out.verdict = Verdict::unknown;
       out.summary = judged.why_unknown;
     } else {
-      out.summary = fmt::format("{}, as promised: {} operations on {} {}", names_of(promised_), log_.operations(),
-                                log_.registers().size(), log_.registers().size() == 1 ? "key" : "keys");
+      out.summary = fmt::format("{} holds: {} on {}", names_of(promised_), quantity(log_.operations(), "operation"),
+                                quantity(log_.registers().size(), "key"));
     }
     return out;
   }
@@ -130,11 +131,11 @@ class SessionCheck final : public ObjectCheck {
         continue;
       } else if (out.why_unknown.empty()) {
         const std::string why = began ? fmt::format(
-                                            "{} was there more than once, so that nobody can say which write a "
-                                            "read of it saw",
+                                            "the register held {} more than once, so reads of that value cannot be "
+                                            "matched to a write; write unique values",
                                             value(*ambiguous))
-                                      : "two values were read that nobody wrote, and only one of them can have been "
-                                        "there from the begin; say which with --initial";
+                                      : "reads returned two values that no client wrote, and only one can be the "
+                                        "initial value; specify it with --initial";
         out.why_unknown = prefix(key) + why;
       }
     }
@@ -156,8 +157,8 @@ class SessionCheck final : public ObjectCheck {
     if (!out.why_unknown.empty() || kept(demands_, breaks) == Kept::yes) return;
     const OrderFault fault = *order_fault(operations, began, demands_ | linearizable_writes());
     out.why_unknown = fmt::format(
-        "{}{} holds only if writes may take effect before their call or after their return, which the history does not "
-        "say; promise linearizable-writes, too, if they may not. {}",
+        "{}the history satisfies {} only if writes may take effect before their invocation or after their completion; "
+        "if the system rules that out, also declare linearizable-writes. {}",
         prefix(key), names_of(promised_), in_words(fault, operations, vocabulary_));
   }
 
@@ -216,8 +217,8 @@ class SessionCheck final : public ObjectCheck {
       if (one.place.call < breach.event) before.push_back(one.place);
     }
     accuse(out, breach, promised_, std::move(before),
-           "A value was written more than once. Whichever of its writes each read saw, there is no "
-           "order of the writes that explains all reads up to this one.",
+           "A value was written more than once. Whichever of those writes each read observed, no order of the writes "
+           "explains all reads up to this one.",
            history);
   }
 
@@ -227,7 +228,7 @@ class SessionCheck final : public ObjectCheck {
                                            [](const RegisterOperation& one) { return one.place.completion; });
     std::erase(places, culprit->place);
     out.verdict = Verdict::invalid;
-    out.summary = fmt::format("not {}: {}no order of the values explains what process {} saw at event {}",
+    out.summary = fmt::format("not {}: {}no order of the writes explains what process {} observed at event {}",
                               names_of(broken), prefix(breach.key), culprit->process, breach.event);
     out.witness = witness_of(history, vocabulary_.key_name(breach.key), culprit->place, std::move(places),
                              std::move(explanation));
@@ -242,12 +243,11 @@ class SessionCheck final : public ObjectCheck {
     }
     std::vector<std::string> sentences;
     const bool is_sure = judged.why_unknown.empty() || judged.breach.event != never_broken;
-    if (!hold.empty() && is_sure) sentences.push_back(fmt::format("Kept: {}.", fmt::join(hold, ", ")));
+    if (!hold.empty() && is_sure) sentences.push_back(fmt::format("Satisfied: {}.", fmt::join(hold, ", ")));
     if (!open.empty()) {
-      sentences.push_back(
-          fmt::format("Broken, if writes take effect between their call and their return: {}.", fmt::join(open, ", ")));
+      sentences.push_back(fmt::format("Violated if writes are linearizable: {}.", fmt::join(open, ", ")));
     }
-    if (!broken.empty()) sentences.push_back(fmt::format("Broken: {}.", fmt::join(broken, ", ")));
+    if (!broken.empty()) sentences.push_back(fmt::format("Violated: {}.", fmt::join(broken, ", ")));
     return sentences;
   }
 
@@ -276,7 +276,7 @@ std::string names_of(const PromisedTogether& promised) {
 Finding implied_by(const Finding& linearizable, const std::string& promised) {
   Finding out = linearizable;
   out.check = promised;
-  out.summary = fmt::format("{}, as promised, and more: {}", promised, linearizable.summary);
+  out.summary = fmt::format("{} holds, and so does a stronger model: {}", promised, linearizable.summary);
   return out;
 }
 
@@ -284,7 +284,8 @@ void tell_stronger(Finding& finding, const Finding& linearizable) {
   if (linearizable.verdict != Verdict::invalid) return;
   finding.summary += "; " + linearizable.summary;
   if (finding.verdict == Verdict::valid && linearizable.witness)
-    finding.details.push_back("Where it is not linearizable: " + linearizable.witness->explanation);
+    finding.details.push_back("The declared model allows this violation of linearizability. " +
+                              linearizable.witness->explanation);
 }
 
 std::unique_ptr<ObjectCheck> session_judge(PromisedTogether promised) {

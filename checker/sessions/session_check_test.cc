@@ -55,19 +55,19 @@ TEST(SessionCheck, JudgesWhatWasPromised) {
   const std::vector<Case> cases{
       {"reads that are late but in order", late, "ordered-sequential", Verdict::valid, "ordered-sequential"},
       {"a read that goes back", back, "sequential", Verdict::invalid,
-       "1 came before 2, as process 0 wrote 1 (events 0 to 1) and then wrote 2 (events 2 to 3). 2 came before 1, as "
-       "process 1 read 2 (events 4 to 5) and then read 1 (events 6 to 7)."},
+       "1 must precede 2, because process 0 wrote 1 (events 0 to 1) and then wrote 2 (events 2 to 3). 2 must precede "
+       "1, because process 1 read 2 (events 4 to 5) and then read 1 (events 6 to 7)."},
       {"which of two guarantees it broke depends on the order of the writes", back, "monotonic-reads", Verdict::unknown,
-       "promise linearizable-writes, too"},
+       "also declare linearizable-writes"},
       {"and that is known where writes are linearizable", back, "linearizable-writes monotonic-reads", Verdict::invalid,
-       "1 came before 2, as process 0 wrote 1 (events 0 to 1) before process 0 wrote 2 (events 2 to 3)."},
+       "1 must precede 2, because process 0 wrote 1 (events 0 to 1) before process 0 wrote 2 (events 2 to 3)."},
       {"of several promises the one is named that was broken", "0 ok write 1; 1 ok read 1; 1 ok read nil",
        "linearizable-writes monotonic-reads", Verdict::invalid, "not monotonic-reads: key x"},
       {"a guarantee that the same history keeps", back, "linearizable-writes read-your-writes", Verdict::valid, ""},
       {"a process that does not see its own write", own, "linearizable-writes read-your-writes", Verdict::invalid,
        "and then read 1 (events 4 to 5)"},
       {"writes that take effect in another order than they returned are sequential", swapped, "sequential",
-       Verdict::valid, "sequential, as promised: 4 operations on 1 key"},
+       Verdict::valid, "sequential holds: 4 operations on 1 key"},
       {"but not in time", swapped, "ordered-sequential", Verdict::invalid, "before process 1 wrote 2"},
       {"an unanswered write may come at any later time", "0 info write 1; 1 ok write 2; 1 ok read 2; 1 ok read 1",
        "ordered-sequential", Verdict::valid, ""},
@@ -76,20 +76,20 @@ TEST(SessionCheck, JudgesWhatWasPromised) {
       {"what follows an unanswered operation is another session",
        "0 ok write 1; 0 ok write 2; 0 info write 3; 5 ok read 1", "ordered-sequential", Verdict::valid, ""},
       {"a write that had failed is never seen, whatever was promised", "0 fail write 1; 1 ok read 1", "monotonic-reads",
-       Verdict::invalid, "Process 1 read 1 (events 2 to 3), a value that nobody had written by then."},
+       Verdict::invalid, "Process 1 read 1 (events 2 to 3), but no client had written the observed value by then."},
       {"values that nobody wrote: one of them may have been there from the begin", "1 ok read 2; 1 ok read 1",
-       "monotonic-reads", Verdict::unknown, "two values were read that nobody wrote"},
+       "monotonic-reads", Verdict::unknown, "reads returned two values that no client wrote"},
       {"nil is no value where another one was there from the begin", "1 ok read 7; 1 ok read nil; 1 ok read 7",
        "sequential", Verdict::valid, ""},
       {"two that replaced the same value", "0 ok write 1; 1 ok cas [1 2]; 2 ok cas [1 3]", "sequential",
-       Verdict::invalid, "only one of them can have found it"},
+       Verdict::invalid, "only one cas can replace a given value"},
       {"which only who promises no more may do", "0 ok write 1; 1 ok cas [1 2]; 2 ok cas [1 3]", "monotonic-writes",
        Verdict::valid, ""},
       {"a value that was written twice and seen", "0 ok write 1; 1 ok write 1; 1 ok read 1", "sequential",
        Verdict::valid, ""},
       {"of which no write explains all reads",
        "0 ok write 1; 0 ok write 2; 0 ok write 1; 1 ok read 2; 1 ok read 1; 1 ok read 2", "sequential",
-       Verdict::invalid, "Whichever of its writes each read saw"},
+       Verdict::invalid, "Whichever of those writes each read observed"},
       {"a value that was written twice and never seen", "0 ok write 1; 1 ok write 1; 1 ok write 2; 1 ok read 2",
        "sequential", Verdict::valid, ""},
   };
@@ -110,11 +110,10 @@ TEST(SessionCheck, JudgesKeysByThemselvesAndNotWhatTwoOfThemSayTogether) {
 TEST(SessionCheck, SaysWhatElseHoldsAndWhatDoesNot) {
   const History history = in_turn("0 ok write 1; 0 ok write 2; 1 ok read 2; 1 ok read 1");
   const Finding finding = judged(history, "sequential");
-  EXPECT_THAT(finding.details, Contains("Kept: linearizable-writes, read-your-writes, monotonic-writes, "
-                                        "writes-follow-reads."));
-  EXPECT_THAT(finding.details, Contains("Broken, if writes take effect between their call and their return: "
-                                        "monotonic-reads."));
-  EXPECT_THAT(finding.details, Contains("Broken: ordered-sequential, sequential."));
+  EXPECT_THAT(finding.details,
+              Contains("Satisfied: linearizable-writes, read-your-writes, monotonic-writes, writes-follow-reads."));
+  EXPECT_THAT(finding.details, Contains("Violated if writes are linearizable: monotonic-reads."));
+  EXPECT_THAT(finding.details, Contains("Violated: ordered-sequential, sequential."));
 }
 
 TEST(SessionCheck, FindsTheFirstEventThatShowsIt) {
@@ -140,7 +139,7 @@ TEST(SessionCheck, GivesUpWhereTooManyReadsMayHaveSeenTheSameWrites) {
   for (int i = 0; i < 200; ++i) operations += "0 ok write 1; 1 ok read 1;";
   const Finding finding = judged(in_turn(operations), "sequential");
   EXPECT_EQ(finding.verdict, Verdict::unknown);
-  EXPECT_THAT(finding.summary, HasSubstr("1 was there more than once"));
+  EXPECT_THAT(finding.summary, HasSubstr("the register held 1 more than once"));
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checker/history.h"
+#include "checker/phrases.h"
 #include "checker/set/set_evidence.h"
 
 namespace ordeal::checker {
@@ -35,7 +36,7 @@ bool is_add(const Event& event) {
 }
 
 [[noreturn]] void refuse_value(const Event& read) {
-  throw MalformedHistory(read.index, fmt::format("the value of {} is {}; of a set it must be a list of its elements",
+  throw MalformedHistory(read.index, fmt::format("the value of {} is {}; for a set it must be a list of elements",
                                                  read.f, to_string(read.value)));
 }
 
@@ -95,7 +96,7 @@ class SetCheck final : public ObjectCheck {
 
   const std::optional<std::string>& violation() const override { return first_; }
   std::size_t bytes() const override { return bytes_; }
-  std::string initially() const override { return began_with_.empty() ? "empty" : "holding " + began_with_; }
+  std::string initially() const override { return began_with_.empty() ? "empty" : "containing " + began_with_; }
 
   Finding finding(const History& history) const override {
     const std::vector<SetViolation> all = violations();
@@ -105,7 +106,7 @@ class SetCheck final : public ObjectCheck {
     for (const SetViolation& violation : all) ++counts[static_cast<std::size_t>(violation.kind)];
     finding.summary = sentence(all.front());
     if (all.size() > 1) {
-      finding.summary += fmt::format("; in all {} lost, {} stale, {} phantom, {} duplicate", counts[0], counts[1],
+      finding.summary += fmt::format("; in total {} lost, {} stale, {} phantom, {} duplicate", counts[0], counts[1],
                                      counts[2], counts[3]);
     }
     for (std::size_t at = 1; at < std::min(all.size(), most_details + 1); ++at) {
@@ -186,7 +187,7 @@ class SetCheck final : public ObjectCheck {
   void begin_as_read(Set& set, const std::unordered_set<Value, ValueHash>& seen, const Event& read) {
     for (const Value& value : seen) set.elements[value].adds = 1;
     if (began_with_.empty())
-      began_with_ = fmt::format("what was read at event {}, before anything was added", read.index);
+      began_with_ = fmt::format("the elements read at event {}, before the first add", read.index);
   }
 
   void miss(const Open& call, OperationPlace read, SetElements& set, const std::unordered_set<Value, ValueHash>& seen) {
@@ -246,9 +247,8 @@ class SetCheck final : public ObjectCheck {
         if (!element.read_since_known && !was_seen) ++unread;
       }
     }
-    const std::string never_read = fmt::format(
-        "{} of {} acknowledged elements were never read again, so that nobody knows whether they are still there",
-        unread, acknowledged);
+    const std::string never_read = fmt::format("{} of {} could not be verified, because no later read covered them",
+                                               unread, quantity(acknowledged, "acknowledged element"));
     if (acknowledged == 0) {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no add was acknowledged";
@@ -256,9 +256,9 @@ class SetCheck final : public ObjectCheck {
       finding.verdict = options_.ends_with_a_read ? Verdict::unknown : Verdict::not_exercised;
       finding.summary = never_read;
     } else {
-      finding.summary = fmt::format(
-          "all {} acknowledged elements were there {}, by {} reads", acknowledged - unread,
-          options_.promise == SetPromise::eventual ? "when they were last read" : "whenever they were read", reads_);
+      finding.summary = fmt::format("{} present {} ({})", quantity(acknowledged - unread, "acknowledged element"),
+                                    options_.promise == SetPromise::eventual ? "when last read" : "in every later read",
+                                    quantity(reads_, "read"));
       if (unread > 0) finding.summary += "; " + never_read;
     }
     return finding;

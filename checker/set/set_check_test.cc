@@ -41,44 +41,44 @@ TEST(SetCheck, JudgesEachElementByTheMomentWhenItWasKnown) {
   const std::vector<Case> cases{
       {"nothing happened", "", Verdict::not_exercised, "no add was acknowledged"},
       {"an acknowledged element is read", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read [1]", Verdict::valid,
-       "all 1 acknowledged"},
+       "1 acknowledged element present"},
       {"an acknowledged element was never read", "0 invoke add 1; 0 ok add 1", Verdict::unknown,
-       "1 of 1 acknowledged elements were never read again"},
+       "1 of 1 acknowledged element could not be verified"},
       {"a read that began before the add returned says nothing about it",
-       "0 invoke add 1; 1 invoke read; 0 ok add 1; 1 ok read []", Verdict::unknown, "never read again"},
+       "0 invoke add 1; 1 invoke read; 0 ok add 1; 1 ok read []", Verdict::unknown, "could not be verified"},
       {"an acknowledged element is missing", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read []",
-       Verdict::invalid, "element 1 was added to set s and is lost"},
+       Verdict::invalid, "lost write: element 1 was added to set s and is missing"},
       {"a failed read says nothing", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 fail read", Verdict::unknown,
-       "never read again"},
+       "could not be verified"},
       {"a read that did not ask for it does not miss it",
-       "0 invoke add 7; 0 ok add 7; 1 invoke read [1 6]; 1 ok read []", Verdict::unknown, "never read again"},
+       "0 invoke add 7; 0 ok add 7; 1 invoke read [1 6]; 1 ok read []", Verdict::unknown, "could not be verified"},
       {"a read that asked for a range misses what is in it",
        "0 invoke add 7; 0 ok add 7; 1 invoke read [7 7]; 1 ok read []", Verdict::invalid,
-       "element 7 was added to set s and is lost"},
+       "lost write: element 7 was added to set s and is missing"},
       {"a range that is wider than the set",
        "0 invoke add 7; 0 ok add 7; 1 invoke read [1 1000000000000]; 1 ok read []", Verdict::invalid,
-       "element 7 was added to set s and is lost"},
+       "lost write: element 7 was added to set s and is missing"},
       {"missing once and seen later is stale",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read []; 1 invoke read; 1 ok read [1]", Verdict::invalid,
-       "element 1 of set s was missed by a read"},
+       "stale read: element 1 of set s is missing from a read"},
       {"an uncertain add may be seen or not",
        "0 invoke add 1; 0 info add 1; 1 invoke add 2; 1 ok add 2; 2 invoke read; 2 ok read [2]", Verdict::valid,
-       "all 1 acknowledged"},
+       "1 acknowledged element present"},
       {"but once it was seen it stays",
        "0 invoke add 1; 0 info add 1; 1 invoke read; 1 ok read [1]; 1 invoke read; 1 ok read []", Verdict::invalid,
-       "element 1 was added to set s and is lost"},
+       "lost write: element 1 was added to set s and is missing"},
       {"an element of which nobody has heard", "0 invoke read; 0 ok read [9]", Verdict::invalid,
-       "set s was read to hold 9, which nobody had added by then"},
+       "phantom element: a read of set s returned 9, which had not been added"},
       {"an element that is added only later", "0 invoke read; 0 ok read [9]; 0 invoke add 9; 0 ok add 9",
-       Verdict::invalid, "set s was read to hold 9"},
+       Verdict::invalid, "a read of set s returned 9"},
       {"an element whose add had failed", "0 invoke add 1; 0 fail add 1; 1 invoke read; 1 ok read [1]",
-       Verdict::invalid, "set s was read to hold 1"},
+       Verdict::invalid, "a read of set s returned 1"},
       {"an element whose add fails after it was seen", "0 invoke add 1; 1 invoke read; 1 ok read [1]; 0 fail add 1",
-       Verdict::invalid, "set s was read to hold 1"},
+       Verdict::invalid, "a read of set s returned 1"},
       {"an element that is there twice", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read [1 1]", Verdict::invalid,
-       "set s was read to hold 1 twice"},
+       "a read of set s returned 1 twice"},
       {"something that is no set", "1 invoke read; 1 ok read surprise", Verdict::invalid,
-       "set s was read to hold \"surprise\""},
+       "a read of set s returned \"surprise\""},
       {"an absent set holds nothing", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read", Verdict::invalid, "lost"},
   };
   for (const Case& c : cases) {
@@ -93,7 +93,7 @@ TEST(SetCheck, KnowsAViolationAsSoonAsTheReadHasReturned) {
   for (std::size_t at = 0; at < 3; ++at) check->observe(history[at]);
   EXPECT_FALSE(check->violation());
   check->observe(history[3]);
-  EXPECT_EQ(check->violation(), "element 1 was added to set s and is lost");
+  EXPECT_EQ(check->violation(), "lost write: element 1 was added to set s and is missing");
 }
 
 TEST(SetCheck, TheWitnessHoldsTheAddAndTheReadAndNothingElse) {
@@ -110,8 +110,9 @@ TEST(SetCheck, CountsWhatIsWrongByKind) {
   const Finding finding =
       judged(*set_check(), set_history("0 invoke add 1; 0 ok add 1; 0 invoke add 2; 0 ok add 2; "
                                        "1 invoke read; 1 ok read [8 8]; 1 invoke read; 1 ok read [2]"));
-  EXPECT_EQ(finding.summary,
-            "element 1 was added to set s and is lost; in all 1 lost, 1 stale, 1 phantom, 1 duplicate");
+  EXPECT_EQ(
+      finding.summary,
+      "lost write: element 1 was added to set s and is missing; in total 1 lost, 1 stale, 1 phantom, 1 duplicate");
 }
 
 // --- The reference implementation: the definitions of the header, word for word, applied to all pairs of operations.

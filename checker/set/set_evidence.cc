@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checker/alike_values.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -18,23 +19,22 @@ std::string set_name(const SetKey& key) {
 // Tells how the element came to be known.
 std::string how_known(const SetElement& element, const History& history) {
   const std::string who = named_with_events(history, element.known);
-  if (element.known == SetElement::from_the_begin) return "it was there from the begin";
+  if (element.known == SetElement::from_the_begin) return "the element was in the initial set";
   if (element.known == element.add) return fmt::format("{} was acknowledged", who);
   if (element.acknowledged && element.known != element.first_seen)
-    return fmt::format("{}, one of several, was acknowledged", who);
-  return fmt::format("{} had seen it", who);
+    return fmt::format("{}, one of several adds of the element, was acknowledged", who);
+  return fmt::format("{} returned the element", who);
 }
 
 std::string missing_story(const SetViolation& violation, const SetElement& element, const History& history) {
-  std::string text = fmt::format("{}. After that began {}, which asked for it and did not see it",
-                                 how_known(element, history), named_with_events(history, violation.culprit));
+  std::string text = fmt::format("{}. Then {} began, and did not return the element", how_known(element, history),
+                                 named_with_events(history, violation.culprit));
   if (violation.kind == SetViolation::Kind::stale) {
-    return text + fmt::format("; {} saw it again, so that the other one answered from the past",
-                              named_with_events(history, element.last_seen));
+    return text + fmt::format("; later, {} did return it", named_with_events(history, element.last_seen));
   }
-  text += ", nor did any read after it. ";
-  if (element.last_seen.call == SetElement::nowhere) return text + "No read ever saw it";
-  return text + fmt::format("It was last seen by {}", named_with_events(history, element.last_seen));
+  text += ", nor did any later read. ";
+  if (element.last_seen.call == SetElement::nowhere) return text + "No read ever returned it";
+  return text + fmt::format("It was last returned by {}", named_with_events(history, element.last_seen));
 }
 
 // An element that a person could mistake for `element` and whose add was called before `event`; end(): there is none.
@@ -48,13 +48,13 @@ std::string phantom_story(const SetViolation& violation, const SetElements& elem
   const std::string who = named_with_events(history, violation.culprit);
   const auto found = elements.find(violation.element);
   if (found != elements.end() && found->second.add.call < violation.culprit.completion) {
-    return fmt::format("{} saw it, although {} had failed, which means that it never takes effect", who,
+    return fmt::format("{} returned the element, although {} failed and must not take effect", who,
                        named_with_events(history, found->second.add));
   }
-  const std::string text = fmt::format("{} saw it, and nobody had called an add of it by then", who);
+  const std::string text = fmt::format("{} returned the element, but no add of it had been invoked by then", who);
   const auto other = alike(elements, violation.element, violation.culprit.completion);
   if (other == elements.end()) return text;
-  return fmt::format("{}: {} was of {}, but {}", text, named_with_events(history, other->second.add),
+  return fmt::format("{}: {} added {}, but {}", text, named_with_events(history, other->second.add),
                      to_string(other->first), why_not_equal(violation.element, other->first));
 }
 
@@ -79,14 +79,15 @@ std::string sentence(const SetViolation& violation) {
   const std::string set = set_name(violation.key);
   switch (violation.kind) {
     case SetViolation::Kind::lost:
-      return fmt::format("element {} was added to {} and is lost", element, set);
+      return fmt::format("lost write: element {} was added to {} and is missing", element, set);
     case SetViolation::Kind::stale:
-      return fmt::format("element {} of {} was missed by a read that began after it was known to be there", element,
-                         set);
+      return fmt::format(
+          "stale read: element {} of {} is missing from a read that began after the element was known to be present",
+          element, set);
     case SetViolation::Kind::phantom:
-      return fmt::format("{} was read to hold {}, which nobody had added by then", set, element);
+      return fmt::format("phantom element: a read of {} returned {}, which had not been added", set, element);
     case SetViolation::Kind::duplicate:
-      return fmt::format("{} was read to hold {} twice", set, element);
+      return fmt::format("duplicate element: a read of {} returned {} twice", set, element);
   }
   return {};
 }
@@ -108,9 +109,8 @@ Witness witness_of(const SetViolation& violation, const SetElements& elements, c
       missing ? missing_story(violation, found->second, history)
       : violation.kind == SetViolation::Kind::phantom
           ? phantom_story(violation, elements, history)
-          : fmt::format("{} saw it so, and a set holds an element once", named_with_events(history, violation.culprit));
-  std::string why = sentence(violation) + ": " + story + ".";
-  why.front() = static_cast<char>(why.front() - 'a' + 'A');  // every explanation begins with a small letter
+          : fmt::format("{} contains the duplicate", named_with_events(history, violation.culprit));
+  std::string why = sentence_case(sentence(violation)) + ". " + sentence_case(story) + ".";
   return witness_of(history, violation.key, violation.culprit, std::move(operations), std::move(why));
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checker/availability/affected.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -68,9 +69,9 @@ std::string evidence(const NodeStatus& answer) {
   if (answer.term) text += fmt::format(" in term {}", *answer.term);
   if (answer.commit) text += fmt::format(", commit index {}", *answer.commit);
   if (answer.applied) text += fmt::format(", applied index {}", *answer.applied);
-  if (answer.log_end) text += fmt::format(", log until {}", *answer.log_end);
+  if (answer.log_end) text += fmt::format(", last log index {}", *answer.log_end);
   if (!answer.hash.empty()) text += fmt::format(", state hash {}", answer.hash);
-  return text + fmt::format(", life {} (event {})", answer.life + 1, answer.event);
+  return text + fmt::format(", incarnation {} (event {})", answer.life + 1, answer.event);
 }
 
 // The nodes whose data folders were emptied. For a fault that emptied some: all nodes at which it was aimed, since
@@ -187,7 +188,8 @@ struct StatusCheck::State {
     if (is_new || leader.node == answer.node) return;
     complain({.kind = Kind::two_leaders,
               .anomaly = "two leaders",
-              .sentence = fmt::format("{} and {} both lead in term {}", leader.node, answer.node, *answer.term),
+              .sentence = fmt::format("split brain: {} and {} were both leader in term {}", leader.node, answer.node,
+                                      *answer.term),
               .before = leader,
               .now = answer,
               .since = untold.lower_bound(*answer.term)->second});
@@ -203,13 +205,14 @@ struct StatusCheck::State {
       if (!same) agreed[other.node] = agreed[answer.node] = answer.time;
       return;
     }
-    complain({.kind = Kind::states_differ,
-              .anomaly = "states differ",
-              .sentence = fmt::format("{} and {} have applied the same {} entries and hold different states",
-                                      other.node, same ? "later itself" : answer.node, *answer.applied),
-              .before = other,
-              .now = answer,
-              .since = std::min({agreed[other.node], agreed[answer.node], other.time})});
+    complain(
+        {.kind = Kind::states_differ,
+         .anomaly = "states differ",
+         .sentence = fmt::format("state divergence: {} and {} have different state hashes at applied index {}",
+                                 other.node, same ? answer.node + " at a later time" : answer.node, *answer.applied),
+         .before = other,
+         .now = answer,
+         .since = std::min({agreed[other.node], agreed[answer.node], other.time})});
   }
 
   void check_log(const NodeStatus& answer) {
@@ -244,8 +247,8 @@ struct StatusCheck::State {
     complain(
         {.kind = Kind::stale_entries,
          .anomaly = "stale entries",
-         .sentence = fmt::format("{} follows {} in term {}, and keeps entries that it cannot have from it: its log "
-                                 "goes to {}, the leader's to {}",
+         .sentence = fmt::format("stale log entries: {} follows {} in term {}, but keeps entries that the leader does "
+                                 "not have: its log ends at index {}, the leader's at {}",
                                  follower.node, leader.node, *leader.term, *follower.log_end, *leader.last_index()),
          .before = leader,
          .now = follower,
@@ -273,7 +276,8 @@ struct StatusCheck::State {
     if (!before || !now || *now >= *before) return;
     complain({.kind = Kind::fell,
               .anomaly = fmt::format("{} fell", name),
-              .sentence = fmt::format("the {} of {} fell from {} to {} while it ran", name, answer.node, *before, *now),
+              .sentence = fmt::format("the {} of {} decreased from {} to {} without a restart", name, answer.node,
+                                      *before, *now),
               .before = last,
               .now = answer,
               .since = last.time});
@@ -283,8 +287,8 @@ struct StatusCheck::State {
     if (node.durable && answer.term && *answer.term < *node.durable->term) {
       complain({.kind = Kind::term_forgotten,
                 .anomaly = "term forgotten",
-                .sentence = fmt::format("the term of {} fell from {} to {} over a restart", answer.node,
-                                        *node.durable->term, *answer.term),
+                .sentence = fmt::format("term not persisted: the term of {} decreased from {} to {} across a restart",
+                                        answer.node, *node.durable->term, *answer.term),
                 .before = *node.durable,
                 .now = answer,
                 .since = node.last.time});
@@ -301,12 +305,14 @@ struct StatusCheck::State {
     Finding finding{.check = "status", .verdict = Verdict::valid};
     if (nodes.empty()) {
       finding.verdict = Verdict::not_exercised;
-      finding.summary = answers == 0 ? "no node ever told its status" : "every status had term 0, so none was checked";
-    } else if (violations.empty()) {
       finding.summary =
-          fmt::format("{} answers of {} nodes agree: {} had one leader each, no index or term fell", answers,
-                      nodes.size(), leaders.size() == 1 ? "1 term" : fmt::format("{} terms", leaders.size()));
-      if (!states.empty()) finding.summary += fmt::format(", {} states had one hash each", states.size());
+          answers == 0 ? "no node ever reported its status" : "every status had term 0, so none was checked";
+    } else if (violations.empty()) {
+      finding.summary = fmt::format("no conflict in {} from {}: one leader per term ({}), no index or term decreased",
+                                    quantity(answers, "status response"), quantity(nodes.size(), "node"),
+                                    quantity(leaders.size(), "term"));
+      if (!states.empty())
+        finding.summary += fmt::format(", one state hash per applied index ({} seen)", states.size());
     } else {
       finding.verdict = Verdict::invalid;
       finding.summary = violations.front().sentence;

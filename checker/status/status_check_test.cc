@@ -184,27 +184,27 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
       {"an old leader that does not know", {{1, "n2", 0, L, 2, 5, 5, "a"}, {2, "n1", 0, L, 1, 5, 5, "a"}}, ""},
       {"two leaders of a term, long after each other",
        {{1, "n1", 0, L, 3, 5, 5, "a"}, {9, "n2", 0, L, 3, 6, 6, "b"}},
-       "n1 and n2 both lead in term 3"},
+       "split brain: n1 and n2 were both leader in term 3"},
       {"a follower and a leader of a term", {{1, "n1", 0, L, 3, 5, 5, "a"}, {1, "n2", 0, F, 3, 5, 5, "a"}}, ""},
       {"states that differ between nodes",
        {{1, "n1", 0, L, 1, 5, 5, "a"}, {1, "n2", 0, F, 1, 5, 5, "b"}},
-       "n1 and n2 have applied the same 5 entries and hold different states"},
+       "state divergence: n1 and n2 have different state hashes at applied index 5"},
       {"states that differ between lives",
        {{1, "n1", 0, L, 1, 5, 5, "a"}, {2, "n1", 1, F, 1, 5, 5, "b"}},
-       "n1 and later itself have applied the same 5 entries and hold different states"},
+       "state divergence: n1 and n1 at a later time have different state hashes at applied index 5"},
       {"a commit index that falls",
        {{1, "n1", 0, L, 1, 5, 5, "a"}, {2, "n1", 0, L, 1, 4, 5, "a"}},
-       "the commit index of n1 fell from 5 to 4 while it ran"},
+       "the commit index of n1 decreased from 5 to 4 without a restart"},
       {"an applied index that falls",
        {{1, "n1", 0, L, 1, 5, 5, "a"}, {2, "n1", 0, L, 1, 5, 4, "b"}},
-       "the applied index of n1 fell from 5 to 4 while it ran"},
+       "the applied index of n1 decreased from 5 to 4 without a restart"},
       {"indexes that a restart lowers", {{1, "n1", 0, F, 1, 5, 5, "a"}, {2, "n1", 1, F, 1, 0, 0, "z"}}, ""},
       {"a term that falls while the node runs",
        {{1, "n1", 0, F, 4, 5, 5, "a"}, {2, "n1", 0, F, 3, 5, 5, "a"}},
-       "the term of n1 fell from 4 to 3 while it ran"},
+       "the term of n1 decreased from 4 to 3 without a restart"},
       {"a term in which the node led falls over a restart",
        {{1, "n2", 0, F, 4, 5, 5, "a"}, {1, "n1", 0, L, 4, 5, 5, "a"}, {2, "n1", 1, F, 3, 0, 0, "z"}},
-       "the term of n1 fell from 4 to 3 over a restart"},
+       "term not persisted: the term of n1 decreased from 4 to 3 across a restart"},
       {"a node reports term 0 and growing indexes while it loads",
        {{1, "n2", 0, F, 4, 5, 5, "a"},
         {1, "n1", 0, L, 4, 5, 5, "a"},
@@ -223,7 +223,7 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
         {1, "n1", 0, L, 4, 5, 5, "a"},
         {2, "n1", 1, F, 0, 0, 0, "z"},
         {3, "n1", 1, "candidate", 1, 0, 0, "z"}},
-       "the term of n1 fell from 4 to 1 over a restart"},
+       "term not persisted: the term of n1 decreased from 4 to 1 across a restart"},
       {"the only node of a cluster leads before its vote is durable",
        {{1, "n1", 0, L, 4, 5, 5, "a"}, {2, "n1", 1, F, 3, 0, 0, "z"}},
        ""},
@@ -238,13 +238,13 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
        ""},
       {"one that it told for two seconds, applying entries, was durable",
        {{1, "n1", 0, F, 4, 5, 5, "a"}, {3, "n1", 0, F, 4, 6, 6, "b"}, {10, "n1", 1, F, 3, 0, 0, "z"}},
-       "the term of n1 fell from 4 to 3 over a restart"},
+       "term not persisted: the term of n1 decreased from 4 to 3 across a restart"},
       {"also over two restarts",
        {{1, "n1", 0, F, 4, 5, 5, "a"},
         {3, "n1", 0, F, 4, 6, 6, "b"},
         {10, "n1", 1, F, 4, 0, 0, "z"},
         {11, "n1", 2, F, 3, 0, 0, "z"}},
-       "the term of n1 fell from 4 to 3 over a restart"},
+       "term not persisted: the term of n1 decreased from 4 to 3 across a restart"},
       {"a node that was replaced by a new server owes nothing to its past",
        {{1, "n1", 0, F, 4, 5, 5, "a", 1},
         {5, "n1", 0, F, 4, 6, 6, "b", 1},
@@ -256,10 +256,10 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
         {2, "n1", 1, F, 4, 5, 5, "a", 7},
         {5, "n1", 1, F, 4, 6, 6, "b", 7},
         {6, "n1", 2, F, 3, 6, 6, "b", 7}},
-       "the term of n1 fell from 4 to 3 over a restart"},
+       "term not persisted: the term of n1 decreased from 4 to 3 across a restart"},
       {"a server does not become another one while it runs",
        {{1, "n1", 0, F, 4, 5, 5, "a", 1}, {2, "n1", 0, F, 4, 4, 4, "y", 7}},
-       "the commit index of n1 fell from 5 to 4 while it ran"},
+       "the commit index of n1 decreased from 5 to 4 without a restart"},
       {"the new term's time begins anew",
        {{1, "n1", 0, F, 4, 5, 5, "a"},
         {5, "n1", 0, F, 5, 6, 6, "b"},
@@ -279,11 +279,12 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
 TEST(StatusCheck, ShowsBothAnswers) {
   const Finding finding =
       judged(StatusCheck(), history_of({{1, "n1", 0, L, 3, 5, 5, "a"}, {9.5, "n2", 1, L, 3, 6, 6, "b"}}));
-  EXPECT_EQ(finding.summary, "n1 and n2 both lead in term 3");
-  EXPECT_THAT(finding.details,
-              testing::ElementsAre(
-                  "n1 at 1.000 s: leader in term 3, commit index 5, applied index 5, state hash a, life 1 (event 0)",
-                  "n2 at 9.500 s: leader in term 3, commit index 6, applied index 6, state hash b, life 2 (event 1)"));
+  EXPECT_EQ(finding.summary, "split brain: n1 and n2 were both leader in term 3");
+  EXPECT_THAT(
+      finding.details,
+      testing::ElementsAre(
+          "n1 at 1.000 s: leader in term 3, commit index 5, applied index 5, state hash a, incarnation 1 (event 0)",
+          "n2 at 9.500 s: leader in term 3, commit index 6, applied index 6, state hash b, incarnation 2 (event 1)"));
 }
 
 StatusConflict conflict_in(const std::vector<Answer>& answers) {

@@ -193,7 +193,7 @@ TEST(Transactions, ThatCannotBeUnderstoodAreRefusedWithThePlace) {
   for (const Value& answer : {Value(List{Value(List{"append", "x", 2})}), Value(List{})}) {
     SCOPED_TRACE(to_string(answer));
     history[1].value = answer;
-    expect_refused(history, "an answer has the accesses of its call");
+    expect_refused(history, "a completion must repeat the invocation's reads and writes");
   }
 }
 

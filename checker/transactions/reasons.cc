@@ -19,9 +19,9 @@ class Reason {
   std::string say() const {
     switch (step_.why) {
       case Dependency::realtime:
-        return fmt::format("{} had returned before {} was called", from(), to());
+        return fmt::format("{} completed before {} began", from(), to());
       case Dependency::process:
-        return fmt::format("one client called {}, and then {}", from(), to());
+        return fmt::format("the same process executed {} before {}", from(), to());
       case Dependency::wr:
         return read_from();
       case Dependency::ww:
@@ -65,7 +65,7 @@ class Reason {
         if (std::string said = visit(a, b); !said.empty()) return said;
       }
     }
-    return "of what they read and wrote";
+    return "of their reads and writes";
   }
 
   std::string read_from() const {
@@ -88,8 +88,8 @@ class Reason {
       if (is_last_ordered_or_later(a)) return {};
       const std::string reader = names_.transaction(last_reader(a));
       if (!is_last_ordered_or_later(b)) {
-        return fmt::format("{} read {} with {}'s {} in front of {}'s {}", reader, object(a), from(), value(a.word),
-                           to(), value(b.word));
+        return fmt::format("{} read {} with {}'s {} before {}'s {}", reader, object(a), from(), value(a.word), to(),
+                           value(b.word));
       }
       return fmt::format("{} read {} with {}'s {}, but without {}'s {}", reader, object(a), from(), value(a.word), to(),
                          value(b.word));
@@ -130,7 +130,8 @@ class Reason {
   }
 
   std::string why_replaced(const Entry& a, const Entry& b) const {
-    if (a.word == place(a).initial) return a.word == place(a).first ? "" : fmt::format(" (which nobody wrote)");
+    if (a.word == place(a).initial)
+      return a.word == place(a).first ? "" : fmt::format(" (the replaced value is the initial value)");
     if (read_it_itself(a, b)) return " after reading it";
     const auto shown = in_time(a, b);
     if (!shown) return "";
@@ -138,9 +139,9 @@ class Reason {
     const auto did = [&](TransactionId id, const Entry& entry, const char* wrote, const char* read) {
       return versions_.writer(static_cast<Version>(entry.word)) == id ? wrote : read;
     };
-    return fmt::format(" later: {}, which {} {}, had returned before {}, which {} {}, was called",
-                       names_.transaction(left), did(left, a, "wrote", "read"), value(a.word),
-                       names_.transaction(found), did(found, b, "wrote", "read"), value(b.word));
+    return fmt::format(" later: {}, which {} {}, completed before {}, which {} {}, began", names_.transaction(left),
+                       did(left, a, "wrote", "read"), value(a.word), names_.transaction(found),
+                       did(found, b, "wrote", "read"), value(b.word));
   }
 
   // Two transactions that prove the order by time: the first left a's version and returned before the second, which
@@ -192,7 +193,7 @@ std::string reason_for(const JudgedTransactions& judged, const CycleStep& step, 
 std::string reason_for(const JudgedTransactions& judged, const CycleStep& step, const std::vector<CycleStep>& sight,
                        const TransactionNames& names) {
   std::string text = Reason(judged, step, names).read_over(sight.back().to);
-  text += fmt::format(", although it had seen {}", names.transaction(step.from));
+  text += fmt::format(", although it had observed {}", names.transaction(step.from));
   for (const CycleStep& one : sight) text += (&one == &sight.front() ? ": " : "; ") + reason_for(judged, one, names);
   return text;
 }

@@ -35,8 +35,8 @@ class Teller {
   }
 
   std::string name(TransactionId id) {
-    if (id == nobody) return "somebody";
-    if (!judged_.log.was_recorded(id)) return "a transaction that nobody recorded";
+    if (id == nobody) return "an unknown transaction";
+    if (!judged_.log.was_recorded(id)) return "an unrecorded transaction";
     const auto found = std::find(story_.transactions.begin(), story_.transactions.end(), id);
     const auto number = found - story_.transactions.begin();
     if (found == story_.transactions.end()) story_.transactions.push_back(id);
@@ -59,7 +59,7 @@ class Teller {
       story_.reasons.push_back(why);
     }
     story_.cycle = cycle.steps;
-    return reasons + "So none of them can have been the first.";
+    return reasons + "These dependencies form a cycle.";
   }
 
   std::string list(const std::vector<Atom>& values) const {
@@ -73,43 +73,46 @@ class Teller {
     const std::string where = object(oddity.object);
     std::vector<std::string> who;
     for (const TransactionId id : oddity.transactions) who.push_back(name(id));
-    const std::string first = who.empty() ? "Somebody" : who[0], second = who.size() < 2 ? "somebody" : who[1];
+    const std::string first = who.empty() ? "An unknown transaction" : who[0],
+                      second = who.size() < 2 ? "an unknown transaction" : who[1];
     const std::string read = oddity.read.empty() ? "nothing" : list(oddity.read);
     switch (oddity.anomaly) {
       case Anomaly::garbage_read:
-        return fmt::format("{} read {} in {}, which nobody had written there.", first, read, where);
+        return fmt::format("{} read {} from {}, but no transaction wrote that value.", first, read, where);
       case Anomaly::duplicate_elements:
-        return fmt::format("{} read {} with {} in it twice, which was appended once.", first, where, read);
+        return fmt::format("{} read {} with {} in it twice, although that element was appended only once.", first,
+                           where, read);
       case Anomaly::g1a:
-        return fmt::format("{} read {} in {}, although {}, which wrote it, had failed, and so never took effect.",
-                           first, read, where, second);
+        return fmt::format("{} read {} from {}, but its writer {} failed and must not take effect.", first, read, where,
+                           second);
       case Anomaly::dirty_update:
         return fmt::format(
-            "{}'s element stands in {} behind that of {}, which had failed, and so never took effect: {}.", first,
-            where, second, read);
+            "{} appended to {} after an element from {}, which failed and must not take effect. The two elements are "
+            "{}.",
+            first, where, second, read);
       case Anomaly::g1b:
-        return fmt::format("{} read {} in {}, which {} replaced before it ended, so that nobody else can have seen it.",
+        return fmt::format("{} read {} from {}, an intermediate state that {} changed again before it committed.",
                            first, read, where, second);
       case Anomaly::future_read:
-        return fmt::format("{} read {} in {} before it wrote that itself.", first, read, where);
+        return fmt::format("{} read {} from {} before it wrote that value itself.", first, read, where);
       case Anomaly::reordered_appends:
-        return fmt::format("{0} read {1} in {2} without {3} in front of it, although {4} appended {3} first.", first,
-                           read, where, list(oddity.expected), second);
+        return fmt::format("{0} read {1} from {2} without {3} before it, although {4} appended {3} first.", first, read,
+                           where, list(oddity.expected), second);
       case Anomaly::internal:
-        return fmt::format("{} read {} in {}, although by what it had read and written before, {} must {} there.",
-                           first, read, where, oddity.expected.empty() ? "nothing" : list(oddity.expected),
-                           oddity.expected.size() == 1 ? "stand" : "have stood");
+        return fmt::format("{} read {} from {}, but its own earlier reads and writes imply {}.", first, read, where,
+                           oddity.expected.empty() ? "nothing" : list(oddity.expected));
       case Anomaly::incompatible_order:
         return fmt::format(
-            "{} read {} as beginning with [{}], and {} as beginning with [{}], although elements were only appended.",
+            "{} read {} with the prefix [{}], but {} read it with the prefix [{}], which is impossible for an "
+            "append-only list.",
             first, where, read, second, list(oddity.expected));
       case Anomaly::cyclic_versions:
         return fmt::format("{} must have held {} before {}, and {} before {}.", where, list(oddity.expected), read,
                            read, list(oddity.expected));
       case Anomaly::lost_update:
         return fmt::format(
-            "{} and {} both read {} from {} and then replaced it, each without seeing what the other "
-            "wrote: one of the updates is lost.",
+            "Lost update: {} and {} both read {} from {} and then updated it, each without observing the other's "
+            "write.",
             second, first, read, where);
       default:
         return {};
@@ -121,8 +124,8 @@ class Teller {
     for (const TransactionId id : impossible.transactions) who.push_back(name(id));
     if (who.size() > Story::most_named) who.resize(Story::most_named), who.emplace_back("...");
     return fmt::format(
-        "In whatever order the writes of {} took effect, one of them must have come before itself: "
-        "every order was tried. Without any one of them there would be an order.",
+        "Every possible order of the writes of {} leads to a dependency cycle. Removing any one of these transactions "
+        "would allow a valid order.",
         fmt::join(who, ", "));
   }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checker/evidence.h"
+#include "checker/phrases.h"
 #include "checker/transactions/cycle_proof.h"
 #include "checker/transactions/story.h"
 #include "checker/transactions/transaction_events.h"
@@ -121,7 +122,7 @@ struct TransactionCheck::State {
   std::string holds_in_words() const {
     const std::vector<Consistency> strongest = strongest_of(holding());
     return strongest.empty() ? "not even read-uncommitted holds"
-                             : fmt::format("what still holds: {}", joined(strongest));
+                             : fmt::format("still satisfied: {}", joined(strongest));
   }
 
   // A cycle within a session is also one in real time; it is reported only once.
@@ -145,42 +146,43 @@ struct TransactionCheck::State {
     }
     if (!others.empty()) finding.details.push_back(fmt::format("Also found: {}", fmt::join(others, "; ")));
     if (judgement.versions > judgement.versions_in_order) {
-      const char* const rest = is_undecided(promise.model)
-                                   ? "for the others, too many transactions ran at once to try every order. Lists "
-                                     "show their order themselves: append to them instead"
-                                   : "that of the others follows from the promise, or every order was tried";
-      finding.details.push_back(fmt::format("What was read tells the order of {} of {} written values; {}",
-                                            judgement.versions_in_order, judgement.versions, rest));
+      const char* const rest =
+          is_undecided(promise.model)
+              ? "too many transactions were concurrent to try every order of the rest. Use list appends instead, "
+                "because reads of a list reveal the order"
+              : "the order of the rest follows from the consistency model or was searched exhaustively";
+      finding.details.push_back(fmt::format("Reads determine the order of {} of {}; {}", judgement.versions_in_order,
+                                            quantity(judgement.versions, "written value"), rest));
     }
   }
 
   Finding judge(const History& history) const {
     Finding finding{.check = "transactions", .verdict = Verdict::valid};
     const std::string promised(to_string(promise.model));
-    const std::string count = fmt::format("{} transactions on {} objects", transactions, judged->log.objects());
+    const std::string count =
+        fmt::format("{} on {}", quantity(transactions, "transaction"), quantity(judged->log.objects(), "object"));
     const std::optional<Anomaly> against = reason_against(promise.model);
     if (against) {
       finding.verdict = Verdict::invalid;
       finding.summary =
-          fmt::format("not {}: {}, {}; {}", promised, to_string(*against), in_words(*against), holds_in_words());
+          fmt::format("not {}: {} ({}); {}", promised, to_string(*against), in_words(*against), holds_in_words());
       finding.witness = witness_for(*against, history);
     } else if (is_undecided(promise.model)) {
       finding.verdict = Verdict::unknown;
-      finding.summary =
-          fmt::format("nothing speaks against {}, but no order of the {} was found that would prove it; {}", promised,
-                      count, holds_in_words());
+      finding.summary = fmt::format("found no violation of {}, but also no order of the {} that proves it; {}",
+                                    promised, count, holds_in_words());
     } else if (is_unchecked(promise.model) && (holding() & stronger_than(promise.model)).none()) {
       finding.verdict = Verdict::unknown;
       finding.summary =
-          fmt::format("{} is not checked by itself, and no stronger promise holds; {}", promised, holds_in_words());
+          fmt::format("{} is not checked directly, and no stronger model holds; {}", promised, holds_in_words());
     } else {
       const std::vector<Consistency> strongest = strongest_of(holding());
       const bool is_strongest = std::find(strongest.begin(), strongest.end(), promise.model) != strongest.end();
       finding.summary = fmt::format("{}: {}", promised, count);
       const std::optional<Anomaly> stronger = reason_against(Consistency::strict_serializable);
       if (!is_strongest && !strongest.empty() && stronger) {
-        finding.summary += fmt::format("; no more than {} holds: {}, {}", joined(strongest), to_string(*stronger),
-                                       in_words(*stronger));
+        finding.summary += fmt::format("; strongest satisfied: {}, because of {} ({})", joined(strongest),
+                                       to_string(*stronger), in_words(*stronger));
       }
     }
     add_details(finding, against);

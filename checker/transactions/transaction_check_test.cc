@@ -21,8 +21,8 @@ Finding finding_of(const History& history, Consistency promised = Consistency::s
 TEST(TransactionCheck, SaysInWordsWhyNobodyCanHaveBeenFirst) {
   const Finding finding = finding_of(at_once({"ax1 ay1", "rx[1] ry[]"}));
   EXPECT_EQ(finding.verdict, Verdict::invalid);
-  EXPECT_THAT(finding.summary, HasSubstr("not strict-serializable: G-single-item, read skew"));
-  EXPECT_THAT(finding.summary, HasSubstr("what still holds: strong-read-committed"));
+  EXPECT_THAT(finding.summary, HasSubstr("not strict-serializable: G-single-item (read skew"));
+  EXPECT_THAT(finding.summary, HasSubstr("still satisfied: strong-read-committed"));
   ASSERT_TRUE(finding.witness);
   EXPECT_THAT(finding.witness->explanation,
               HasSubstr("T1 must come before T2, because T2 read 1 from x, which T1 appended."));
@@ -39,7 +39,7 @@ TEST(TransactionCheck, HoldsTheHistoryAgainstWhatWasPromised) {
   const Finding finding = finding_of(skew, Consistency::snapshot_isolation);
   EXPECT_EQ(finding.verdict, Verdict::valid);
   EXPECT_THAT(finding.summary, HasSubstr("snapshot-isolation: 2 transactions on 2 objects"));
-  EXPECT_THAT(finding.summary, HasSubstr("no more than strong-snapshot-isolation holds: G2-item"));
+  EXPECT_THAT(finding.summary, HasSubstr("strongest satisfied: strong-snapshot-isolation, because of G2-item"));
   ASSERT_FALSE(finding.details.empty());
   EXPECT_THAT(finding.details.front(), HasSubstr("G2-item"));
 }
@@ -49,7 +49,7 @@ TEST(TransactionCheck, NamesWhoShowsThatOneValueReplacedAnother) {
   EXPECT_EQ(finding.verdict, Verdict::invalid);
   ASSERT_TRUE(finding.witness);
   EXPECT_THAT(finding.witness->explanation, HasSubstr("replaced with 2 later"));
-  EXPECT_THAT(finding.witness->explanation, HasSubstr("had returned before"));
+  EXPECT_THAT(finding.witness->explanation, HasSubstr("completed before"));
   EXPECT_EQ(finding.witness->confirmed, true);
 }
 
@@ -57,7 +57,7 @@ TEST(TransactionCheck, ShowsTransactionsThatNoOrderExplains) {
   const Finding finding = finding_of(at_once({"wx1 wy1 rz-", "wx2 wz1 ry-", "wq1"}), Consistency::snapshot_isolation);
   EXPECT_EQ(finding.verdict, Verdict::invalid);
   ASSERT_TRUE(finding.witness);
-  EXPECT_THAT(finding.witness->explanation, HasSubstr("every order was tried"));
+  EXPECT_THAT(finding.witness->explanation, HasSubstr("Every possible order of the writes"));
   EXPECT_LE(finding.witness->operations.size(), 4U);
 }
 
@@ -68,7 +68,7 @@ TEST(TransactionCheck, NamesWhoReadAListThatCannotBe) {
     std::size_t events;
   } cases[] = {
       {at_once({"ax1", "ax2", "ax3", "rx[1 2 3]", "rx[1 3]"}),
-       "T1 read x as beginning with [1, 3], and T2 as beginning with [1, 2]", 4},
+       "T1 read x with the prefix [1, 3], but T2 read it with the prefix [1, 2]", 4},
       {at_once({"ax1", "ax2", "rx[1]", "rx[1 2 1]"}), "T1 read x with 1 in it twice", 2},
   };
   for (const auto& one : cases) {
@@ -84,7 +84,7 @@ TEST(TransactionCheck, SaysWhoHadSeenTheWriteThatItMissed) {
   EXPECT_THAT(finding.summary, HasSubstr("strong-session-read-atomic"));
   ASSERT_TRUE(finding.witness);
   EXPECT_THAT(finding.witness->explanation,
-              HasSubstr("T3 read T1's 1 from x and not T2's 2, although it had seen T2: T4 read 1 from y, which T2 "
+              HasSubstr("T3 read T1's 1 from x and not T2's 2, although it had observed T2: T4 read 1 from y, which T2 "
                         "wrote; T3 read 1 from z, which T4 wrote."));
   EXPECT_EQ(finding.witness->confirmed, true);
 }

@@ -44,7 +44,7 @@ const List& accesses_in(const Event& event) {
 
 void TransactionEvents::begin_with(const Value& initial) {
   if (const List* list = initial.get_if<List>(); list != nullptr && !list->empty()) {
-    throw std::invalid_argument(fmt::format("lists begin empty, not with {}", in_words(initial)));
+    throw std::invalid_argument(fmt::format("the initial value is {}, but lists must start empty", in_words(initial)));
   }
   initial_ = vocabulary_.atom(initial);
 }
@@ -102,7 +102,7 @@ void TransactionEvents::observe(const PlainTransaction& event) {
     read_call(event, call);
     return;
   }
-  if (!call.is_open) throw MalformedHistory(event.index, "it ends a transaction that was never begun");
+  if (!call.is_open) throw MalformedHistory(event.index, "this transaction completes without having been invoked");
   call.is_open = false;
   --open_calls_;
   accesses_.clear();
@@ -126,9 +126,9 @@ void TransactionEvents::read_call(const PlainTransaction& event, Call& call) {
     Kind& kind = kinds_[object];
     const Kind now = access.kind == Access::Kind::append ? Kind::list : Kind::register_;
     if (kind != Kind::unknown && kind != now) {
-      throw MalformedHistory(
-          event.index, fmt::format("{} is written here and appended to elsewhere; it must be a register or a list",
-                                   to_string(vocabulary_.value(access.object))));
+      throw MalformedHistory(event.index,
+                             fmt::format("{} is both written and appended to; it must be either a register or a list",
+                                         to_string(vocabulary_.value(access.object))));
     }
     kind = now;
   }
@@ -157,8 +157,8 @@ void TransactionEvents::read_answer(const PlainTransaction& event, const Call& c
     answered.push_back(in_full(one.kind, one.object, one.value, one.list));
   }
   throw MalformedHistory(
-      event.index, fmt::format("it answers {} to the transaction of event {}, which asked for {}; an answer has the "
-                               "accesses of its call, with what was read",
+      event.index, fmt::format("the completion {} does not match its invocation at event {}, {}; a completion must "
+                               "repeat the invocation's reads and writes, with the results of the reads filled in",
                                in_words(answered), call.index, in_words(asked)));
 }
 
@@ -184,7 +184,9 @@ void TransactionEvents::add(const PlainTransaction& event, const Call& call) {
   }
   for (const Access& access : accesses_) {
     if (!is_read(access.kind) && access.value.is_nil()) {
-      throw MalformedHistory(event.index, "it writes nil, which nobody can tell from what was never written");
+      throw MalformedHistory(
+          event.index,
+          "the transaction writes nil, which is indistinguishable from an unwritten object; write a non-nil value");
     }
   }
   const auto session = static_cast<std::uint32_t>(sessions_.size());
@@ -202,7 +204,8 @@ Access TransactionEvents::read_of(const PlainTransaction& event, ObjectId object
   }
   const Atom value = is_list ? vocabulary_.atom(values_of(access.list)) : access.value;
   if (kinds_[object] == Kind::list && !value.is_nil()) {
-    throw MalformedHistory(event.index, fmt::format("it read {} from {}, to which others append; that must be a list",
+    throw MalformedHistory(event.index, fmt::format("the transaction read {} from {}, but other transactions append to "
+                                                    "that object, so the result must be a list",
                                                     in_words(vocabulary_.value(value)), name(object)));
   }
   return {.kind = Access::Kind::read, .object = object, .value = initial_ == value ? Atom() : value};

@@ -131,10 +131,10 @@ void Versions::claim(const TransactionLog& log, TransactionId id, const Entry& e
       throw MalformedHistory(
           std::max(log.called(id), log.called(writer)),
           fmt::format(
-              "this transaction writes {} like that of event {}, so that nobody can say which of them was read; "
-              "what is written must be unique for each object",
-              values_[entry.word].is_integer() ? std::to_string(values_[entry.word].as_integer()) : "a value",
-              std::min(log.called(id), log.called(writer))));
+              "this transaction and the one at event {} both write {} to one object, so reads of it are ambiguous; "
+              "written values must be unique per object",
+              std::min(log.called(id), log.called(writer)),
+              values_[entry.word].is_integer() ? std::to_string(values_[entry.word].as_integer()) : "the same value"));
     }
   }
   writer = id;

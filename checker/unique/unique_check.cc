@@ -33,7 +33,7 @@ constexpr UniqueRule ids_rule{
     .check = "unique-ids",
     .f = "generate",
     .subject = [](const Event&, const Event& completion) { return completion.value; },
-    .violation = [](const Value& id) { return fmt::format("the id {} was generated twice", in_words(id)); },
+    .violation = [](const Value& id) { return fmt::format("duplicate id: {} was generated twice", in_words(id)); },
     .reason = "returned the same id",
     .success = "ids were generated, and all are distinct"};
 
@@ -66,8 +66,9 @@ class UniqueCheck final : public ObjectCheck {
   void observe(const Event& event) override {
     if (event.process == nemesis_process || event.f == "read") return;
     if (event.f != rule_.f) {
-      throw MalformedHistory(event.index, fmt::format("the model {} does not know {}; it knows {}", rule_.check,
-                                                      in_words(event.f), rule_.f));
+      throw MalformedHistory(
+          event.index, fmt::format("the model {} does not support the operation {}; it supports only {}", rule_.check,
+                                   in_words(event.f), rule_.f));
     }
     if (event.type == EventType::invoke) {
       open_[event.process] = event;

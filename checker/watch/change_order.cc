@@ -51,32 +51,36 @@ void ChangeOrder::acknowledged(std::size_t number, std::uint64_t completion, Rev
   const RevisionNumber reported_as = std::exchange(change.revision, revision);
   if (reported_as != 0 && reported_as != revision) {
     return complain("revision",
-                    fmt::format("process {}'s change was acknowledged as revision {}, and told as revision {}",
+                    fmt::format("revision mismatch: process {}'s change was acknowledged at revision {}, but delivered "
+                                "to a watcher at revision {}",
                                 change.process, revision, reported_as),
                     change.place, {});
   }
   if (reported_as != 0 || !sets_anything(change)) return;
   if (revision <= change.after) {
     return complain("order",
-                    fmt::format("process {}'s change became revision {}, though revision {} was known before it began",
+                    fmt::format("revision out of order: process {}'s change was acknowledged at revision {}, but "
+                                "revision {} existed before the change began",
                                 change.process, revision, change.after),
                     change.place, {});
   }
   if (revision > end_) {
     const auto [other, is_new] = promised_.emplace(revision, number);
     if (is_new) return;
-    return complain("revision",
-                    fmt::format("process {}'s change was acknowledged as revision {}, as process {}'s had been",
-                                change.process, revision, changes_[other->second].process),
-                    change.place, {changes_[other->second].place});
+    return complain(
+        "revision",
+        fmt::format("duplicate revision: the changes of processes {} and {} were both acknowledged at revision {}",
+                    change.process, changes_[other->second].process, revision),
+        change.place, {changes_[other->second].place});
   }
   // The order has already passed this revision.
   const auto next = std::ranges::lower_bound(order_, revision, {}, &Entry::revision);
   const bool is_other = next->revision == revision;
   if (is_other && has_set(change, reported_at(*next))) return;  // other changes set the same, so the writer was unknown
   complain(is_other ? "revision" : "lost",
-           fmt::format("process {} was {} revision {}, as which process {}'s change was acknowledged", next->process,
-                       is_other ? "told of other changes in" : "never told of", revision, change.process),
+           fmt::format("{}: process {} {} revision {}, at which process {}'s change was acknowledged",
+                       is_other ? "revision mismatch" : "lost watch event", next->process,
+                       is_other ? "received different changes for" : "never received", revision, change.process),
            next->by, {change.place});
 }
 
@@ -97,8 +101,8 @@ void ChangeOrder::failed(std::size_t number, std::uint64_t completion) {
     const auto reported = std::ranges::find(reported_, one, &ReportedChange::written);
     const auto entry = std::ranges::lower_bound(order_, reported->revision, {}, &Entry::revision);
     return complain("failed",
-                    fmt::format("process {} was told that {} in revision {}, and process {}'s change, which failed, "
-                                "would have done that",
+                    fmt::format("failed change delivered: process {} was notified that {} at revision {}, but that "
+                                "change, by process {}, failed",
                                 entry->process, in_words(one), reported->revision, change.process),
                     entry->by, {change.place});
   }
@@ -139,10 +143,12 @@ bool ChangeOrder::is_orderly(Watch& watch) {
   for (std::span<ReportedChange> rest = watch.reported; !rest.empty();) {
     const RevisionNumber revision = rest.front().revision;
     if (revision <= last) {
-      complain("unordered",
-               fmt::format("process {}, which watched after revision {}, was told of revision {} {}", watch.process,
-                           watch.from, revision, last == watch.from ? "" : fmt::format("after revision {}", last)),
-               watch.place, {});
+      complain(
+          "unordered",
+          fmt::format(
+              "watch event out of order: process {} watched for changes after revision {} and received revision {}{}",
+              watch.process, watch.from, revision, last == watch.from ? "" : fmt::format(" after revision {}", last)),
+          watch.place, {});
       return false;
     }
     const std::span<ReportedChange> piece = rest.first(first_revision(rest).size());
@@ -150,8 +156,8 @@ bool ChangeOrder::is_orderly(Watch& watch) {
     const auto same = std::ranges::adjacent_find(piece, {}, [](const ReportedChange& one) { return one.written.key; });
     if (same != piece.end()) {
       complain("twice",
-               fmt::format("process {} was told twice what revision {} did to {}", watch.process, revision,
-                           *vocabulary_->key_name(same->written.key)),
+               fmt::format("duplicate watch event: process {} received revision {} of key {} twice", watch.process,
+                           revision, *vocabulary_->key_name(same->written.key)),
                watch.place, {});
       return false;
     }
@@ -166,7 +172,8 @@ bool ChangeOrder::was_possible(const Watch& watch) {
   for (const ReportedChange& one : watch.reported) {
     if (writers_.contains(one.written)) continue;
     complain("made-up",
-             fmt::format("process {} was told that {} in revision {}, before anybody had called for that",
+             fmt::format("unexpected watch event: process {} was notified that {} at revision {} before any client had "
+                         "requested that change",
                          watch.process, in_words(one.written), one.revision),
              watch.place, {});
     return false;
@@ -183,7 +190,7 @@ void ChangeOrder::join(const Watch& watch) {
     if (known->revision != revision) {
       const bool has_missed = known->revision < revision;
       return complain("lost",
-                      fmt::format("process {} was never told of revision {}, and process {} was",
+                      fmt::format("lost watch event: process {} never received revision {}, but process {} did",
                                   has_missed ? watch.process : known->process, has_missed ? known->revision : revision,
                                   has_missed ? known->process : watch.process),
                       has_missed ? watch.place : known->by, {has_missed ? known->by : watch.place});
@@ -192,8 +199,8 @@ void ChangeOrder::join(const Watch& watch) {
       const auto written = &ReportedChange::written;
       const bool same_writes = std::ranges::equal(piece, reported_at(*known), {}, written, written);
       return complain("disagreement",
-                      fmt::format("processes {} and {} were told of different {} in revision {}", known->process,
-                                  watch.process, same_writes ? "previous values" : "changes", revision),
+                      fmt::format("watchers disagree: processes {} and {} received different {} for revision {}",
+                                  known->process, watch.process, same_writes ? "previous values" : "changes", revision),
                       watch.place, {known->by});
     }
     rest = rest.subspan(piece.size());
@@ -210,11 +217,12 @@ void ChangeOrder::append(const Watch& watch, Piece piece) {
   const auto promised = promised_.begin();
   if (promised != promised_.end() && promised->first < revision) {
     const Change& change = changes_[promised->second];
-    return complain("lost",
-                    fmt::format("process {} was never told of revision {}, as which process {}'s change was "
-                                "acknowledged",
-                                watch.process, promised->first, change.process),
-                    watch.place, {change.place});
+    return complain(
+        "lost",
+        fmt::format(
+            "lost watch event: process {} never received revision {}, at which process {}'s change was acknowledged",
+            watch.process, promised->first, change.process),
+        watch.place, {change.place});
   }
   if (!fits_previous(watch, piece) || !fits_writers(watch, piece)) return;
   for (const ReportedChange& one : piece) held_[one.written.key] = one.written.value;
@@ -235,11 +243,13 @@ bool ChangeOrder::fits_previous(const Watch& watch, Piece piece) {
     const Atom before = held == held_.end() ? Atom() : held->second;
     const bool is_deleted_again = before.is_nil() && one.written.value.is_nil();
     if (one.previous == before && !is_deleted_again) continue;
-    complain("previous",
-             fmt::format("process {} was told that {} in revision {} in place of {}, and it had held {}", watch.process,
-                         in_words(one.written), one.revision, checker::in_words(vocabulary_->value(one.previous)),
-                         checker::in_words(vocabulary_->value(before))),
-             watch.place, {});
+    complain(
+        "previous",
+        fmt::format("wrong previous value: process {} was notified that {} at revision {} with the previous value {}, "
+                    "but the key had held {}",
+                    watch.process, in_words(one.written), one.revision,
+                    checker::in_words(vocabulary_->value(one.previous)), checker::in_words(vocabulary_->value(before))),
+        watch.place, {});
     return false;
   }
   return true;
@@ -251,10 +261,10 @@ bool ChangeOrder::fits_writers(const Watch& watch, Piece piece) {
     if (++writers.reported + writers.failures <= writers.calls) continue;
     const Change& last = changes_[writers.last];
     complain(writers.failures == 0 ? "twice" : "failed",
-             fmt::format("process {} was told that {} in revision {}, and {}", watch.process, in_words(one.written),
-                         one.revision,
-                         writers.failures == 0 ? "every change that does this had been told before"
-                                               : "the change that would have done this had failed"),
+             fmt::format("{}: process {} was notified that {} at revision {}, but that change {}",
+                         writers.failures == 0 ? "duplicate watch event" : "failed change delivered", watch.process,
+                         in_words(one.written), one.revision,
+                         writers.failures == 0 ? "had already been delivered" : "had failed"),
              watch.place, {last.place});
     return false;
   }
@@ -291,17 +301,20 @@ bool ChangeOrder::fits_change(const Watch& watch, Piece piece, Change& change) {
   };
   if (!is_whole()) {
     complain("partial",
-             fmt::format("process {} was told of other changes in revision {} than process {} had called for",
+             fmt::format("wrong watch events: the changes that process {} received for revision {} differ from those "
+                         "that process {} requested",
                          watch.process, revision, change.process),
              watch.place, {change.place});
   } else if (change.revision != 0 && change.revision != revision) {
     complain("revision",
-             fmt::format("process {} was told of a change in revision {}, and it was acknowledged as revision {}",
+             fmt::format("revision mismatch: process {} received a change at revision {}, but the change was "
+                         "acknowledged at revision {}",
                          watch.process, revision, change.revision),
              watch.place, {change.place});
   } else if (revision <= change.after) {
     complain("order",
-             fmt::format("process {} was told of a change in revision {}, though revision {} was known before it began",
+             fmt::format("revision out of order: process {} received a change at revision {}, but revision {} existed "
+                         "before the change began",
                          watch.process, revision, change.after),
              watch.place, {change.place});
   }
@@ -313,8 +326,8 @@ bool ChangeOrder::fits_change(const Watch& watch, Piece piece, Change& change) {
 
 std::string ChangeOrder::in_words(const Written& written) const {
   const std::string key = *vocabulary_->key_name(written.key);
-  if (written.value.is_nil()) return fmt::format("{} was deleted", key);
-  return fmt::format("{} became {}", key, checker::in_words(vocabulary_->value(written.value)));
+  if (written.value.is_nil()) return fmt::format("key {} was deleted", key);
+  return fmt::format("key {} was set to {}", key, checker::in_words(vocabulary_->value(written.value)));
 }
 
 void ChangeOrder::complain(std::string anomaly, std::string sentence, OperationPlace culprit,

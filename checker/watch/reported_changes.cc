@@ -10,16 +10,16 @@ namespace ordeal::checker {
 namespace {
 
 [[noreturn]] void refuse(const Event& event, std::string_view right) {
-  throw MalformedHistory(
-      event.index, fmt::format("{} of {} has the value {}; it must be {}", event.f,
-                               event.type == EventType::invoke ? "a call" : "a return", in_words(event.value), right));
+  throw MalformedHistory(event.index, fmt::format("the {} of {} has the value {}; it must be {}",
+                                                  event.type == EventType::invoke ? "invocation" : "completion",
+                                                  event.f, in_words(event.value), right));
 }
 
 }  // namespace
 
 std::vector<Written> written_by(const Event& change, Vocabulary& vocabulary) {
   const Map* keys = change.value.get_if<Map>();
-  if (keys == nullptr || keys->empty()) refuse(change, R"(a map of what it sets, {"a": 5, "b": nil})");
+  if (keys == nullptr || keys->empty()) refuse(change, R"(a map from keys to new values, such as {"a": 5, "b": nil})");
   std::vector<Written> written;
   for (const auto& [key, value] : *keys) written.push_back({vocabulary.key(key), vocabulary.atom(value)});
   std::ranges::sort(written, {}, &Written::key);
@@ -28,13 +28,14 @@ std::vector<Written> written_by(const Event& change, Vocabulary& vocabulary) {
 
 RevisionNumber revision_of(const Event& change) {
   const auto* revision = change.value.get_if<std::int64_t>();
-  if (revision == nullptr) refuse(change, "the revision that it made, a whole number");
+  if (revision == nullptr) refuse(change, "the revision of the change, an integer");
   return *revision;
 }
 
 RevisionNumber asked_from(const Event& watch) {
   const auto* revision = watch.value.find_as<std::int64_t>("from");
-  if (revision == nullptr) refuse(watch, R"({"from": 812}, the revision after which it begins)");
+  if (revision == nullptr)
+    refuse(watch, R"(a map with the revision after which the watch starts, such as {"from": 812})");
   return *revision;
 }
 

@@ -6,14 +6,14 @@
 #include <utility>
 
 #include "checker/evidence.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
 
 std::string explained(const ChangeOrder::Violation& violation, const History& history) {
-  std::string why = violation.sentence;
-  why.front() = 'P';  // each begins with "process"
-  why += violation.others.empty() ? ": see " : ": compare ";
+  std::string why = sentence_case(violation.sentence);
+  why += violation.others.empty() ? ". See " : ". Compare ";
   why += named_with_events(history, violation.culprit);
   for (const OperationPlace& other : violation.others)
     why += fmt::format(" with {}", named_with_events(history, other));
@@ -28,8 +28,8 @@ void WatchCheck::begin_with(const Value& initial) {
   if (initial.is_nil()) return;
   const Map* keys = initial.get_if<Map>();
   if (keys == nullptr) {
-    throw std::invalid_argument(
-        fmt::format("a watched store begins with {}; it must be a map from keys to values", to_string(initial)));
+    throw std::invalid_argument(fmt::format(
+        "the initial value of a watched store is {}; it must be a map from keys to values", to_string(initial)));
   }
   std::vector<Written> held;
   for (const auto& [key, value] : *keys) held.push_back({vocabulary_.key(key), vocabulary_.atom(value)});
@@ -91,20 +91,22 @@ Finding WatchCheck::finding(const History& history) const {
   } else if (!awaited_.empty()) {
     finding.verdict = Verdict::unavailable;
     const auto& [revision, watch] = *awaited_.begin();
-    finding.summary = fmt::format("nobody who waited for revision {} was told of it, as events {} to {} show", revision,
-                                  watch.call, watch.completion);
+    finding.summary =
+        fmt::format("stalled watch: no watcher that waited for revision {} received it (see events {} to {})", revision,
+                    watch.call, watch.completion);
   } else if (order->revisions() == 0) {
     finding.verdict = Verdict::not_exercised;
-    finding.summary = "no watcher was told of a change";
+    finding.summary = "no watcher received a change";
   } else {
-    finding.summary = fmt::format("{} watches were told of {} changes in {} revisions: all of them, once, in order",
-                                  watches_, order->changes(), order->revisions());
+    finding.summary = fmt::format("every change was delivered exactly once and in order: {} in {}, {}",
+                                  quantity(order->changes(), "change"), quantity(order->revisions(), "revision"),
+                                  quantity(watches_, "watch request"));
   }
   return finding;
 }
 
 std::string WatchCheck::initially() const {
-  return initial_.is_nil() ? "nothing" : to_string(initial_);
+  return initial_.is_nil() ? "empty" : to_string(initial_);
 }
 
 }  // namespace ordeal::checker

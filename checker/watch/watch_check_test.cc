@@ -48,29 +48,32 @@ TEST(Watch, IsToldEverythingOnceInOrder) {
     std::string says;
   };
   const Case cases[] = {
-      {"all of it", {first, second, with_it}, Verdict::valid, "3 changes in 2 revisions: all of them, once, in order"},
-      {"up to some revision", {first}, Verdict::valid, "1 changes in 1 revisions"},
-      {"nothing yet", {}, Verdict::not_exercised, "no watcher was told of a change"},
+      {"all of it", {first, second, with_it}, Verdict::valid, "exactly once and in order: 3 changes in 2 revisions"},
+      {"up to some revision", {first}, Verdict::valid, "1 change in 1 revision"},
+      {"nothing yet", {}, Verdict::not_exercised, "no watcher received a change"},
       {"one is missing",
        {second, with_it},
        Verdict::invalid,
-       "process 1 was never told of revision 3, as which process 0's change was acknowledged"},
-      {"back in time", {second, with_it, first}, Verdict::invalid, "was told of revision 3 after revision 5"},
-      {"twice", {first, first}, Verdict::invalid, "was told twice what revision 3 did to a"},
-      {"half a revision", {first, second}, Verdict::invalid, "was told of other changes in revision 5"},
+       "process 1 never received revision 3, at which process 0's change was acknowledged"},
+      {"back in time", {second, with_it, first}, Verdict::invalid, "received revision 3 after revision 5"},
+      {"twice", {first, first}, Verdict::invalid, "received revision 3 of key a twice"},
+      {"half a revision", {first, second}, Verdict::invalid, "received for revision 5 differ from those"},
       {"a wrong previous value",
        {first, reported(5, "a", 2, 7), with_it},
        Verdict::invalid,
-       "was told that a became 2 in revision 5 in place of 7, and it had held 1"},
+       "key a was set to 2 at revision 5 with the previous value 7, but the key had held 1"},
       {"a value that nobody wrote",
        {reported(3, "a", 8, {})},
        Verdict::invalid,
-       "was told that a became 8 in revision 3, before anybody had called for that"},
+       "key a was set to 8 at revision 3 before any client had requested that change"},
       {"another revision than that of the answer",
        {reported(4, "a", 1, {})},
        Verdict::invalid,
-       "was never told of revision 3"},
-      {"deleted though it was not there", {reported(3, "c", {}, {})}, Verdict::invalid, "c was deleted in revision 3"},
+       "never received revision 3"},
+      {"deleted though it was not there",
+       {reported(3, "c", {}, {})},
+       Verdict::invalid,
+       "key c was deleted at revision 3"},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
@@ -108,11 +111,11 @@ TEST(Watch, IsComparedWithTheOthers) {
   lines.push_back({3, ok, "watch", List{reported(9, "c", 5, 4)}});
   const Finding finding = finding_of(history_of(lines));
   EXPECT_EQ(finding.verdict, Verdict::invalid);
-  EXPECT_EQ(finding.summary, "process 3 was never told of revision 8, and process 1 was");
+  EXPECT_EQ(finding.summary, "lost watch event: process 3 never received revision 8, but process 1 did");
   ASSERT_TRUE(finding.witness);
   EXPECT_EQ(finding.witness->operations.size(), 4U);
   EXPECT_THAT(finding.witness->explanation,
-              HasSubstr("compare process 3's watch (events 12 to 13) with process 1's watch (events 5 to 6)"));
+              HasSubstr("Compare process 3's watch (events 12 to 13) with process 1's watch (events 5 to 6)"));
 }
 
 TEST(Watch, ThatDisagreesWithAnotherSaysWhetherOnlyThePreviousValuesDiffer) {
@@ -125,7 +128,7 @@ TEST(Watch, ThatDisagreesWithAnotherSaysWhetherOnlyThePreviousValuesDiffer) {
                                {2, call, "watch", from(3)},
                                {2, ok, "watch", List{told, with_it}}});
     EXPECT_EQ(finding_of(history_of(lines)).summary,
-              "processes 1 and 2 were told of different " + different + " in revision 5");
+              "watchers disagree: processes 1 and 2 received different " + different + " for revision 5");
   }
 }
 
@@ -169,7 +172,7 @@ TEST(Watch, ThatWaitsForARevisionInVainMissesProgressUntilAnotherOneIsToldOfIt) 
                      .error = std::string(not_reported)});
   const Finding finding = finding_of(history);
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
-  EXPECT_EQ(finding.summary, "nobody who waited for revision 5 was told of it, as events 6 to 7 show");
+  EXPECT_EQ(finding.summary, "stalled watch: no watcher that waited for revision 5 received it (see events 6 to 7)");
   history.push_back({.index = 8, .process = 2, .f = "watch", .value = until_five});
   history.push_back({.index = 9, .process = 2, .type = ok, .f = "watch", .value = List{second, with_it}});
   EXPECT_EQ(finding_of(history).verdict, Verdict::valid);
