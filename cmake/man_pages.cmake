@@ -34,7 +34,7 @@ execute_process(COMMAND ordeal --version RESULT_VARIABLE failed OUTPUT_QUIET ERR
 if(NOT HELP2MAN)
   message(STATUS "No man pages: help2man is not installed")
 elseif(failed)
-  message(STATUS "No man pages: a program for another processor cannot be asked for its help")
+  message(STATUS "No man pages: they are generated from --help, and a cross-compiled ordeal cannot run here")
 else()
   write_page(ordeal)
   write_page(raftd)

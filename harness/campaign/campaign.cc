@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/path_setting.h"
 #include "harness/config/plan.h"
@@ -24,9 +25,10 @@ fs::path file_of(const Setting& setting, const fs::path& folder, const char* nou
   const std::string name = name_or_path_of(setting);
   const fs::path file = is_path(name) ? fs::path(name) : folder / (name + ".yaml");
   if (fs::exists(file)) return file;
-  if (is_path(name)) refuse(setting, fmt::format("{} does not exist; give the path of a {}", described(setting), noun));
+  if (is_path(name))
+    refuse(setting, fmt::format("{} does not exist; specify the path of a {}", described(setting), noun));
   const std::vector<std::string> known = yaml_files(folder);
-  refuse(setting, fmt::format("{} is no {} of {}; {}", described(setting), noun, folder.string(),
+  refuse(setting, fmt::format("{} is not a {} in {}; {}", described(setting), noun, folder.string(),
                               suggestion(name, {known.begin(), known.end()})));
 }
 
@@ -39,11 +41,15 @@ std::vector<std::string> texts_of(const Setting& setting, std::string_view examp
 // All scenarios together come as often as a single plan with that weight, and each of them at most so many times.
 void add_scenarios(const Setting& setting, double weight, int times, const fs::path& folder,
                    std::vector<CampaignPlan>& plans) {
+  const std::string_view name = current_name(AliasScope::scenario_name, "", setting.node.text);
+  if (name == drawn_scenario || name == varied_scenario) {
+    // The name stays as written, so that it matches the runs that are already in the store.
+    plans.push_back({.name = setting.node.text, .file = name, .is_scenario = true, .weight = weight, .times = times});
+    return;
+  }
   std::vector<fs::path> files;
-  if (setting.node.text == "all") {
-    for (const std::string& name : yaml_files(folder)) files.push_back(folder / (name + ".yaml"));
-  } else if (setting.node.text == drawn_scenario || setting.node.text == varied_scenario) {
-    files.emplace_back(setting.node.text);
+  if (name == "all") {
+    for (const std::string& shipped : yaml_files(folder)) files.push_back(folder / (shipped + ".yaml"));
   } else {
     files.push_back(file_of(setting, folder, "scenario"));
   }
@@ -81,22 +87,24 @@ void add_plans(const Setting& item, const fs::path& configs, std::vector<Campaig
   const Section section(item, {"plan", "scenario", "name", "weight", "times", "set", "each-fault"});
   const auto weight = section.find("weight");
   const double share = weight ? rate_of(*weight) : 1;
-  if (share <= 0) refuse(*weight, "is 0, so that it would never come; leave the plan out");
+  if (share <= 0) refuse(*weight, "must be greater than 0; remove the entry to disable it");
   const auto limit = section.find("times");
   const int times = limit ? static_cast<int>(whole_number_of(*limit, 1, 1'000'000)) : 0;
   if (const auto scenario = section.find("scenario")) {
     for (const char* key : {"plan", "name", "set", "each-fault"}) {
-      if (const auto other = section.find(key)) refuse(*other, "is of a plan, and this is a scenario; leave it out");
+      if (const auto other = section.find(key))
+        refuse(*other, "applies only to plans, but this entry is a scenario; remove the key");
     }
     return add_scenarios(*scenario, share, times, configs / "scenarios", plans);
   }
-  const Setting named = section.require("plan", "write {plan: quickstart} or {scenario: all}");
+  const Setting named =
+      section.require("plan", "specify a plan or a scenario, such as {plan: quickstart} or {scenario: all}");
   CampaignPlan plan{.name = {}, .file = file_of(named, configs, "plan"), .weight = share, .times = times};
   const auto name = section.find("name");
   plan.name = name ? text_of(*name) : plan.file.stem().string();
   if (const auto set = section.find("set")) plan.set = texts_of(*set, "[nodes=3, duration=30s]");
   const auto each_fault = section.find("each-fault");
-  if (each_fault && truth_of(*each_fault, "answer")) return add_each_fault(plan, configs, plans);
+  if (each_fault && truth_of(*each_fault)) return add_each_fault(plan, configs, plans);
   plans.push_back(std::move(plan));
 }
 
@@ -111,24 +119,26 @@ CampaignBuild build_of(const Setting& item) {
     return found ? text_of(*found) : std::string();
   };
   const auto target = section.find("target");
-  CampaignBuild build{.name = text_of(section.require("name", "tables call it so: name: main")),
-                      .target = target ? name_or_path_of(*target) : "",
-                      .binary = text("binary"),
-                      .command = text("command"),
-                      .repository = text("repository"),
-                      .revision = text("revision")};
+  CampaignBuild build{
+      .name = text_of(section.require("name", "add the name that reports show for this build, such as name: main")),
+      .target = target ? name_or_path_of(*target) : "",
+      .binary = text("binary"),
+      .command = text("command"),
+      .repository = text("repository"),
+      .revision = text("revision")};
   if (build.revision.empty() != build.repository.empty()) {
-    refuse(item, "has one of repository and revision; write both, or neither");
+    refuse(item, "sets only one of `repository` and `revision`; set both or neither");
   }
   if (build.binary.empty() && (!build.command.empty() || !build.revision.empty())) {
-    refuse(item, "is built, but says not which program comes of it; add binary: PATH");
+    refuse(item, "does not specify which binary the build produces; add binary: PATH");
   }
   return build;
 }
 
 std::vector<CampaignBuild> builds_of(const Section& section) {
   const auto builds = section.find("builds"), targets = section.find("targets");
-  if (builds && targets) refuse(*targets, "stands beside builds; write {name: ..., target: ...} among the builds");
+  if (builds && targets)
+    refuse(*targets, "cannot be combined with `builds`; add {name: ..., target: ...} entries to `builds` instead");
   std::vector<CampaignBuild> all;
   if (builds) {
     for (const Setting& item : items_of(*builds, "[{name: main, binary: main/raftd}]")) all.push_back(build_of(item));
@@ -142,7 +152,8 @@ std::vector<CampaignBuild> builds_of(const Section& section) {
   }
   for (auto one = all.begin(); one != all.end(); ++one) {
     if (std::any_of(all.begin(), one, [&](const CampaignBuild& other) { return other.name == one->name; })) {
-      refuse(builds ? *builds : *targets, fmt::format("two are called \"{}\"; give each a name of its own", one->name));
+      refuse(builds ? *builds : *targets,
+             fmt::format("duplicate name \"{}\"; give each entry a unique name", one->name));
     }
   }
   return all;
@@ -163,20 +174,20 @@ KeepRules keep_rules(const Setting& setting) {
 }  // namespace
 
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_folder) {
-  const YamlNode root = parse_document(yaml, file);
+  const YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::campaign);
   if (find(root, "nemesis") != nullptr) {
     refuse({file, 0, 0}, "",
-           "is a plan, not a campaign; run it with `ordeal run`, or name it among a campaign's plans");
+           "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
   }
-  const Section section({root, ""}, {"name", "plans", "builds", "targets", "seeds", "seed", "budget", "at-once",
-                                     "replays", "shrink", "keep", "known"});
+  const Section section({root, ""}, {"name", "plans", "builds", "targets", "seeds", "seed", "budget", "jobs", "replays",
+                                     "shrink", "keep", "known"});
   Campaign campaign;
-  const Setting name = section.require("name", "its nights are found by it, such as name: night");
+  const Setting name = section.require("name", "add a name for the campaign, such as name: nightly");
   campaign.name = text_of(name);
   if (campaign.name.find_first_of("/\n") != std::string::npos || campaign.name.front() == '.') {
-    refuse(name, fmt::format("{} cannot name a folder; write one such as night", described(name)));
+    refuse(name, fmt::format("{} cannot be used as a directory name; use a name such as nightly", described(name)));
   }
-  const Setting plans = section.require("plans", "write plans: [swarm, quickstart]");
+  const Setting plans = section.require("plans", "list the plans to run, such as plans: [swarm, quickstart]");
   for (const Setting& item : items_of(plans, "[swarm, {scenario: all}]")) {
     add_plans(item, config_folder, campaign.plans);
   }
@@ -186,7 +197,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
   }
   if (const auto seed = section.find("seed")) campaign.seed = seed_of(*seed);
   if (const auto budget = section.find("budget")) campaign.budget = duration_of(*budget);
-  const auto at_once = section.find("at-once");
+  const auto at_once = section.find("jobs");
   if (at_once && at_once->node.text != "auto") {
     campaign.at_once = static_cast<int>(whole_number_of(*at_once, 1, 1000));
   }

@@ -145,8 +145,9 @@ CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(fil
   Transaction transaction(database_);
   const std::int64_t found = schema_version(database_);  // another process may have been quicker
   if (found > newest_version) {
-    throw ConfigError(fmt::format("{}: was written by a newer ordeal (version {}, this one knows {}); use that one",
-                                  database_.file(), found, newest_version));
+    throw ConfigError(
+        fmt::format("{}: written by a newer ordeal (index version {}; this version supports up to {}); upgrade ordeal",
+                    database_.file(), found, newest_version));
   }
   for (std::int64_t at = found; at < newest_version; ++at) database_.run_all(migrations[at]);
   database_.run_all(fmt::format("PRAGMA user_version = {}", newest_version));

@@ -87,7 +87,7 @@ TEST_F(CampaignIndexTest, ANightNamesTheSituationsThatFewRunsCameTo) {
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
   for (std::uint64_t number = 1; number <= 10; ++number) index.add_run(id, run(number, RunStatus::passed), results);
   EXPECT_EQ(thoroughness(night_of(index, index.campaign(id).value(), {}, "2026-12-18")),
-            "More runs or other faults may find more: fewer than 10 runs came to never (0).");
+            "Coverage points reached in fewer than 10 runs: never (0). More runs or other faults may find more bugs.");
 }
 
 TEST_F(CampaignIndexTest, ANightSumsEachSituationByTheFaultsUnderWhichItCameUpAndByTheMinute) {
@@ -116,9 +116,10 @@ TEST_F(CampaignIndexTest, ANightSaysWhyASituationNeverCameUp) {
   CampaignIndex index(folder_.path());
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
   index.add_run(id, run(1, RunStatus::passed), results);
-  EXPECT_THAT(night_of(index, index.campaign(id).value(), {}, "2026-12-18").situations,
-              testing::ElementsAre(testing::Field(&NightSituation::why_never, "no run had such a fault: membership"),
-                                   testing::Field(&NightSituation::why_never, "no run came to it")));
+  EXPECT_THAT(
+      night_of(index, index.campaign(id).value(), {}, "2026-12-18").situations,
+      testing::ElementsAre(testing::Field(&NightSituation::why_never, "needs a fault that no run injected: membership"),
+                           testing::Field(&NightSituation::why_never, "not reached in any run")));
 }
 
 TEST_F(CampaignIndexTest, ANightsPageSaysWhichSituationsItsTargetDoesNotShow) {
@@ -129,8 +130,8 @@ TEST_F(CampaignIndexTest, ANightsPageSaysWhichSituationsItsTargetDoesNotShow) {
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
   index.add_run(id, run(1, RunStatus::passed), results);
   const std::string page = to_html(night_of(index, index.campaign(id).value(), {}, "2026-12-18"));
-  EXPECT_THAT(page, testing::HasSubstr("whether a node gave up entries of its log"));
-  EXPECT_THAT(page, testing::Not(testing::HasSubstr("whether a fault struck the leader")));
+  EXPECT_THAT(page, testing::HasSubstr("; a node truncated entries from the end of its log"));
+  EXPECT_THAT(page, testing::Not(testing::HasSubstr("; a fault targeted the leader")));
 }
 
 TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {

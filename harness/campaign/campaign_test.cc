@@ -21,7 +21,7 @@ TEST(Campaign, NamesPlansAndScenariosAndWhatIsCompared) {
 plans: [swarm, {plan: quickstart, weight: 2, set: [nodes=3]}, {scenario: all, weight: 0.5, times: 1}]
 builds: [{name: main, binary: main/raftd}, {name: mine, binary: raftd, revision: HEAD, repository: ../raft}]
 budget: 8h
-at-once: auto
+jobs: auto
 keep: {failures: 2, size: 5GiB}
 )");
   EXPECT_EQ(campaign.plans[0].name, "swarm");
@@ -65,19 +65,27 @@ TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFault) {
 
 TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {
   const std::pair<const char*, const char*> cases[] = {
-      {"plans: [swarm]", "night.yaml:1:1: name: is missing; its nights are found by it, such as name: night"},
+      {"plans: [swarm]",
+       "night.yaml:1:1: name: missing required key; add a name for the campaign, such as name: nightly"},
       {"{name: x, plans: [./no.yaml]}",
-       "night.yaml:1:19: plans[0]: \"./no.yaml\" does not exist; give the path of a plan"},
+       "night.yaml:1:19: plans[0]: \"./no.yaml\" does not exist; specify the path of a plan"},
       {"{name: x, plans: [{scenario: all, set: [nodes=3]}]}",
-       "night.yaml:1:40: plans[0].set: is of a plan, and this is a scenario; leave it out"},
+       "night.yaml:1:40: plans[0].set: applies only to plans, but this entry is a scenario; remove the key"},
       {"{name: x, plans: [swarm], builds: [{name: a, command: make}]}",
-       "night.yaml:1:36: builds[0]: is built, but says not which program comes of it; add binary: PATH"},
+       "night.yaml:1:36: builds[0]: does not specify which binary the build produces; add binary: PATH"},
       {"{name: x, plans: [swarm], targets: [raftd, raftd]}",
-       "night.yaml:1:36: targets: two are called \"raftd\"; give each a name of its own"},
+       "night.yaml:1:36: targets: duplicate name \"raftd\"; give each entry a unique name"},
       {"{name: x, nemesis: {faults: swarm}}",
-       "night.yaml: is a plan, not a campaign; run it with `ordeal run`, or name it among a campaign's plans"},
+       "night.yaml: is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file"},
   };
   for (const auto& one : cases) EXPECT_EQ(refusal_by([&] { parsed(one.first); }), one.second);
+}
+
+TEST(CampaignAliases, AreReadAsTheCurrentNames) {
+  const Campaign campaign = parsed("{name: x, at-once: 3, plans: [{scenario: drawn}]}");
+  EXPECT_EQ(campaign.at_once, 3);
+  EXPECT_EQ(campaign.plans.at(0).file.string(), "random");
+  EXPECT_EQ(campaign.plans.at(0).name, "drawn") << "stored runs have this name";
 }
 
 }  // namespace

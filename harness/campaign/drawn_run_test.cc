@@ -46,7 +46,7 @@ TEST(DrawnRun, PlansComeAsOftenAsTheyWeigh) {
 
 TEST(DrawnRun, DrawnScenariosGetConsecutiveSeeds) {
   Campaign searching = campaign({2, 5, 1}, 1);
-  searching.plans[1].file = "drawn";
+  searching.plans[1].file = "random";
   std::vector<std::uint64_t> seeds;
   for (std::uint64_t number = 1; number <= 80; ++number) {
     const DrawnRun run = drawn_run(searching, 3, number).value();

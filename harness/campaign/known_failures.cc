@@ -15,7 +15,7 @@ std::string day_of(const Setting& setting) {
   };
   bool is_day = day.size() == 10;
   for (std::size_t at = 0; at < day.size() && is_day; ++at) is_day = fits(at);
-  if (!is_day) refuse(setting, described(setting) + " is no day; write one such as 2027-03-01");
+  if (!is_day) refuse(setting, described(setting) + " is not a date; expected YYYY-MM-DD, such as 2027-03-01");
   return day;
 }
 
@@ -27,7 +27,7 @@ std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std:
   if (root.kind == YamlNode::Kind::null) return all;
   for (const Setting& item : items_of({root, ""}, "[{failure: linearizable/stale/links, link: ...}]")) {
     const Section section(item, {"failure", "link", "until"});
-    KnownFailure known{.failure = text_of(section.require("failure", "write the fingerprint of one"))};
+    KnownFailure known{.failure = text_of(section.require("failure", "add the fingerprint of the known failure"))};
     if (const auto link = section.find("link")) known.link = text_of(*link);
     if (const auto until = section.find("until")) known.until = day_of(*until);
     all.push_back(std::move(known));

@@ -25,8 +25,9 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
 
 TEST(KnownFailures, WhatIsWrongIsSaidWithItsPlace) {
   const std::pair<const char*, const char*> cases[] = {
-      {"- {link: x}", "known.yaml:1:3: [0].failure: is missing; write the fingerprint of one"},
-      {"- {failure: x, until: soon}", "known.yaml:1:23: [0].until: \"soon\" is no day; write one such as 2027-03-01"}};
+      {"- {link: x}", "known.yaml:1:3: [0].failure: missing required key; add the fingerprint of the known failure"},
+      {"- {failure: x, until: soon}",
+       "known.yaml:1:23: [0].until: \"soon\" is not a date; expected YYYY-MM-DD, such as 2027-03-01"}};
   for (const auto& one : cases) {
     EXPECT_EQ(refusal_by([&] { parse_known_failures(one.first, "known.yaml"); }), one.second);
   }

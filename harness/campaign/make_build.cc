@@ -38,8 +38,7 @@ class Maker {
       run(in_folder(folder, {"/bin/sh", "-c", build_.command}));
     }
     if (!binary.empty() && ::access(binary.c_str(), X_OK) != 0) {
-      throw std::runtime_error(
-          fmt::format("build {}: {} is no program that can be executed", build_.name, as_typed(binary)));
+      throw std::runtime_error(fmt::format("build {}: {} is missing or not executable", build_.name, as_typed(binary)));
     }
     return binary;
   }
@@ -78,7 +77,7 @@ class Maker {
       if (interrupted_()) throw std::runtime_error(fmt::format("build {}: interrupted", build_.name));
       for (const ChildCrew::Ended& ended : crew.wait()) {
         if (ended.wait_status == 0) continue;
-        throw std::runtime_error(fmt::format("build {}: {}: {} (all of it: {})", build_.name,
+        throw std::runtime_error(fmt::format("build {}: {}: {} (full log: {})", build_.name,
                                              describe_status(ended.wait_status), last_words(log()), as_typed(log())));
       }
     }

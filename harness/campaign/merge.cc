@@ -26,11 +26,12 @@ struct Part {
 
 Part part_in(const fs::path& store) {
   if (!fs::exists(store / "campaigns.sqlite")) {
-    throw ConfigError(fmt::format("{}: holds no campaign; give the --store of one", store.string()));
+    throw ConfigError(
+        fmt::format("{}: contains no campaign; pass the directory that a shard used as --store", store.string()));
   }
   CampaignIndex index(store);
   const std::vector<CampaignRow> newest = index.nights("", 1);
-  if (newest.empty()) throw ConfigError(fmt::format("{}: its index holds no campaign", store.string()));
+  if (newest.empty()) throw ConfigError(fmt::format("{}: campaigns.sqlite lists no campaign", store.string()));
   const std::int64_t id = newest.front().id;
   return {.store = store,
           .campaign = newest.front(),
@@ -61,7 +62,7 @@ void require_mergeable(const std::vector<Part>& parts, const MergeOptions& optio
   for (const Part& part : parts) {
     if (options.seed && part.campaign.seed != *options.seed) {
       throw ConfigError(fmt::format(
-          "merge: the newest campaign in {} began at {} with seed {}, not {}; that shard has not run with this seed",
+          "merge: the newest campaign in {} started at {} with seed {}, not {}; that shard has not run with this seed",
           part.store.string(), part.campaign.started, part.campaign.seed, *options.seed));
     }
     require_same_campaign(parts.front(), part);

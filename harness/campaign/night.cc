@@ -84,8 +84,8 @@ std::string why_never(const std::vector<std::string_view>& needed_faults, const 
   const auto is_needed = [&](const CoverageRow& fault) {
     return fault.times > 0 && std::ranges::count(needed_faults, fault.what) > 0;
   };
-  if (needed_faults.empty() || std::ranges::any_of(injected, is_needed)) return "no run came to it";
-  return fmt::format("no run had such a fault: {}", fmt::join(needed_faults, ", "));
+  if (needed_faults.empty() || std::ranges::any_of(injected, is_needed)) return "not reached in any run";
+  return fmt::format("needs a fault that no run injected: {}", fmt::join(needed_faults, ", "));
 }
 
 void count_situations(CampaignIndex& index, Night& night) {

@@ -46,16 +46,16 @@ std::string failure_part(const FailureGroup& group, const char* run_page) {
     links += (links.empty() ? "" : ", ") + run_link(group.runs[at], run_page);
   }
   if (group.runs.size() > most_links) links += fmt::format(" and {} more", group.runs.size() - most_links);
-  const char* badge = group.is_known ? "unknown\">known" : group.seen_before ? "invalid\">again" : "invalid\">new";
+  const char* badge = group.is_known ? "unknown\">known" : group.seen_before ? "invalid\">recurring" : "invalid\">new";
   std::string text =
       fmt::format("<div class=\"finding\">\n<h3><span class=\"badge {}</span> <code>{}</code></h3>\n<p>{}</p>\n", badge,
                   shown(group.fingerprint), shown(best.why, 2000));
-  text += fmt::format("<p>{} (build: {}), the first by the plan {}: {}.</p>\n", counted(group.runs.size(), "run"),
+  text += fmt::format("<p>{} (build: {}; plan of the first run: {}): {}.</p>\n", counted(group.runs.size(), "run"),
                       shown(builds_of(group)), shown(best.plan), links);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
-  if (web) text += fmt::format("<p>Known: <a href=\"{0}\">{0}</a></p>\n", escape_markup(group.link));
-  if (!web && !group.link.empty()) text += fmt::format("<p>Known: {}</p>\n", shown(group.link));
-  if (best.replays.runs > 0) text += fmt::format("<p>Played again it failed {}.</p>\n", to_string(best.replays));
+  if (web) text += fmt::format("<p>Tracked in: <a href=\"{0}\">{0}</a></p>\n", escape_markup(group.link));
+  if (!web && !group.link.empty()) text += fmt::format("<p>Tracked in: {}</p>\n", shown(group.link));
+  if (best.replays.runs > 0) text += fmt::format("<p>Failed replays: {}.</p>\n", to_string(best.replays));
   if (is_shrunk(best)) {
     text += fmt::format("<p>Shrunk to {}: <a href=\"{}/{}\">{}</a></p>\n", shown(best.shrunk_to),
                         escape_path_segment(folder_name(best)), escape_path_segment(best.shrunk), shown(best.shrunk));
@@ -103,8 +103,8 @@ std::string situations_table(const Night& night) {
         grouped(one.runs), shown(one.times == 0 ? one.why_never : fault_count_words(one.under)));
   }
   return table(
-      "<th>situation</th><th class=\"number\">came up</th><th class=\"number\">in runs</th>"
-      "<th>under which faults, or why never</th>",
+      "<th>coverage point</th><th class=\"number\">hits</th><th class=\"number\">runs</th><th>active faults, or why it "
+      "was not reached</th>",
       rows);
 }
 
@@ -115,24 +115,24 @@ std::string unseen_situations(const Night& night) {
     if (std::ranges::count(night.situations, one.name, &NightSituation::name) == 0) unseen.push_back(one.words);
   }
   if (unseen.empty() || night.situations.empty()) return "";
-  return fmt::format("<p>The target does not tell enough to see whether {}.</p>\n", fmt::join(unseen, "; whether "));
+  return fmt::format("<p>Coverage points that cannot be observed on this target: {}.</p>\n", fmt::join(unseen, "; "));
 }
 
 std::string coverage(const Night& night) {
   const std::string pace = night.situations_a_minute == 0
                                ? ""
-                               : fmt::format("Situations a minute: {}. ", grouped(night.situations_a_minute));
+                               : fmt::format("Coverage hits per minute: {}. ", grouped(night.situations_a_minute));
   return fmt::format(
       "<p>Workloads: {}. {}{}</p>\n{}{}<div class=\"columns\"><div>{}</div><div class=\"tall\">{}</div></div>\n",
       shown(fmt::format("{}", fmt::join(night.workloads, ", "))), pace, shown(thoroughness(night), 1000),
-      unseen_situations(night), situations_table(night), counts_table(night.operations, "operation", "called", "ok"),
+      unseen_situations(night), situations_table(night), counts_table(night.operations, "operation", "invoked", "ok"),
       counts_table(night.faults, "fault", "injected", "with effect"));
 }
 
 std::string trend(const Night& night) {
-  constexpr const char* figures[] = {"runs",        "failed",        "inconclusive",
-                                     "ok a second", "longest pause", "until a failure was seen"};
-  std::string head = "<th>night</th><th>build</th>", rows;
+  constexpr const char* figures[] = {"runs",     "failed",        "inconclusive",
+                                     "ok ops/s", "longest stall", "median time to failure"};
+  std::string head = "<th>started (UTC)</th><th>build</th>", rows;
   for (const char* figure : figures) head += fmt::format("<th class=\"number\">{}</th>", figure);
   for (const TrendRow& row : night.trend) {
     const std::string values[] = {
@@ -158,7 +158,7 @@ std::string runs_without_verdict(const std::vector<RunRow>& runs, const char* ru
     rows += fmt::format("<tr><td class=\"short\">{}</td><td>{}</td><td class=\"short\">{}</td><td>{}</td></tr>\n",
                         run_link(run, run_page), shown(run.plan), shown(run.build), shown(run.why));
   }
-  return table("<th>run</th><th>plan</th><th>build</th><th>why</th>", rows);
+  return table("<th>run</th><th>plan</th><th>build</th><th>reason</th>", rows);
 }
 
 std::string problem_list(const CampaignOutcome& outcome) {
@@ -179,8 +179,9 @@ const char* header_class(ExitCode code) {
 
 std::string to_sections(const Night& night, const char* run_page, const std::string& first) {
   const CampaignOutcome outcome = outcome_of(night);
-  const std::string known = known_part(night.long_not_seen, "Known, but not seen for a month; is it mended?") +
-                            known_part(night.expired, "Known until a day that is over:");
+  const std::string known =
+      known_part(night.long_not_seen, "These known failures have not occurred for 30 days and may be fixed:") +
+      known_part(night.expired, "These entries have expired, so their failures count as new:");
   return fmt::format(
              "<header class=\"{}\">\n<h1>{}</h1>\n<p>{}</p>\n<p class=\"run\">{} · {} of load · seed "
              "{}</p>\n</header>\n",
@@ -189,9 +190,9 @@ std::string to_sections(const Night& night, const char* run_page, const std::str
          section("Problems", problem_list(outcome)) + first + section("Failures", failures(night, run_page)) +
          section("Known failures", known) +
          section("Harness failures", runs_without_verdict(night.harness_failures, run_page)) +
-         section("What was covered", coverage(night)) +
+         section("Coverage", coverage(night)) +
          section("Inconclusive runs", runs_without_verdict(night.silent_runs, run_page)) +
-         section("The last nights", trend(night));
+         section("Recent campaigns", trend(night));
 }
 
 std::string to_html(const Night& night) {

@@ -18,7 +18,7 @@ namespace {
 namespace json = boost::json;
 
 const char* word_of(const FailureGroup& group) {
-  return group.is_known ? "known" : group.seen_before ? "again" : "new";
+  return group.is_known ? "known" : group.seen_before ? "recurring" : "new";
 }
 
 // Markdown has no effect within backquotes, except that the text may contain backquotes itself.
@@ -114,10 +114,11 @@ std::string thoroughness(const Night& night) {
     if (one.runs < enough_runs) rare.push_back(fmt::format("{} ({})", one.name, one.runs));
   }
   if (rare.empty()) {
-    return fmt::format("Each of {} situations came up in {} runs or more.", night.situations.size(), enough_runs);
+    return fmt::format("All {} coverage points were reached in at least {} runs.", night.situations.size(),
+                       enough_runs);
   }
-  return fmt::format("More runs or other faults may find more: fewer than {} runs came to {}.", enough_runs,
-                     fmt::join(rare, ", "));
+  return fmt::format("Coverage points reached in fewer than {} runs: {}. More runs or other faults may find more bugs.",
+                     enough_runs, fmt::join(rare, ", "));
 }
 
 std::string to_markdown(const Night& night, const std::string& folder) {
@@ -130,7 +131,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
     text += fmt::format("\n- {} {}, {}: {}\n", word_of(group), code(group.fingerprint),
                         counted(group.runs.size(), "run"), code(best.why));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
-    if (best.replays.runs > 0) text += fmt::format("  - played again it failed {}\n", to_string(best.replays));
+    if (best.replays.runs > 0) text += fmt::format("  - failed replays: {}\n", to_string(best.replays));
     if (is_shrunk(best)) {
       text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),
                           code(fmt::format("{}/{}/{}", folder, folder_name(best), best.shrunk)));
@@ -140,7 +141,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
     }
   }
   for (const KnownFailure& one : night.long_not_seen) {
-    text += fmt::format("\n- known, but not seen for a month: {}\n", code(one.failure));
+    text += fmt::format("\n- known failure that has not occurred for 30 days: {}\n", code(one.failure));
   }
   if (night.failures.empty() && !night.situations.empty()) text += "\n" + for_terminal(thoroughness(night)) + "\n";
   return folder.empty() ? text : text + fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));

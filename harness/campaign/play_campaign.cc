@@ -53,7 +53,7 @@ class Player {
     CampaignEnd end = CampaignEnd::done;
     while (true) {
       if (options_.interrupted()) {
-        options_.say(fmt::format("interrupted: {} cut short", counted(crew_.size(), "run")));
+        options_.say(fmt::format("interrupted: stopping {}", counted(crew_.size(), "run")));
         cut_short();
         return CampaignEnd::interrupted;
       }
@@ -176,7 +176,7 @@ class Player {
                                    plan.is_scenario ? "scenario" : "run",
                                    plan.file.string(),
                                    "--compact",
-                                   "--folder",
+                                   "--run-dir",
                                    played_in(run.number).string()};
     if (const fs::path& binary = options_.binaries[run.build]; !binary.empty()) {
       words.insert(words.end(), {"--binary", binary.string()});
@@ -297,8 +297,8 @@ void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex
   for (const FolderChange& change : folders_to_shrink(runs, campaign.keep, utc_text(oldest))) {
     if (!is_of_a_run(change.run->folder)) {
       throw std::runtime_error(
-          fmt::format("{}: says that run {} is in \"{}\", which is no folder of a run; nothing there was "
-                      "removed. Move the index away, and a new one is begun",
+          fmt::format("{}: the index locates run {} in \"{}\", which is not a run directory, so nothing there was "
+                      "deleted; move the index file away to start a new index",
                       (store / "campaigns.sqlite").string(), change.run->number, change.run->folder));
     }
     const RunFolder folder(fs::absolute(store) / change.run->folder);

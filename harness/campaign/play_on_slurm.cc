@@ -137,7 +137,7 @@ class ClusterNight {
                            .folder = folder_,
                            .sbatch = slurm_options_.sbatch,
                            .command = slurm_options_.command});
-      options_.say(fmt::format("job {} plays {}", job, counted(numbers.size(), "shard")));
+      options_.say(fmt::format("submitted job {} with {}", job, counted(numbers.size(), "shard")));
     } catch (const std::runtime_error& error) {
       if (!is_submitted_) throw;
       options_.say(error.what());
@@ -158,7 +158,7 @@ class ClusterNight {
     Clock::time_point next_look = began;
     while (std::ranges::any_of(shards_, &ShardState::open)) {
       if (options_.interrupted()) {
-        options_.say("interrupted: the jobs are cancelled");
+        options_.say("interrupted: cancelling the jobs");
         return CampaignEnd::interrupted;
       }
       if (Clock::now() >= next_look) {
@@ -201,9 +201,9 @@ class ClusterNight {
       const bool over = element.state == ElementState::cancelled || element.state == ElementState::over;
       if (over || (!queue && is_done(shard))) settle(shard, element);
     }
-    std::string state = queue ? fmt::format("{} of {} shards play", running, shards_.size())
-                              : "squeue does not answer, and is asked again";
-    if (waiting > 0) state += fmt::format(", {} wait", waiting);
+    std::string state =
+        queue ? fmt::format("{} of {} shards running", running, shards_.size()) : "squeue failed; retrying";
+    if (waiting > 0) state += fmt::format(", {} pending", waiting);
     if (waiting > 0 && reason != "None") state += fmt::format(" ({})", reason);
     if (state != said_ && std::ranges::any_of(shards_, &ShardState::open)) options_.say(state);
     said_ = state;
@@ -237,7 +237,7 @@ class ClusterNight {
         shard.open = false;
         return;
       case Fate::again:
-        options_.say(fmt::format("shard {}: its job {} ended early; it is submitted again", shard.number, shard.job));
+        options_.say(fmt::format("shard {}: job {} ended early; resubmitting the shard", shard.number, shard.job));
         shard.job.clear();
         return;
       case Fate::given_up:
@@ -248,11 +248,11 @@ class ClusterNight {
   std::string last_word_of(const ShardState& shard) const {
     const std::string words = last_words(log_of(shard));
     if (!words.empty()) return words;
-    return fmt::format("no node wrote a word into {}; do all of them share the store?", as_typed(log_of(shard)));
+    return fmt::format("{} is empty; check that all Slurm nodes share the store", as_typed(log_of(shard)));
   }
 
   void give_up(ShardState& shard, const std::string& why) {
-    const std::string subject = fmt::format("shard {}", shard.number), text = subject + ": given up: " + why;
+    const std::string subject = fmt::format("shard {}", shard.number), text = subject + ": abandoned: " + why;
     options_.say(text);
     index_.add_problem(row_.id, {.kind = ProblemKind::stopped_early, .subject = subject, .text = text});
     shard.open = false;

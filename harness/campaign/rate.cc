@@ -18,7 +18,7 @@ Interval interval_95(const Rate& rate) {
 std::string to_string(const Rate& rate) {
   if (rate.runs == 0) return "0 of 0";
   const Interval interval = interval_95(rate);
-  return fmt::format("{} of {} ({:.0f} %; 95 % interval: {:.0f} to {:.0f} %)", rate.failed, rate.runs,
+  return fmt::format("{} of {} ({:.0f}%; 95% confidence interval: {:.0f}% to {:.0f}%)", rate.failed, rate.runs,
                      100.0 * rate.failed / rate.runs, 100 * interval.least, 100 * interval.most);
 }
 

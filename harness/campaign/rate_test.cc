@@ -35,7 +35,7 @@ TEST(Rate, BeyondItsIntervalWhatWasSeenIsUnlikely) {
 }
 
 TEST(Rate, IsSaidWithItsInterval) {
-  EXPECT_EQ(to_string(Rate{.failed = 7, .runs = 20}), "7 of 20 (35 %; 95 % interval: 15 to 59 %)");
+  EXPECT_EQ(to_string(Rate{.failed = 7, .runs = 20}), "7 of 20 (35%; 95% confidence interval: 15% to 59%)");
   EXPECT_EQ(to_string(Rate{}), "0 of 0");
 }
 

@@ -19,8 +19,9 @@ RecordedRun read_recorded_run(const RunFolder& folder) {
   const bool plays_steps = fs::exists(scenario);
   for (const fs::path& file : {folder.plan(), folder.target(), plays_steps ? scenario : folder.schedule()}) {
     if (fs::exists(file)) continue;
-    throw ConfigError(fmt::format("{}: this is no run folder, {} is missing; pass a folder of the store",
-                                  folder.path().string(), file.filename().string()));
+    throw ConfigError(
+        fmt::format("{}: not a run directory, because {} is missing; pass a directory such as store/latest",
+                    folder.path().string(), file.filename().string()));
   }
   RecordedRun run{.plan = load_plan(folder.plan(), {}), .target_yaml = read_file(folder.target())};
   nemesis::Schedule drawn;
@@ -74,7 +75,7 @@ std::vector<std::string> StagedRun::command(const fs::path& program, const fs::p
     if (seed) words.insert(words.end(), {"--seed", std::to_string(*seed)});
   }
   if (!binary.empty()) words.insert(words.end(), {"--binary", binary.string()});
-  words.insert(words.end(), {"--folder", into.string()});
+  words.insert(words.end(), {"--run-dir", into.string()});
   return words;
 }
 

@@ -126,7 +126,7 @@ std::vector<std::string> split_words(std::string_view text) {
       words.back() += c;
     }
   }
-  if (quote) throw ConfigError(fmt::format("--sbatch {}: a quote has no end; write a second {}", text, *quote));
+  if (quote) throw ConfigError(fmt::format("--sbatch {}: unterminated quote; add the closing {}", text, *quote));
   return words;
 }
 

@@ -46,8 +46,8 @@ void require_slurm() {
   for (const char* program : {"sbatch", "squeue", "scancel"}) {
     if (find_on_path(program)) continue;
     throw ConfigError(
-        fmt::format("--engine slurm: {} is not on PATH; call this on a machine from which jobs are submitted, or start "
-                    "each part with --shard yourself",
+        fmt::format("--engine slurm: {} is not on PATH; run this command on a Slurm submit host, or start each shard "
+                    "yourself with --shard",
                     program));
   }
 }

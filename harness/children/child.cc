@@ -33,7 +33,8 @@ Child::Child(const std::vector<std::string>& words, const std::filesystem::path&
   argv.push_back(nullptr);
   const int file = ::open(output.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
   if (file < 0) {
-    throw std::system_error(errno, std::generic_category(), output.string() + " cannot be written; choose --store");
+    throw std::system_error(errno, std::generic_category(),
+                            "cannot write " + output.string() + " (choose another --store)");
   }
   const pid_t parent = ::getpid();
   pid_ = ::fork();

@@ -9,7 +9,18 @@ ordeal_program(ordeal
     target_binary.cc targets_command.cc
   LINK harness_agent harness_run harness_history harness_check harness_campaign harness_serve harness_shrink harness_mutants harness_scenario harness_targets CLI11::CLI11
     Boost::json)
-target_compile_definitions(ordeal PRIVATE ORDEAL_VERSION="${PROJECT_VERSION}")
+
+# The version has its own library, so that a new commit recompiles one tiny source.
+set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version_text.cc)
+set(write_version ${CMAKE_COMMAND} -D SOURCE=${PROJECT_SOURCE_DIR} -D VERSION=${PROJECT_VERSION}
+                  -D OUTPUT=${version_source} -P ${PROJECT_SOURCE_DIR}/cmake/version.cmake)
+execute_process(COMMAND ${write_version} COMMAND_ERROR_IS_FATAL ANY)  # clang-tidy reads the file without a build
+add_custom_target(refresh-version COMMAND ${write_version} BYPRODUCTS ${version_source}
+                  COMMENT "Checking the commit for ordeal --version" VERBATIM)
+add_library(ordeal_version STATIC ${version_source})
+target_include_directories(ordeal_version PRIVATE ${PROJECT_SOURCE_DIR})
+add_dependencies(ordeal_version refresh-version)
+target_link_libraries(ordeal PRIVATE ordeal_version)
 
 # The program as a user runs it, on real clusters.
 ordeal_test(ordeal_test SOURCES ordeal_test.cc availability_test.cc campaign_command_test.cc interruption_test.cc leader_only_test.cc LABELS cluster RUNS ordeal raftd)

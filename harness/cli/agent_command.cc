@@ -23,7 +23,7 @@ int undo() {
 Action declare_agent(CLI::App& app) {
   auto only_undo = std::make_shared<bool>(false);
   app.group("");  // no help mentions it
-  app.add_flag("--undo", *only_undo, "take back what an agent that was killed has left");
+  app.add_flag("--undo", *only_undo, "Clean up after an agent that was killed");
   return [only_undo] { return *only_undo ? undo() : be_agent(); };
 }
 

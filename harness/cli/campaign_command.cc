@@ -27,6 +27,7 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/study_failures.h"
 #include "harness/cli/subcommands.h"
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
 #include "harness/report/quantities.h"
@@ -58,7 +59,7 @@ OwnedDescriptor locked(const fs::path& folder, std::chrono::seconds patience) {
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
     if (std::chrono::steady_clock::now() < until && !interrupted()) continue;
     throw std::runtime_error(fmt::format(
-        "{}: a campaign with this name is running; wait for it, or choose another --store", as_typed(folder)));
+        "{}: a campaign with this name is already running; wait for it, or choose another --store", as_typed(folder)));
   }
   return lock;
 }
@@ -80,14 +81,15 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
   if (flags.resume && last && is_resumable(*last, campaign, flags)) {
     if (flags.shard.empty() && last->shard_count > 1) {
       throw ConfigError(
-          fmt::format("--resume: this campaign was begun with --shard {}/{}; resume it with the same flag",
+          fmt::format("--resume: this campaign was started with --shard {}/{}; resume it with the same flag",
                       fmt::join(last->shards, ","), last->shard_count));
     }
     return *last;
   }
   if (flags.resume && flags.shard.empty()) {
-    throw ConfigError(fmt::format("--resume: no campaign {} was interrupted in {}; start one without it", campaign.name,
-                                  flags.store));
+    throw ConfigError(
+        fmt::format("--resume: there is no interrupted campaign named {} in {}; omit --resume to start a new campaign",
+                    campaign.name, flags.store));
   }
   const std::string started = utc_text(std::chrono::system_clock::now());
   std::string folder = started;
@@ -141,11 +143,11 @@ std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& cam
     try {
       const auto built = built_already(flags, build.name);
       if (built && built->empty())
-        throw std::runtime_error(fmt::format("build {}: --built names no program", build.name));
+        throw std::runtime_error(fmt::format("build {}: --built specifies no binary", build.name));
       options.binaries.back() = built ? *built : make_build(build, options.store, interrupted);
     } catch (const std::runtime_error& error) {
       options.missing.insert(options.binaries.size() - 1);
-      options.say(fmt::format("left out: {}", error.what()));
+      options.say(fmt::format("warning: skipping {}", error.what()));
       problems.push_back({.kind = ProblemKind::build_failed, .subject = build.name, .text = error.what()});
     }
   }
@@ -170,8 +172,8 @@ void play_to_the_end(const Campaign& campaign, const CampaignRow& row, const Slu
   if (end == CampaignEnd::hopeless) {
     const std::vector<RunRow> runs = index.runs(row.id);
     throw std::runtime_error(
-        fmt::format("no run reached a verdict: {}; if the program belongs to another target than that of the plans, "
-                    "name it with --target",
+        fmt::format("no run reached a verdict: {}; if the binary is not a build of the plans' target, specify its "
+                    "target with --target",
                     runs.empty() ? "no run was started" : runs.front().why));
   }
   const bool all_played = end == CampaignEnd::done || end == CampaignEnd::enough;
@@ -205,8 +207,8 @@ Night play_night(const CampaignFlags& flags) {
   Campaign campaign = load_campaign(flags);
   const auto say = [](const std::string& line) { print_progress("ordeal: " + line); };
   if (const std::size_t left_out = leave_out_unplayable(campaign); left_out > 0) {
-    say(fmt::format("{} left out; `ordeal list scenarios --target {}` says why", counted(left_out, "scenario"),
-                    campaign.builds.front().target));
+    say(fmt::format("skipping {}; run `ordeal list scenarios --target {}` for the reasons",
+                    counted(left_out, "unsupported scenario"), campaign.builds.front().target));
   }
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);
@@ -229,7 +231,7 @@ Night play_night(const CampaignFlags& flags) {
   options.patience = try_plans(campaign, options);
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);
-  say(fmt::format("campaign {}, seed {}; runs in {}", campaign.name, row.seed,
+  say(fmt::format("campaign {}, seed {}; storing runs in {}", campaign.name, row.seed,
                   as_typed(fs::absolute(flags.store) / row.folder)));
   refuse_another_engine(flags, row);
   slurm.command = command_of_shard(flags, campaign, row.seed, options);
@@ -245,7 +247,8 @@ Night play_night(const CampaignFlags& flags) {
 
 Night merge(const CampaignFlags& flags) {
   const std::vector<fs::path> stores(flags.words.begin() + 1, flags.words.end());
-  if (stores.empty()) throw ConfigError("merge: names no store; write ordeal campaign merge shard1 shard2 --store all");
+  if (stores.empty())
+    throw ConfigError("merge: no stores were given; example: ordeal campaign merge shard-1 shard-2 --store merged");
   MergeOptions options{.seed = flags.seed};
   if (!flags.known.empty()) options.known = known_failures(flags.known);
   CampaignIndex index(flags.store);
@@ -258,39 +261,46 @@ Night merge(const CampaignFlags& flags) {
 Action declare_campaign(CLI::App& app) {
   auto flags = std::make_shared<CampaignFlags>();
   app.add_option("CAMPAIGN", flags->words,
-                 "general, night, each-fault, or a YAML file (see docs/CAMPAIGNS.md); or: merge STORE...")
+                 "Campaign file, or the name of a shipped campaign (general, night, each-fault). Use `merge STORE...` "
+                 "to combine the results of shards")
       ->required();
   add_store(app, flags->store, "the runs and their index");
-  app.add_option("--budget", flags->budget, "so long runs are begun, instead of what the file says")->type_name("8h");
-  app.add_option("--shrink", flags->shrink, "so long new failures are shrunk at the end, instead of what the file says")
-      ->type_name("30m");
-  app.add_option("--binary", flags->binaries, "the program to torture, instead of the file's builds; several: all")
+  app.add_option("--budget", flags->budget,
+                 "Stop starting new runs after this time, such as 8h (overrides the campaign file)")
+      ->type_name("DURATION");
+  app.add_option("--shrink", flags->shrink,
+                 "Total time for shrinking new failures at the end, such as 30m (overrides the campaign file)")
+      ->type_name("DURATION");
+  app.add_option("--binary", flags->binaries,
+                 "Test this binary instead of the builds in the campaign file; repeat the flag to compare binaries")
       ->type_name("PROGRAM");
-  app.add_option("--without", flags->left_out, "plans and scenarios of the campaign that are not played")
+  app.add_option("--without", flags->left_out, "Skip these plans and scenarios of the campaign")
       ->type_name("NAME,...")
       ->delimiter(',');
-  app.add_option("--target", flags->target, "a file of configs/targets, or a path, instead of what the plans say")
+  app.add_option("--target", flags->target, "Name or path of the target to test (overrides the plans)")
       ->type_name("TARGET");
-  app.add_flag("--stop-on-failure", flags->stop_on_failure, "end at the first new failure");
-  app.add_option("--at-once", flags->at_once, "runs at the same time, instead of what the file says")
+  app.add_flag("--stop-on-failure", flags->stop_on_failure, "Stop at the first new failure");
+  app.add_option(flag_names("campaign", "--jobs"), flags->at_once,
+                 "Number of runs in parallel (overrides the campaign file)")
       ->check(CLI::Range(1, 1000));
   app.add_option("--seed", flags->seed,
                  "Seed that determines the runs; with merge, the seed that every shard must have")
       ->transform(seed_number());
-  app.add_option("--known", flags->known, "the file of known failures, instead of what the campaign says")
-      ->type_name("FILE");
-  app.add_option("--shard", flags->shard, "play this part of the runs only, such as 3/16")->type_name("K/N");
-  app.add_option("--engine", flags->engine, "play on the nodes of a cluster; --store must be on a disk that they share")
+  app.add_option("--known", flags->known, "File of known failures (overrides the campaign file)")->type_name("FILE");
+  app.add_option("--shard", flags->shard, "Execute only shard K of N, such as 3/16")->type_name("K/N");
+  app.add_option("--engine", flags->engine,
+                 "Submit the shards to this batch system; --store must be on a shared file system")
       ->check(one_of({"slurm"}));
-  app.add_option("--shards", flags->shards, "of an engine: in so many parts, each on a node")
+  app.add_option("--shards", flags->shards, "Number of shards that --engine submits, one job each")
       ->check(CLI::Range(1, 1'000'000));
-  app.add_option("--sbatch", flags->sbatch, "more options for sbatch, such as '--partition=night --cpus-per-task=8'")
+  app.add_option("--sbatch", flags->sbatch, "Extra options for sbatch, such as '--partition=night --cpus-per-task=8'")
       ->type_name("OPTIONS");
   app.add_option("--built", flags->built,
-                 "the program of this build, which is not made anew; without one its runs are left out")
+                 "Use an existing binary for the build NAME instead of building it; an empty PROGRAM skips the build")
       ->type_name("NAME=PROGRAM");
   app.add_option("--scratch", flags->scratch,
-                 "play the runs there, on a disk of the machine, when the store is on a network")
+                 "Execute runs in this local directory, then move them to the store; use it when the store is on a "
+                 "network file system")
       ->type_name("DIR");
   app.add_flag(
       "--resume", flags->resume,
@@ -298,14 +308,18 @@ Action declare_campaign(CLI::App& app) {
   app.add_option("--notify", flags->notify,
                  "Shell command that receives the summary on standard input, also after an error")
       ->type_name("COMMAND");
-  app.add_flag("--json", flags->json, "the summary as JSON instead of Markdown");
+  app.add_flag("--json", flags->json, "Print the summary as JSON instead of Markdown");
   app.footer(
-      "Example: ordeal campaign night --budget 8h --notify 'mail -s night team@example.org'\n"
+      "Example: ordeal campaign night --budget 8h --notify 'mail -s ordeal team@example.org'\n"
       "         ordeal campaign general --target ./my-server.yaml --stop-on-failure\n"
       "         ordeal campaign night --engine slurm --shards 16 --sbatch '--partition=night'\n"
-      "         ordeal campaign merge shard-1 shard-2 --store night\n"
-      "Exit code: 0 passed, 1 a new failure, 2 incomplete (interrupted, a build or shard is missing, or no run was\n"
-      "conclusive), 254 usage, 255 harness failure (in the campaign or in one of its runs).");
+      "         ordeal campaign merge shard-1 shard-2 --store merged\n\n"
+      "Exit codes:\n"
+      "  0    The campaign passed\n"
+      "  1    The campaign found a new failure\n"
+      "  2    Incomplete: interrupted, a build or shard is missing, or no run was conclusive\n"
+      "  254  Usage error\n"
+      "  255  Harness failure in the campaign or in one of its runs");
   return [flags] {
     return run_and_report(*flags, [&] { return flags->words.front() == "merge" ? merge(*flags) : play_night(*flags); });
   };

@@ -30,7 +30,7 @@ fs::path only_folder_in(const fs::path& folder) {
 
 TEST_F(OrdealRunsOnClusters, PlayARecordedRunAgainOnTheSameLinks) {
   const Finished run =
-      ordeal({"run", "short.yaml", "--seed", "2", "--folder", "recorded", "--compact", "--keep-going", "--set",
+      ordeal({"run", "short.yaml", "--seed", "2", "--run-dir", "recorded", "--compact", "--keep-going", "--set",
               "workload.read=local", "--set", "nemesis.faults=[{partition: {kinds: [isolate-leader]}}]"});
   ASSERT_EQ(run.exit_code, 1) << run.out << run.err;
   EXPECT_TRUE(fs::exists(folder_ / "recorded/history.jsonl.zst"));
@@ -39,14 +39,14 @@ TEST_F(OrdealRunsOnClusters, PlayARecordedRunAgainOnTheSameLinks) {
 
   const Finished replay = ordeal({"replay", "recorded", "--times", "2", "--jobs", "2"});
   EXPECT_TRUE(contains(replay.out, "of 2 (")) << replay.out << replay.err;
-  EXPECT_TRUE(contains(replay.out, "95 % interval")) << replay.out;
+  EXPECT_TRUE(contains(replay.out, "95% confidence interval")) << replay.out;
   const std::string schedule = read_all(only_folder_in(folder_ / "store") / "schedule.jsonl");
   EXPECT_TRUE(contains(schedule, "\"strikes\":{\"grudge\":{\"n1\":")) << schedule;
 }
 
 TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   write_all(folder_ / "night.yaml",
-            std::string("name: night\nseeds: [1, 2]\nat-once: 1\nplans:\n  - {plan: ./short.yaml, set: [duration=3s]}\n"
+            std::string("name: night\nseeds: [1, 2]\njobs: 1\nplans:\n  - {plan: ./short.yaml, set: [duration=3s]}\n"
                         "  - {plan: ./short.yaml, name: stale, ") +
                 stale + "}\n");
   const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told", "--scratch", "disk"});
@@ -74,7 +74,7 @@ TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
 TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
   const std::string raftd = (fs::path(ORDEAL_PROGRAM).parent_path() / "raftd").string();
   write_all(folder_ / "hunt.yaml",
-            std::string("name: hunt\nseeds: [1, 2, 3]\nat-once: 1\nplans:\n  - {plan: ./short.yaml, ") + stale + "}\n");
+            std::string("name: hunt\nseeds: [1, 2, 3]\njobs: 1\nplans:\n  - {plan: ./short.yaml, ") + stale + "}\n");
   const Finished hunt = ordeal({"campaign", "hunt.yaml", "--binary", raftd, "--stop-on-failure"});
   EXPECT_EQ(hunt.exit_code, 1) << hunt.out << hunt.err;
   EXPECT_TRUE(contains(hunt.err, "FAILED        short on " + raftd)) << hunt.err;
@@ -84,16 +84,16 @@ TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
 
 // The failure needs no luck: this target calls it an alarm when a leader says that it hands over.
 TEST_F(OrdealRunsOnClusters, ShrinkANewFailureOfACampaignToTheStepsThatItTakes) {
-  write_all(folder_ / "touchy.yaml", "extends: raftd\nname: touchy\nlog_alarms: [handing the leadership over]\n");
+  write_all(folder_ / "touchy.yaml", "extends: raftd\nname: touchy\nlog-alarms: [handing the leadership over]\n");
   write_all(folder_ / "long.yaml", R"(name: long
-teaches: nothing
+description: nothing
 steps:
   - await: {leader: L, followers: [F, G]}
   - transfer: {from: L, to: F}
   - kill: G
   - start: G
 )");
-  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], at-once: 2, plans: [{scenario: ./long.yaml}]}");
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], jobs: 2, plans: [{scenario: ./long.yaml}]}");
   const Words command{"campaign", "night.yaml", "--target", "./touchy.yaml", "--shrink", "1h"};
   Ordeal begun(folder_, command);
   begun.await_text("shrinking run");
@@ -119,7 +119,7 @@ TEST_F(OrdealRunsOnClusters, LeaveOutScenariosThatTheTargetCannotPlay) {
   write_all(folder_ / "fixed.yaml", "extends: raftd\nname: fixed\nmembers: ~\n");
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1], plans: [{scenario: replace-a-server}, ./short.yaml]}");
   const Finished night = ordeal({"campaign", "night.yaml", "--target", "./fixed.yaml"});
-  EXPECT_TRUE(contains(night.err, "1 scenario left out")) << night.err;
+  EXPECT_TRUE(contains(night.err, "skipping 1 unsupported scenario")) << night.err;
   EXPECT_FALSE(contains(night.err, "replace-a-server")) << night.err;
   EXPECT_EQ(ordeal({"campaign", "night.yaml", "--target", "./fixed.yaml", "--without", "short"}).exit_code, 254);
 }
@@ -138,7 +138,7 @@ TEST_F(OrdealRunsOnClusters, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
 
 TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
   write_all(folder_ / "night.yaml",
-            "name: night\nseeds: [1, 2, 3]\nat-once: 1\nplans: [{plan: ./short.yaml, set: [duration=3s]}]\n");
+            "name: night\nseeds: [1, 2, 3]\njobs: 1\nplans: [{plan: ./short.yaml, set: [duration=3s]}]\n");
   for (const int signal : {SIGTERM, SIGKILL}) {
     Ordeal campaign(folder_, {"campaign", "night.yaml", signal == SIGTERM ? "--json" : "--resume"});
     campaign.await_text("short on ");
@@ -153,7 +153,7 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
   EXPECT_EQ(ordeal({"campaign", "night.yaml", "--resume"}).exit_code, 254) << "it was ended";
 }
 
-constexpr const char* one_short_run = "at-once: 1\nbudget: 1s\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n";
+constexpr const char* one_short_run = "jobs: 1\nbudget: 1s\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n";
 
 TEST_F(OrdealRunsOnClusters, ReportAFailedBuildInEveryOutputAndEscapeNames) {
   write_all(folder_ / "night.yaml", std::string(R"(name: "<b>\e[2J"
@@ -247,7 +247,7 @@ TEST_F(OrdealRuns, NotifyOnceOfEveryErrorThatEndsACampaign) {
     int exit_code;
     const char* message;
   } table[] = {{{"missing.yaml"}, {}, 254, "missing.yaml: no such file"},
-               {{"merge", "nowhere"}, {}, 254, "nowhere: holds no campaign"},
+               {{"merge", "nowhere"}, {}, 254, "nowhere: contains no campaign"},
                {{"night.yaml", "--store", "night.yaml/store"}, {}, 255, "Not a directory"},
                {{"night.yaml", "--binary", "missing"}, {}, 255, "no build is usable"},
                {{"night.yaml"}, break_flock, 255, "No locks available"},
@@ -288,12 +288,12 @@ TEST_F(OrdealRuns, FindFilesBesideThePlanOrCampaignThatNamesThem) {
 TEST_F(OrdealRunsOnClusters, LimitTheLogOfANodeAndStillFindItsAlarm) {
   write_all(folder_ / "noisy.yaml", R"(extends: raftd
 name: noisy
-log_alarms: [needle]
+log-alarms: [needle]
 command: [sh, -c, 'flood() { yes "$0$0$0$0" | head -c 50000000; echo; }; flood; echo needle; flood; exec "$@"', haystack,
   "${binary}", "--id=${id}", "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
 )");
   write_all(folder_ / "plan.yaml", "{name: noisy, target: ./noisy.yaml, nodes: 1, duration: 1s, rate: 50}");
-  const Finished run = ordeal({"run", "plan.yaml", "--folder", "run"});
+  const Finished run = ordeal({"run", "plan.yaml", "--run-dir", "run"});
   EXPECT_TRUE(contains(run.out, "n1 wrote \"needle\"")) << run.out << run.err;
   EXPECT_LT(fs::file_size(folder_ / "run/nodes/n1/stdout.log"), std::uintmax_t{66} << 20);
 }

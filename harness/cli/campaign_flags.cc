@@ -8,6 +8,7 @@
 #include "harness/campaign/slurm.h"
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
@@ -19,17 +20,21 @@ namespace fs = std::filesystem;
 
 void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
   for (const std::string& name : names) {
-    const auto plan = std::ranges::find(campaign.plans, name, &CampaignPlan::name);
+    const auto plan = std::ranges::find_if(campaign.plans, [&](const CampaignPlan& one) {
+      if (!one.is_scenario) return one.name == name;
+      return current_name(AliasScope::scenario_name, "", one.name) == current_name(AliasScope::scenario_name, "", name);
+    });
     if (plan == campaign.plans.end()) {
       std::vector<std::string_view> known;
       for (const CampaignPlan& one : campaign.plans) known.emplace_back(one.name);
-      throw ConfigError(
-          fmt::format("--without {}: no plan or scenario of this campaign; {}", name, suggestion(name, known)));
+      throw ConfigError(fmt::format("--without {}: the campaign has no plan or scenario with this name; {}", name,
+                                    suggestion(name, known)));
     }
     if (plan->is_scenario && fs::exists(plan->file)) campaign.left_out.push_back(name);
     campaign.plans.erase(plan);
   }
-  if (campaign.plans.empty()) throw ConfigError("--without: nothing is left to play; leave out less");
+  if (campaign.plans.empty())
+    throw ConfigError("--without excludes every plan and scenario of the campaign; keep at least one");
 }
 
 // A program given by a flag belongs to the target that was named, or else to the one that all builds of the file have.
@@ -55,7 +60,8 @@ Shard shard_of(const std::string& text) {
   const bool slash = first.ec == std::errc() && first.ptr != end && *first.ptr == '/';
   const auto second = slash ? std::from_chars(first.ptr + 1, end, shard.n) : first;
   if (!slash || second.ec != std::errc() || second.ptr != end || shard.k < 1 || shard.k > shard.n) {
-    throw ConfigError(fmt::format("--shard {}: names no part of a whole; write 3/16 for the third of sixteen", text));
+    throw ConfigError(
+        fmt::format("--shard {}: expected K/N with 1 <= K <= N, such as 3/16 for the third of 16 shards", text));
   }
   return shard;
 }
@@ -73,7 +79,8 @@ Campaign load_campaign(const CampaignFlags& flags) {
   if (flags.at_once > 0) campaign.at_once = flags.at_once;
   if (!flags.known.empty()) campaign.known = flags.known;
   if (!flags.shard.empty() && !campaign.seed && campaign.seeds.empty()) {
-    throw ConfigError("--shard: all machines must draw the same runs; give them one --seed");
+    throw ConfigError(
+        "--shard requires a seed; pass the same --seed to every shard so that all generate the same list of runs");
   }
   return campaign;
 }
@@ -94,11 +101,12 @@ std::optional<fs::path> built_already(const CampaignFlags& flags, const std::str
 SlurmOptions slurm_options(const CampaignFlags& flags) {
   SlurmOptions slurm{.shards = flags.shards};
   if (flags.engine.empty()) {
-    if (flags.shards > 0 || !flags.sbatch.empty()) throw ConfigError("--shards and --sbatch: go with --engine slurm");
+    if (flags.shards > 0 || !flags.sbatch.empty()) throw ConfigError("--shards and --sbatch require --engine slurm");
     return slurm;
   }
-  if (flags.shards == 0) throw ConfigError("--engine slurm: on how many nodes? Add --shards 16");
-  if (!flags.shard.empty()) throw ConfigError("--engine slurm: gives each node its --shard; leave that out");
+  if (flags.shards == 0) throw ConfigError("--engine slurm requires the number of shards, such as --shards 16");
+  if (!flags.shard.empty())
+    throw ConfigError("--shard cannot be combined with --engine slurm, which assigns the shards itself");
   require_slurm();
   for (const std::string& options : flags.sbatch) {
     for (std::string& word : split_words(options)) slurm.sbatch.push_back(std::move(word));
@@ -110,11 +118,12 @@ void refuse_another_engine(const CampaignFlags& flags, const CampaignRow& row) {
   const int shards = count_shards(row, flags.store);
   // A campaign that failed before it submitted a job may be resumed with any number of shards.
   if (!flags.resume || shards == flags.shards || (shards == 0 && row.spent_s == 0)) return;
-  throw ConfigError(shards == 0
-                        ? "--resume: this campaign was begun without --engine slurm; go on without it"
-                        : fmt::format("--resume: this campaign was begun with --engine slurm --shards {}; go on "
-                                      "with the same",
-                                      shards));
+  throw ConfigError(
+      shards == 0
+          ? "--resume: this campaign was started without --engine slurm; resume it without that flag"
+          : fmt::format(
+                "--resume: this campaign was started with --engine slurm --shards {}; resume it with the same flags",
+                shards));
 }
 
 std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Campaign& campaign, std::uint64_t seed,
@@ -129,7 +138,7 @@ std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Camp
   add("--known", flags.known);
   add("--target", flags.target);
   add("--scratch", flags.scratch);
-  if (flags.at_once > 0) add("--at-once", std::to_string(flags.at_once));
+  if (flags.at_once > 0) add("--jobs", std::to_string(flags.at_once));
   for (const std::string& binary : flags.binaries) add("--binary", binary);
   for (const std::string& name : flags.left_out) add("--without", name);
   for (std::size_t at = 0; at < campaign.builds.size(); ++at) {

@@ -27,7 +27,7 @@ void notify(const std::string& command, const std::string& text) {
   ::signal(SIGPIPE, SIG_IGN);  // the command need not read the text; not before it starts, since it would inherit this
   if (pipe != nullptr) std::fwrite(text.data(), 1, text.size(), pipe);
   if (pipe == nullptr || ::pclose(pipe) != 0)
-    print_progress(fmt::format("ordeal: warning: --notify {} failed", command));
+    print_progress(fmt::format("ordeal: warning: the --notify command failed: {}", command));
 }
 
 // A campaign of which only the problem is known. It is named as on the command line, and has no directory.

@@ -1,7 +1,9 @@
 // What users type by mistake, and the answers. No command line here starts anything.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -17,11 +19,12 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"wibble"}, "wibble: ordeal has no such command; known are run, check, "},
       {{"run", "short.yaml", "--sede", "7"}, "--sede: ordeal run has no such flag; did you mean --seed?"},
       {{"run", "short.yaml", "--keep_going"}, "did you mean --keep-going?"},
-      {{"run", "short.yaml", "-seed", "7"}, "-seed: ordeal run has no such flag; write --seed"},
-      {{"run", "short.yaml", "--frobnicate"}, "--frobnicate: ordeal run has no such flag; `ordeal run --help` says"},
-      {{"run", "short.yaml", "--duration", "20s"}, "write --set duration=..."},
-      {{"--seed", "7", "run", "short.yaml"}, "--seed: ordeal has no such flag; write it behind `run`"},
-      {{"run", "short.yaml", "other.yaml"}, "other.yaml: one word too many"},
+      {{"run", "short.yaml", "-seed", "7"}, "-seed: ordeal run has no such flag; use --seed"},
+      {{"run", "short.yaml", "--frobnicate"},
+       "--frobnicate: ordeal run has no such flag; `ordeal run --help` lists all flags"},
+      {{"run", "short.yaml", "--duration", "20s"}, "use --set duration=..."},
+      {{"--seed", "7", "run", "short.yaml"}, "--seed: ordeal has no such flag; put it after `run`"},
+      {{"run", "short.yaml", "other.yaml"}, "other.yaml: unexpected argument"},
       {{"targets", "chekc", "raftd"}, "chekc: ordeal targets has no such command; did you mean check?"},
       {{"run", "quickstrat"}, "plan quickstrat: no such plan, looked for configs/quickstrat.yaml and "},
       {{"run", "quickstrat"}, "did you mean quickstart?"},
@@ -29,27 +32,29 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"help", "rnu"}, "did you mean run?"},
       {{"list", "plns"}, "WHAT: `plns` is unknown; did you mean plans?"},
       // Files and run folders.
-      {{"check", "nowhere.jsonl"}, "nowhere.jsonl: no such file or folder; looked for /"},
+      {{"check", "nowhere.jsonl"}, "nowhere.jsonl: no such file or directory; looked for /"},
       {{"campaign", "nowhere.yaml"}, "give the path of a campaign, such as configs/campaigns/night.yaml"},
-      {{"convert", "shrot.yaml", "short.edn"}, "shrot.yaml: no such file or folder; did you mean short.yaml?"},
-      {{"report", "short"}, "short: no such file or folder; did you mean store/short?"},
+      {{"convert", "shrot.yaml", "short.edn"}, "shrot.yaml: no such file or directory; did you mean short.yaml?"},
+      {{"report", "short"}, "short: no such file or directory; did you mean store/short?"},
       {{"replay", "short"}, "did you mean store/short?"},
       {{"shrink", "short"}, "did you mean store/short?"},
       // Command lines as users of Jepsen type them.
-      {{"test", "--time-limit", "60"}, "write `ordeal run PLAN`"},
-      {{"run", "short.yaml", "--test-count", "5"}, "makes a run for each seed"},
-      {{"run", "short.yaml", "--nodes", "db1,db2,db3"}, "as --nodes 3, or for nodes on those --nodes 3 --set 'hosts=["},
-      {{"run", "short.yaml", "--username", "admin"}, "write that into ~/.ssh/config"},
+      {{"test", "--time-limit", "60"}, "use `ordeal run PLAN`"},
+      {{"run", "short.yaml", "--test-count", "5"}, "executes one run per seed"},
+      {{"run", "short.yaml", "--nodes", "db1,db2,db3"},
+       "use --nodes 3 for a local cluster, or --nodes 3 --set 'hosts=["},
+      {{"run", "short.yaml", "--username", "admin"}, "set the user and key in ~/.ssh/config"},
       {{"run", "short.yaml", "--concurrency", "2x"}, "clients=2x"},
       // Invalid numbers.
-      {{"run", "short.yaml", "--seed", "-1"}, "`-1` is no seed; write a whole number from 0"},
-      {{"scenario", "drawn", "--seed", "-1"}, "`-1` is no seed; write a whole number from 0"},
-      {{"mutants", "--tier", "T1", "--only", "quorum-half"}, "--only quorum-half: is of tier T2; leave --tier out"},
+      {{"run", "short.yaml", "--seed", "-1"}, "`-1` is not a valid seed; expected a non-negative integer"},
+      {{"scenario", "random", "--seed", "-1"}, "`-1` is not a valid seed; expected a non-negative integer"},
+      {{"mutants", "--tier", "T1", "--only", "quorum-half"},
+       "--only quorum-half: the mutant is in tier T2, which --tier excludes; omit --tier"},
       {{"adapter", "check", "python3 adapter.py"}, "leave out the quotes around all of them"},
       {{"compare", "short.yaml", "--targets", "raftd", "--concurrency", "2x"}, "clients=2x"},
-      {{"campaign", "general", "--engine", "slurm"}, "on how many nodes? Add --shards 16"},
-      {{"campaign", "general", "--shards", "16"}, "go with --engine slurm"},
-      {{"compare", "short.yaml", "--targets", "raftd", "--seeds", "1,x"}, "`x` is no seed"},
+      {{"campaign", "general", "--engine", "slurm"}, "requires the number of shards, such as --shards 16"},
+      {{"campaign", "general", "--shards", "16"}, "require --engine slurm"},
+      {{"compare", "short.yaml", "--targets", "raftd", "--seeds", "1,x"}, "`x` is not a valid seed"},
   };
   fs::create_directories(folder_ / "store/short");
   for (const auto& [words, said] : cases) {
@@ -65,6 +70,40 @@ TEST_F(OrdealRuns, SayThatJobsAreSubmittedWhereSlurmIs) {
                                [] { return ::setenv("PATH", "/nowhere", 1) == 0; });
   EXPECT_EQ(none.exit_code, 254);
   EXPECT_TRUE(contains(none.err, "sbatch is not on PATH")) << none.err;
+}
+
+TEST_F(OrdealRuns, PrintTheVersionAndTheCommit) {
+  EXPECT_THAT(ordeal({"--version"}).out,
+              ::testing::MatchesRegex("ordeal [0-9.]+ \\(commit ([0-9a-f]{7,}|unknown)\\)\n"));
+}
+
+TEST_F(OrdealRuns, WrapTheHelpOfFlagsAndShowTheirDefaults) {
+  const std::string help = ordeal({"replay", "--help"}).out;
+  EXPECT_THAT(help, ::testing::ContainsRegex("--times N +Number of replays \\(default: 10\\)"));
+  EXPECT_TRUE(contains(help, "ORDEAL_STORE")) << help;
+  std::istringstream lines(help);
+  for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
+}
+
+TEST_F(OrdealRuns, AcceptOldNamesOnTheCommandLine) {
+  write_all(folder_ / "new.yaml", "{name: x, plans: [{scenario: random}]}");
+  write_all(folder_ / "old.yaml", "{name: x, at-once: 1, plans: [{scenario: drawn}]}");
+  // Each error occurs only after the old name was accepted.
+  const std::pair<Words, std::string> cases[] = {
+      {{"run", "nowhere.yaml", "--folder", "here"}, "nowhere.yaml: no such file"},
+      {{"replay", "nowhere", "--as-drawn"}, "nowhere: no such file"},
+      {{"campaign", "new.yaml", "--at-once", "2", "--without", "drawn"}, "excludes every plan"},
+      {{"campaign", "old.yaml", "--without", "random"}, "excludes every plan"},
+  };
+  for (const auto& [words, error] : cases) EXPECT_THAT(ordeal(words).err, ::testing::HasSubstr(error));
+}
+
+TEST_F(OrdealRuns, ListOldNamesButDoNotCompleteThem) {
+  EXPECT_THAT(ordeal({"list", "aliases"}).out, ::testing::ContainsRegex("\n--at-once +--jobs +flag"));
+  EXPECT_TRUE(contains(ordeal({"list", "aliases", "--markdown"}).out, "| `--at-once` | `--jobs` |\n"));
+  EXPECT_TRUE(contains(ordeal({"list", "aliases", "--json"}).out, R"("old_name":"--at-once","name":"--jobs")"));
+  EXPECT_TRUE(contains(ordeal({"campaign", "--help"}).out, "--at-once"));
+  EXPECT_EQ(ordeal({"complete", "--", "campaign", "--at"}).out, "");
 }
 
 TEST_F(OrdealRuns, HelpBothWays) {

@@ -164,7 +164,9 @@ int compare(const CompareFlags& flags) {
       if (!compared) continue;
       code = worse(code, static_cast<ExitCode>(compared->code));
       if (!compared->schedule.empty() && schedule.value_or(compared->schedule) != compared->schedule) {
-        fmt::print(stderr, "ordeal: seed {}: {} was given another schedule, since the swarm draws its knobs, too\n",
+        fmt::print(stderr,
+                   "ordeal: seed {}: {} has a different fault schedule, because `faults: swarm` depends on the "
+                   "target's knobs\n",
                    seed, one.target.name);
       }
       if (!schedule && !compared->schedule.empty()) schedule = compared->schedule;
@@ -184,19 +186,28 @@ int compare(const CompareFlags& flags) {
 
 Action declare_compare(CLI::App& app) {
   auto flags = std::make_shared<CompareFlags>();
-  app.add_option("PLAN", flags->plan, "the plan, a YAML file or a name; its `target` counts for nothing")->required();
-  app.add_option("--targets", flags->targets, "names of `ordeal list targets`, or paths")->required()->delimiter(',');
-  app.add_option("--seeds", flags->seeds, "one run of each target for each (else the plan's, else one that is drawn)")
+  app.add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan; its `target` key is ignored")
+      ->required();
+  app.add_option("--targets", flags->targets, "Comma-separated names or paths of the targets to compare")
+      ->required()
+      ->type_name("TARGET,...")
+      ->delimiter(',');
+  app.add_option("--seeds", flags->seeds,
+                 "Comma-separated seeds; each target runs once per seed (default: the plan's seed, or random)")
       ->delimiter(',')
       ->transform(seed_number());
   add_set(app, flags->overrides);
   add_jepsen_flags(app, flags->overrides);
-  add_store(app, flags->store, "the runs, as PLAN-TARGET");
-  app.add_flag("--json", flags->json, "a JSON array of the runs instead of the table");
+  add_store(app, flags->store, "the runs, in subdirectories named PLAN-TARGET");
+  app.add_flag("--json", flags->json, "Print a JSON array of the runs instead of the table");
   app.footer(
-      "Example: ordeal compare quickstart --targets raftd,etcd --seeds 7,8 --set duration=20s\n"
-      "Exit code: that of the worst run: 255 harness failure, else 1 invalid or unavailable, else 2 unknown or "
-      "not-exercised, else 0; 254 when a target is not fit for the plan, and nothing was started.");
+      "Example: ordeal compare quickstart --targets raftd,etcd --seeds 7,8 --set duration=20s\n\n"
+      "Exit codes:\n"
+      "  0    Every run is valid\n"
+      "  1    A run is invalid or unavailable\n"
+      "  2    No run failed, but a run is unknown or not-exercised, or the command was interrupted\n"
+      "  254  Usage error, or a target does not support the plan; nothing was started\n"
+      "  255  Harness failure in any run");
   return [flags] { return compare(*flags); };
 }
 

@@ -52,10 +52,10 @@ Choices campaigns() {
 
 Choices scenarios() {
   Choices choices = yaml_in({config_folder() / "scenarios"});
-  choices.push_back({"all", "every one"});
-  choices.push_back({std::string(drawn_scenario), "another one for each seed"});
-  choices.push_back({std::string(varied_scenario), "a directed one, changed by the seed"});
-  choices.push_back({"list", "say which there are"});
+  choices.push_back({"all", "Run all shipped scenarios"});
+  choices.push_back({std::string(drawn_scenario), "Generate a scenario from the seed"});
+  choices.push_back({std::string(varied_scenario), "Run a random variation of a shipped scenario"});
+  choices.push_back({"list", "List the shipped scenarios"});
   return choices;
 }
 
@@ -170,7 +170,8 @@ class Completion {
 
   void print_flags() const {
     for (const CLI::Option* option : app_->get_options()) {
-      for (const std::string& name : option->get_lnames()) print({"--" + name, option->get_description()}, last_);
+      const std::vector<std::string>& names = option->get_lnames();  // all but the first are aliases
+      if (!names.empty()) print({"--" + names.front(), option->get_description()}, last_);
     }
   }
 
@@ -210,7 +211,7 @@ class Completion {
 Action declare_complete(CLI::App& app) {
   auto words = std::make_shared<std::vector<std::string>>();
   app.group("");  // keeps the command out of the help
-  app.add_option("WORD", *words, "the words behind `ordeal`, up to the one that is being typed");
+  app.add_option("WORD", *words, "Arguments after `ordeal`, including the argument to complete");
   return [&app, words] {
     Completion(*app.get_parent(), *words).print();
     return static_cast<int>(ExitCode::valid);

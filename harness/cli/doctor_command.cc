@@ -29,7 +29,7 @@ void print_probes_text(const std::vector<Probe>& probes) {
   for (const Probe& probe : probes) {
     const char* const problem = probe.crashed ? "CRASHED" : "MISSING";
     fmt::print("{}  {:<28} {}\n", probe.works ? "ok     " : problem, probe.what, probe.detail);
-    if (!probe.works && !probe.cure.empty()) fmt::print("         {:<28} cure: {}\n", "", probe.cure);
+    if (!probe.works && !probe.cure.empty()) fmt::print("         {:<28} hint: {}\n", "", probe.cure);
   }
 }
 
@@ -47,8 +47,12 @@ int examine(bool json) {
 
 Action declare_doctor(CLI::App& app) {
   auto json = std::make_shared<bool>(false);
-  app.add_flag("--json", *json, "one JSON object instead of text");
-  app.footer("Example: ordeal doctor\nExit code: 0 when everything that `ordeal run` needs is there, else 255.");
+  app.add_flag("--json", *json, "Print a JSON object instead of text");
+  app.footer(
+      "Example: ordeal doctor\n\n"
+      "Exit codes:\n"
+      "  0    This machine supports everything that `ordeal run` needs\n"
+      "  255  A feature is missing, or its test crashed");
   return [json] { return examine(*json); };
 }
 

@@ -30,7 +30,8 @@ void leave_out_cas(Plan& plan, const Target& target, const std::string& plan_fil
   const std::string why = why_not_able(target.client, "cas", "linearizable");
   if (why.empty()) return;
   registers->cas_share = 0;
-  fmt::print(stderr, "ordeal: {}: goes without cas: a client of {} {}\n", quotable_path(plan_file), target.name, why);
+  fmt::print(stderr, "ordeal: {}: running without cas operations: the client of {} {}\n", quotable_path(plan_file),
+             target.name, why);
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ std::string cure_for(const fs::path& missing) {
 void must_exist(const std::string& path) {
   std::error_code error;
   if (path == "-" || fs::status(path, error).type() != fs::file_type::not_found) return;
-  throw ConfigError(fmt::format("{}: no such file or folder; {}", quotable_path(path), cure_for(path)));
+  throw ConfigError(fmt::format("{}: no such file or directory; {}", quotable_path(path), cure_for(path)));
 }
 
 }  // namespace ordeal::harness

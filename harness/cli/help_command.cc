@@ -19,7 +19,7 @@ const CLI::App& command_named(const CLI::App& app, const std::string& name) {
     if (command->get_name() == name) return *command;
     known.push_back(command->get_name());
   }
-  const std::string cure = known.empty() ? fmt::format("write `ordeal help {}`", app.get_name())
+  const std::string cure = known.empty() ? fmt::format("use `ordeal help {}`", app.get_name())
                                          : suggestion(name, {known.begin(), known.end()});
   throw ConfigError(fmt::format("help {}: no such command; {}", name, cure));
 }
@@ -28,7 +28,7 @@ const CLI::App& command_named(const CLI::App& app, const std::string& name) {
 
 Action declare_help(CLI::App& app) {
   auto names = std::make_shared<std::vector<std::string>>();
-  app.add_option("COMMAND", *names, "such as run, or targets check");
+  app.add_option("COMMAND", *names, "Command to describe, such as `run` or `targets check`");
   app.footer("Example: ordeal help run");
   return [&app, names] {
     const CLI::App* of = app.get_parent();

@@ -19,6 +19,7 @@
 #include "harness/cli/playable_scenarios.h"
 #include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/target.h"
@@ -81,7 +82,8 @@ std::vector<ListRow> workloads() {
     rows.push_back({"", std::string(Spec::name), std::string(Spec::description)});
   });
   for (const WorkloadOption& option : workload_options()) {
-    rows.push_back({"option of " + option.workload, option.name, fmt::format("{} ({})", option.help, option.usual)});
+    rows.push_back(
+        {"options of " + option.workload, option.name, fmt::format("{} (default: {})", option.help, option.usual)});
   }
   return rows;
 }
@@ -128,13 +130,27 @@ void print_rows(const std::vector<ListRow>& rows, bool json) {
 // Prints a Markdown table; a group is named only once.
 void print_markdown(const std::vector<ListRow>& rows) {
   const bool grouped = std::ranges::any_of(rows, [](const ListRow& row) { return !row.group.empty(); });
-  fmt::print("{}", grouped ? "| of | name | meaning |\n|---|---|---|\n" : "| name | meaning |\n|---|---|\n");
+  fmt::print("{}", grouped ? "| Group | Name | Description |\n|---|---|---|\n" : "| Name | Description |\n|---|---|\n");
   std::string group;
   for (const ListRow& row : rows) {
     if (grouped) fmt::print("| {} ", row.group == group ? "" : row.group);
     group = row.group;
     fmt::print("| `{}` | {} |\n", row.name, row.description);
   }
+}
+
+int list_aliases(bool json, bool markdown) {
+  boost::json::array list;
+  std::string text = markdown ? "| Used as | Old name | Current name |\n|---|---|---|\n"
+                              : fmt::format("{:<20} {:<22} {}\n", "OLD NAME", "CURRENT NAME", "USED AS");
+  for (const Alias& alias : aliases()) {
+    const std::string where = where_used(alias), old_name(alias.old_name), name(alias.name);
+    list.push_back(boost::json::object{{"where", where}, {"old_name", old_name}, {"name", name}});
+    text += markdown ? fmt::format("| {} | `{}` | `{}` |\n", where, old_name, name)
+                     : fmt::format("{:<20} {:<22} {}\n", old_name, name, where);
+  }
+  fmt::print("{}", json ? boost::json::serialize(list) + "\n" : text);
+  return static_cast<int>(ExitCode::valid);
 }
 
 // Sorted by tier, for people.
@@ -157,9 +173,9 @@ int list_mutants(bool json) {
       continue;
     }
     fmt::print("{:<24} {}, {}: {}\n", mutant.name, to_string(mutant.tier), to_string(mutant.kind), status);
-    fmt::print("  {:<8} {}\n", "does", mutant.mechanism);
-    if (mutant.rule != "none") fmt::print("  {:<8} {}\n", "breaks", mutant.rule);
-    if (mutant.real != "none") fmt::print("  {:<8} {}\n", "as in", mutant.real);
+    fmt::print("  {:<8} {}\n", "change", mutant.mechanism);
+    if (mutant.rule != "none") fmt::print("  {:<8} {}\n", "violates", mutant.rule);
+    if (mutant.real != "none") fmt::print("  {:<8} {}\n", "seen in", mutant.real);
   }
   if (json) fmt::print("{}\n", boost::json::serialize(list));
   return static_cast<int>(ExitCode::valid);
@@ -176,14 +192,15 @@ Action declare_list(CLI::App& app) {
   auto markdown = std::make_shared<bool>(false);
   auto on = std::make_shared<std::vector<std::string>>();
   app.add_option("WHAT", *what,
-                 "plans that `ordeal run` knows by name, plan (the keys of one), targets, workloads, faults, "
-                 "scenarios, models (of `check`) or mutants")
+                 "One of: plans (shipped plans), plan (keys of a plan file), targets, workloads, faults, scenarios, "
+                 "models (for `ordeal check`), mutants, aliases (former names of keys and flags)")
       ->required()
-      ->check(one_of({"plans", "plan", "targets", "workloads", "faults", "scenarios", "models", "mutants"}));
-  app.add_flag("--json", *json, "a JSON array instead of text");
-  app.add_flag("--markdown", *markdown, "a table for documents; not of mutants")->excludes("--json");
+      ->check(one_of({"plans", "plan", "targets", "workloads", "faults", "scenarios", "models", "mutants", "aliases"}));
+  app.add_flag("--json", *json, "Print a JSON array instead of text");
+  app.add_flag("--markdown", *markdown, "Print a Markdown table instead of text (not supported for mutants)")
+      ->excludes("--json");
   app.add_option("--target", *on,
-                 "of scenarios: which of them these targets can play, and what they lack for the others")
+                 "With `scenarios`: show which scenarios these targets support, and what the other scenarios need")
       ->delimiter(',')
       ->type_name("NAME,...");
   app.footer(
@@ -191,7 +208,9 @@ Action declare_list(CLI::App& app) {
       "         ordeal list scenarios --target etcd");
   return [what, json, markdown, on] {
     if (*what == "mutants") return list_mutants(*json);
-    if (!on->empty() && *what != "scenarios") throw ConfigError("--target: is only for scenarios; leave it out");
+    if (!on->empty() && *what != "scenarios")
+      throw ConfigError("--target applies only to `ordeal list scenarios`; remove the flag");
+    if (*what == "aliases") return list_aliases(*json, *markdown);
     if (!on->empty() && *markdown) {
       fmt::print("{}", table_of_playable_scenarios(*on));
       return static_cast<int>(ExitCode::valid);

@@ -1,48 +1,82 @@
 // The program `ordeal`: one table of subcommands.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
+#include <memory>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/cli/subcommands.h"
 #include "harness/cli/unknown_word.h"
+#include "harness/cli/version_text.h"
 #include "harness/config/config_error.h"
 #include "harness/report/exit_code.h"
+#include "harness/report/terminal_text.h"
 #include "harness/run/failure.h"
 
 namespace ordeal::harness {
 namespace {
 
 constexpr Subcommand subcommands[] = {
-    {"run", "torture a cluster and judge what clients saw", declare_run},
-    {"check", "judge a history or a run folder, without a cluster", declare_check},
-    {"convert", "write a history in another format, or compressed", declare_convert},
-    {"report", "show the summary of a run again and write its report.html anew", declare_report},
-    {"campaign", "a night of runs, drawn from plans, builds and seeds; what failed is sorted and kept",
-     declare_campaign},
-    {"replay", "play a recorded run again, and say how often it fails", declare_replay},
-    {"shrink", "find the smallest plan that fails as a recorded run did", declare_shrink},
-    {"serve", "show the runs of a store in a browser", declare_serve},
-    {"doctor", "say what this machine can inject, and why not", declare_doctor},
-    {"mutants", "measure how many planted bugs of raftd are found, and how fast", declare_mutants},
-    {"compare", "run one plan on several targets, and put them side by side", declare_compare},
-    {"targets", "say what a target's file means, and try it on a cluster", declare_targets},
-    {"scenario", "play directed tests, step by step, and judge what clients saw", declare_scenario},
-    {"adapter", "try whether an adapter keeps to its protocol", declare_adapter},
-    {"list", "list plans, targets, workloads, faults, scenarios or mutants", declare_list},
-    {"plan", "judge a plan without a run, and write it in full", declare_plan},
-    {"init", "write a target and a plan to start from, for a system of yours", declare_init},
-    {"help", "say what a command does", declare_help},
+    {"run", "Test a cluster under faults and check the history", declare_run},
+    {"check", "Check a recorded history or run directory", declare_check},
+    {"convert", "Convert a history to another format, or compress it", declare_convert},
+    {"report", "Print the summary of a run and regenerate its report.html", declare_report},
+    {"campaign", "Execute many runs and group their failures", declare_campaign},
+    {"replay", "Repeat a recorded run and measure how often it fails", declare_replay},
+    {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink},
+    {"serve", "Browse runs and campaigns in a web browser", declare_serve},
+    {"doctor", "Check which features and faults this machine supports", declare_doctor},
+    {"mutants", "Measure how many planted raftd bugs are found, and how fast", declare_mutants},
+    {"compare", "Run one plan on several targets and compare the results", declare_compare},
+    {"targets", "Explain a target file and test it on a cluster", declare_targets},
+    {"scenario", "Run step-by-step test scenarios and check their histories", declare_scenario},
+    {"adapter", "Test that an adapter follows the adapter protocol", declare_adapter},
+    {"list", "List plans, targets, workloads, faults, scenarios and more", declare_list},
+    {"plan", "Validate a plan without running it", declare_plan},
+    {"init", "Create a target file and a plan for your own system", declare_init},
+    {"help", "Print the help of a command", declare_help},
     {"complete", "", declare_complete},
     {"agent", "", declare_agent},
 };
 
+// Wraps the description of each flag, and appends the details that CLI11 would print in its own notation.
+class HelpFormatter : public CLI::Formatter {
+ public:
+  std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
+    const std::vector<std::string>& names = option->get_lnames();
+    return names.size() > 1 ? "--" + names.front() : CLI::Formatter::make_option_name(option, is_positional);
+  }
+
+  std::string make_option_opts(const CLI::Option* option) const override {
+    if (option->get_positional() || option->get_items_expected_max() == 0) return "";
+    const std::string type = option->get_type_name();  // "TEXT:{a,b}", "INT:INT in [1 - 64]", "ADDRESS:PORT"
+    if (const std::size_t choices = type.find('{'); choices != std::string::npos) return " " + type.substr(choices);
+    return type.starts_with("INT") || type.starts_with("UINT") ? " N" : " " + type;
+  }
+
+  std::string make_option_desc(const CLI::Option* option) const override {
+    constexpr std::size_t line_width = 100;
+    std::string text = option->get_description();
+    if (option->get_required() && !option->get_positional()) text += " (required)";
+    if (!option->get_default_str().empty()) text += fmt::format(" (default: {})", option->get_default_str());
+    if (!option->get_envname().empty()) text += fmt::format(" (environment: {})", option->get_envname());
+    const std::vector<std::string>& names = option->get_lnames();
+    for (std::size_t at = 1; at < names.size(); ++at) text += fmt::format(" (alias: --{})", names[at]);
+    return fmt::format("{}", fmt::join(wrapped(text, line_width - get_column_width()), "\n"));
+  }
+};
+
 int parse_and_run(int argc, char** argv) {
-  CLI::App app("ordeal tortures a cluster of real processes and decides whether what its clients saw was linearizable.",
-               "ordeal");
-  app.footer("Example: ordeal run quickstart --seed 7\nEach subcommand has --help with an example of its own.");
-  app.set_version_flag("--version", "ordeal " ORDEAL_VERSION);
+  CLI::App app("Inject faults into a cluster of real processes and check its consistency guarantees", "ordeal");
+  app.footer(
+      "Example: ordeal run quickstart --seed 7\n\n"
+      "Run `ordeal help COMMAND` for the flags of a command and an example.");
+  app.set_version_flag("--version", std::string(version_text()));
+  app.formatter(std::make_shared<HelpFormatter>());
   app.require_subcommand(1);
   std::vector<std::pair<CLI::App*, Action>> actions;
   for (const Subcommand& subcommand : subcommands) {
@@ -55,7 +89,7 @@ int parse_and_run(int argc, char** argv) {
     return app.exit(asked);
   } catch (const CLI::ParseError& error) {
     const std::string_view said = error.what();
-    const char* const more = said.ends_with('?') ? "" : "; --help has an example";
+    const char* const more = said.ends_with('?') ? "" : "; run with --help for usage";
     throw ConfigError(unknown_word(app).value_or(fmt::format("{}{}", said, more)));
   }
   for (const auto& [command, action] : actions) {

@@ -36,8 +36,8 @@ int check_plans(const PlanFlags& flags) {
   if (fitted.plan.hosts.empty()) require_mechanisms(mechanisms_for(fitted.plan.nemesis));
   fmt::print("{}", to_yaml(seed ? fitted.plan : plan));
   std::fflush(stdout);
-  fmt::print(stderr, "ordeal: {} is in order, and {}; its nodes are {}\n", as_typed(file),
-             fitted.plan.hosts.empty() ? "this machine can run it" : "its hosts say at a run what they lack",
+  fmt::print(stderr, "ordeal: {} is valid, and {}; target binary: {}\n", as_typed(file),
+             fitted.plan.hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
              fitted.binary.string());
   return static_cast<int>(ExitCode::valid);
 }
@@ -46,18 +46,19 @@ int check_plans(const PlanFlags& flags) {
 
 Action declare_plan(CLI::App& app) {
   auto flags = std::make_shared<PlanFlags>();
-  CLI::App* command = app.add_subcommand("check", "judge a plan without a run, and write it in full");
-  command->add_option("PLAN", flags->plan, "the plan: a YAML file, or the name of one that came with ordeal")
-      ->required();
+  CLI::App* command = app.add_subcommand("check", "Validate a plan and print it with all defaults filled in");
+  command->add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan")->required();
   add_set(*command, flags->overrides);
   add_target(*command, flags->overrides);
-  command->add_option("--seed", flags->seed, "with it, what `faults: swarm` draws is written, too")
+  command->add_option("--seed", flags->seed, "Also print the random choices that `faults: swarm` makes for this seed")
       ->transform(seed_number());
-  command->add_option("--binary", flags->binary, "this program instead of the target's")->type_name("FILE");
+  command->add_option("--binary", flags->binary, "Use this binary instead of the target's binary")->type_name("FILE");
   const std::string footer =
-      "Example: ordeal plan check configs/quickstart.yaml --set nodes=3\n"
-      "Exit code: 0 in order, 254 it, its target or the target's program cannot be used, 255 this machine lacks "
-      "something.";
+      "Example: ordeal plan check quickstart --set nodes=3\n\n"
+      "Exit codes:\n"
+      "  0    The plan is valid\n"
+      "  254  The plan, its target or the target's binary cannot be used\n"
+      "  255  This machine lacks a feature that the plan needs";
   app.footer(footer);
   command->footer(footer);
   app.require_subcommand(1);

@@ -13,7 +13,9 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cli/target_binary.h"
 #include "harness/cluster/version.h"
+#include "harness/config/aliases.h"
 #include "harness/report/exit_code.h"
+#include "harness/report/quantities.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run_folder.h"
@@ -39,7 +41,7 @@ fs::path binary_for(const ReplayFlags& flags, const RecordedRun& run) {
   const fs::path binary = target_binary(flags.binary.empty() && there ? run.build.program : flags.binary, target);
   const std::string sum = build_of(target, binary).sha256;
   if (!run.build.sha256.empty() && sum != run.build.sha256) {
-    fmt::print(stderr, "ordeal: {} is another build than that of the recorded run\n", as_typed(binary));
+    fmt::print(stderr, "ordeal: note: {} differs from the binary of the recorded run\n", as_typed(binary));
   }
   return binary;
 }
@@ -60,10 +62,10 @@ void print_replay(const Replay& replay) {
 void print_tally(const ReplayTally& tally, const RecordedRun& run) {
   fmt::print("failed       {}\n", to_string(tally.rate));
   for (const auto& [fingerprint, times] : tally.fingerprints) {
-    const char* same = run.results && fingerprint == run.results->fingerprint ? "  (as the recorded run)" : "";
+    const char* same = run.results && fingerprint == run.results->fingerprint ? "  (same as the recorded run)" : "";
     fmt::print("  {:>4} x     {}{}\n", times, fingerprint, same);
   }
-  if (tally.silent > 0) fmt::print("not counted  {}; the last one: {}\n", tally.silent, tally.why_silent);
+  if (tally.silent > 0) fmt::print("not counted  {} (last reason: {})\n", tally.silent, tally.why_silent);
 }
 
 int replay_run(const ReplayFlags& flags) {
@@ -74,8 +76,9 @@ int replay_run(const ReplayFlags& flags) {
   }
   const fs::path binary = binary_for(flags, run);
   const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), *run.plan.seed);
-  fmt::print(stderr, "ordeal: {} on {}, seed {}, {} faults; failures are kept in {}\n", run.plan.name, as_typed(binary),
-             *run.plan.seed, run.schedule ? run.schedule->size() : 0, as_typed(folder));
+  fmt::print(stderr, "ordeal: replaying {} on {}, seed {}{}; storing failed runs in {}\n", run.plan.name,
+             as_typed(binary), *run.plan.seed, run.schedule ? ", " + counted(run.schedule->size(), "fault") : "",
+             as_typed(folder));
   remember_interruptions();
   outlive_readers();
   const ReplayTally tally = replay(run, {.program = program_file(),
@@ -94,20 +97,26 @@ int replay_run(const ReplayFlags& flags) {
 
 Action declare_replay(CLI::App& app) {
   auto flags = std::make_shared<ReplayFlags>();
-  app.add_option("RUN", flags->run, "a run folder, also of a scenario")->required();
-  app.add_option("--times", flags->times, "how often")->check(CLI::Range(1, 100'000))->capture_default_str();
-  app.add_option("--jobs", flags->jobs, "runs at the same time")->check(CLI::Range(1, 64))->capture_default_str();
-  app.add_option("--binary", flags->binary, "run this program instead of the recorded one: is it mended?")
+  app.add_option("RUN", flags->run, "Run directory of a plan or scenario")->required();
+  app.add_option("--times", flags->times, "Number of replays")->check(CLI::Range(1, 100'000))->capture_default_str();
+  app.add_option("--jobs", flags->jobs, "Number of runs in parallel")->check(CLI::Range(1, 64))->capture_default_str();
+  app.add_option("--binary", flags->binary,
+                 "Test this binary instead of the recorded binary, for example to verify a fix")
       ->type_name("FILE");
-  app.add_flag("--as-drawn", flags->as_drawn,
-               "strike whom the plan says, such as who leads then, not the recorded nodes");
-  add_store(app, flags->store, "the failures");
+  app.add_flag(flag_names("replay", "--retarget"), flags->as_drawn,
+               "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
+  add_store(app, flags->store, "the failed replays");
   app.footer(
-      "The same faults strike the same nodes and links at the same times, as the history tells them; what waited for\n"
-      "an event waits for it again. Where a failure depends on who leads, --as-drawn repeats it more often.\n"
-      "Example: ordeal replay store/latest --times 20 --jobs 4\n"
-      "Exit code: 1 when it failed at least once, 0 never, 2 never but not all runs say something, 254 usage, 255 "
-      "harness failure.");
+      "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"
+      "triggered by an event waits for that event again. If the failure depends on which node is the\n"
+      "leader, --retarget reproduces it more often.\n\n"
+      "Example: ordeal replay store/latest --times 20 --jobs 4\n\n"
+      "Exit codes:\n"
+      "  0    Every replay passed\n"
+      "  1    At least one replay failed\n"
+      "  2    No replay failed, but some were inconclusive or did not finish\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [flags] { return replay_run(*flags); };
 }
 

@@ -25,7 +25,9 @@ namespace {
 std::optional<std::chrono::nanoseconds> moment_named(const std::string& at) {
   if (at.empty()) return std::nullopt;
   const auto moment = parse_duration(at);
-  if (!moment) throw ConfigError(fmt::format("--at {} is no time; write how long after the run began, as 4.2s", at));
+  if (!moment)
+    throw ConfigError(
+        fmt::format("--at {}: invalid time; expected the time since the start of the run, such as 4.2s", at));
   return moment;
 }
 
@@ -34,7 +36,7 @@ int report_run(const std::string& path, bool json, const std::string& at) {
   must_exist(path);
   const RunFolder folder{std::filesystem::path(path)};
   if (!std::filesystem::exists(folder.results())) {
-    throw ConfigError(fmt::format("{}: no results.json here; judge the run with `ordeal check {}`", path, path));
+    throw ConfigError(fmt::format("{}: results.json is missing; run `ordeal check {}` to create it", path, path));
   }
   const std::string text = read_file(folder.results());
   const Results results = results_from_json(text, folder.results().string());
@@ -57,10 +59,19 @@ Action declare_report(CLI::App& app) {
   auto path = std::make_shared<std::string>();
   auto json = std::make_shared<bool>(false);
   auto at = std::make_shared<std::string>();
-  app.add_option("RUN", *path, "a run folder")->required();
-  app.add_flag("--json", *json, "print results.json instead of the summary");
-  app.add_option("--at", *at, "show every operation around this moment in report.html, not around the failure: 4.2s");
-  app.footer("Example: ordeal report store/latest\nExit code: that of the run's verdict.");
+  app.add_option("RUN", *path, "Run directory")->required();
+  app.add_flag("--json", *json, "Print results.json instead of the summary");
+  app.add_option("--at", *at,
+                 "Show the operations around this time in report.html, such as 4.2s (default: around the failure)")
+      ->type_name("TIME");
+  app.footer(
+      "Example: ordeal report store/latest\n\n"
+      "Exit codes:\n"
+      "  0    The run is valid\n"
+      "  1    The run is invalid or unavailable\n"
+      "  2    The run is unknown or not-exercised\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [path, json, at] { return report_run(*path, *json, *at); };
 }
 

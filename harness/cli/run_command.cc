@@ -10,6 +10,7 @@
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
+#include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/schedule_file.h"
 #include "harness/run/before_start.h"
@@ -79,27 +80,35 @@ int run_plan(const RunOptions& flags) {
 
 Action declare_run(CLI::App& app) {
   auto flags = std::make_shared<RunOptions>();
-  app.add_option("PLAN", flags->plan, "the plan: a YAML file, or the name of one that came with ordeal")->required();
-  add_set(app, flags->overrides, "override one value of the plan: --set nodes=3 --set nemesis.at-once=1");
+  app.add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan")->required();
+  add_set(app, flags->overrides, "Override a key of the plan, such as nodes=3 or nemesis.interval=2s (repeatable)");
   add_target(app, flags->overrides);
-  app.add_option("--seed", flags->seed, "seed of the schedule and the workload (else the plan's, else drawn)")
+  app.add_option("--seed", flags->seed,
+                 "Seed for the fault schedule and the workload (default: the plan's seed, or random)")
       ->transform(seed_number());
   add_store(app, flags->store, "the runs");
-  app.add_option("--folder", flags->folder,
-                 "exactly this folder for the run, new or empty, instead of one in the store")
+  app.add_option(flag_names("run", "--run-dir"), flags->folder,
+                 "Write the run to this new or empty directory instead of the store")
       ->type_name("DIR");
-  app.add_option("--schedule", flags->schedule, "the faults of this schedule.jsonl, instead of drawing them")
+  app.add_option("--schedule", flags->schedule,
+                 "Inject the faults of this schedule.jsonl instead of generating a schedule")
       ->type_name("FILE");
-  app.add_option("--binary", flags->binary, "run this program instead of the target's, as for a mutant of raftd")
-      ->type_name("FILE");
-  app.add_flag("--keep-going", flags->keep_going, "do not end the load at the first violation");
-  app.add_flag("--compact", flags->compact, "store little: of a green run the results, of others all, compressed");
-  app.add_flag("--json", flags->json, "print results.json on standard output instead of the summary");
+  app.add_option("--binary", flags->binary, "Test this binary instead of the target's binary")->type_name("FILE");
+  app.add_flag("--keep-going", flags->keep_going, "Continue the workload after the first violation");
+  app.add_flag("--compact", flags->compact,
+               "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "
+               "history of any other run");
+  app.add_flag("--json", flags->json, "Print results.json instead of the summary");
   add_jepsen_flags(app, flags->overrides);
   app.footer(
       "Example: ordeal run quickstart --seed 7 --set nodes=3 --set duration=20s\n"
-      "         ordeal run swarm --target ./my-server.yaml --set duration=1m\n"
-      "Exit code: 0 valid, 1 invalid or unavailable, 2 unknown or not-exercised, 254 usage, 255 harness failure.");
+      "         ordeal run swarm --target ./my-server.yaml --set duration=1m\n\n"
+      "Exit codes:\n"
+      "  0    The run is valid\n"
+      "  1    The run is invalid or unavailable\n"
+      "  2    The run is unknown or not-exercised\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [flags] { return run_plan(*flags); };
 }
 

@@ -28,10 +28,10 @@ std::string nodes_of(const std::string& nodes) {
   std::string expected;
   for (int i = 1; i <= commas + 1; ++i) expected += fmt::format("{}n{}", i == 1 ? "" : ",", i);
   if (named && nodes != expected) {
-    throw ConfigError(fmt::format(
-        "--nodes {0}: names machines; write how many nodes run on this one, as --nodes {1}, or for nodes on "
-        "those --nodes {2} --set 'hosts=[{0}]'",
-        nodes, std::max<std::ptrdiff_t>(3, commas + 1), commas + 1));
+    throw ConfigError(
+        fmt::format("--nodes {0}: expected a node count, not host names; use --nodes {1} for a local cluster, or "
+                    "--nodes {2} --set 'hosts=[{0}]' for remote hosts",
+                    nodes, std::max<std::ptrdiff_t>(3, commas + 1), commas + 1));
   }
   return named ? fmt::format("nodes={}", commas + 1) : "nodes=" + nodes;
 }
@@ -39,7 +39,7 @@ std::string nodes_of(const std::string& nodes) {
 }  // namespace
 
 void add_store(CLI::App& app, std::string& store, const std::string& keeps) {
-  app.add_option("--store", store, "folder that keeps " + keeps)
+  app.add_option("--store", store, "Directory that stores " + keeps)
       ->type_name("DIR")
       ->envname("ORDEAL_STORE")
       ->capture_default_str();
@@ -50,7 +50,8 @@ CLI::Validator seed_number() {
     std::uint64_t seed = 0;
     const char* end = text.data() + text.size();
     const auto [rest, error] = std::from_chars(text.data(), end, seed);
-    if (error != std::errc() || rest != end) return fmt::format("`{}` is no seed; write a whole number from 0", text);
+    if (error != std::errc() || rest != end)
+      return fmt::format("`{}` is not a valid seed; expected a non-negative integer", text);
     text = std::to_string(seed);
     return "";
   };
@@ -59,7 +60,8 @@ CLI::Validator seed_number() {
 
 std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text, const char* example) {
   const auto duration = parse_duration(text);
-  if (!duration) throw ConfigError(fmt::format("{} {}: no duration; write it like {}", flag, text, example));
+  if (!duration)
+    throw ConfigError(fmt::format("{} {}: invalid duration; expected a value such as {}", flag, text, example));
   return *duration;
 }
 
@@ -73,7 +75,7 @@ void add_set(CLI::App& app, std::vector<std::string>& overrides, const std::stri
 void add_target(CLI::App& app, std::vector<std::string>& overrides) {
   app.add_option_function<std::string>(
          "--target", [&overrides](const std::string& target) { overrides.push_back("target=" + target); },
-         "a file of configs/targets, or a path, instead of what the plan says")
+         "Name or path of the target to test (overrides the plan)")
       ->type_name("TARGET");
 }
 
@@ -82,13 +84,13 @@ void add_jepsen_flags(CLI::App& app, std::vector<std::string>& overrides) {
     app.add_option_function<std::string>(
            flag, [&overrides, override_of](const std::string& text) { overrides.push_back(override_of(text)); }, help)
         ->type_name(value)
-        ->group("As in Jepsen");
+        ->group("Jepsen-compatible options");
   };
-  add("--time-limit", "SECONDS", "of load: --set duration=60s", time_limit_of);
-  add("--concurrency", "N", "clients; 2n: two for each node: --set clients=2n",
+  add("--time-limit", "SECONDS", "Duration of the workload (sets `duration`)", time_limit_of);
+  add("--concurrency", "N", "Number of clients; 2n means two per node (sets `clients`)",
       [](const std::string& text) { return "clients=" + text; });
-  add("--nodes", "N", "how many, or n1,n2,n3: --set nodes=3", nodes_of);
-  add("--rate", "N", "operations a second over all clients: --set rate=100",
+  add("--nodes", "N", "Number of nodes, or a list such as n1,n2,n3 (sets `nodes`)", nodes_of);
+  add("--rate", "N", "Operations per second across all clients (sets `rate`)",
       [](const std::string& text) { return "rate=" + text; });
 }
 

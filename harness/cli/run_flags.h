@@ -24,7 +24,7 @@ std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& t
 
 // --set PATH=VALUE, as often as it is given.
 void add_set(CLI::App& app, std::vector<std::string>& overrides,
-             const std::string& help = "override one value of the plan");
+             const std::string& help = "Override a key of the plan, such as nodes=3 (repeatable)");
 
 // --target TARGET: plays the plan on another system than it names. Appended to `overrides` like a `--set`, so the app
 // must have that flag already.

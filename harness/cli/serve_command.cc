@@ -37,8 +37,8 @@ void require_usable(const std::string& token) {
   const char* letters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_";
   if (token.size() >= shortest && token.find_first_not_of(letters) == std::string::npos) return;
   throw ConfigError(
-      fmt::format("--token: at least {} letters, digits, - and _, so that nobody guesses it; without the "
-                  "flag one is drawn",
+      fmt::format("--token: expected at least {} characters, using only letters, digits, - and _; without --token, "
+                  "ordeal generates a token when one is needed",
                   shortest));
 }
 
@@ -63,7 +63,7 @@ int serve_store(ServeFlags flags) {
   Site site(flags.store);
   end_at_once();
   serve(site, address, flags.token, [&](const ListenAddress& at) {
-    fmt::print("{} at {}\n", flags.store, url_of(at, flags.token));
+    fmt::print("Serving {} at {}\n", flags.store, url_of(at, flags.token));
     std::fflush(stdout);
   });
 }
@@ -73,16 +73,22 @@ int serve_store(ServeFlags flags) {
 Action declare_serve(CLI::App& app) {
   auto flags = std::make_shared<ServeFlags>();
   add_store(app, flags->store, "the runs to show");
-  app.add_option("--listen", flags->listen, "where; beyond this machine whoever asks needs the token that is printed")
+  app.add_option("--listen", flags->listen,
+                 "Address to listen on. A non-loopback address requires a token, which is printed at startup")
       ->type_name("ADDRESS:PORT")
       ->capture_default_str();
-  app.add_option("--token", flags->token, "that one instead of a drawn one, and also on this machine")
+  app.add_option(
+         "--token", flags->token,
+         "Require this access token, even on a loopback address (default: a random token for non-loopback addresses)")
       ->type_name("TOKEN")
       ->envname("ORDEAL_TOKEN");
   app.footer(
-      "Example: ordeal serve --store /srv/torture/store\n"
-      "         ssh -L 8610:localhost:8610 tester        then http://localhost:8610/ on your own machine\n"
-      "Exit code: 0 after Ctrl-C or SIGTERM, 254 usage, 255 harness failure.");
+      "To browse a remote store, forward the port with `ssh -L 8610:localhost:8610 HOST`.\n\n"
+      "Example: ordeal serve --store /srv/ordeal/store\n\n"
+      "Exit codes:\n"
+      "  0    Stopped by Ctrl-C or SIGTERM\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [flags] { return serve_store(*flags); };
 }
 

@@ -55,7 +55,7 @@ class OrdealServes : public OrdealRuns {
 
 TEST_F(OrdealServes, ItsStoreToWhoeverReads) {
   start();
-  EXPECT_TRUE(contains(get("/"), "The last runs"));
+  EXPECT_TRUE(contains(get("/"), "Recent runs"));
   const std::string log = get("/" + run_ + "/ordeal.log");
   EXPECT_TRUE(contains(log, "text/plain; charset=utf-8")) << log;
   EXPECT_TRUE(contains(log, "X-Content-Type-Options: nosniff")) << log;
@@ -111,10 +111,11 @@ TEST_F(OrdealServes, UntilASignal) {
 TEST_F(OrdealServes, NothingWhenItsFlagsCannotBeUsed) {
   start();
   const std::pair<Words, std::string> cases[] = {
-      {{"--listen", "8610"}, "write 127.0.0.1:8610"},
-      {{"--listen", "127.0.0.1:" + port_}, "Address already in use; name an address of this machine and a free port"},
-      {{"--store", "nowhere"}, "--store nowhere: no folder that can be read"},
-      {{"--token", "guess"}, "--token: at least 16 letters"},
+      {{"--listen", "8610"}, "such as 127.0.0.1:8610"},
+      {{"--listen", "127.0.0.1:" + port_},
+       "Address already in use; specify an address of this machine and a free port"},
+      {{"--store", "nowhere"}, "--store nowhere: not a readable directory"},
+      {{"--token", "guess"}, "--token: expected at least 16 characters"},
   };
   for (const auto& [flags, said] : cases) {
     const Finished finished = ordeal(with({"serve"}, flags));

@@ -50,7 +50,7 @@ int shrink(const ShrinkFlags& flags) {
   const std::string program = binary.empty() ? "" : " --binary " + as_typed(binary);
   if (small.plan) {
     write_file(file, small.plan->text);
-    fmt::print("faults       {0}, of {1}\nfails        {2}\nplan         {3}\nrepeat       {4} run {3}{5}\n",
+    fmt::print("faults       {0} (originally {1})\nfails        {2}\nplan         {3}\nrepeat       {4} run {3}{5}\n",
                small.plan->size, small.plan->size_before, to_string(small.plan->rate), as_typed(fs::absolute(file)),
                program_as_typed(), program);
   }
@@ -58,7 +58,8 @@ int shrink(const ShrinkFlags& flags) {
     const fs::path steps = fs::absolute(file).replace_filename(folder.shrunk_scenario().filename());
     write_file(steps, small.scenario->text);
     fmt::print(
-        "steps        {0}, of {1}\nfails        {2}\nscenario     {3}\nrepeat       {4} scenario {3} --target {5}{6}\n",
+        "steps        {0} (originally {1})\nfails        {2}\nscenario     {3}\n"
+        "repeat       {4} scenario {3} --target {5}{6}\n",
         small.scenario->size, small.scenario->size_before, to_string(small.scenario->rate), as_typed(steps),
         program_as_typed(), as_typed(fs::absolute(folder.target())), program);
   }
@@ -69,18 +70,27 @@ int shrink(const ShrinkFlags& flags) {
 
 Action declare_shrink(CLI::App& app) {
   auto flags = std::make_shared<ShrinkFlags>();
-  app.add_option("RUN", flags->run, "the folder of a run that failed")->required();
-  app.add_option("--budget", flags->budget, "so long it looks for a smaller one")->capture_default_str();
-  app.add_option("--jobs", flags->jobs, "runs at the same time")->check(CLI::Range(1, 64))->capture_default_str();
-  app.add_option("--binary", flags->binary, "run this program instead of the recorded one")->type_name("FILE");
-  app.add_option("--to", flags->to, "write the plan there, and a scenario beside it, not into the run folder")
+  app.add_option("RUN", flags->run, "Run directory of a failed run")->required();
+  app.add_option("--budget", flags->budget,
+                 "Stop trying smaller candidates after this time; measuring the result takes additional time")
+      ->type_name("DURATION")
+      ->capture_default_str();
+  app.add_option("--jobs", flags->jobs, "Number of runs in parallel")->check(CLI::Range(1, 64))->capture_default_str();
+  app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
+  app.add_option("--to", flags->to,
+                 "Write the shrunk plan to this file and the shrunk scenario next to it (default: shrunk.yaml in the "
+                 "run directory)")
       ->type_name("FILE");
-  add_store(app, flags->store, "the runs while it looks");
+  add_store(app, flags->store, "the temporary runs");
   app.footer(
-      "Fewer faults, narrower and shorter ones, fewer nodes, clients and keys, as long as it fails in the same way in\n"
-      "most runs; then the same as a scenario, with few steps.\n"
-      "Example: ordeal shrink store/latest --budget 20m --jobs 2\n"
-      "Exit code: 0 a file was written, 2 it does not fail often enough to be shrunk, 254 usage, 255 harness failure.");
+      "Removes and shortens faults and reduces the number of nodes, clients and keys, as long as most runs\n"
+      "still fail in the same way. Then tries to express the result as a scenario with few steps.\n\n"
+      "Example: ordeal shrink store/latest --budget 20m --jobs 2\n\n"
+      "Exit codes:\n"
+      "  0    A shrunk plan or scenario was written\n"
+      "  2    The failure does not reproduce often enough to be shrunk\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [flags] { return shrink(*flags); };
 }
 

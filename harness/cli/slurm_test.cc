@@ -21,7 +21,7 @@ class OnSlurm : public OrdealRunsOnClusters {
     }
     cluster_.emplace(folder_ / "slurm");
     write_all(folder_ / "night.yaml",
-              "name: night\nseeds: [1, 2, 3, 4]\nat-once: 1\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n");
+              "name: night\nseeds: [1, 2, 3, 4]\njobs: 1\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n");
   }
   void TearDown() override {
     cluster_.reset();
@@ -47,7 +47,7 @@ TEST_F(OnSlurm, ANightThatLosesItsNodesIsPlayedToItsEnd) {
   EXPECT_EQ(night.exit_code, 0) << night.out << night.err;
   EXPECT_TRUE(played_without_failure(night.out, 4)) << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
-  EXPECT_TRUE(contains(night.err, "ended early; it is submitted again")) << night.err;
+  EXPECT_TRUE(contains(night.err, "ended early; resubmitting the shard")) << night.err;
   for (const char* file : {"campaign.html", "00001/report.html", "00004/report.html", "shards/2.log"}) {
     bool found = false;
     for (const auto& one : fs::directory_iterator(folder_ / "store/campaigns/night")) {
@@ -66,7 +66,7 @@ bool set_slurm_defaults() {
 TEST_F(OnSlurm, ANightThatIsInterruptedLeavesNoJobAndGoesOnLater) {
   Ordeal campaign(folder_, on_two_nodes(), set_slurm_defaults);
   await_a_run(campaign);
-  EXPECT_FALSE(contains(campaign.err(), "submitted again")) << campaign.err();
+  EXPECT_FALSE(contains(campaign.err(), "resubmitting")) << campaign.err();
   EXPECT_EQ(cluster_->ask({"squeue", "--noheader", "--states=all", "--format=%C"}).output, "2\n2\n") << "CPUs per job";
   ::kill(campaign.pid(), SIGINT);
   const Finished part = campaign.wait();
@@ -90,7 +90,7 @@ TEST_F(OnSlurm, WhatSlurmRefusesIsSaidInItsWords) {
 
 TEST_F(OnSlurm, ACampaignThatIsKilledLeavesNoJob) {
   Ordeal campaign(folder_, on_two_nodes({"--sbatch", "--hold", "--notify", "touch told"}));
-  campaign.await_text("2 wait");
+  campaign.await_text("2 pending");
   ASSERT_TRUE(campaign.running()) << campaign.wait().err;
   ::kill(campaign.pid(), SIGKILL);
   while (!fs::exists(folder_ / "told")) std::this_thread::sleep_for(std::chrono::milliseconds(20));

@@ -23,7 +23,8 @@ class FailureStudy {
   void replay_each(const std::vector<RunRow>& runs) {
     for (const RunRow& run : runs) {
       if (campaign_.replays == 0 || run.replays.runs > 0 || interrupted()) continue;
-      fmt::print(stderr, "ordeal: run {} is played again, {} times\n", run.number, campaign_.replays);
+      fmt::print(stderr, "ordeal: replaying run {} ({})\n", run.number,
+                 counted(static_cast<std::uint64_t>(campaign_.replays), "replay"));
       const RecordedRun recorded = read_recorded_run(RunFolder(store_ / run.folder));
       const std::filesystem::path folder = empty_folder_beside(run);
       const ReplayTally tally = replay(recorded, {.program = program_file(),

@@ -13,15 +13,15 @@ namespace {
 std::string why_missing(const Target& target) {
   const std::filesystem::path written = target.binary;
   const bool is_path = written.has_parent_path();
-  const std::string where = is_path ? fmt::format("is no executable file at {}",
+  const std::string where = is_path ? fmt::format("is missing or not executable (looked for {})",
                                                   std::filesystem::absolute(written).lexically_normal().string())
-                                    : "was found neither beside ordeal nor on PATH";
+                                    : "was not found in ordeal's directory or on PATH";
   const std::string cure =
       !target.install_hint.empty()
           ? target.install_hint
-          : fmt::format("build or install it; one that lies beside the target's file is \"${{here}}/{}\"",
+          : fmt::format("build or install it; if it is next to the target file, set `binary` to \"${{here}}/{}\"",
                         written.filename().string());
-  return fmt::format("target {}: its program \"{}\" {}; {}", target.name, target.binary, where, cure);
+  return fmt::format("target {}: the binary \"{}\" {}; {}", target.name, target.binary, where, cure);
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ std::filesystem::path target_binary(const std::string& instead, const Target& ta
   if (!instead.empty()) {
     // This is a path, even without a slash: a user who names a file does not mean another one with this name on PATH.
     const auto binary = find_binary(std::filesystem::absolute(instead).string(), {});
-    if (!binary) throw ConfigError(fmt::format("--binary {}: no such file, or it cannot be executed", instead));
+    if (!binary) throw ConfigError(fmt::format("--binary {}: no such file, or the file is not executable", instead));
     return *binary;
   }
   const auto binary = find_binary(target.binary, program_file().parent_path());

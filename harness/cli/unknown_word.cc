@@ -18,20 +18,20 @@ struct Habit {
   std::string_view cure;
 };
 constexpr std::string_view other_machines =
-    "--nodes 5 says how many run on this machine; for others write --set 'hosts=[user@a, user@b, user@c]'";
-constexpr std::string_view ways_in = "ssh is asked as you have set it up: write that into ~/.ssh/config";
+    "use --nodes 5 for a local cluster, or --set 'hosts=[user@a, user@b, user@c]' for remote hosts";
+constexpr std::string_view ways_in = "ordeal uses your SSH configuration, so set the user and key in ~/.ssh/config";
 constexpr Habit habits[] = {
-    {"test", "write `ordeal run PLAN`, such as ordeal run quickstart"},
-    {"analyze", "write `ordeal check RUN`, such as ordeal check store/latest"},
-    {"--test-count", "`ordeal compare PLAN --targets raftd --seeds 1,2,3` makes a run for each seed"},
-    {"--workload", "write --set workload.name=...; `ordeal list workloads` says which there are"},
-    {"--nemesis", "write --set 'nemesis.faults=[kill, partition]'; `ordeal list faults` says which there are"},
+    {"test", "use `ordeal run PLAN`, such as `ordeal run quickstart`"},
+    {"analyze", "use `ordeal check RUN`, such as `ordeal check store/latest`"},
+    {"--test-count", "`ordeal compare PLAN --targets raftd --seeds 1,2,3` executes one run per seed"},
+    {"--workload", "use --set workload.name=NAME (see `ordeal list workloads`)"},
+    {"--nemesis", "use --set 'nemesis.faults=[kill, partition]' (see `ordeal list faults`)"},
     {"--node", other_machines},
     {"--nodes-file", other_machines},
     {"--username", ways_in},
     {"--password", ways_in},
     {"--ssh-private-key", ways_in},
-    {"--no-ssh", "leave it out: nodes run on this machine unless the plan names hosts"},
+    {"--no-ssh", "omit it, because nodes run on this machine unless the plan sets `hosts`"},
 };
 
 std::vector<std::string> commands_of(const CLI::App& app) {
@@ -67,13 +67,13 @@ std::string flag_in(const std::string& word) {
 std::string about_flag(const CLI::App& app, const std::string& flag, const std::string& called) {
   const std::vector<std::string> known = flags_of(app);
   for (const CLI::App* chosen : app.get_subcommands()) {
-    if (is_among(flags_of(*chosen), flag)) return fmt::format("write it behind `{}`", chosen->get_name());
+    if (is_among(flags_of(*chosen), flag)) return fmt::format("put it after `{}`", chosen->get_name());
   }
-  if (is_among(known, flag)) return fmt::format("write {}", flag);
+  if (is_among(known, flag)) return fmt::format("use {}", flag);
   const bool of_plan = std::ranges::any_of(plan_rows(), [&](const ListRow& row) { return "--" + row.name == flag; });
-  if (of_plan && is_among(known, "--set")) return fmt::format("write --set {}=...", flag.substr(2));
+  if (of_plan && is_among(known, "--set")) return fmt::format("use --set {}=...", flag.substr(2));
   const std::string near = nearest(flag, known);
-  return near.starts_with("did you mean") ? near : fmt::format("`{} --help` says which there are", called);
+  return near.starts_with("did you mean") ? near : fmt::format("`{} --help` lists all flags", called);
 }
 
 std::string about(const CLI::App& app, const std::string& word, const std::string& called) {
@@ -81,7 +81,7 @@ std::string about(const CLI::App& app, const std::string& word, const std::strin
   const std::string name = is_flag ? flag_in(word) : word;
   const auto habit = std::ranges::find(habits, std::string_view(name), &Habit::word);
   const bool is_command = !is_flag && !commands_of(app).empty();
-  if (!is_flag && !is_command) return fmt::format("{}: one word too many; `{} --help` has an example", word, called);
+  if (!is_flag && !is_command) return fmt::format("{}: unexpected argument; run `{} --help` for usage", word, called);
   const std::string cure = habit != std::end(habits) ? std::string(habit->cure)
                            : is_flag                 ? about_flag(app, name, called)
                                                      : nearest(word, commands_of(app));

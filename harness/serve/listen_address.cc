@@ -26,7 +26,8 @@ ListenAddress parse_listen_address(const std::string& text) {
   const auto parsed = boost::asio::ip::make_address(host, no_address);
   if (port.ec != std::errc() || port.ptr != end || no_address) {
     throw ConfigError(fmt::format(
-        "--listen {}: no address with a port; write 127.0.0.1:8610, or 0.0.0.0:8610 for all networks", text));
+        "--listen {}: expected an IP address and a port, such as 127.0.0.1:8610, or 0.0.0.0:8610 for all interfaces",
+        text));
   }
   address.host = parsed.to_string();
   return address;

@@ -42,7 +42,7 @@ std::string framed_page(const std::string& title, const std::string& body, int a
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n" +
          again + "<title>" + shown(title) + " · ordeal</title>\n<style>" + std::string(report_style) + style +
          "</style>\n</head>\n<body>\n<main>\n<nav><a href=\"/\">ordeal</a><a href=\"/runs\">Runs</a>"
-         "<a href=\"/campaigns\">Campaigns</a><a href=\"/now\">Now</a></nav>\n" +
+         "<a href=\"/campaigns\">Campaigns</a><a href=\"/now\">In progress</a></nav>\n" +
          body + "</main>\n</body>\n</html>\n";
 }
 

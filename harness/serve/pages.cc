@@ -61,10 +61,10 @@ std::string run_row(const RunRow& run) {
 }
 
 std::string run_table(const std::vector<RunRow>& runs) {
-  if (runs.empty()) return "<p>No run is like that.</p>\n";
+  if (runs.empty()) return "<p>No runs found.</p>\n";
   std::string rows;
   for (const RunRow& run : runs) rows += run_row(run);
-  return "<table class=\"list\"><thead><tr><th>verdict</th><th>plan</th><th>build</th><th>began (UTC)</th>"
+  return "<table class=\"list\"><thead><tr><th>verdict</th><th>plan</th><th>build</th><th>started (UTC)</th>"
          "<th>what failed</th><th></th></tr></thead><tbody>\n" +
          rows + "</tbody></table>\n";
 }
@@ -88,7 +88,7 @@ std::string campaign_row(const CampaignTally& tally) {
   };
   const std::uint64_t all = tally.passed + tally.failed + tally.silent + tally.harness_failures;
   const char* note = tally.harness_failures > 0 ? "harness failure"
-                     : campaign.ended.empty()   ? "has not ended"
+                     : campaign.ended.empty()   ? "not finished"
                      : tally.has_problems       ? "incomplete"
                                                 : "";
   return fmt::format(
@@ -102,16 +102,17 @@ std::string campaign_row(const CampaignTally& tally) {
 }
 
 std::string campaign_table(const std::vector<CampaignTally>& campaigns) {
-  if (campaigns.empty()) return "<p>There is none yet. <code>ordeal campaign night</code> plays one.</p>\n";
+  if (campaigns.empty()) return "<p>No campaigns yet. Start one with <code>ordeal campaign general</code>.</p>\n";
   std::string rows;
   for (const CampaignTally& tally : campaigns) rows += campaign_row(tally);
-  return "<table class=\"list\"><thead><tr><th>campaign</th><th>began (UTC)</th><th></th><th class=\"number\">runs</th>"
+  return "<table class=\"list\"><thead><tr><th>campaign</th><th>started (UTC)</th><th></th><th "
+         "class=\"number\">runs</th>"
          "<th class=\"number\">failed</th><th class=\"number\">fingerprints</th><th></th></tr></thead><tbody>\n" +
          rows + "</tbody></table>\n";
 }
 
 std::string playing_part(const PlayingRun& run) {
-  const std::string silent = run.silent_s > 2 ? fmt::format(", silent for {} s", run.silent_s) : "";
+  const std::string silent = run.silent_s > 2 ? fmt::format(", no output for {} s", run.silent_s) : "";
   return fmt::format(
       "<div class=\"finding\">\n<h3><a href=\"/store/{}/\">{}</a></h3>\n<p class=\"soft\">{} · {} events{}</p>\n"
       "<pre>{}</pre>\n</div>\n",
@@ -177,7 +178,7 @@ std::string file_table(const std::vector<StoreEntry>& entries) {
     rows += fmt::format("<tr><td>{}</td><td class=\"number\">{}</td></tr>\n", entry_link("", entry),
                         entry.is_folder ? "" : bytes_text(entry.size));
   }
-  return rows.empty() ? "<p>Nothing is in it.</p>\n" : "<table>\n" + rows + "</table>\n";
+  return rows.empty() ? "<p>This directory is empty.</p>\n" : "<table>\n" + rows + "</table>\n";
 }
 
 std::string node_table(const FolderPage& page) {
@@ -199,7 +200,7 @@ std::string archive_link(const std::string& folder) {
 
 std::string run_banner(const RunRow& run) {
   const std::string others = run.fingerprint.empty() ? ""
-                                                     : fmt::format("<a href=\"{}\">Others like it</a>",
+                                                     : fmt::format("<a href=\"{}\">Runs with the same fingerprint</a>",
                                                                    runs_link({.fingerprint = run.fingerprint}));
   return fmt::format(
       "<header class=\"{}\">\n<h1>{}</h1>\n<p>{}</p>\n<p class=\"run\">{} on {} · seed {} · {} UTC</p>\n"
@@ -213,8 +214,8 @@ std::string folder_head(const FolderPage& page) {
   const std::string name = fmt::format("<h1 class=\"plain\">{}</h1>\n", shown(page.folder));
   if (!page.is_run) return name;
   return name + fmt::format(
-                    "<p>It has no verdict: it goes on, or was cut short. <code>ordeal check</code> judges what is "
-                    "there.</p>\n<p class=\"actions\">{}</p>\n",
+                    "<p>This run has no verdict: it is in progress or was interrupted. <code>ordeal check</code> "
+                    "checks the history recorded so far.</p>\n<p class=\"actions\">{}</p>\n",
                     archive_link(page.folder));
 }
 
@@ -223,24 +224,23 @@ std::string folder_head(const FolderPage& page) {
 std::string overview_page(const std::vector<PlayingRun>& playing, const std::vector<CampaignTally>& campaigns,
                           const std::vector<RunRow>& runs) {
   const std::string now =
-      playing.empty() ? "<p>Nothing runs.</p>\n"
-                      : fmt::format("<p><a href=\"/now\">{}</a> right now.</p>\n", counted(playing.size(), "run"));
-  return framed_page("runs", section("Now", now) + section("The last campaigns", campaign_table(campaigns)) +
-                                 section("The last runs", run_table(runs) + "<p><a href=\"/runs\">All runs</a></p>\n"));
+      playing.empty() ? "<p>No runs are in progress.</p>\n"
+                      : fmt::format("<p><a href=\"/now\">{}</a> in progress.</p>\n", counted(playing.size(), "run"));
+  return framed_page("runs", section("In progress", now) + section("Recent campaigns", campaign_table(campaigns)) +
+                                 section("Recent runs", run_table(runs) + "<p><a href=\"/runs\">All runs</a></p>\n"));
 }
 
 std::string runs_page(const RunPage& page) {
   const auto link = [&](int number) { return runs_link(page.filter, number); };
-  const std::string of = page.campaign ? fmt::format("<p>Only of the campaign <a href=\"/store/{}/\">{}</a>, {}.</p>\n",
+  const std::string of = page.campaign ? fmt::format("<p>Runs of the campaign <a href=\"/store/{}/\">{}</a>, {}.</p>\n",
                                                      linked(page.campaign->folder), shown(page.campaign->name),
                                                      moment(page.campaign->started))
                                        : "";
   const std::string all = page.filter == RunFilter{} ? "" : "<p><a href=\"/runs\">All runs</a></p>\n";
   const std::string unread =
-      page.unread == 0
-          ? ""
-          : fmt::format("<p class=\"soft\">{} more are still being read; this page loads itself again.</p>\n",
-                        counted(page.unread, "run"));
+      page.unread == 0 ? ""
+                       : fmt::format("<p class=\"soft\">Still loading {}; this page refreshes automatically.</p>\n",
+                                     counted(page.unread, "run"));
   return framed_page("runs",
                      section("Runs", filter_form(page) + of + unread + run_table(page.runs) +
                                          pages_part(page.number, page.has_more, link) + all),
@@ -254,7 +254,7 @@ std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int numb
 
 std::string campaign_page(const Night& night) {
   const std::string links = fmt::format(
-      "<p class=\"actions\"><a href=\"{}\">All its runs</a><a href=\"{}\">All that failed</a></p>\n",
+      "<p class=\"actions\"><a href=\"{}\">All runs of this campaign</a><a href=\"{}\">Failed runs</a></p>\n",
       runs_link({.campaign = night.campaign.id}), runs_link({.campaign = night.campaign.id, .verdict = "failed"}));
   const std::string bars = trend_bars(night.trend);
   return framed_page(night.campaign.name, links + to_sections(night, "", bars.empty() ? "" : section("Trend", bars)));
@@ -263,7 +263,9 @@ std::string campaign_page(const Night& night) {
 std::string playing_page(const std::vector<PlayingRun>& playing) {
   std::string parts;
   for (const PlayingRun& run : playing) parts += playing_part(run);
-  return framed_page("now", section("Runs right now", parts.empty() ? "<p>Nothing runs.</p>\n" : parts), again_after_s);
+  return framed_page("in progress",
+                     section("Runs in progress", parts.empty() ? "<p>No runs are in progress.</p>\n" : parts),
+                     again_after_s);
 }
 
 std::string folder_page(const FolderPage& page) {

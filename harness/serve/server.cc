@@ -51,8 +51,9 @@ class Server {
     if (!error) acceptor_.bind(endpoint, error);
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (error) {
-      throw ConfigError(fmt::format("--listen {}: {}; name an address of this machine and a free port, or port 0",
-                                    to_string(address), error.message()));
+      throw ConfigError(fmt::format(
+          "--listen {}: {}; specify an address of this machine and a free port (port 0 chooses a free port)",
+          to_string(address), error.message()));
     }
     address_.port = acceptor_.local_endpoint().port();
     entrance_ = {.token = token, .cookie = fmt::format("ordeal-{}", address_.port)};
@@ -64,7 +65,7 @@ class Server {
     asio::co_spawn(io_, accept(), asio::detached);
     read_on();  // so that the first page has less to wait for
     io_.run();
-    throw std::runtime_error("the server ended by itself");
+    throw std::runtime_error("the server stopped unexpectedly");
   }
 
  private:
@@ -103,7 +104,7 @@ class Server {
       stream.expires_after(patience);
       const boost::system::error_code error = co_await read_header(stream, buffer, parser);
       if (is_nonsense(error)) {
-        SiteAnswer refused = refusal(400, "No request", "What was sent is no request of a browser.");
+        SiteAnswer refused = refusal(400, "Bad request", "The HTTP request is malformed or too large.");
         co_await send(stream, parser.get(), refused, /*keep_alive=*/false);
       }
       if (error) break;
@@ -127,10 +128,10 @@ class Server {
 
   SiteAnswer answer_to(const http::request<http::empty_body>& request) {
     if (request.method() != http::verb::get && request.method() != http::verb::head) {
-      return refusal(405, "Only to be read", "This server changes nothing; ask it with GET.");
+      return refusal(405, "Method not allowed", "This server is read-only. Use GET or HEAD.");
     }
     std::optional<WebAddress> address = parse_address(std::string_view(request.target()));
-    if (!address) return refusal(400, "No such address", "The address is none that this server has written.");
+    if (!address) return refusal(400, "Bad request", "The URL is malformed.");
     switch (admit(entrance_, request[http::field::host], request[http::field::cookie], address->asked("token"))) {
       case Admission::granted:
         break;
@@ -139,18 +140,18 @@ class Server {
         return {.status = 303, .location = to_string(*address), .sets_cookie = true};
       }
       case Admission::needs_token:
-        return refusal(403, "A token is needed", "Open the address that `ordeal serve` printed when it was started.");
+        return refusal(403, "Token required",
+                       "Open the URL that `ordeal serve` printed at startup. It includes the token.");
       case Admission::foreign_host:
-        return refusal(
-            403, "Not by this name",
-            fmt::format("Without a token this server answers only to localhost: open http://localhost:{}/, or "
-                        "start it with --token.",
-                        address_.port));
+        return refusal(403, "Host name not allowed",
+                       fmt::format("Without a token, this server accepts only requests for localhost. Open "
+                                   "http://localhost:{}/, or restart the server with --token.",
+                                   address_.port));
     }
     try {
       return site_.answer(*address);
     } catch (const std::exception& failure) {
-      return refusal(500, "That went wrong", failure.what());
+      return refusal(500, "Internal server error", failure.what());
     }
   }
 

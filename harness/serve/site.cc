@@ -83,7 +83,9 @@ bool cut_to(int page, std::vector<Row>& rows) {
 }
 
 SiteAnswer not_there() {
-  return refusal(404, "Not there", "It may have been removed to make room, or never was. The lists above say what is.");
+  return refusal(
+      404, "Not found",
+      "This page does not exist. If it belonged to a run, a campaign may have deleted the run to free disk space.");
 }
 
 SiteAnswer page(std::string html) {

@@ -105,14 +105,14 @@ TEST_F(SiteTest, AnswersBeforeItHasReadAllOfThousandsOfRuns) {
   }
   EXPECT_EQ(runs_in("/runs?plan=many"), 50U) << "the newest are there at once";
   EXPECT_EQ(runs_in("/runs?plan=many&verdict=failed"), 0U);
-  EXPECT_TRUE(contains(page("/runs?plan=many&verdict=failed"), "more are still being read"));
+  EXPECT_TRUE(contains(page("/runs?plan=many&verdict=failed"), "Still loading"));
   while (site_.has_unread()) site_.read_on();
   EXPECT_EQ(runs_in("/runs?plan=many&verdict=failed"), 10U);
-  EXPECT_FALSE(contains(page("/runs?plan=many&verdict=failed"), "still being read"));
+  EXPECT_FALSE(contains(page("/runs?plan=many&verdict=failed"), "Still loading"));
 
   Site next(folder_.path());
   const SiteAnswer answer = next.answer(parse_address("/runs?plan=many&page=4").value());
-  EXPECT_FALSE(contains(std::get<std::string>(answer.body), "still being read")) << "it remembers them";
+  EXPECT_FALSE(contains(std::get<std::string>(answer.body), "Still loading")) << "it remembers them";
 
   results.verdict = checker::Verdict::invalid;
   add_run("many/20261224T110299Z-1", results);  // judged again
@@ -165,7 +165,7 @@ TEST_F(SiteTest, GivesOutNothingButRunsAndCampaigns) {
 }
 
 TEST_F(SiteTest, ShowsWhatRunsNow) {
-  EXPECT_TRUE(contains(page("/now"), "Nothing runs"));
+  EXPECT_TRUE(contains(page("/now"), "No runs are in progress"));
   const std::string folder = night_ + "/00121";
   folder_.write(folder + "/plan.yaml", "name: swarm\n");
   folder_.write(folder + "/history.jsonl", "{\"index\":0}\n{\"index\":41}\n{\"index\":4");
@@ -174,14 +174,14 @@ TEST_F(SiteTest, ShowsWhatRunsNow) {
   EXPECT_TRUE(contains(now, ">swarm</a>")) << now;
   EXPECT_TRUE(contains(now, "42 events"));
   EXPECT_TRUE(contains(now, "injected #1 kill &lt;n1&gt;"));
-  EXPECT_TRUE(contains(page("/"), "1 run</a> right now"));
-  EXPECT_TRUE(contains(page("/store/" + folder + "/"), "It has no verdict"));
+  EXPECT_TRUE(contains(page("/"), "1 run</a> in progress"));
+  EXPECT_TRUE(contains(page("/store/" + folder + "/"), "This run has no verdict"));
 
   const timespec long_ago[2] = {{.tv_sec = 1000, .tv_nsec = 0}, {.tv_sec = 1000, .tv_nsec = 0}};
   for (const char* file : {"/history.jsonl", "/ordeal.log"}) {
     ::utimensat(AT_FDCWD, (folder_.path() / (folder + file)).c_str(), long_ago, 0);
   }
-  EXPECT_TRUE(contains(page("/now"), "Nothing runs")) << "it was killed";
+  EXPECT_TRUE(contains(page("/now"), "No runs are in progress")) << "it was killed";
 }
 
 }  // namespace

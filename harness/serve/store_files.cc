@@ -53,8 +53,8 @@ std::string read_from(const StoreFile& file, std::uint64_t begin, std::uint64_t 
 StoreFiles::StoreFiles(const fs::path& store)
     : path_(store), folder_(::open(store.c_str(), O_RDONLY | O_CLOEXEC | O_DIRECTORY)) {
   if (folder_.is_open()) return;
-  throw ConfigError(
-      fmt::format("--store {}: no folder that can be read; name the one that runs were kept in", store.string()));
+  throw ConfigError(fmt::format("--store {}: not a readable directory; specify the directory that contains your runs",
+                                store.string()));
 }
 
 std::optional<StoreFile> StoreFiles::open(const fs::path& path) const {

@@ -23,9 +23,9 @@ struct Measure {
 const Measure measures[] = {
     {"failed", "--red", [](const TrendRow& row) { return row.runs == 0 ? 0 : 1.0 * row.failed / row.runs; },
      [](const TrendRow& row) { return fmt::format("{} of {}", row.failed, row.runs); }},
-    {"ok a second", "--green", [](const TrendRow& row) { return row.ok_per_second; },
+    {"ok ops/s", "--green", [](const TrendRow& row) { return row.ok_per_second; },
      [](const TrendRow& row) { return grouped(static_cast<std::uint64_t>(row.ok_per_second)); }},
-    {"longest pause", "--orange", [](const TrendRow& row) { return row.longest_stall_s; },
+    {"longest stall", "--orange", [](const TrendRow& row) { return row.longest_stall_s; },
      [](const TrendRow& row) {
        return duration_text(
            std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(row.longest_stall_s)));

@@ -6,6 +6,7 @@
 #include <array>
 #include <limits>
 
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/document.h"
 #include "harness/scenario/scenario.h"
@@ -13,7 +14,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::array keys_of_cluster{"nodes", "spares", "workload", "arguments", "knobs", "joining"};
+constexpr std::array keys_of_cluster{"nodes", "spares", "workload", "extra-args", "knobs", "join-args"};
 
 // The lines of `text` from `first` on and before `end`, counted from 1.
 std::string lines_between(std::string_view text, int first, int end) {
@@ -29,7 +30,7 @@ std::string lines_between(std::string_view text, int first, int end) {
 WrittenSteps::Step written_step(const YamlNode& item, std::string lines) {
   const Entry& step = item.entries.front();
   const YamlNode* begins = find(step.value, "as");
-  const YamlNode* ends = step.key == "heal" ? &step.value : step.key == "answer" ? find(step.value, "to") : nullptr;
+  const YamlNode* ends = step.key == "heal" ? &step.value : step.key == "receive" ? find(step.value, "to") : nullptr;
   return {.lines = std::move(lines),
           .begins = begins == nullptr ? "" : begins->text,
           .ends = ends == nullptr ? "" : ends->text};
@@ -60,7 +61,7 @@ WrittenSteps without_steps(WrittenSteps scenario, std::size_t begin, std::size_t
 }  // namespace
 
 std::optional<WrittenSteps> written_steps(const std::string& yaml) {
-  const YamlNode root = parse_document(yaml, "scenario.yaml");
+  const YamlNode root = with_current_names(parse_document(yaml, "scenario.yaml"), AliasScope::scenario);
   WrittenSteps scenario;
   for (auto entry = root.entries.begin(); entry != root.entries.end(); ++entry) {
     const int end = entry + 1 == root.entries.end() ? std::numeric_limits<int>::max() : entry[1].place.line;
@@ -78,8 +79,9 @@ std::optional<WrittenSteps> written_steps(const std::string& yaml) {
 }
 
 std::string to_yaml(const WrittenSteps& scenario) {
-  std::string yaml = fmt::format("name: {}\nteaches: what it takes to fail\ndemands: no\n{}steps:\n", shrunk_scenario,
-                                 scenario.cluster);
+  std::string yaml =
+      fmt::format("name: {}\ndescription: The steps that reproduce a recorded failure\nstrict: no\n{}steps:\n",
+                  shrunk_scenario, scenario.cluster);
   for (const WrittenSteps::Step& step : scenario.steps) yaml += step.lines;
   return yaml;
 }

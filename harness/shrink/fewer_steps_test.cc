@@ -6,7 +6,7 @@ namespace ordeal::harness {
 namespace {
 
 constexpr const char* long_scenario = R"(name: long
-teaches: much
+description: much
 mutants: [no-stepdown]
 steps:
   - await: {leader: L, followers: [F, G]}
@@ -20,8 +20,8 @@ steps:
   - send: {as: r, at: L, read: linearizable}
   - kill: F
   - heal: c
-  - answer: {to: w}
-  - answer: {to: r}
+  - receive: {to: w}
+  - receive: {to: r}
 nodes: 3)";
 
 TEST(FewerSteps, AreThoseThatFailAndThoseThatTheyNeed) {
@@ -29,13 +29,13 @@ TEST(FewerSteps, AreThoseThatFailAndThoseThatTheyNeed) {
     return std::optional(to_yaml(fewer).find("read: linearizable") != std::string::npos);
   });
   EXPECT_EQ(to_yaml(few), R"(name: shrunk-scenario
-teaches: what it takes to fail
-demands: no
+description: The steps that reproduce a recorded failure
+strict: no
 nodes: 3
 steps:
   - await: {leader: L, followers: [F, G]}
   - send: {as: r, at: L, read: linearizable}
-  - answer: {to: r}
+  - receive: {to: r}
 )");
 }
 
@@ -45,7 +45,20 @@ TEST(FewerSteps, AreAllOfThemWhenTheTimeIsUpAtOnce) {
 }
 
 TEST(FewerSteps, CannotBeHadOfAScenarioInOneLine) {
-  EXPECT_FALSE(written_steps("{name: x, teaches: y, steps: [{kill: n1}, {start: n1}]}").has_value());
+  EXPECT_FALSE(written_steps("{name: x, description: y, steps: [{kill: n1}, {start: n1}]}").has_value());
+}
+
+TEST(StoredScenarios, AreShrunkEvenIfTheyUseOldNames) {
+  const WrittenSteps scenario = written_steps(R"(name: x
+teaches: y
+arguments: {raftd: [--no-check-quorum]}
+steps:
+  - send: {as: r, at: n1, read: linearizable}
+  - answer: {to: r}
+)")
+                                    .value();
+  EXPECT_EQ(scenario.cluster, "arguments: {raftd: [--no-check-quorum]}\n");
+  EXPECT_EQ(scenario.steps.back().ends, "r");
 }
 
 }  // namespace

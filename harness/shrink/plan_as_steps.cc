@@ -41,7 +41,7 @@ class StepWriter {
   }
 
   std::string finish() {
-    for (const std::string& call : unanswered_) step("answer: {{to: {}}}", call);
+    for (const std::string& call : unanswered_) step("receive: {{to: {}}}", call);
     return yaml_;
   }
 
@@ -73,7 +73,7 @@ class StepWriter {
     return !pause.program;
   }
   bool strike(const nemesis::PowerFailure& failure, const nemesis::Aim& aim, Active& active) {
-    step("power_failure: {{as: {}, nodes: [{}], torn: {}}}", name_to_heal(active), fmt::join(aim.nodes, ", "),
+    step("power-failure: {{as: {}, nodes: [{}], torn: {}}}", name_to_heal(active), fmt::join(aim.nodes, ", "),
          failure.torn == nemesis::Torn::no ? "no" : "yes");
     return true;
   }

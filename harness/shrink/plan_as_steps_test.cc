@@ -17,7 +17,7 @@ TEST(PlanAsSteps, WaitsForEventsInTheOrderOfTheFaults) {
       {"{partition: {kinds: [isolate-leader], at: 1s}}",
        R"(from: \[F2, F3\], to: \[L1\].*leader: L6, not: \[L1\].*at: L6, write: 2.*at: L1, read.*heal: f4)"},
       {"{pause: {targets: [leader], at: 1s}}", R"(pause: \[L1\].*send: .as: r6, at: L1, read.*resume: \[L1\].*to: r6)"},
-      {"{kill: {targets: [leader], at: 1s, lasting: 5s}}, {stop: {targets: [leader], at: 2s, lasting: 1s}}",
+      {"{kill: {targets: [leader], at: 1s, duration: 5s}}, {stop: {targets: [leader], at: 2s, duration: 1s}}",
        R"(kill: \[L1\].*stop: \[L4\].  - invoke.*start: \[L4\].*start: \[L1\])"},
       {"{power-failure: {targets: [all], at: 1s}}", R"(nodes: \[F2, F3, L1\].*heal: f4.  - await: .leader)"},
   };

@@ -60,9 +60,9 @@ class Shrink {
 
   ShrunkRun give_up() const {
     if (options_.interrupted()) {
-      options_.say("ended before anything was known to fail");
+      options_.say("stopped before the failure was reproduced");
     } else if (has_counted_) {
-      options_.say("it fails too seldom to be shrunk; `ordeal replay` says how often");
+      options_.say("the failure reproduces too rarely to be shrunk; measure its rate with `ordeal replay`");
     }
     return {};
   }
@@ -92,7 +92,7 @@ class Shrink {
       const int wanted = best.rate.failed + clearly_more;
       if (time_is_up() || wanted >= runs_at_the_end) return;
       const Rate rate = measure(tied, wanted);
-      options_.say(fmt::format("fails {} when faults wait for an event", to_string(rate)));
+      options_.say(fmt::format("failure rate with event-triggered faults: {}", to_string(rate)));
       if (rate.failed >= wanted) best = {tied, rate};
     }
   }
@@ -103,11 +103,11 @@ class Shrink {
     constexpr std::size_t first = 3;
     for (std::size_t size = std::min(first, all);; size = std::min(3 * size, all)) {
       const Plan once = plan_of_last_faults(run_, size, Whom::as_drawn);
-      const std::string what = fmt::format("the last {} of {} faults", size, all);
+      const std::string what = fmt::format("the last {} of {}", size, counted(all, "fault"));
       if (tell(fails_twice(once), what)) return once;
       if (all > 0) {
         Plan again = again_and_again(once);
-        if (tell(still_fails(again), what + ", again and again")) {
+        if (tell(still_fails(again), what + ", injected repeatedly")) {
           again.duration = std::min<std::chrono::nanoseconds>(again.duration, 3 * slowest_failure());
           return again;
         }
@@ -115,12 +115,12 @@ class Shrink {
       if (size == all || options_.interrupted()) break;
     }
     const Plan plan = plan_of_last_faults(run_, all, Whom::as_struck);
-    if (tell(still_fails(plan), fmt::format("all {} faults, on the nodes that were struck", all))) return plan;
+    if (tell(still_fails(plan), fmt::format("{} on the recorded nodes", counted(all, "fault")))) return plan;
     return std::nullopt;
   }
 
   bool tell(bool fails, const std::string& what) const {
-    if (!options_.interrupted()) options_.say(fmt::format("{:<7}{}", fails ? "fails" : "passes", what));
+    if (!options_.interrupted()) options_.say(fmt::format("{:<7}with {}", fails ? "fails" : "passes", what));
     return fails;
   }
 
@@ -133,7 +133,7 @@ class Shrink {
     for (std::size_t at = 0; at < std::min(most, failing.size()) && !options_.interrupted(); ++at) {
       const Playable& one = failing[failing.size() - 1 - at];
       const Rate rate = measure(one, runs_at_the_end / 2);
-      options_.say(fmt::format("fails {}", to_string(rate)));
+      options_.say(fmt::format("failure rate: {}", to_string(rate)));
       if (at == 0 || rate.failed * best.rate.runs > best.rate.failed * rate.runs) best = {one, rate};
       if (2 * rate.failed >= rate.runs) break;
     }
@@ -175,7 +175,7 @@ class Shrink {
     };
     slowest_failure_ = {};
     const ReplayTally tally = replay(run, question);
-    if (tally.rate.runs == 0 && tally.silent > 0) options_.say("no run says anything: " + tally.why_silent);
+    if (tally.rate.runs == 0 && tally.silent > 0) options_.say("all runs were inconclusive: " + tally.why_silent);
     has_counted_ = has_counted_ || tally.rate.runs > 0;
     return tally.rate;
   }
@@ -232,14 +232,16 @@ class Shrink {
 
 std::string why_not_shrunk(const RecordedRun& run) {
   if (!run.results || run.results->fingerprint.empty()) {
-    return "this run did not fail, or was never judged; judge it with `ordeal check`";
+    return "nothing to shrink: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict";
   }
   if (!run.scenario) return "";
   if (run.results->fingerprint.starts_with("steps/")) {
-    return "this run failed by what a step demands, which means nothing without the steps before it; its report "
-           "names the step";
+    return "cannot shrink this run: it failed the expectation of a step, which depends on all earlier steps; the "
+           "report names the step";
   }
-  return written_steps(*run.scenario) ? "" : "the steps of this scenario share lines; begin a line with each";
+  return written_steps(*run.scenario)
+             ? ""
+             : "cannot shrink this scenario: several steps share a line; put each step on its own line";
 }
 
 ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options) {

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "harness/config/config_error.h"
+#include "harness/report/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -79,7 +80,7 @@ class Shrinker {
         const std::size_t end = std::min(begin + size, faults.size());
         faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(begin),
                      faults.begin() + static_cast<std::ptrdiff_t>(end));
-        const std::string what = fmt::format("{} of {} faults", faults.size(), plan_.nemesis.faults.size());
+        const std::string what = fmt::format("{} of {}", faults.size(), counted(plan_.nemesis.faults.size(), "fault"));
         if (!take(std::move(smaller), what)) begin = end;
       }
       if (size <= 1) return;

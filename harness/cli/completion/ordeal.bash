@@ -1,4 +1,4 @@
-# Completion of ordeal for bash: the program says what fits.
+# bash completion for ordeal. `ordeal complete` supplies the candidates.
 _ordeal() {
   local word=${COMP_WORDS[COMP_CWORD]} choice file
   [ "$word" = = ] && word=

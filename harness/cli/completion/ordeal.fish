@@ -1,4 +1,4 @@
-# Completion of ordeal for fish: the program says what fits.
+# fish completion for ordeal. `ordeal complete` supplies the candidates.
 function __ordeal_choices
     set -l words (commandline -opc)
     set -l typed (commandline -ct)
