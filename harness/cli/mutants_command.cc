@@ -69,7 +69,8 @@ std::vector<Mutant> chosen_mutants(const std::vector<Mutant>& all, const Mutants
     if (control && flags.only.empty() && flags.no_controls) continue;
     if (!control && !tiers.empty() && !contains(tiers, mutant.tier)) {
       if (flags.only.empty()) continue;
-      throw ConfigError(fmt::format("--only {}: is of tier {}; leave --tier out", mutant.name, to_string(mutant.tier)));
+      throw ConfigError(fmt::format("--only {}: the mutant is in tier {}, which --tier excludes; omit --tier",
+                                    mutant.name, to_string(mutant.tier)));
     }
     mutants.push_back(mutant);
   }
@@ -87,16 +88,15 @@ std::vector<fs::path> binaries_of(const std::vector<Mutant>& mutants) {
     if (::access(binaries.back().c_str(), X_OK) != 0) {
       missing.push_back(mutant.name);
     } else if (fs::last_write_time(binaries.back()) < fs::last_write_time(mutant_folder() / (mutant.name + ".patch"))) {
-      fmt::print(stderr, "ordeal: warning: {} is older than its patch; build it again\n", binaries.back().string());
+      fmt::print(stderr, "ordeal: warning: {} is older than its patch; rebuild it\n", binaries.back().string());
     }
   }
   if (missing.empty()) return binaries;
   const fs::path build = folder.parent_path();
-  const std::string cure =
-      fs::exists(build / "CMakeCache.txt")
-          ? fmt::format("build them with `cmake --build {} --target mutants`", as_typed(build))
-          : "an installation has none; in the source tree build them with `cmake --build --preset release --target "
-            "mutants`, and score them with build/release/bin/ordeal";
+  const std::string cure = fs::exists(build / "CMakeCache.txt")
+                               ? fmt::format("build them with `cmake --build {} --target mutants`", as_typed(build))
+                               : "mutants are not installed; build them in the source tree with `cmake --build "
+                                 "--preset release --target mutants`, and run build/release/bin/ordeal there";
   throw ConfigError(fmt::format("{} of {} mutants are not built ({}{}); {}", missing.size(), mutants.size(),
                                 missing.front(), missing.size() > 1 ? ", ..." : "", cure));
 }
@@ -250,9 +250,9 @@ class Progress {
       case MutantStatus::survived:
         break;
     }
-    return fmt::format("{} after {:.0f} s of load in {} runs",
+    return fmt::format("{} after {:.0f} s of load in {} run{}",
                        score.worst == checker::Verdict::valid ? "nothing found" : checker::to_string(score.worst),
-                       score.load.count(), score.runs);
+                       score.load.count(), score.runs, score.runs == 1 ? "" : "s");
   }
 
   void erase() {
@@ -291,7 +291,7 @@ void print_scores(const Scores& scores, const std::vector<std::string>& unfinish
   const bool json_alone = flags.json && flags.json_file.empty();
   fmt::print(json_alone ? stderr : stdout, "\n{}", scores_table(scores));
   if (!unfinished.empty()) {
-    fmt::print(stderr, "\ninterrupted; not finished, and not in the table: {}\n", fmt::join(unfinished, ", "));
+    fmt::print(stderr, "\ninterrupted; the table omits these unfinished mutants: {}\n", fmt::join(unfinished, ", "));
   }
   if (json_alone) fmt::print("{}", to_json(scores));
   if (!flags.json_file.empty()) write_file(flags.json_file, to_json(scores));
@@ -303,7 +303,7 @@ int score_mutants(const MutantsFlags& flags) {
   for (const Measured& one : all) trials.insert(trials.end(), one.trials.begin(), one.trials.end());
 
   const fs::path folder = fs::absolute(flags.store) / fmt::format("mutants-{}", time_stamp());
-  fmt::print(stderr, "ordeal: {} mutants and controls, {} seeds each, {} of load a seed at most; runs in {}\n",
+  fmt::print(stderr, "ordeal: mutants and controls: {}, seeds: {}, load per seed: up to {}; storing runs in {}\n",
              all.size(), flags.seeds, flags.budget, as_typed(folder));
   remember_interruptions();
   outlive_readers();
@@ -330,24 +330,32 @@ int score_mutants(const MutantsFlags& flags) {
 
 Action declare_mutants(CLI::App& app) {
   auto flags = std::make_shared<MutantsFlags>();
-  app.add_option("--tier", flags->tiers, "bugs of these tiers only: T1,T2 (all controls come along)");
-  app.add_option("--only", flags->only, "these only, by name; `clean` is raftd itself")->delimiter(',');
-  app.add_option("--budget", flags->budget, "load for each seed, over its runs")->capture_default_str();
-  app.add_option("--seeds", flags->seeds, "how many seeds, from 1")->check(CLI::Range(1, 1000))->capture_default_str();
-  app.add_option("--jobs", flags->jobs, "runs at the same time")->check(CLI::Range(1, 64))->capture_default_str();
-  app.add_option(
-         "--plan", flags->plans,
-         "these for all of them, instead of the one that a mutant names; a campaign, as general, searches with all but "
-         "the mutant's own scenarios")
+  app.add_option("--tier", flags->tiers, "Score only bugs in these tiers, such as T1,T2 (controls still run)");
+  app.add_option("--only", flags->only, "Score only the named mutants; `clean` is unmodified raftd")->delimiter(',');
+  app.add_option("--budget", flags->budget, "Maximum time under load per mutant and seed, summed over runs")
+      ->capture_default_str();
+  app.add_option("--seeds", flags->seeds, "Number of seeds per mutant, starting at seed 1")
+      ->check(CLI::Range(1, 1000))
+      ->capture_default_str();
+  app.add_option("--jobs", flags->jobs, "Number of runs in parallel")->check(CLI::Range(1, 64))->capture_default_str();
+  app.add_option("--plan", flags->plans,
+                 "Use these plans instead of each mutant's own plan. A campaign, such as general, runs without the "
+                 "scenarios written for the mutant")
       ->delimiter(',');
-  app.add_flag("--no-controls", flags->no_controls, "no raftd itself, no equivalents (unless --only names them)");
-  CLI::Option* json = app.add_option("--json", flags->json_file, "the table as JSON, into FILE or on standard output");
+  app.add_flag("--no-controls", flags->no_controls,
+               "Skip unmodified raftd, and all control mutants that --only does not name");
+  CLI::Option* json =
+      app.add_option("--json", flags->json_file, "Write the scores as JSON to FILE, or to standard output");
   json->type_name("[FILE]")->expected(0, 1);
-  add_store(app, flags->store, "the runs that decided");
+  add_store(app, flags->store, "the runs that did not pass");
   app.footer(
       "Example: ordeal mutants --tier T1,T2 --budget 60s --json scores.json\n"
-      "Exit code: 0 all killed and all controls valid, 1 a false alarm on a control, 2 a mutant survived or is broken, "
-      "254 usage, 255 harness failure.");
+      "Exit codes:\n"
+      "  0    every mutant was killed and every control was valid\n"
+      "  1    a control raised a false alarm\n"
+      "  2    a mutant survived or is broken, or a control was inconclusive\n"
+      "  254  usage error\n"
+      "  255  harness failure");
   return [flags, json] {
     flags->json = json->count() > 0;
     return score_mutants(*flags);

@@ -46,13 +46,13 @@ std::string without_line(std::string reason) {
 std::vector<ListRow> playable_scenarios(const std::string& target) {
   std::vector<ListRow> rows;
   for (const Playable& one : judge_scenarios(target)) {
-    rows.push_back({target, one.scenario, one.obstacles.empty() ? "plays" : one.obstacles.front()});
+    rows.push_back({target, one.scenario, one.obstacles.empty() ? "supported" : one.obstacles.front()});
   }
   return rows;
 }
 
 std::string table_of_playable_scenarios(const std::vector<std::string>& targets) {
-  std::string table = "| target | | scenarios |\n|---|---|---|\n";
+  std::string table = "| target | support | scenarios |\n|---|---|---|\n";
   for (const std::string& target : targets) {
     const std::vector<Playable> all = judge_scenarios(target);
     std::vector<std::string> played;
@@ -65,7 +65,7 @@ std::string table_of_playable_scenarios(const std::vector<std::string>& targets)
       }
     }
     const std::string names = played.size() == all.size() ? "all" : fmt::format("{}", fmt::join(played, ", "));
-    table += fmt::format("| {} | plays {} of {} | {} |\n", target, played.size(), all.size(), names);
+    table += fmt::format("| {} | supports {} of {} | {} |\n", target, played.size(), all.size(), names);
     for (const auto& [reason, scenarios] : by_reason) {
       table += fmt::format("| | {} | {} |\n", reason, fmt::join(scenarios, ", "));
     }
@@ -87,9 +87,9 @@ std::size_t leave_out_unplayable(Campaign& campaign) {
   const std::size_t left_out =
       std::erase_if(campaign.plans, [&](const CampaignPlan& plan) { return refusals[plan.file] == targets.size(); });
   if (campaign.plans.empty()) {
-    throw ConfigError(
-        fmt::format("none of the campaign's scenarios can be played; `ordeal list scenarios --target {}` says why",
-                    *targets.begin()));
+    throw ConfigError(fmt::format(
+        "the target supports none of the campaign's scenarios; run `ordeal list scenarios --target {}` to see why",
+        *targets.begin()));
   }
   return left_out;
 }

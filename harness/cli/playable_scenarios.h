@@ -11,7 +11,7 @@
 
 namespace ordeal::harness {
 
-// A row for each scenario, with "plays", or with the reasons why it does not.
+// A row for each scenario, with "supported" or the first reason why the target cannot run it.
 std::vector<ListRow> playable_scenarios(const std::string& target);
 
 // A Markdown table with a row for each thing that a target lacks.

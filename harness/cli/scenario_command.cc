@@ -14,6 +14,7 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/target_binary.h"
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
@@ -89,7 +90,8 @@ std::vector<std::string> directed_scenarios(const ScenarioFlags& flags) {
 Loaded load_drawn(const std::string& name, const ScenarioFlags& flags, const Target& target) {
   const std::uint64_t seed = flags.seed ? *flags.seed : drawn_seed();
   std::string yaml =
-      name == drawn_scenario ? draw_scenario(seed, target) : vary_scenario(seed, directed_scenarios(flags), target);
+      name == varied_scenario ? vary_scenario(seed, directed_scenarios(flags), target) : draw_scenario(seed, target);
+  yaml.replace(0, yaml.find('\n'), "name: " + name);  // as typed, so that scripts with an old name find their runs
   Scenario scenario = parse_scenario(yaml, name + ".yaml");
   return {.as_typed = fmt::format("{} --seed {}", name, seed),
           .scenario = std::move(scenario),
@@ -100,7 +102,7 @@ Loaded load_drawn(const std::string& name, const ScenarioFlags& flags, const Tar
 std::vector<Loaded> chosen_scenarios(const ScenarioFlags& flags, const Target& target) {
   std::vector<Loaded> scenarios;
   for (const std::string& name : asks_for_all(flags) ? names_of_all(flags) : flags.names) {
-    const bool draws = name == drawn_scenario || name == varied_scenario;
+    const bool draws = current_name(AliasScope::scenario_name, "", name) == drawn_scenario || name == varied_scenario;
     scenarios.push_back(draws ? load_drawn(name, flags, target)
                               : load(name, find_named_file(name, {scenario_folder()}, "scenario")));
   }
@@ -140,7 +142,8 @@ Row row_of(const PlayedScenario& played) {
     }
     if (finding.check != "steps" || finding.verdict != Verdict::valid) continue;
     if (!finding.details.empty()) {
-      row.detail = fmt::format("{} steps skipped, see the report", finding.details.size());
+      const std::size_t skipped = finding.details.size();
+      row.detail = fmt::format("{} {} skipped, see the report", skipped, skipped == 1 ? "step" : "steps");
     }
   }
   return row;
@@ -178,7 +181,7 @@ Row play_one(const Loaded& loaded, const Target& target, const std::string& targ
   const std::string first = row_of(played).detail;
   if (!flags.folder.empty()) fs::remove_all(flags.folder);
   Row row = row_of(play_scenario(request));
-  if (row.code == ExitCode::valid) row.detail = "when it was played again; at first " + first;
+  if (row.code == ExitCode::valid) row.detail = "on the second attempt; the first was inconclusive: " + first;
   return row;
 }
 
@@ -191,7 +194,7 @@ void print_row(const std::string& name, const Row& row) {
 // A signal ends the whole command, not only the scenario that is being played.
 bool cut_short(std::size_t played, std::size_t total) {
   if (!interrupted()) return false;
-  fmt::print("interrupted; {} of {} were not played\n", total - played, total);
+  fmt::print("interrupted; {} of {} were not run", total - played, total);
   return true;
 }
 
@@ -199,7 +202,8 @@ int play_all(const ScenarioFlags& flags) {
   auto [target, target_yaml] = load_target_file(flags.target, config_folder());
   require_abilities(target);
   const std::vector<Loaded> scenarios = chosen_scenarios(flags, target);
-  if (!flags.folder.empty() && scenarios.size() > 1) throw ConfigError("--folder: holds one run; name one scenario");
+  if (!flags.folder.empty() && scenarios.size() > 1)
+    throw ConfigError("--run-dir: a run directory holds a single run; name one scenario, or use --store");
   const fs::path binary = target_binary(flags.binary, target);
   ExitCode code = ExitCode::valid;
   int passed = 0, failed = 0, skipped = 0, open = 0;  // open: what was played says nothing about the target
@@ -220,7 +224,7 @@ int play_all(const ScenarioFlags& flags) {
     if (!was_skipped || !asks_for_all(flags)) code = worse(code, row.code);
   }
   fmt::print("{} passed, {} failed, {} skipped{}\n", passed, failed, skipped,
-             open == 0 ? "" : fmt::format(", {} without a verdict", open));
+             open == 0 ? "" : fmt::format(", {} inconclusive", open));
   if (passed + failed == 0) code = worse(code, ExitCode::inconclusive);
   return static_cast<int>(code);
 }
@@ -249,12 +253,12 @@ int play_matrix(ScenarioFlags flags) {
     ++(fails ? failing : living);
     // Here a mutant is supposed to fail; if it passes, the scenario has proven nothing.
     code = worse(code, fails ? ExitCode::valid : row.code == ExitCode::valid ? ExitCode::inconclusive : row.code);
-    fmt::print("{:<36} {:<26} {:<9} {}\n", loaded->scenario.name, mutant, fails ? "fails it" : "LIVES", row.detail);
+    fmt::print("{:<36} {:<26} {:<9} {}\n", loaded->scenario.name, mutant, fails ? "killed" : "SURVIVED", row.detail);
     std::fflush(stdout);
   }
   const std::size_t played = failing + living;
   if (played < matrix.size() && cut_short(played, matrix.size())) code = worse(code, ExitCode::inconclusive);
-  fmt::print("{} mutants fail a scenario, {} live\n", failing, living);
+  fmt::print("mutants: {} killed, {} survived", failing, living);
   return static_cast<int>(code);
 }
 
@@ -263,34 +267,44 @@ int play_matrix(ScenarioFlags flags) {
 Action declare_scenario(CLI::App& app) {
   auto flags = std::make_shared<ScenarioFlags>();
   app.add_option("NAME", flags->names,
-                 "scenarios of configs/scenarios, or paths; all: every one; list: say which there are; drawn, varied: "
-                 "another one for each seed")
+                 "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
+                 "`random` (generate a scenario from the seed), `varied` (randomly modify a shipped scenario)")
       ->required();
-  app.add_option("--target", flags->target, "a file of configs/targets, or a path")->capture_default_str();
-  app.add_option("--binary", flags->binary, "run this program instead of the target's, as for a mutant of raftd")
+  app.add_option("--target", flags->target, "Shipped target name, or path to a target file")->capture_default_str();
+  app.add_option("--binary", flags->binary, "Run this executable instead of the target's, for example a raftd mutant")
       ->type_name("FILE");
   add_store(app, flags->store, "the runs");
   CLI::Option* folder =
-      app.add_option("--folder", flags->folder, "of one scenario: exactly this folder, new or empty")->type_name("DIR");
-  app.add_flag("--compact", flags->compact, "store little: of what passed the results, of others all, compressed");
-  app.add_flag("--matrix", flags->matrix, "play each on the mutants of raftd that must fail it (build them first)")
+      app.add_option(flag_names("scenario", "--run-dir"), flags->folder,
+                     "Write the run to this directory, which must be new or empty (single scenario only)")
+          ->type_name("DIR");
+  app.add_flag("--compact", flags->compact,
+               "Save space: keep only the results of passing runs, and compress other runs");
+  app.add_flag("--matrix", flags->matrix,
+               "Run each scenario against the raftd mutants that it should detect (build them first)")
       ->excludes(folder);
-  app.add_option("--mutants", flags->mutants, "with --matrix: on these instead")->delimiter(',')->type_name("NAME,...");
-  app.add_option("--seed", flags->seed, "of a drawn scenario (else drawn itself); the others draw nothing")
-      ->transform(seed_number());
-  app.add_option("--without", flags->left_out, "with all: not these; with varied: no changes of these")
+  app.add_option("--mutants", flags->mutants,
+                 "With --matrix, use these mutants instead of those listed in each scenario")
       ->delimiter(',')
       ->type_name("NAME,...");
-  app.add_flag("--steps", flags->steps, "say each step as it was played");
+  app.add_option("--seed", flags->seed, "Seed for `random` and `varied` (default: chosen at random)")
+      ->transform(seed_number());
+  app.add_option("--without", flags->left_out, "Exclude these scenarios from `all` and `varied`")
+      ->delimiter(',')
+      ->type_name("NAME,...");
+  app.add_flag("--steps", flags->steps, "Print each step and its result");
   app.footer(
       "Example: ordeal scenario list\n"
       "         ordeal scenario all\n"
       "         ordeal scenario all --matrix\n"
-      "         ordeal scenario drawn --seed 7\n"
+      "         ordeal scenario random --seed 7\n"
       "         ordeal scenario split-brain --steps --binary build/release/bin/raftd-mutant-no-stepdown\n"
-      "Exit code: 0 all passed (of `all`, some may be skipped, which is said), 1 one is invalid or unavailable, 2 one "
-      "is unknown or\n"
-      "not-exercised, a named one was skipped, or a mutant lives, 254 usage, 255 harness failure.");
+      "Exit codes:\n"
+      "  0    every scenario passed (`all` skips scenarios that the target does not support)\n"
+      "  1    a scenario was invalid or unavailable\n"
+      "  2    a scenario was inconclusive, a named scenario was skipped, or a mutant survived\n"
+      "  254  usage error\n"
+      "  255  harness failure");
   return [flags] {
     if (flags->matrix) return play_matrix(*flags);
     return flags->names == std::vector<std::string>{"list"} ? list_scenarios() : play_all(*flags);

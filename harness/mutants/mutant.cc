@@ -77,14 +77,15 @@ class Parser {
       if (trimmed(line_).empty()) {
         current_ = nullptr;
       } else if (line_.front() == ' ' || line_.front() == '\t') {
-        if (current_ == nullptr) refuse("this line goes on with nothing; begin it with a key such as `Rule:`");
+        if (current_ == nullptr)
+          refuse("this indented line has no value to continue; start it with a key such as `Rule:`");
         *current_ += ' ';
         *current_ += trimmed(line_);
       } else {
         read_field();
       }
     }
-    refuse("there is no diff; after the header come `--- a/FILE` and `+++ b/FILE`");
+    refuse("the diff is missing; the header must be followed by `--- a/FILE` and `+++ b/FILE`");
   }
 
   void read_field() {
@@ -94,12 +95,12 @@ class Parser {
     for (const HeaderField& field : fields) known.push_back(field.key);
     const auto place = place_of(key, known);
     if (colon == std::string_view::npos || !place) {
-      refuse(fmt::format("`{}` is no key of a mutant's header; {}", quotable(key), suggestion(key, known)));
+      refuse(fmt::format("`{}` is not a valid header key; {}", quotable(key), suggestion(key, known)));
     }
-    if (seen_[*place]) refuse(fmt::format("{} stands here twice; keep one of them", key));
+    if (seen_[*place]) refuse(fmt::format("{} appears twice; remove one", key));
     seen_[*place] = true;
     const std::string_view value = trimmed(line_.substr(colon + 1));
-    if (value.empty()) refuse(fmt::format("{} is empty; say it, or `none` where there is none", key));
+    if (value.empty()) refuse(fmt::format("{} is empty; specify a value or `none`", key));
     if (key == "Tier") take_tier(value);
     if (key == "Kind") take_kind(value);
     const auto text = fields[*place].text;
@@ -138,7 +139,7 @@ class Parser {
         in_hunk = true;
       } else if (!in_hunk ||
                  (!line_.empty() && std::string_view(" +-\\").find(line_.front()) == std::string_view::npos)) {
-        refuse("this is no line of a unified diff; target-raftd/mutants/edit writes them");
+        refuse("invalid line in the unified diff; regenerate the patch with target-raftd/mutants/edit");
       }
     } while (next_line());
     if (!in_hunk) refuse("the diff changes nothing; it needs a hunk that begins with `@@`");
@@ -146,18 +147,19 @@ class Parser {
 
   void read_file_names() {
     const std::string from(file_name("--- a/"));
-    if (!next_line()) refuse("`+++ b/FILE` is missing behind `--- a/FILE`");
+    if (!next_line()) refuse("expected `+++ b/FILE` after `--- a/FILE`");
     const std::string to(file_name("+++ b/"));
-    if (from != to) refuse(fmt::format("`{}` becomes `{}`; a mutant changes files, it does not move them", from, to));
+    if (from != to)
+      refuse(fmt::format("`{}` is renamed to `{}`; a mutant changes files, it does not move them", from, to));
     const bool ours = to.starts_with("target-raftd/") && to.find("..") == std::string::npos;
     if (!ours || !(to.ends_with(".cc") || to.ends_with(".h"))) {
-      refuse(fmt::format("`{}` is no source of raftd; paths begin at the repository's root with target-raftd/", to));
+      refuse(fmt::format("`{}` is not a raftd source file; expected a .cc or .h file under target-raftd/", to));
     }
     mutant_.files.push_back(to);
   }
 
   std::string_view file_name(std::string_view mark) const {
-    if (!line_.starts_with(mark)) refuse(fmt::format("expected a line `{}FILE`", mark));
+    if (!line_.starts_with(mark)) refuse(fmt::format("expected a line of the form `{}FILE`", mark));
     return line_.substr(mark.size(), line_.find_first_of(" \t", mark.size()) - mark.size());
   }
 
@@ -168,7 +170,7 @@ class Parser {
     }
     const char* prefix = mutant_.kind == MutantKind::equivalent ? "equiv-" : "slow-";
     if (control && !mutant_.name.starts_with(prefix)) {
-      refuse(fmt::format("a control of kind {} is called {}NAME.patch", to_string(mutant_.kind), prefix));
+      refuse(fmt::format("a control of kind {} must be named {}NAME.patch", to_string(mutant_.kind), prefix));
     }
   }
 
@@ -203,8 +205,7 @@ std::vector<Tier> parse_tiers(std::string_view text, const std::string& option) 
     const std::string_view name = trimmed(text.substr(from, comma - from));
     const auto place = place_of(name, tier_names);
     if (!place) {
-      throw ConfigError(
-          fmt::format("{}: `{}` is no tier; tiers are T1, T2, T3, T4 and control", option, quotable(name)));
+      throw ConfigError(fmt::format("{}: unknown tier `{}`; use T1, T2, T3, T4 or control", option, quotable(name)));
     }
     tiers.push_back(static_cast<Tier>(*place));
     from = comma + 1;

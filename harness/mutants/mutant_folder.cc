@@ -21,7 +21,8 @@ std::vector<Mutant> load_mutants(const fs::path& folder) {
     if (entry.path().extension() == ".patch") patches.push_back(entry.path());
   }
   if (patches.empty()) {
-    throw ConfigError(fmt::format("{}: no mutants here; it should hold NAME.patch files", quotable_path(folder)));
+    throw ConfigError(
+        fmt::format("{}: no mutants found; expected NAME.patch files in this directory", quotable_path(folder)));
   }
   std::sort(patches.begin(), patches.end());
   std::vector<Mutant> mutants;
@@ -34,7 +35,7 @@ std::vector<Mutant> load_mutants(const fs::path& folder) {
 Scores load_scores(const fs::path& folder) {
   const fs::path file = folder / "scores.json";
   if (!fs::exists(file)) return {};
-  return scores_from_json(read_input_file(file, "table of scores"), quotable_path(file));
+  return scores_from_json(read_input_file(file, "scores file"), quotable_path(file));
 }
 
 namespace {

@@ -44,25 +44,25 @@ TEST(Mutant, RefusesAPatchWithPlaceAndCure) {
   const std::pair<std::string, std::string> cases[] = {
       {replaced(good, "T2", "T5"), "1: Tier is `T5`; it must be T1, T2, T3, T4 or control"},
       {replaced(good, "Kind: bug", "Kind: feature"), "2: Kind is `feature`; it must be bug, equivalent or slow"},
-      {replaced(good, "Rule:", "Rul:"), "5: `Rul` is no key of a mutant's header; did you mean Rule?"},
+      {replaced(good, "Rule:", "Rul:"), "5: `Rul` is not a valid header key; did you mean Rule?"},
       {replaced(good, "Real: NuRaft ed1c153\n", ""),
        "8: the header has no Real; add a line `Real: ...` above the diff"},
-      {replaced(good, "Real: NuRaft ed1c153", "Real:"), "6: Real is empty; say it, or `none` where there is none"},
-      {replaced(good, "Kind: bug\n", "Kind: bug\nKind: bug\n"), "3: Kind stands here twice; keep one of them"},
-      {" lost\n" + good, "1: this line goes on with nothing; begin it with a key such as `Rule:`"},
-      {header, "7: there is no diff; after the header come `--- a/FILE` and `+++ b/FILE`"},
+      {replaced(good, "Real: NuRaft ed1c153", "Real:"), "6: Real is empty; specify a value or `none`"},
+      {replaced(good, "Kind: bug\n", "Kind: bug\nKind: bug\n"), "3: Kind appears twice; remove one"},
+      {" lost\n" + good, "1: this indented line has no value to continue; start it with a key such as `Rule:`"},
+      {header, "7: the diff is missing; the header must be followed by `--- a/FILE` and `+++ b/FILE`"},
       {replaced(good, "Kind: bug", "Kind: slow"),
        "15: Tier and Kind disagree; a control is equivalent or slow, and everything else is a bug"},
       {replaced(replaced(good, "Kind: bug", "Kind: slow"), "T2", "control"),
-       "15: a control of kind slow is called slow-NAME.patch"},
+       "15: a control of kind slow must be named slow-NAME.patch"},
       {replaced(good, "+++ b/target-raftd/raft/quorum.cc", "+++ b/target-raftd/raft/log.cc"),
-       "10: `target-raftd/raft/quorum.cc` becomes `target-raftd/raft/log.cc`; a mutant changes "
+       "10: `target-raftd/raft/quorum.cc` is renamed to `target-raftd/raft/log.cc`; a mutant changes "
        "files, it does not move them"},
       {header + "\n--- a/harness/run/run.cc\n+++ b/harness/run/run.cc\n@@ -1 +1 @@\n-a\n+b\n",
-       "10: `harness/run/run.cc` is no source of raftd; paths begin at the repository's root with "
+       "10: `harness/run/run.cc` is not a raftd source file; expected a .cc or .h file under "
        "target-raftd/"},
       {replaced(good, "@@ -1,3 +1,3 @@\n", ""),
-       "11: this is no line of a unified diff; target-raftd/mutants/edit writes them"},
+       "11: invalid line in the unified diff; regenerate the patch with target-raftd/mutants/edit"},
       {header + "\n--- a/target-raftd/raft/log.cc\n+++ b/target-raftd/raft/log.cc\n",
        "10: the diff changes nothing; it needs a hunk that begins with `@@`"},
   };

@@ -39,7 +39,7 @@ RunOutcome outcome_without_results(const EndedRun& run, const fs::path& history)
   } else {
     outcome.end = RunEnd::broken;
     outcome.verdict = checker::Verdict::unavailable;
-    outcome.detail = "it formed no cluster: " + words;
+    outcome.detail = "the cluster did not start: " + words;
   }
   return outcome;
 }

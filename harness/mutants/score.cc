@@ -29,7 +29,7 @@ std::chrono::nanoseconds moment_of(const Finding& finding, const Results& result
 }
 
 std::string in_words(const NodeExit& crash) {
-  std::string text = fmt::format("{} ended by itself: {}", crash.node, crash.status);
+  std::string text = fmt::format("{} exited unexpectedly: {}", crash.node, crash.status);
   if (!crash.last_lines.empty()) text += "; " + reason_for_end(crash.last_lines);
   return text;
 }

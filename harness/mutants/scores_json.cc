@@ -111,7 +111,7 @@ Scores scores_from_json(std::string_view content, const std::string& file) {
     for (const json::value& one : value.at("controls").as_array())
       scores.controls.push_back(control_of(one.as_object()));
   } catch (const std::exception& error) {
-    throw ConfigError(fmt::format("{}: no table of scores ({}); write it anew with `ordeal mutants --json {}`", file,
+    throw ConfigError(fmt::format("{}: invalid scores file ({}); regenerate it with `ordeal mutants --json {}`", file,
                                   error.what(), file));
   }
   return scores;

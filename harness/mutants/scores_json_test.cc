@@ -78,8 +78,8 @@ TEST(ScoresTable, CountsByTierAndListsControls) {
             "fig8           T4    survived    1/3       -       -    18  \n"
             "\n"
             "  T1  1 of 1 killed (100 %)\n"
-            "  T4  0 of 1 killed (0 %), 1 more by some seeds only\n"
-            "  of all seeds, killed within 1 min: 33 %, 2 min: 50 %, 5 min: 50 %, 10 min: 50 %\n"
+            "  T4  0 of 1 killed (0 %), 1 more killed with only some seeds\n"
+            "  share of seeds that killed their mutant within 1 min: 33 %, 2 min: 50 %, 5 min: 50 %, 10 min: 50 %\n"
             "\n"
             "control        status           runs     load\n"
             "clean          valid              18    360 s  \n");

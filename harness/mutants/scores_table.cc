@@ -42,7 +42,7 @@ std::string tier_lines(const Scores& scores) {
     }
     if (total == 0) continue;
     lines += fmt::format("  {}  {} of {} killed ({:.0f} %)", to_string(tier), killed, total, 100.0 * killed / total);
-    if (partly > 0) lines += fmt::format(", {} more by some seeds only", partly);
+    if (partly > 0) lines += fmt::format(", {} more killed with only some seeds", partly);
     if (broken > 0) lines += fmt::format(", {} broken", broken);
     lines += "\n";
   }
@@ -64,7 +64,7 @@ std::string share_by_time(const Scores& scores) {
     text += fmt::format("{}{} min: {:.0f} %", text.empty() ? "" : ", ", minutes,
                         100.0 * static_cast<double>(killed) / seeds);
   }
-  return fmt::format("  of all seeds, killed within {}\n", text);
+  return fmt::format("  share of seeds that killed their mutant within {}\n", text);
 }
 
 std::string status_in_words(const MutantScore& score) {

@@ -88,7 +88,7 @@ class Playing {
     if (plan().kind == ScoredPlan::Kind::campaign) {
       const auto budget = std::chrono::duration_cast<std::chrono::milliseconds>(left());
       words.insert(words.end(), {"--stop-on-failure", "--budget", plan_duration(budget)});
-      if (options_.jobs > 1) words.push_back(fmt::format("--at-once={}", options_.jobs));
+      if (options_.jobs > 1) words.push_back(fmt::format("--jobs={}", options_.jobs));
       if (!plan().without.empty()) words.push_back(fmt::format("--without={}", fmt::join(plan().without, ",")));
       return words;
     }

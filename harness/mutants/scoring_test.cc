@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 // ordeal run PLAN --binary FILE --store DIR --seed N [--set duration=D], or
 // ordeal scenario FILE --binary FILE --store DIR --seed N, or
-// ordeal campaign FILE --binary FILE --store DIR --seed N --stop-on-failure --budget D [--at-once=N] [--without=NAMES]
+// ordeal campaign FILE --binary FILE --store DIR --seed N --stop-on-failure --budget D [--jobs=N] [--without=NAMES]
 constexpr const char* script = R"(#!/bin/sh
 here=$(dirname "$0")
 binary=$(basename "$4"); store=$6; seed=$8
@@ -166,13 +166,13 @@ TEST_F(Scoring, SearchesGoOnOneAfterAnotherEachWithAllTheRunsAtOnce) {
   search.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .patience = 1min}};
   played({search, search, search}, 4);
   EXPECT_EQ(text_of(folder_.path() / "searches"),
-            "begins --at-once=4\nends\nbegins --at-once=4\nends\nbegins --at-once=4\nends\n");
+            "begins --jobs=4\nends\nbegins --jobs=4\nends\nbegins --jobs=4\nends\n");
 }
 
 TEST_F(Scoring, CallsBrokenWhatFormsNoCluster) {
   const auto scores = played({trial("never-ready")});
   EXPECT_EQ(scores.at(0)->status, MutantStatus::broken);
-  EXPECT_EQ(scores.at(0)->detail, "it formed no cluster: n1: ended before all nodes were ready");
+  EXPECT_EQ(scores.at(0)->detail, "the cluster did not start: n1: ended before all nodes were ready");
   EXPECT_FALSE(scores.at(0)->failed);
 }
 

@@ -53,14 +53,15 @@ std::variant<Operand, Mistake> parse_operand(const std::string& word) {
   if (dot == std::string::npos) {
     if (is_node(word)) return Operand{.kind = Kind::node, .name = word};
     if (is_word(word)) return Operand{.kind = Kind::note, .name = word};
-    return Mistake{fmt::format("\"{}\" is no operand; write L.term, a noted number, 3 or \"text\"", word)};
+    return Mistake{
+        fmt::format("invalid operand \"{}\"; use a field (L.term), a variable, an integer or a quoted string", word)};
   }
   constexpr std::string_view metrics = "metrics.";
   std::string field = word.substr(dot + 1);
   const bool metric = field.starts_with(metrics);
   if (metric) field.erase(0, metrics.size());
   if (!is_node(name) || !is_word(field)) {
-    return Mistake{fmt::format("\"{}\" is no field of a node; write L.term or L.metrics.NAME", word)};
+    return Mistake{fmt::format("invalid node field \"{}\"; use the form L.term or L.metrics.NAME", word)};
   }
   return Operand{.kind = metric ? Kind::metric : Kind::status, .name = name, .field = field};
 }
@@ -72,7 +73,7 @@ std::variant<Expression, Mistake> parse_words(const std::vector<std::string>& wo
   for (const std::string& word : words) {
     if (!wants_operand) {
       if (word != "+" && word != "-") {
-        return Mistake{fmt::format("\"{}\" stands where a sign should; write + or - with blanks around it", word)};
+        return Mistake{fmt::format("expected an operator, got \"{}\"; use + or - with spaces around it", word)};
       }
       minus = word == "-";
       wants_operand = true;
@@ -83,7 +84,7 @@ std::variant<Expression, Mistake> parse_words(const std::vector<std::string>& wo
     expression.push_back({.minus = minus, .operand = std::get<Operand>(std::move(operand))});
     wants_operand = false;
   }
-  if (wants_operand) return Mistake{"something is missing; write such as L.term + 1"};
+  if (wants_operand) return Mistake{"missing operand; use an expression such as L.term + 1"};
   return expression;
 }
 
@@ -113,12 +114,12 @@ template <typename Fields>
 std::optional<Quantity> look_up(const Operand& operand, const std::string& node, const NodeView& view,
                                 const Fields& fields, Judged& judged) {
   if (!view.silent.empty()) {
-    judged.silent = fmt::format("{} ({}) does not answer: {}", operand.name, node, view.silent);
+    judged.silent = fmt::format("{} ({}) did not respond: {}", operand.name, node, view.silent);
     return std::nullopt;
   }
   const auto found = fields.find(operand.field);
   if (found == fields.end()) {
-    judged.lacking = fmt::format("the target tells no {}", operand.field);
+    judged.lacking = fmt::format("the target does not report {}", operand.field);
     return std::nullopt;
   }
   return Quantity(found->second);
@@ -133,7 +134,8 @@ std::optional<Quantity> quantity_of(const Operand& operand, const Known& known, 
     case Kind::note: {
       const auto note = known.notes.find(operand.name);
       if (note != known.notes.end()) return note->second;
-      judged.lacking = fmt::format("the target did not tell what {} stands for", operand.name);
+      judged.lacking = fmt::format(
+          "variable {} is not set, because the target does not report the value that it records", operand.name);
       return std::nullopt;
     }
     case Kind::node:
@@ -205,7 +207,7 @@ std::variant<Condition, Mistake> parse_condition(std::string_view text) {
                      .right = std::get<Expression>(std::move(right)),
                      .text = std::string(text)};
   }
-  return Mistake{fmt::format("\"{}\" compares nothing; write such as L.term > 3, with blanks around the sign", text)};
+  return Mistake{fmt::format("\"{}\" is not a comparison; use spaces around the operator, as in L.term > 3", text)};
 }
 
 Mentioned mentioned_in(const Expression& expression) {
@@ -248,7 +250,7 @@ Judged evaluate(const Expression& expression, const Known& known) {
       return judged;
     }
     if (number == nullptr) {
-      judged.lacking = fmt::format("{} is no number, it is {}", written(term.operand), to_string(*value));
+      judged.lacking = fmt::format("{} is not a number: its value is {}", written(term.operand), to_string(*value));
       return judged;
     }
     sum += term.minus ? -*number : *number;
@@ -266,7 +268,7 @@ Judged decide(const Condition& condition, const Known& known) {
   judged.lacking = right.lacking;
   if (right.value) {
     judged.holds = compare(*judged.value, condition.relation, *right.value);
-    if (!judged.holds) judged.lacking = fmt::format("\"{}\" compares what is no number", condition.text);
+    if (!judged.holds) judged.lacking = fmt::format("\"{}\" compares a value that is not a number", condition.text);
   }
   judged.value.reset();
   return judged;

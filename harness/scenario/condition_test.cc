@@ -49,7 +49,7 @@ TEST(Condition, HoldsOrNotByWhatWasObserved) {
 TEST(Condition, TellsASilentNodeFromWhatTheTargetDoesNotTell) {
   EXPECT_THAT(judged("M.term == 3").silent, HasSubstr("timeout"));
   EXPECT_THAT(judged("L.commit == 3").lacking, HasSubstr("commit"));
-  EXPECT_THAT(judged("L.role > 3").lacking, HasSubstr("no number"));
+  EXPECT_THAT(judged("L.role > 3").lacking, HasSubstr("not a number"));
   EXPECT_EQ(judged("M.term == 3").holds, std::nullopt);
 }
 
@@ -69,7 +69,7 @@ TEST(Condition, WhatIsNoneIsRefusedWithTheCure) {
                                  "L.term > 3 +", "x! > 3"}) {
     const auto parsed = parse_condition(text);
     ASSERT_TRUE(std::holds_alternative<Mistake>(parsed)) << text;
-    EXPECT_THAT(std::get<Mistake>(parsed).what, HasSubstr("; write ")) << text;
+    EXPECT_THAT(std::get<Mistake>(parsed).what, HasSubstr("; use ")) << text;
   }
 }
 

@@ -26,7 +26,7 @@
 
 namespace ordeal::harness {
 
-// Returns the text of a file drawn.yaml, so that a failing scenario can be read, shortened and kept. It uses only what
+// Returns the text of a file random.yaml, so that a failing scenario can be read, shortened and kept. It uses only what
 // the target's file supports.
 std::string draw_scenario(std::uint64_t seed, const Target& target);
 

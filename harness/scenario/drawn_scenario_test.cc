@@ -34,7 +34,7 @@ TEST(DrawnScenario, CanBePlayedOnEveryTargetWithALeaderWhateverTheSeedAndIsTheSa
       const std::string yaml = draw_scenario(seed, target);
       EXPECT_EQ(draw_scenario(seed, target), yaml);
       different.insert(yaml);
-      const Scenario scenario = parse_scenario(yaml, "drawn.yaml");
+      const Scenario scenario = parse_scenario(yaml, "random.yaml");
       EXPECT_TRUE(scenario.explores);
       EXPECT_THAT(why_not_playable(scenario, target), IsEmpty());
     }
@@ -47,7 +47,7 @@ TEST(DrawnScenario, ComesToEveryThemeInConsecutiveSeeds) {
   const auto themes = [&](std::uint64_t first, std::uint64_t seeds) {
     std::set<std::string> found;
     for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-      const std::string teaches = parse_scenario(draw_scenario(seed, target), "drawn.yaml").teaches;
+      const std::string teaches = parse_scenario(draw_scenario(seed, target), "random.yaml").teaches;
       found.insert(teaches.substr(0, teaches.find(';')));
     }
     return found;
@@ -62,7 +62,7 @@ TEST(DrawnScenario, DelaysMessagesInProportionToTheElectionTimeout) {
     target.election_timeouts = {{"", election_timeout}};
     std::chrono::nanoseconds longest{0};
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-      for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+      for (const Step& step : parse_scenario(draw_scenario(seed, target), "random.yaml").steps) {
         if (const auto* delay = std::get_if<Delay>(&step.what)) longest = std::max(longest, delay->by);
       }
     }
@@ -78,8 +78,8 @@ TEST(DrawnScenario, DemandsProgressOverABridgeOnlyOfElectionsAsTheyCome) {
   const Target target = load_target("raftd", ORDEAL_CONFIGS);
   int bridges = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    const Scenario scenario = parse_scenario(draw_scenario(seed, target), "drawn.yaml");
-    if (scenario.teaches.find("bridges") == std::string::npos) continue;
+    const Scenario scenario = parse_scenario(draw_scenario(seed, target), "random.yaml");
+    if (scenario.teaches.find("bridge partitions") == std::string::npos) continue;
     ++bridges;
     EXPECT_FALSE(scenario.knobs.contains("elections")) << "seed " << seed;
   }
@@ -92,7 +92,7 @@ TEST(DrawnScenario, SetsClocksWrongWhereLeasesAreOnAndAreRead) {
   int found = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const std::string yaml = draw_scenario(seed, target);
-    if (yaml.find("with wrong clocks") == std::string::npos) continue;
+    if (yaml.find("with clock jumps") == std::string::npos) continue;
     ++found;
     EXPECT_THAT(yaml, ::testing::AllOf(HasSubstr("read: lease"), Not(HasSubstr("elections: ")))) << "seed " << seed;
   }
@@ -104,7 +104,7 @@ TEST(DrawnScenario, WaitsForAnIncrementNoLongerThanForALeaderWithAllRepetitionsO
   const Target target = load_target("raftd", ORDEAL_CONFIGS);
   int increments = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "random.yaml").steps) {
       const auto* invoke = std::get_if<Invoke>(&step.what);
       if (invoke == nullptr || invoke->call.f != "increment") continue;
       ++increments;
@@ -119,7 +119,7 @@ TEST(DrawnScenario, KillsNoNodeThatIsDownAndStartsAllThatItKilled) {
   const Target target = load_target("raftd", ORDEAL_CONFIGS);
   for (std::uint64_t seed = 1; seed <= checker::fewer_if_sanitized(100U); ++seed) {
     std::set<std::string> down;
-    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "random.yaml").steps) {
       const auto* act = std::get_if<Act>(&step.what);
       if (act == nullptr || (act->action != ProcessAction::kill && act->action != ProcessAction::start)) continue;
       for (const std::string& node : act->nodes) {
@@ -137,7 +137,7 @@ TEST(DrawnScenario, ChangesTheMembersWhileANodeIsDownButAddsNoServerThen) {
   std::set<Change> in_absence;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     std::ptrdiff_t down = 0;
-    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "random.yaml").steps) {
       if (const auto* act = std::get_if<Act>(&step.what)) {
         if (act->action == ProcessAction::kill) down += std::ssize(act->nodes);
         if (act->action == ProcessAction::start) down -= std::ssize(act->nodes);
@@ -155,7 +155,7 @@ TEST(DrawnScenario, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
   int doubts = 0;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     bool in_doubt = false;
-    for (const Step& step : parse_scenario(draw_scenario(seed, target), "drawn.yaml").steps) {
+    for (const Step& step : parse_scenario(draw_scenario(seed, target), "random.yaml").steps) {
       const auto* invoke = std::get_if<Invoke>(&step.what);
       if (invoke != nullptr && invoke->expectation.types == std::vector{checker::EventType::ok}) in_doubt = false;
       const auto* member = std::get_if<Member>(&step.what);
@@ -201,7 +201,7 @@ TEST(VariedScenario, CanBePlayedAndDemandsNothingWhateverTheSeed) {
 TEST(VariedScenario, NeverSendsAnIncrementTwiceUnderOneSerial) {
   const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
   const std::string base = R"(name: counts
-teaches: nothing
+description: nothing
 workload: counter
 steps:
   - await: {leader: L}
@@ -210,6 +210,32 @@ steps:
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const std::string yaml = vary_scenario(seed, {base}, raftd);
     EXPECT_EQ(yaml.find("serial: 1"), yaml.rfind("serial: 1")) << yaml;
+  }
+}
+
+TEST(VariedScenario, DependsNeitherOnCommentsNorOnOldNamesOfKeys) {
+  const Target raftd = load_target("raftd", ORDEAL_CONFIGS);
+  const std::string current = R"(name: base
+description: nothing
+fallback:
+  steps: [{kill: n1}]
+steps:
+  - await: {leader: L, followers: [F, G]}
+  - invoke: {at: L, write: 1}
+)";
+  const std::string old = R"(name: base
+teaches: nothing
+otherwise: # For Others
+  steps: [{kill: n1}]
+steps:
+  # Wait First
+  - await: {leader: L, followers: [F, G]}
+  - invoke: {at: L, write: 1} # An AppendEntries
+)";
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const std::string yaml = vary_scenario(seed, {current}, raftd);
+    EXPECT_THAT(parse_scenario(yaml, "varied.yaml").otherwise, IsEmpty());
+    EXPECT_EQ(vary_scenario(seed, {old}, raftd), yaml);
   }
 }
 

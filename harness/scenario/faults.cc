@@ -74,7 +74,7 @@ Evidence ScenarioFaults::inject(const Fault& fault, Aim aim, std::map<std::strin
 
 Evidence ScenarioFaults::undo(std::map<std::string, Active>& from, const std::string& name) {
   const auto found = from.find(name);
-  if (found == from.end()) return {.note = "nothing was there to be undone"};
+  if (found == from.end()) return {.note = "the fault was not active"};
   const Active active = std::move(found->second);
   from.erase(found);
   const Evidence evidence = injector_->heal(active.fault.id);
@@ -108,7 +108,7 @@ Evidence ScenarioFaults::heal(const std::string& as) {
 }
 
 Evidence ScenarioFaults::kill(const Node& node, bool politely) {
-  if (down_.contains(node)) return {.note = node + " was down already"};
+  if (down_.contains(node)) return {.note = node + " was already down"};
   const Fault fault = politely ? Fault(nemesis::Stop{only(node)}) : Fault(nemesis::Kill{only(node)});
   const Evidence evidence = inject(fault, {.nodes = {node}}, down_, node);
   if (paused_.contains(node)) undo(paused_, node);  // killing the node has ended its pause
@@ -120,7 +120,7 @@ Evidence ScenarioFaults::start(const Node& node) {
 }
 
 Evidence ScenarioFaults::pause(const Node& node) {
-  if (paused_.contains(node)) return {.note = node + " was paused already"};
+  if (paused_.contains(node)) return {.note = node + " was already paused"};
   return inject(nemesis::Pause{only(node)}, {.nodes = {node}}, paused_, node);
 }
 

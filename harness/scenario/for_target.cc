@@ -160,7 +160,8 @@ std::vector<std::string> why_not_playable(const Scenario& scenario, const Target
     return !words.empty() && !words.contains(target.name) && !words.contains(other_targets);
   };
   if (silent(scenario.arguments) || silent(scenario.joining)) {
-    add(fmt::format("the scenario needs special settings, and its `arguments` name none for {}", target.name));
+    add(fmt::format("the scenario needs target-specific flags, and its `extra-args` have no entry for {}",
+                    target.name));
   }
   if (scenario.workload == ScenarioWorkload::counter && allows_stale_reads(target, Call().read_mode)) {
     add("the counter check needs linearizable reads, and the target declares a weaker consistency model");
@@ -168,20 +169,22 @@ std::vector<std::string> why_not_playable(const Scenario& scenario, const Target
   for (const auto& [knob, choice] : scenario.knobs) {
     const auto choices = target.knobs.find(knob);
     if (choices != target.knobs.end() && choices->second.contains(choice)) continue;
-    add(fmt::format("the target's file says no knobs.{}.{}, which the scenario needs", knob, choice));
+    add(fmt::format("the target file defines no knobs.{}.{}, which the scenario needs", knob, choice));
   }
   for (const Step& step : scenario.steps) {
     if (const std::string need = need_of(step, target); !need.empty()) {
-      add(fmt::format("the target's file says {}, which line {} needs", need, step.line));
+      add(fmt::format("the target file defines {}, which line {} needs", need, step.line));
     }
     const Call* call = call_in(step);
     if (call == nullptr) continue;
     if (const std::string why = why_not_able(target.client, call->f, call->read_mode); !why.empty()) {
-      add(fmt::format("line {}: a client of {} {}", step.line, target.name, why));
+      add(fmt::format("line {}: the {} client {}", step.line, target.name, why));
     }
     if (call->bytes > 0 && !writes_long_numbers(target.client)) {
-      add(fmt::format("line {}: a client of {} cannot write long values: only those of raftd and http do", step.line,
-                      target.name));
+      add(
+          fmt::format("line {}: the {} client cannot write large values: `bytes` needs the raftd client, or an http "
+                      "client that writes strings",
+                      step.line, target.name));
     }
   }
   return reasons;
@@ -205,7 +208,7 @@ std::string why_skipped(const Step& step, const Target& target) {
   }
   if (const auto* report = std::get_if<Report>(&step.what)) lacking = untold(mentioned_in(report->value), target);
   if (const auto* note = std::get_if<Note>(&step.what)) lacking = untold(mentioned_in(note->value), target);
-  return lacking.empty() ? "" : fmt::format("the target's file says {}", lacking);
+  return lacking.empty() ? "" : fmt::format("the target file defines {}", lacking);
 }
 
 }  // namespace ordeal::harness

@@ -36,7 +36,7 @@ std::map<std::string, NodeView> Observer::look(const std::set<std::string>& node
   const auto ask_for = [&](const StatusRequest& request, auto take) {
     for (const StatusAnswer& answer : ask_status(endpoints, request, answer_within, recorder_)) {
       NodeView& view = views[answer.node];
-      if (answer.body.empty()) view.silent = answer.how.empty() ? "an empty answer" : answer.how;
+      if (answer.body.empty()) view.silent = answer.how.empty() ? "empty response" : answer.how;
       if (!answer.body.empty()) take(answer.body, view);
     }
   };

@@ -117,11 +117,11 @@ Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists) {
     for (const nemesis::Member& member : members) view.insert(member.node + (member.voter ? "" : " (learner)"));
     views[view].push_back(node);
   }
-  if (views.empty()) return {.lacking = "no node lists the members"};
+  if (views.empty()) return {.lacking = "no node returned a member list"};
   std::vector<std::string> said;
   said.reserve(views.size());
   for (const auto& [view, nodes] : views) {
-    said.push_back(fmt::format("for {} the members are {}", fmt::join(nodes, ", "), fmt::join(view, ", ")));
+    said.push_back(fmt::format("according to {} the members are {}", fmt::join(nodes, ", "), fmt::join(view, ", ")));
   }
   return {.holds = views.size() == 1, .seen = fmt::format("{}", fmt::join(said, "; "))};
 }

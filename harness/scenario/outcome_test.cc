@@ -91,7 +91,7 @@ TEST(StepOutcome, OfOneRequestThatWasLostIsNotTheLastWord) {
 TEST(StepOutcome, OfAConditionDependsOnWhetherItIsAssertedAssumedAwaitedOrNeeded) {
   using enum StepEnd;
   const std::string yaml = R"(name: x
-teaches: nothing
+description: nothing
 steps: [{assert: now > 9}, {assume: now > 9}, {await: now > 9}, {await: {needs: now > 9}}]
 )";
   const std::vector<Step> steps = parse_scenario(yaml, "x.yaml").steps;
@@ -137,10 +137,12 @@ TEST(SameMembers, AreThoseThatAllNodesListWhichListThemselves) {
     bool holds;
     const char* seen;
   } table[] = {
-      {{n3, n2, n1}, true, "for n1, n2 the members are n1, n2, n3"},
-      {{n1, n2}, false, "for n2 the members are n1, n2; for n1 the members are n1, n2, n3"},
-      {{n1, n2, learner}, false, "for n1 the members are n1, n2, n3; for n2 the members are n1, n2, n3 (learner)"},
-      {{}, true, "for n1 the members are n1, n2, n3"},
+      {{n3, n2, n1}, true, "according to n1, n2 the members are n1, n2, n3"},
+      {{n1, n2}, false, "according to n2 the members are n1, n2; according to n1 the members are n1, n2, n3"},
+      {{n1, n2, learner},
+       false,
+       "according to n1 the members are n1, n2, n3; according to n2 the members are n1, n2, n3 (learner)"},
+      {{}, true, "according to n1 the members are n1, n2, n3"},
   };
   for (const auto& row : table) {
     const Judged judged = compare_members({{"n1", {n1, n2, n3}}, {"n2", row.of_n2}});

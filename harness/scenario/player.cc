@@ -56,9 +56,10 @@ bool ScenarioPlayer::play(const Scenario& scenario) {
     const std::string skip = why_skipped(step, world_.target);
     if (!scenario.demands) bind_anyone(step);
     if (const auto* note = std::get_if<Note>(&step.what)) noted_[note->name] = Clock::now();
-    StepOutcome outcome = skip.empty()         ? play(step)
-                          : begins_stage(step) ? passed("what comes on the wire from now on counts")
-                                               : StepOutcome{StepEnd::skipped, skip};
+    StepOutcome outcome = skip.empty() ? play(step)
+                          : begins_stage(step)
+                              ? passed("not reported by the target; watching network traffic from this point instead")
+                              : StepOutcome{StepEnd::skipped, skip};
     const bool is_tolerated = !scenario.demands || (scenario.explores && outcome.end == StepEnd::missed);
     if (outcome.failed() && is_tolerated) outcome.end = StepEnd::passed;
     if (outcome.end == StepEnd::violated && !on_course_) {
@@ -159,7 +160,7 @@ std::optional<Judged> ScenarioPlayer::look_for_a_silent_leader(const Await& awai
     send(as, {.by = as, .at = silent, .f = "read"});
     if (callers_.answer(as).type != checker::EventType::ok) continue;
     Judged judged = bind(*wanted, silent, except);
-    judged.seen += fmt::format("; {} serves without saying who leads", silent);
+    judged.seen += fmt::format("; {} serves reads but does not respond to the leader probe", silent);
     return judged;
   }
   return std::nullopt;
@@ -179,11 +180,11 @@ Judged ScenarioPlayer::look_for(const AwaitLeader& await, WireTime /*since*/) {
   const std::optional<std::string> leader =
       await.newly_elected ? observer_.new_leader(except) : observer_.leader(except);
   if (leader) return bind(await, *leader, except);
-  if (!await.newly_elected) return {.holds = false, .seen = "nobody leads"};
+  if (!await.newly_elected) return {.holds = false, .seen = "no node is the leader"};
   const std::vector<std::string> all = world_.cluster.nodes();
   const auto any = std::ranges::find_if(all, [&](const std::string& one) { return !except.contains(one); });
   bind(await, any == all.end() ? all.front() : *any, except);
-  return {.holds = false, .seen = "nobody was elected"};
+  return {.holds = false, .seen = "no new leader was elected"};
 }
 
 Judged ScenarioPlayer::bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except) {
@@ -196,7 +197,7 @@ Judged ScenarioPlayer::bind(const AwaitLeader& await, const std::string& leader,
     known_.nodes[*name++] = other;
   }
   if (name == await.followers.end()) return {.holds = true, .seen = seen};
-  return {.lacking = fmt::format("no node is left to be {}", *name)};
+  return {.lacking = fmt::format("too few nodes: none is left to bind to {}", *name)};
 }
 
 Judged ScenarioPlayer::look_for(const AwaitConditions& await, WireTime since) {
@@ -212,7 +213,7 @@ Judged ScenarioPlayer::look_for(const AwaitConditions& await, WireTime since) {
   }
   look(mentioned_in(reported));
   Judged judged = decide(reported, known_);
-  if (judged.holds.value_or(false) && judged.seen.empty()) judged.seen = "seen on the wire";
+  if (judged.holds.value_or(false) && judged.seen.empty()) judged.seen = "inferred from network traffic";
   return judged;
 }
 
@@ -224,7 +225,7 @@ Judged ScenarioPlayer::look_for(const Stage& stage, WireTime since) {
   if (stage.kind != Stage::Kind::level || !judged.holds.value_or(false)) return judged;
   // A node that was just started hears the others before it serves.
   for (const auto& [node, view] : observer_.look(awaited.nodes, /*status=*/true, /*metrics=*/false)) {
-    if (!view.silent.empty()) return {.holds = false, .seen = fmt::format("{} does not answer: {}", node, view.silent)};
+    if (!view.silent.empty()) return {.holds = false, .seen = fmt::format("{} did not respond: {}", node, view.silent)};
   }
   return judged;
 }
@@ -234,7 +235,7 @@ Judged ScenarioPlayer::look_for(const AwaitLine& await, WireTime /*since*/) {
   for (const std::filesystem::path& output : world_.cluster.outputs(node(await.node))) {
     found = found || LogTail(output, present_life(output)).wrote(await.line);
   }
-  return {.holds = found, .seen = found ? "" : "no such line"};
+  return {.holds = found, .seen = found ? "" : "the line is not in the node's log"};
 }
 
 void ScenarioPlayer::look(const Mentioned& mentioned) {

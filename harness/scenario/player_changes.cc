@@ -33,14 +33,14 @@ nemesis::Reply ScenarioPlayer::ask_for(const Member& member, const std::string& 
     return reply;
   }
   const auto members = world_.control.members(asked, within);
-  if (!members) return {.accepted = false, .said = "no answer when it was asked for the members"};
+  if (!members) return {.accepted = false, .said = "the request for the member list failed"};
   const auto found = std::ranges::find(*members, changed, &nemesis::Member::node);
   if (member.change == Change::remove) {
-    if (found == members->end()) return {.accepted = true, .said = changed + " is no member any more"};
+    if (found == members->end()) return {.accepted = true, .said = changed + " is no longer a member"};
     return world_.control.remove(asked, *found, within);
   }
-  if (found == members->end()) return {.accepted = false, .said = changed + " is no member"};
-  if (found->voter) return {.accepted = true, .said = changed + " votes"};
+  if (found == members->end()) return {.accepted = false, .said = changed + " is not a member"};
+  if (found->voter) return {.accepted = true, .said = changed + " is already a voter"};
   return world_.control.promote(asked, *found, within);
 }
 
@@ -134,8 +134,10 @@ StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {
     if (transfer.end == TransferTo::End::any) return passed(reply.said);
     if (!reply.accepted && fails) return passed(reply.said);
     const std::optional<std::string> leader = await_successor(from, fails ? answer_within : seen_within);
-    const std::string seen = fmt::format("{}; {} leads", reply.said, leader.value_or("nobody"));
-    if (fails) return leader == to ? StepOutcome{StepEnd::missed, "it did not fail: " + seen} : passed(seen);
+    const std::string seen = fmt::format("{}; {} is the leader", reply.said, leader.value_or("no node"));
+    if (fails)
+      return leader == to ? StepOutcome{StepEnd::missed, "expected the transfer to fail, but it succeeded: " + seen}
+                          : passed(seen);
     if (leader == to) return passed(seen);
     // Raft does not promise that one hand-over succeeds: a third node may win, or the old leader go on and be asked
     // again.

@@ -41,7 +41,8 @@ StepOutcome ScenarioPlayer::after_timeout(const Step& step, const std::string& m
   nemesis::Nodes possible_voters = voters();
   possible_voters.insert(doubtful_.begin(), doubtful_.end());
   const auto majority = [&] { return connected_majority(possible_voters, failed_nodes(), faults_.dropped()); };
-  const std::string no_majority = "no majority of the voters is running and connected, so no service is due";
+  const std::string no_majority =
+      "no majority of the voters is running and connected, so the cluster is not required to serve";
   if (majority().empty()) return outcome(StepEnd::missed, no_majority);
   if (const Judged write = poll(world_.service_bound, [&] { return try_write(); }); write.holds != true) {
     const nemesis::Nodes still = majority();  // a node may have crashed meanwhile

@@ -1,4 +1,4 @@
-// A scenario: a directed test of a cluster, step by step. Plain values; any thread. configs/scenarios/README.md
+// A scenario: a directed test of a cluster, step by step. Plain values; any thread. docs/reference/scenario.md
 // describes the steps in the form in which people write them.
 //
 // Steps refer to nodes by names that earlier steps have bound ("L" by `await: {leader: L}`), by n1, n2, ..., or, for

@@ -21,7 +21,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 constexpr const char* two_writes = R"(name: two-writes
-teaches: what a read after two writes shows
+description: what a read after two writes shows
 steps:
   - await: {leader: L, followers: [F, G]}
   - invoke: {at: L, write: 1}
@@ -60,7 +60,7 @@ class ScenarioCommand : public ::testing::Test {
 
   // The file of a scenario with these steps.
   std::string scenario(const std::string& name, const std::string& steps) {
-    return folder_.write(name + ".yaml", "name: " + name + "\nteaches: nothing\nsteps:\n" + steps);
+    return folder_.write(name + ".yaml", "name: " + name + "\ndescription: nothing\nsteps:\n" + steps);
   }
 
   TemporaryFolder folder_;
@@ -105,7 +105,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
   EXPECT_EQ(strict.exit_code, 1) << strict.output;
   EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: expected the value 1, got nil"), HasSubstr("-> ok, 1"),
                                    HasSubstr("linearizable: not linearizable")));
-  const std::string weak = folder_.write("apart.yaml", target + "promises: linearizable-writes\n");
+  const std::string weak = folder_.write("apart.yaml", target + "consistency: linearizable-writes\n");
   const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
   EXPECT_EQ(allowed.exit_code, 0) << allowed.output;
 }
@@ -116,14 +116,14 @@ TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGi
     int exit_code;
   } cases[] = {
       {"true", "invoke: {at: n1, write: 1}", "the cluster still accepts writes", 2},
-      {"true", "kill: [n2, n3]", "no service is due", 2},
+      {"true", "kill: [n2, n3]", "not required to serve", 2},
       {R"(set -- "$@" --cluster-name=c$$)", "note: {began: now}", "no write succeeded within another 10", 1},
       {R"(case "$*" in *--id=3*) set -- "$@" --cluster-name=other;; esac)", "invoke: {at: n1, write: 1}",
        "n3 has committed 0 of", 1},
   };
   for (const auto& [script, before, said, exit_code] : cases) {
     const std::string steps =
-        std::string("  - ") + before + "\n  - await: {that: now < 0, within: 1ms}\nexplores: true\n";
+        std::string("  - ") + before + "\n  - await: {that: now < 0, within: 1ms}\nexploratory: true\n";
     const EndedProgram ended = ordeal({"scenario", scenario("waits", steps), "--target", raftd_behind(script)});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.output;
     EXPECT_THAT(ended.output, AllOf(HasSubstr("now < 0, within: 1ms}: this state was not reached"), HasSubstr(said)));
@@ -167,15 +167,18 @@ sys.exit(connection.getresponse().status != 200)
 }
 
 TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
-  const EndedProgram drawn = ordeal({"scenario", "drawn", "--seed", "3"});
-  EXPECT_EQ(drawn.exit_code, 0) << drawn.output;
-  EXPECT_THAT(fs::read_symlink(folder_.path() / "store/latest").string(), ::testing::EndsWith("-3"));  // the seed is 3
-  const fs::path kept = folder_.path() / "store/latest/scenario.yaml";
-  const fs::path copy = folder_.path() / "drawn.yaml";
-  fs::copy_file(kept, copy);
-  const EndedProgram again = ordeal({"scenario", copy.string()});
-  EXPECT_EQ(again.exit_code, 0) << again.output;
-  EXPECT_EQ(text_of(kept), text_of(copy));
+  for (const std::string name : {"random", "drawn"}) {  // the current name and the old one
+    const EndedProgram drawn = ordeal({"scenario", name, "--seed", "3"});
+    EXPECT_EQ(drawn.exit_code, 0) << drawn.output;
+    EXPECT_THAT(fs::read_symlink(folder_.path() / "store/latest").string(),
+                ::testing::EndsWith("-3"));  // the seed is 3
+    const fs::path kept = folder_.path() / "store/latest/scenario.yaml";
+    const fs::path copy = folder_.path() / (name + ".yaml");
+    fs::copy_file(kept, copy);
+    const EndedProgram again = ordeal({"scenario", copy.string()});
+    EXPECT_EQ(again.exit_code, 0) << again.output;
+    EXPECT_EQ(text_of(kept), text_of(copy));
+  }
 }
 
 TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {
@@ -194,9 +197,9 @@ TEST_F(ScenarioCommand, CountsAChangeOfTheMembersAmongItsFaultsAndSituations) {
   const std::string name = scenario("shrinks", R"(  - await: {leader: L, followers: [F, G]}
   - pause: F
   - send: {as: open, at: F, write: 1, timeout: 1m}
-  - member: {remove: F, ask: L}
+  - member: {remove: F, at: L}
   - kill: F
-  - answer: {to: open, expect: [fail, info]}
+  - receive: {to: open, expect: [fail, info]}
 )");
   const EndedProgram ended = ordeal({"scenario", name});
   ASSERT_EQ(ended.exit_code, 0) << ended.output;
@@ -208,8 +211,8 @@ TEST_F(ScenarioCommand, CountsAChangeOfTheMembersAmongItsFaultsAndSituations) {
 
 TEST_F(ScenarioCommand, OneThatExploresEndsAsSoonAsTheRunHasFailed) {
   const std::string waits_for_ever = folder_.write("lost.yaml", R"(name: lost
-teaches: nothing
-explores: true
+description: nothing
+exploratory: true
 steps:
   - invoke: {at: n1, write: 1, timeout: 10s}
   - invoke: {at: n2, read: linearizable, timeout: 10s, expect: [ok, fail, info]}
@@ -218,7 +221,7 @@ steps:
   const struct {
     const char *command, *instead, *said;
   } targets[] = {{"--cluster=${nodes:{id}={ip}:7100}", "--cluster=${id}=${ip}:7100", "violation: "},
-                 {"  - ${binary}\n", "  - timeout\n  - 3s\n  - ${binary}\n", "ended by itself"}};
+                 {"  - ${binary}\n", "  - timeout\n  - 3s\n  - ${binary}\n", "exited unexpectedly"}};
   const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
   for (const auto& [command, instead, said] : targets) {
     const std::string target = folder_.write("broken.yaml", replaced(raftd, command, instead));
@@ -231,8 +234,8 @@ steps:
 TEST_F(ScenarioCommand, ALearnerThatASearchLeavesBehindNeedNotServe) {
   const std::string name = scenario("stranger",
                                     "  - await: {leader: L, not: n4}\n  - invoke: {at: L, write: 1}\n"
-                                    "  - member: {add: n4, ask: L}\n"
-                                    "demands: no\nspares: 1\njoining: {raftd: [--cluster-name=another]}\n");
+                                    "  - member: {add: n4, at: L}\n"
+                                    "strict: no\nspares: 1\njoin-args: {raftd: [--cluster-name=another]}\n");
   const EndedProgram ended = ordeal({"scenario", name});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
 }
@@ -242,7 +245,7 @@ TEST_F(ScenarioCommand, AServerThatGivesUpWhenItJoinsIsStartedAgainToBePromoted)
   const std::string shy = raftd_behind(R"(case "$*" in *--join*) mkdir tried && exit 1;; esac)");
   const std::string name = scenario("joins",
                                     "  - await: {leader: L, not: n4}\n  - invoke: {at: L, write: 1}\n"
-                                    "  - member: {add: n4, ask: L}\n  - member: {promote: n4, ask: L}\nspares: 1\n");
+                                    "  - member: {add: n4, at: L}\n  - member: {promote: n4, at: L}\nspares: 1\n");
   const EndedProgram ended = ordeal({"scenario", name, "--target", shy});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_TRUE(fs::exists(folder_.path() / "store/latest/nodes/n4/tried"));
@@ -250,11 +253,11 @@ TEST_F(ScenarioCommand, AServerThatGivesUpWhenItJoinsIsStartedAgainToBePromoted)
 
 TEST_F(ScenarioCommand, NodesListTheSameMembersOnlyWhenAllHaveHeardOfAChange) {
   const std::string name = scenario("members", R"(  - await: {leader: L, followers: [F, G]}
-  - await: {same_members: [L, F, G]}
+  - await: {same-members: [L, F, G]}
   - cut: {as: alone, between: G, and: [L, F]}
-  - member: {remove: G, ask: L}
-  - await: {same_members: [L, F]}
-  - await: {same_members: [L, G], within: 50ms}
+  - member: {remove: G, at: L}
+  - await: {same-members: [L, F]}
+  - await: {same-members: [L, G], within: 50ms}
 )");
   const EndedProgram ended = ordeal({"scenario", name});
   EXPECT_EQ(ended.exit_code, 2) << ended.output;  // a server that was removed need not learn of it
@@ -268,10 +271,11 @@ TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLead
   const struct {
     const char *before, *said;
     int exit_code;
-  } cases[] = {{"invoke: {at: n1, write: 1, timeout: 20s}", "serves without saying who leads", 0},
-               {"kill: [n2, n3]", "nobody leads", 2}};
+  } cases[] = {{"invoke: {at: n1, write: 1, timeout: 20s}", "serves reads but does not respond to the leader probe", 0},
+               {"kill: [n2, n3]", "no node is the leader", 2}};
   for (const auto& [before, said, exit_code] : cases) {
-    const std::string steps = std::string("  - ") + before + "\n  - await: {leader: L, within: 1ms}\nexplores: true\n";
+    const std::string steps =
+        std::string("  - ") + before + "\n  - await: {leader: L, within: 1ms}\nexploratory: true\n";
     const EndedProgram ended = ordeal({"scenario", scenario("asked", steps), "--target", silent, "--steps"});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.output;
     EXPECT_THAT(ended.output, HasSubstr(said));
@@ -280,7 +284,7 @@ TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLead
 
 TEST_F(ScenarioCommand, ClientsMayWaitForAsLongAsTheTargetSaysThatItElects) {
   const std::string raftd = text_of(fs::path(ORDEAL_CONFIGS) / "targets/raftd.yaml");
-  const std::string slow = folder_.write("slow.yaml", replaced(raftd, "elects_within: 5s", "elects_within: 40s"));
+  const std::string slow = folder_.write("slow.yaml", replaced(raftd, "elects-within: 5s", "elects-within: 40s"));
   const EndedProgram ended = ordeal({"scenario", two_writes_that_show("2"), "--target", slow});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(text_of(folder_.path() / "store/latest/plan.yaml"),
@@ -297,8 +301,8 @@ TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOn
 )";
   const EndedProgram directed = ordeal({"scenario", scenario("twice", steps)});
   EXPECT_EQ(directed.exit_code, 2) << directed.output;
-  EXPECT_THAT(directed.output, AllOf(HasSubstr("elected: N"), HasSubstr("nobody was elected")));
-  const EndedProgram explores = ordeal({"scenario", scenario("twice", steps + "explores: true\n")});
+  EXPECT_THAT(directed.output, AllOf(HasSubstr("elected: N"), HasSubstr("no new leader was elected")));
+  const EndedProgram explores = ordeal({"scenario", scenario("twice", steps + "exploratory: true\n")});
   EXPECT_EQ(explores.exit_code, 0) << explores.output;
 }
 
@@ -306,7 +310,7 @@ TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTh
   const std::string without = raftd_without_status();
   const EndedProgram asserts = ordeal({"scenario", two_writes_that_show("2"), "--target", without});
   EXPECT_EQ(asserts.exit_code, 0) << asserts.output;
-  EXPECT_THAT(asserts.output, HasSubstr("1 steps skipped"));
+  EXPECT_THAT(asserts.output, HasSubstr("1 step skipped"));
   const EndedProgram waits = ordeal({"scenario", "vote-survives-restart", "--target", without});
   EXPECT_EQ(waits.exit_code, 2) << waits.output;
   EXPECT_THAT(waits.output, AllOf(HasSubstr("skipped"), HasSubstr("no status")));
@@ -315,7 +319,7 @@ TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTh
 TEST_F(ScenarioCommand, OnATargetWithoutStatusStagesAreSeenOnTheWire) {
   const EndedProgram ended = ordeal({"scenario", "leader-alone-has-it", "--target", raftd_without_status(), "--steps"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("seen on the wire"), HasSubstr("1 passed")));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("inferred from network traffic"), HasSubstr("1 passed")));
 }
 
 TEST_F(ScenarioCommand, AnAnswerThatIsDelayedForTooLongIsNone) {

@@ -29,7 +29,7 @@ using ::testing::SizeIs;
 const std::filesystem::path scenarios = std::filesystem::path(ORDEAL_CONFIGS) / "scenarios";
 
 std::string with_steps(const std::string& steps) {
-  return "name: x\nteaches: nothing\nsteps:\n  - await: {leader: L, followers: [F, G]}\n" + steps;
+  return "name: x\ndescription: nothing\nsteps:\n  - await: {leader: L, followers: [F, G]}\n" + steps;
 }
 
 Scenario scenario_with(const std::string& steps) {
@@ -42,7 +42,7 @@ Scenario shipped(const std::string& name) {
 }
 
 TEST(ScenarioFiles, AllCanBeReadAndTheirLinesInTheReadmeSayWhatTheyTeach) {
-  const std::string readme = read_input_file(scenarios / "README.md", "readme");
+  const std::string readme = read_input_file(scenarios / "../../docs/reference/shipped-scenarios.md", "page");
   const std::vector<std::string> names = yaml_files(scenarios);
   ASSERT_THAT(names, ::testing::Not(IsEmpty()));
   for (const std::string& name : names) {
@@ -109,8 +109,8 @@ knobs: {elections: {usual: [], without-pre-vote: [x]}, snapshots: {usual: [], of
 
 TEST(Scenario, ATargetThatLacksSomethingForTheStepsPlaysTheOthers) {
   const Scenario scenario = parse_scenario(
-      "name: x\nteaches: nothing\nworkload: counter\narguments: {raftd: []}\n"
-      "otherwise: {knobs: {snapshots: often}, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}\n"
+      "name: x\ndescription: nothing\nworkload: counter\nextra-args: {raftd: []}\n"
+      "fallback: {knobs: {snapshots: often}, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}\n"
       "steps: [{await: {leader: L}}, {invoke: {at: L, increment: 1, session: s, serial: 1}}]\n",
       "x.yaml");
   EXPECT_EQ(for_target(scenario, load_target("raftd", ORDEAL_CONFIGS)).workload, ScenarioWorkload::counter);
@@ -133,7 +133,7 @@ TEST(Scenario, ExpectsNoMoreOfAReadThanTheTargetsConsistencyModelGuarantees) {
   const Scenario scenario = scenario_with(
       "  - invoke: {at: L, read: linearizable, sees: 1}\n"
       "  - send: {as: R, at: L, read: lease}\n"
-      "  - answer: {to: R, expect: [fail, info]}\n");
+      "  - receive: {to: R, expect: [fail, info]}\n");
   const struct {
     PromisesByRead promises;
     bool compares_value, lease_may_succeed, lease_is_recorded;
@@ -180,40 +180,42 @@ TEST(Scenario, WhatCannotBePlayedIsRefusedWithItsPlace) {
   const struct {
     std::string steps, complaint;
   } table[] = {
-      {"  - kill: K\n", "x.yaml:5:11: steps[1].kill: \"K\" names no node"},
-      {"  - kill: clients\n", "names no node"},
+      {"  - kill: K\n", "x.yaml:5:11: steps[1].kill: unknown node \"K\""},
+      {"  - kill: clients\n", "unknown node"},
       {"  - explode: L\n", "unknown key"},
-      {"  - {kill: L, pause: F}\n", "no single step"},
-      {"  - assert: L.term > base\n", "\"base\" was not noted"},
-      {"  - assert: L.term>3\n", "compares nothing"},
-      {"  - note: {Base: L.term}\n", "cannot name a note"},
-      {"  - note: {now: L.term}\n", "is the time"},
-      {"  - await: {leader: l}\n", "cannot name a node"},
-      {"  - heal: split\n", "\"split\" is no fault that is under way"},
-      {"  - drop: {as: d, from: L, to: F}\n  - drop: {as: d, from: L, to: G}\n", "under way already"},
-      {"  - send: {as: W, at: L, write: 1}\n", "nothing waits for \"W\""},
-      {"  - answer: {to: W}\n", "\"W\" was not sent"},
+      {"  - {kill: L, pause: F}\n", "exactly one step"},
+      {"  - assert: L.term > base\n", "unknown variable \"base\""},
+      {"  - assert: L.term>3\n", "is not a comparison"},
+      {"  - note: {Base: L.term}\n", "invalid variable name"},
+      {"  - note: {now: L.term}\n", "reserved for the current time"},
+      {"  - await: {leader: l}\n", "invalid node name"},
+      {"  - heal: split\n", "no fault named \"split\" is active"},
+      {"  - drop: {as: d, from: L, to: F}\n  - drop: {as: d, from: L, to: G}\n", "already active"},
+      {"  - send: {as: W, at: L, write: 1}\n", "no step waits for the response to \"W\""},
+      {"  - receive: {to: W}\n", "no request named \"W\" is in flight"},
       {"  - send: {as: W, by: a, at: L, write: 1}\n  - invoke: {by: a, at: L, write: 2}\n",
-       "waits for the answer to W"},
-      {"  - invoke: {at: L}\n", "no single operation"},
-      {"  - invoke: {at: L, read: linearizable, write: 1}\n", "no single operation"},
+       "waiting for the response to W"},
+      {"  - invoke: {at: L}\n", "exactly one operation"},
+      {"  - invoke: {at: L, read: linearizable, write: 1}\n", "exactly one operation"},
       {"  - invoke: {at: L, read: dirty}\n", "dirty"},
       {"  - invoke: {at: L, write: many}\n", "many"},
-      {"  - invoke: {at: L, increment: 1, session: s, serial: 1}\n", "no operation of a register"},
+      {"  - invoke: {at: L, increment: 1, session: s, serial: 1}\n", "register workload does not support increment"},
       {"  - invoke: {at: L, write: 1, expect: maybe}\n", "maybe"},
-      {"  - invoke: {at: L, write: 1, expect: ok, needs: ok}\n", "stands beside expect"},
+      {"  - invoke: {at: L, write: 1, expect: ok, needs: ok}\n", "cannot be combined with expect"},
       {"  - invoke: {at: L, read: [lease, dirty]}\n", "dirty"},
-      {"  - send: {as: W, at: L, read: local}\n", "reads locally"},
-      {"  - invoke: {at: L, read: lease, bytes: 1KiB}\n", "nothing is"},
-      {"  - delay: {as: d, from: L, to: F}\n", "write how much later packets come"},
-      {"  - delay: {as: d, from: L, to: K, by: 1s}\n", "\"K\" names no node"},
-      {"  - clock: {as: c, nodes: L, by: 1s}\n", "write jump, drift"},
+      {"  - send: {as: W, at: L, read: local}\n", "local reads are not recorded"},
+      {"  - invoke: {at: L, read: lease, bytes: 1KiB}\n", "applies only to a write"},
+      {"  - delay: {as: d, from: L, to: F}\n", "specify the packet delay"},
+      {"  - delay: {as: d, from: L, to: K, by: 1s}\n", "unknown node \"K\""},
+      {"  - clock: {as: c, nodes: L, by: 1s}\n", "specify jump, drift"},
       {"  - clock: {as: c, nodes: L, kind: hop}\n", "hop"},
-      {"  - clock: {as: c, nodes: L, kind: jump}\n", "write by how much"},
-      {"  - clock: {as: c, nodes: L, kind: jump, clock: monotonic, by: -1s}\n", "which only the wall clock may"},
-      {"  - clock: {as: c, nodes: L, kind: strobe, clock: both, by: 1s, period: 1ms}\n", "never goes back"},
+      {"  - clock: {as: c, nodes: L, kind: jump}\n", "specify the size of the jump"},
+      {"  - clock: {as: c, nodes: L, kind: jump, clock: monotonic, by: -1s}\n",
+       "only the wall clock can jump backwards"},
+      {"  - clock: {as: c, nodes: L, kind: strobe, clock: both, by: 1s, period: 1ms}\n",
+       "strobe moves the clock backwards"},
       {"  - clock: {as: c, nodes: L, kind: drift, rate: fast}\n", "is no rate of a clock"},
-      {"  - corrupt: {as: c, nodes: L, kind: rot}\n", "rot"},
+      {"  - corrupt-file: {as: c, nodes: L, kind: rot}\n", "rot"},
   };
   for (const auto& row : table) {
     EXPECT_THAT(refusal_by([&] { scenario_with(row.steps); }), HasSubstr(row.complaint)) << row.steps;
@@ -235,19 +237,20 @@ TEST(Scenario, FaultsAreReadWithTheirAmountsAndSayWhatTheyNeed) {
   EXPECT_EQ(std::get<Delay>(scenario.steps[3].what).by, std::chrono::milliseconds(300));
   EXPECT_EQ(std::get<Invoke>(scenario.steps[4].what).call.bytes, 2048u);
   EXPECT_EQ(mechanisms_for(scenario), std::set{Mechanism::clocks});
-  const Scenario damage = scenario_with("  - corrupt: {as: c, nodes: L}\n");
+  const Scenario damage = scenario_with("  - corrupt-file: {as: c, nodes: L}\n");
   EXPECT_EQ(mechanisms_for(damage), std::set{Mechanism::disks});
 }
 
 TEST(Scenario, NodesThatAreAddedMayHaveWordsOfTheirOwn) {
   const std::string steps = with_steps("  - invoke: {at: L, write: 1}\n");
-  const Scenario scenario = parse_scenario("spares: 1\njoining: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml");
+  const Scenario scenario =
+      parse_scenario("spares: 1\njoin-args: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml");
   EXPECT_THAT(scenario.joining.at("raftd"), ElementsAre("--cluster-name=another"));
   EXPECT_THAT(scenario.arguments, IsEmpty());
   EXPECT_THAT(why_not_playable(scenario, load_target("raftd", ORDEAL_CONFIGS)), IsEmpty());
   EXPECT_THAT(why_not_playable(scenario, load_target("etcd", ORDEAL_CONFIGS)),
-              Contains(HasSubstr("`arguments` name none for etcd")));
-  EXPECT_THROW(parse_scenario("joining: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml"), ConfigError);
+              Contains(HasSubstr("`extra-args` have no entry for etcd")));
+  EXPECT_THROW(parse_scenario("join-args: {raftd: [--cluster-name=another]}\n" + steps, "x.yaml"), ConfigError);
 }
 
 TEST(Scenario, IsSkippedOnATargetThatCannotDoWhatItNeeds) {
@@ -258,13 +261,13 @@ TEST(Scenario, IsSkippedOnATargetThatCannotDoWhatItNeeds) {
   EXPECT_THAT(why_not_playable(waits, target), ElementsAre(HasSubstr("no status, which line 5 needs")));
   EXPECT_THAT(why_not_playable(asserts, target), IsEmpty());
   EXPECT_THAT(why_skipped(asserts.steps[1], target), HasSubstr("no status"));
-  const Scenario damages = scenario_with("  - corrupt: {as: c, nodes: L}\n");
+  const Scenario damages = scenario_with("  - corrupt-file: {as: c, nodes: L}\n");
   target.corruptible.clear();
   EXPECT_THAT(why_not_playable(damages, target), ElementsAre(HasSubstr("no disk.corruptible, which line 5 needs")));
   const Scenario writes = scenario_with("  - invoke: {at: L, write: 1, bytes: 9KiB}\n");
   EXPECT_THAT(why_not_playable(writes, target), IsEmpty());
   target.client.kind = ClientKind::adapter;
-  EXPECT_THAT(why_not_playable(writes, target), ElementsAre(HasSubstr("cannot write long values")));
+  EXPECT_THAT(why_not_playable(writes, target), ElementsAre(HasSubstr("cannot write large values")));
   target.leader.reset();
   EXPECT_THAT(why_not_playable(asserts, target), ElementsAre(HasSubstr("no leader")));
 }
@@ -273,6 +276,42 @@ TEST(GrudgeOf, OneWayIsDroppedByTheReceiversAndBothWaysByAll) {
   EXPECT_EQ(grudge_of({"n1"}, {"n2", "n3"}, false), (Grudge{{"n2", {"n1"}}, {"n3", {"n1"}}}));
   EXPECT_EQ(grudge_of({"n1"}, {"n2"}, true), (Grudge{{"n1", {"n2"}}, {"n2", {"n1"}}}));
   EXPECT_EQ(grudge_of({"n1"}, {"n1"}, true), Grudge{});
+}
+
+TEST(Scenario, OldNamesOfKeysAndValuesAreStillAccepted) {
+  const std::string yaml = R"(name: x
+teaches: old names
+explores: true
+demands: yes
+spares: 1
+arguments: {raftd: [--a]}
+joining: {raftd: [--b]}
+workload: counter
+otherwise:
+  steps: [{repeat: {times: 2, steps: [{only: {but: etcd, steps: [{pause: {nodes: n1, lasting: 1s}}]}}]}}]
+steps:
+  - member: {remove: n2, ask: n1, expect: refused}
+  - member: {remove: n2, ask: n1, expect: unanswered}
+  - delay: {as: a, from: n1, to: n2, by: 1s, overtaken: yes}
+  - send: {as: W, at: n1, increment: 1, session: s, serial: 1, retry_at: n2}
+  - answer: {to: W}
+  - await: {same_members: [n1, n2]}
+  - power_failure: {as: b, nodes: n1}
+  - io_error: {as: c, nodes: n1, call: write, error: enospc}
+  - slow_disk: {as: d, nodes: n1, delay: 1s}
+  - disk_full: {as: e, nodes: n1}
+  - corrupt: {as: f, nodes: n1}
+)";
+  const Scenario scenario = parse_scenario(yaml, "x.yaml");
+  EXPECT_EQ(scenario.teaches, "old names");
+  EXPECT_TRUE(scenario.explores);
+  EXPECT_THAT(scenario.arguments.at("raftd"), ElementsAre("--a"));
+  EXPECT_THAT(scenario.joining.at("raftd"), ElementsAre("--b"));
+  EXPECT_EQ(scenario.otherwise.at(1).but_on, "etcd");
+  ASSERT_EQ(scenario.steps.size(), 11U);
+  EXPECT_EQ(std::get<Member>(scenario.steps[0].what).expect, ChangeReply::refused);
+  EXPECT_EQ(std::get<Member>(scenario.steps[1].what).expect, ChangeReply::unanswered);
+  EXPECT_TRUE(std::get<Delay>(scenario.steps[2].what).overtaken);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/config/aliases.h"
 #include "harness/config/document.h"
 #include "harness/config/reader.h"
 #include "harness/scenario/scenario.h"
@@ -30,7 +31,7 @@ class Reader {
   void read(const Setting& list, const std::string& suffix) {
     for (const Setting& item : items_of(list, "[{await: {leader: L}}, {kill: L}]")) {
       const Section section(item, step_kinds());
-      if (item.node.entries.size() != 1) refuse(item, "is no single step; write each step as an item of its own");
+      if (item.node.entries.size() != 1) refuse(item, "expected exactly one step; put each step in its own list item");
       const std::string& kind = item.node.entries.front().key;
       const Setting body = *section.find(kind);
       if (kind == "repeat") {
@@ -41,7 +42,9 @@ class Reader {
         only(body, suffix);
         continue;
       }
-      if (static_cast<std::int64_t>(steps_.size()) >= most_steps) refuse(item, "is one step too many of a scenario");
+      if (static_cast<std::int64_t>(steps_.size()) >= most_steps) {
+        refuse(item, fmt::format("too many steps; the limit is {}, including repetitions", most_steps));
+      }
       steps_.push_back({.line = item.node.place.line,
                         .text = text_of_line(item.node.place.line) + suffix,
                         .only_on = only_on_,
@@ -52,7 +55,7 @@ class Reader {
 
   std::vector<Step> take(const Setting& list) {
     if (!scope_.unanswered().empty()) {
-      refuse(list, fmt::format("nothing waits for \"{}\"; write {{answer: {{to: {}, expect: ...}}}}",
+      refuse(list, fmt::format("no step waits for the response to \"{}\"; add {{receive: {{to: {}, expect: ...}}}}",
                                scope_.unanswered(), scope_.unanswered()));
     }
     return std::move(steps_);
@@ -61,21 +64,23 @@ class Reader {
  private:
   void repeat(const Setting& setting) {
     const Section section(setting, {"times", "steps"});
-    const std::int64_t times = whole_number_of(section.require("times", "write how often"), 2, 100);
-    const Setting steps = section.require("steps", "write the steps that are repeated");
+    const std::int64_t times = whole_number_of(section.require("times", "specify the number of repetitions"), 2, 100);
+    const Setting steps = section.require("steps", "list the steps to repeat");
     for (std::int64_t i = 1; i <= times; ++i) read(steps, fmt::format(" ({} of {})", i, times));
   }
 
   // Names that these steps bind are known only among them, since other targets skip them.
   void only(const Setting& setting, const std::string& suffix) {
-    const Section section(setting, {"on", "but", "steps"});
-    const auto on = section.find("on"), but = section.find("but");
-    if (on.has_value() == but.has_value()) refuse(setting, "names no target; write on: raftd, or but: raftd");
-    if (!only_on_.empty() || !but_on_.empty()) refuse(setting, "stands within another one; write it beside that");
+    const Section section(setting, {"on", "except", "steps"});
+    const auto on = section.find("on"), but = section.find("except");
+    if (on.has_value() == but.has_value())
+      refuse(setting, "expected exactly one of `on` and `except`, such as on: raftd");
+    if (!only_on_.empty() || !but_on_.empty())
+      refuse(setting, "`only` blocks cannot be nested; move this block out of the enclosing one");
     const Scope outside = scope_;
     if (on) only_on_ = text_of(*on);
     if (but) but_on_ = text_of(*but);
-    read(section.require("steps", "write the steps that are meant for it"), suffix);
+    read(section.require("steps", "list the steps for the selected targets"), suffix);
     only_on_.clear();
     but_on_.clear();
     scope_ = outside;
@@ -98,7 +103,8 @@ class Reader {
 };
 
 std::map<std::string, std::string> knobs_of(const Setting& setting) {
-  if (setting.node.kind != YamlNode::Kind::map) refuse(setting, "is no map; write {elections: without-pre-vote}");
+  if (setting.node.kind != YamlNode::Kind::map)
+    refuse(setting, "expected a map, such as {elections: without-pre-vote}");
   std::map<std::string, std::string> knobs;
   for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
   return knobs;
@@ -107,7 +113,9 @@ std::map<std::string, std::string> knobs_of(const Setting& setting) {
 std::map<std::string, std::vector<std::string>> read_arguments(const Setting& setting) {
   std::map<std::string, std::vector<std::string>> arguments;
   if (setting.node.kind != YamlNode::Kind::map) {
-    refuse(setting, fmt::format("{} says no arguments; write {{raftd: [--no-pre-vote]}}", described(setting)));
+    refuse(setting,
+           fmt::format("expected a map from target names to arguments, such as {{raftd: [--no-pre-vote]}}, got {}",
+                       described(setting)));
   }
   for (const Entry& entry : setting.node.entries) {
     const Setting words = setting_of(setting, entry);
@@ -115,7 +123,7 @@ std::map<std::string, std::vector<std::string>> read_arguments(const Setting& se
     if (entry.key != other_targets) {
       for (const Setting& item : items_or_none_of(words, "[--no-pre-vote]")) added.push_back(text_of(item));
     } else if (!entry.value.items.empty()) {
-      refuse(words, "is of targets whose words nobody knows here; write []");
+      refuse(words, "arguments can only be given for a named target; use [] to allow other targets");
     }
   }
   return arguments;
@@ -149,31 +157,34 @@ void demand_nothing(std::vector<Step>& steps) {
 }  // namespace
 
 Scenario parse_scenario(std::string_view yaml, const std::string& file) {
-  const YamlNode root = parse_document(yaml, file);
-  if (root.kind != YamlNode::Kind::map) refuse(root.place, "", "is no scenario; see configs/scenarios/README.md");
-  const Section section({root, ""}, {"name", "teaches", "explores", "demands", "nodes", "spares", "workload",
-                                     "arguments", "knobs", "joining", "mutants", "otherwise", "steps"});
+  const YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::scenario);
+  if (root.kind != YamlNode::Kind::map)
+    refuse(root.place, "",
+           "expected a scenario: a map with name, description and steps; see docs/reference/scenario.md");
+  const Section section({root, ""}, {"name", "description", "exploratory", "strict", "nodes", "spares", "workload",
+                                     "extra-args", "knobs", "join-args", "mutants", "fallback", "steps"});
   Scenario scenario;
-  const Setting name = section.require("name", "write the name of the file without .yaml");
+  const Setting name = section.require("name", "specify the file name without .yaml");
   scenario.name = text_of(name);
   if (scenario.name != std::filesystem::path(file).stem().string()) {
-    refuse(name, fmt::format("\"{}\" is not the name of the file; write {}", scenario.name,
+    refuse(name, fmt::format("\"{}\" does not match the file name; use {} or rename the file", scenario.name,
                              std::filesystem::path(file).stem().string()));
   }
-  scenario.teaches = text_of(section.require("teaches", "write in one line what one learns from it"));
+  scenario.teaches = text_of(section.require("description", "describe in one line what the scenario tests"));
   if (const auto nodes = section.find("nodes")) scenario.nodes = static_cast<int>(whole_number_of(*nodes, 1, 9));
-  if (const auto explores = section.find("explores")) scenario.explores = truth_of(*explores, "answer");
-  if (const auto demands = section.find("demands")) scenario.demands = truth_of(*demands, "answer");
+  if (const auto explores = section.find("exploratory")) scenario.explores = truth_of(*explores);
+  if (const auto demands = section.find("strict")) scenario.demands = truth_of(*demands);
   if (const auto spares = section.find("spares")) scenario.spares = static_cast<int>(whole_number_of(*spares, 0, 9));
   if (const auto workload = section.find("workload")) {
     const bool counter = one_of(*workload, "workload", {"register", "counter"}) == "counter";
     scenario.workload = counter ? ScenarioWorkload::counter : ScenarioWorkload::register_;
   }
-  if (const auto arguments = section.find("arguments")) scenario.arguments = read_arguments(*arguments);
+  if (const auto arguments = section.find("extra-args")) scenario.arguments = read_arguments(*arguments);
   if (const auto knobs = section.find("knobs")) scenario.knobs = knobs_of(*knobs);
-  if (const auto joining = section.find("joining")) {
+  if (const auto joining = section.find("join-args")) {
     scenario.joining = read_arguments(*joining);
-    if (scenario.spares == 0) refuse(*joining, "is of nodes that are added, and there are none; write spares: 1");
+    if (scenario.spares == 0)
+      refuse(*joining, "applies only to nodes that are added, but the scenario has no spares; set spares: 1");
   }
   if (const auto mutants = section.find("mutants")) {
     for (const Setting& item : items_of(*mutants, "[no-stepdown]")) scenario.mutants.push_back(text_of(item));
@@ -185,12 +196,12 @@ Scenario parse_scenario(std::string_view yaml, const std::string& file) {
     if (!scenario.demands) demand_nothing(read);
     return read;
   };
-  scenario.steps = read_steps(section.require("steps", "write what happens, one item a step"), scenario.workload);
-  if (const auto otherwise = section.find("otherwise")) {
+  scenario.steps = read_steps(section.require("steps", "list the steps, one per item"), scenario.workload);
+  if (const auto otherwise = section.find("fallback")) {
     const Section others(*otherwise, {"knobs", "steps"});
     if (const auto knobs = others.find("knobs")) scenario.knobs_otherwise = knobs_of(*knobs);
     scenario.otherwise =
-        read_steps(others.require("steps", "write what happens, one item a step"), ScenarioWorkload::register_);
+        read_steps(others.require("steps", "list the steps, one per item"), ScenarioWorkload::register_);
   }
   return scenario;
 }

@@ -16,7 +16,7 @@ bool is_name(const std::string& name, bool capital) {
 }
 
 std::string known_text(const std::string& name, const std::set<std::string>& known) {
-  if (known.empty()) return "no step before it binds one";
+  if (known.empty()) return "define it in an earlier step";
   return suggestion(name, {known.begin(), known.end()});
 }
 
@@ -28,29 +28,34 @@ Scope::Scope(int nodes) : notes_{std::string(now_note)} {
 
 void Scope::bind_node(const Setting& setting, const std::string& name) {
   if (!is_name(name, true)) {
-    refuse(setting, fmt::format("\"{}\" cannot name a node; begin with a capital letter, such as L", name));
+    refuse(setting, fmt::format("invalid node name \"{}\"; use letters, digits and underscores, starting with an "
+                                "uppercase letter, such as L",
+                                name));
   }
   nodes_.insert(name);
 }
 
 void Scope::bind_note(const Setting& setting, const std::string& name) {
   if (!is_name(name, false)) {
-    refuse(setting, fmt::format("\"{}\" cannot name a note; write small letters, such as base", name));
+    refuse(setting, fmt::format("invalid variable name \"{}\"; use letters, digits and underscores, starting with a "
+                                "lowercase letter, such as base",
+                                name));
   }
-  if (name == now_note) refuse(setting, "\"now\" is the time, which nobody notes under its own name; write began: now");
+  if (name == now_note)
+    refuse(setting, "\"now\" is reserved for the current time; choose another name, as in {began: now}");
   notes_.insert(name);
 }
 
 void Scope::require_node(const Setting& setting, const std::string& name, bool or_clients) const {
   if (nodes_.contains(name) || (or_clients && name == nemesis::clients_name)) return;
-  refuse(setting, fmt::format("\"{}\" names no node; {}", name, known_text(name, nodes_)));
+  refuse(setting, fmt::format("unknown node \"{}\"; {}", name, known_text(name, nodes_)));
 }
 
 void Scope::require(const Setting& setting, const Mentioned& mentioned) const {
   for (const std::string& node : mentioned.nodes) require_node(setting, node);
   for (const std::string& note : mentioned.notes) {
     if (!notes_.contains(note)) {
-      refuse(setting, fmt::format("\"{}\" was not noted; {}", note, known_text(note, notes_)));
+      refuse(setting, fmt::format("unknown variable \"{}\"; {}", note, known_text(note, notes_)));
     }
   }
 }
@@ -58,7 +63,8 @@ void Scope::require(const Setting& setting, const Mentioned& mentioned) const {
 void Scope::begin_call(const Setting& setting, const std::string& as, const std::string& by) {
   require_free(setting, by);
   if (!calls_.emplace(as, by).second) {
-    refuse(setting, fmt::format("\"{}\" is under way already; wait for its answer first", as));
+    refuse(setting,
+           fmt::format("request \"{}\" is already in flight; wait for its response first, or use another name", as));
   }
 }
 
@@ -66,25 +72,27 @@ void Scope::end_call(const Setting& setting, const std::string& as) {
   if (calls_.erase(as) > 0) return;
   std::set<std::string> known;
   for (const auto& [name, by] : calls_) known.insert(name);
-  refuse(setting, fmt::format("\"{}\" was not sent; {}", as, known_text(as, known)));
+  refuse(setting, fmt::format("no request named \"{}\" is in flight; {}", as, known_text(as, known)));
 }
 
 void Scope::require_free(const Setting& setting, const std::string& by) const {
   for (const auto& [as, busy] : calls_) {
     if (busy != by) continue;
-    refuse(setting, fmt::format("client \"{}\" waits for the answer to {}; name another one with by", by, as));
+    refuse(setting,
+           fmt::format("client \"{}\" is still waiting for the response to {}; use `by` to choose another client", by,
+                       as));
   }
 }
 
 void Scope::begin_fault(const Setting& setting, const std::string& as) {
   if (!faults_.insert(as).second) {
-    refuse(setting, fmt::format("\"{}\" is under way already; heal it first, or give this one another name", as));
+    refuse(setting, fmt::format("fault \"{}\" is already active; heal it first, or use another name", as));
   }
 }
 
 void Scope::end_fault(const Setting& setting, const std::string& as) {
   if (faults_.erase(as) > 0) return;
-  refuse(setting, fmt::format("\"{}\" is no fault that is under way; {}", as, known_text(as, faults_)));
+  refuse(setting, fmt::format("no fault named \"{}\" is active; {}", as, known_text(as, faults_)));
 }
 
 Names names_of(const Setting& setting) {

@@ -38,15 +38,17 @@ Newest newest_of(const nemesis::Node& node, const Traffic& traffic) {
 std::string missing_at(const nemesis::Node& node, const AwaitedStage& stage, const Traffic& traffic, WireTime now) {
   const Newest newest = newest_of(node, traffic);
   if (stage.kind == Stage::Kind::written) {
-    if (newest.entry <= stage.since) return fmt::format("no packet with a marked key came to {}", node);
+    if (newest.entry <= stage.since)
+      return fmt::format("{} received no packet containing one of the scenario's keys", node);
     // A follower answers when it has written the entry. A leader that is alone may send nothing more.
     const bool handled = newest.sent > newest.entry || now - newest.entry > quiet_for;
-    return handled ? "" : fmt::format("{} has not answered yet", node);
+    return handled ? "" : fmt::format("{} has not responded yet", node);
   }
-  if (now - stage.since < quiet_for || now - newest.entry < quiet_for) return fmt::format("entries come to {}", node);
+  if (now - stage.since < quiet_for || now - newest.entry < quiet_for)
+    return fmt::format("{} may still be receiving entries", node);
   if (stage.kind == Stage::Kind::settled) return "";
   const bool talks = newest.received > stage.since && newest.sent > stage.since;
-  return talks ? "" : fmt::format("{} and the others do not talk", node);
+  return talks ? "" : fmt::format("{} is not exchanging packets with the other nodes", node);
 }
 
 }  // namespace
@@ -87,7 +89,7 @@ Judged decide(const AwaitedStage& stage, const Traffic& traffic, WireTime now) {
     const std::string missing = missing_at(node, stage, traffic, now);
     if (!missing.empty()) return {.holds = false, .seen = missing};
   }
-  return {.holds = true, .seen = "seen on the wire"};
+  return {.holds = true, .seen = "inferred from network traffic"};
 }
 
 }  // namespace ordeal::harness

@@ -100,7 +100,7 @@ TEST(Stage, HasComeWhenTheWireShowsIt) {
   for (const auto& row : table) {
     const Judged judged = judge(row.kind, row.seen, row.now);
     EXPECT_EQ(judged.holds, std::optional(row.come)) << row.what;
-    EXPECT_THAT(judged.seen, HasSubstr(row.come ? "on the wire" : "n2")) << row.what;
+    EXPECT_THAT(judged.seen, HasSubstr(row.come ? "from network traffic" : "n2")) << row.what;
   }
 }
 

@@ -42,7 +42,7 @@ AwaitLeader await_leader(const Section& section, const Setting& leader, Scope& s
 What read_await(const Setting& body, Scope& scope) {
   if (body.node.kind != YamlNode::Kind::map) return Await{.what = AwaitConditions{conditions_of(body, scope)}};
   const Section section(
-      body, {"leader", "elected", "not", "followers", "that", "needs", "line", "in", "same_members", "within"});
+      body, {"leader", "elected", "not", "followers", "that", "needs", "line", "in", "same-members", "within"});
   Await await{.what = AwaitConditions{}};
   if (const auto within = section.find("within")) await.within = duration_of(*within);
   if (const auto leader = section.find("leader")) {
@@ -52,16 +52,16 @@ What read_await(const Setting& body, Scope& scope) {
     successor.newly_elected = await.is_a_stage = true;
     await.what = std::move(successor);
   } else if (const auto line = section.find("line")) {
-    await.what = AwaitLine{.node = node_of(section.require("in", "write the node whose output it is"), scope),
+    await.what = AwaitLine{.node = node_of(section.require("in", "specify the node whose log to search"), scope),
                            .line = text_of(*line)};
-  } else if (const auto nodes = section.find("same_members")) {
+  } else if (const auto nodes = section.find("same-members")) {
     await.what = AwaitSameMembers{nodes_of(*nodes, scope)};
   } else if (const auto needs = section.find("needs")) {
     await.what = AwaitConditions{conditions_of(*needs, scope)};
     await.is_a_stage = true;
   } else {
-    await.what =
-        AwaitConditions{conditions_of(section.require("that", "write leader, line, or a condition below it"), scope)};
+    await.what = AwaitConditions{conditions_of(
+        section.require("that", "specify a condition, or use leader, elected, needs, line or same-members"), scope)};
   }
   return await;
 }
@@ -70,7 +70,8 @@ What read_await(const Setting& body, Scope& scope) {
 template <typename Named>
 What read_named(const Setting& body, Scope& scope) {
   if (body.node.kind != YamlNode::Kind::map || body.node.entries.size() != 1) {
-    refuse(body, fmt::format("{} says no name and value; write {{base: L.last_log_index}}", described(body)));
+    refuse(body,
+           fmt::format("expected one name and its value, such as {{base: L.last_log_index}}, got {}", described(body)));
   }
   const Entry& entry = body.node.entries.front();
   const Setting value = setting_of(body, entry);
@@ -98,7 +99,7 @@ Expectation expectation_of(const Section& section) {
     const auto outcomes = section.find(key);
     if (!outcomes) continue;
     if (!given.empty())
-      refuse(*outcomes, fmt::format("stands beside {}; write only one of expect, needs, assert", given));
+      refuse(*outcomes, fmt::format("cannot be combined with {}; use only one of expect, needs and assert", given));
     given = key;
     expectation.kind = kind;
     expectation.types.clear();
@@ -111,7 +112,7 @@ Expectation expectation_of(const Section& section) {
 }
 
 const std::vector<std::string_view> call_keys{"by",  "at",        "key",     "timeout", "read",     "write",
-                                              "cas", "increment", "session", "serial",  "retry_at", "bytes"};
+                                              "cas", "increment", "session", "serial",  "retry-at", "bytes"};
 
 std::vector<std::string_view> keys_of_call(std::vector<std::string_view> more) {
   more.insert(more.end(), call_keys.begin(), call_keys.end());
@@ -120,16 +121,17 @@ std::vector<std::string_view> keys_of_call(std::vector<std::string_view> more) {
 
 void read_increment(const Section& section, const Setting& increment, const Scope& scope, Call& call) {
   call.f = "increment";
-  call.value =
-      checker::Map{{"delta", whole_number_of(increment, 1, 1)},
-                   {"session", text_of(section.require("session", "write the session, which makes a retry safe"))},
-                   {"serial", whole_number_of(section.require("serial", "write its number in the session"), 1, 1000)}};
-  if (const auto retry = section.find("retry_at")) call.retry_at = nodes_of(*retry, scope);
+  call.value = checker::Map{
+      {"delta", whole_number_of(increment, 1, 1)},
+      {"session", text_of(section.require("session", "name the client session that deduplicates retries"))},
+      {"serial",
+       whole_number_of(section.require("serial", "specify the request's serial number within the session"), 1, 1000)}};
+  if (const auto retry = section.find("retry-at")) call.retry_at = nodes_of(*retry, scope);
 }
 
 void read_cas(const Setting& cas, Call& call) {
   const std::vector<Setting> pair = items_of(cas, "[1, 2]");
-  if (pair.size() != 2) refuse(cas, "is no pair; write [EXPECTED, NEW]");
+  if (pair.size() != 2) refuse(cas, "expected two values: [EXPECTED, NEW]");
   call.f = "cas";
   call.value = checker::List{value_of(pair[0]), value_of(pair[1])};
 }
@@ -147,7 +149,8 @@ void read_modes(const Setting& read, Call& call) {
 
 Call call_of(const Section& section, const Setting& body, const std::string& by, ScenarioWorkload workload,
              const Scope& scope) {
-  Call call{.by = by, .at = node_of(section.require("at", "write the node that is asked"), scope), .f = {}};
+  Call call{
+      .by = by, .at = node_of(section.require("at", "specify the node that receives the request"), scope), .f = {}};
   const bool counter = workload == ScenarioWorkload::counter;
   if (const auto name = section.find("by")) call.by = text_of(*name);
   if (const auto key = section.find("key")) call.key = text_of(*key);
@@ -156,14 +159,16 @@ Call call_of(const Section& section, const Setting& body, const std::string& by,
              increment = section.find("increment");
   if (read.has_value() + write.has_value() + cas.has_value() + increment.has_value() != 1) {
     refuse(body,
-           fmt::format("asks for no single operation; write one of read, {}", counter ? "increment" : "write, cas"));
+           fmt::format("expected exactly one operation; use one of read, {}", counter ? "increment" : "write, cas"));
   }
-  if ((write || cas) && counter) refuse(write ? *write : *cas, "is no operation of a counter; write increment");
-  if (increment && !counter) refuse(*increment, "is no operation of a register; write workload: counter");
+  if ((write || cas) && counter)
+    refuse(write ? *write : *cas, "the counter workload does not support this operation; use increment");
+  if (increment && !counter)
+    refuse(*increment, "the register workload does not support increment; set workload: counter");
   if (read) read_modes(*read, call);
   if (write) call.f = "write", call.value = value_of(*write);
   if (const auto bytes = section.find("bytes")) {
-    if (!write) refuse(*bytes, "is the length of what is written, and nothing is; write it beside write");
+    if (!write) refuse(*bytes, "applies only to a write; remove it from this step");
     call.bytes = size_of(*bytes);
   }
   if (cas) read_cas(*cas, call);
@@ -180,16 +185,18 @@ What read_invoke(const Setting& body, ScenarioWorkload workload, const Scope& sc
 
 What read_send(const Setting& body, ScenarioWorkload workload, Scope& scope) {
   const Section section(body, keys_of_call({"as"}));
-  const std::string as = text_of(section.require("as", "write a name, by which a later step waits for its answer"));
+  const std::string as =
+      text_of(section.require("as", "name the request so that a later step can wait for its response"));
   Send send{.as = as, .call = call_of(section, body, as, workload, scope)};
-  if (send.call.read_mode == "local") refuse(body, "reads locally, which is no operation to judge; invoke it instead");
+  if (send.call.read_mode == "local")
+    refuse(body, "local reads are not recorded in the history and cannot be used with send; use invoke");
   scope.begin_call(body, as, send.call.by);
   return send;
 }
 
 What read_answer(const Setting& body, Scope& scope) {
   const Section section(body, {"to", "expect", "needs", "assert", "sees"});
-  const Setting to = section.require("to", "write the name under which it was sent");
+  const Setting to = section.require("to", "specify the request's name, as given by `as` in its send step");
   scope.end_call(to, text_of(to));
   return Answer{.to = text_of(to), .expectation = expectation_of(section)};
 }
@@ -198,41 +205,43 @@ What read_act(ProcessAction action, const Setting& body, const Scope& scope) {
   if (action != ProcessAction::pause || body.node.kind != YamlNode::Kind::map) {
     return Act{.action = action, .nodes = nodes_of(body, scope)};
   }
-  const Section section(body, {"nodes", "lasting"});
+  const Section section(body, {"nodes", "duration"});
   return Act{.action = action,
-             .nodes = nodes_of(section.require("nodes", "write whom"), scope),
-             .lasting = duration_of(section.require("lasting", "write for how long, or {pause: L}"))};
+             .nodes = nodes_of(section.require("nodes", "specify the nodes to pause"), scope),
+             .lasting = duration_of(
+                 section.require("duration", "specify how long to pause, or use {pause: L} and a later resume step"))};
 }
 
 What read_member(const Setting& body, const Scope& scope) {
   constexpr std::string_view changes[] = {"add", "promote", "remove"};
-  const Section section(body, {"add", "promote", "remove", "ask", "expect", "within"});
+  const Section section(body, {"add", "promote", "remove", "at", "expect", "within"});
   Member member{.change = Change::add, .node = {}, .ask = {}};
   for (std::size_t i = 0; i < std::size(changes); ++i) {
     const auto node = section.find(changes[i]);
     if (!node) continue;
-    if (!member.node.empty()) refuse(body, "changes more than one member; write a step for each");
+    if (!member.node.empty()) refuse(body, "changes more than one member; use a separate step for each change");
     member.change = static_cast<Change>(i);
     member.node = node_of(*node, scope);
   }
-  if (member.node.empty()) refuse(body, "changes nobody; write one of add, promote, remove");
-  member.ask = node_of(section.require("ask", "write the node that is asked, which leads"), scope);
+  if (member.node.empty()) refuse(body, "specifies no membership change; use add, promote or remove");
+  member.ask = node_of(section.require("at", "specify the node that receives the request, usually the leader"), scope);
   if (const auto within = section.find("within")) member.within = duration_of(*within);
   if (const auto expect = section.find("expect")) {
     using enum ChangeReply;
     member.expect = choice_of<ChangeReply>(
-        *expect, "reply", {{"done", done}, {"refused", refused}, {"unanswered", unanswered}, {"any", any}});
+        *expect, "outcome", {{"done", done}, {"rejected", refused}, {"no-response", unanswered}, {"any", any}});
   }
   return member;
 }
 
 What read_transfer(const Setting& body, const Scope& scope) {
   const Section section(body, {"from", "to", "expect", "within"});
-  TransferTo transfer{.from = node_of(section.require("from", "write who leads"), scope),
-                      .to = node_of(section.require("to", "write who shall lead"), scope)};
+  TransferTo transfer{.from = node_of(section.require("from", "specify the current leader"), scope),
+                      .to = node_of(section.require("to", "specify the new leader"), scope)};
   if (const auto expect = section.find("expect")) {
     using End = TransferTo::End;
-    transfer.end = choice_of<End>(*expect, "end", {{"done", End::done}, {"failed", End::failed}, {"any", End::any}});
+    transfer.end =
+        choice_of<End>(*expect, "outcome", {{"done", End::done}, {"failed", End::failed}, {"any", End::any}});
   }
   if (const auto within = section.find("within")) transfer.within = duration_of(*within);
   return transfer;
@@ -241,9 +250,9 @@ What read_transfer(const Setting& body, const Scope& scope) {
 }  // namespace
 
 std::vector<std::string_view> step_kinds() {
-  return {"await", "assert", "assume",        "note",     "report",    "invoke",    "send",     "answer",  "drop",
-          "cut",   "delay",  "power_failure", "io_error", "slow_disk", "disk_full", "clock",    "corrupt", "heal",
-          "kill",  "stop",   "start",         "pause",    "resume",    "member",    "transfer", "repeat",  "only"};
+  return {"await", "assert", "assume",        "note",     "report",    "invoke",    "send",     "receive",      "drop",
+          "cut",   "delay",  "power-failure", "io-error", "slow-disk", "disk-full", "clock",    "corrupt-file", "heal",
+          "kill",  "stop",   "start",         "pause",    "resume",    "member",    "transfer", "repeat",       "only"};
 }
 
 What read_step(const std::string& kind, const Setting& body, ScenarioWorkload workload, Scope& scope) {
@@ -255,7 +264,7 @@ What read_step(const std::string& kind, const Setting& body, ScenarioWorkload wo
   if (kind == "report") return read_named<Report>(body, scope);
   if (kind == "invoke") return read_invoke(body, workload, scope);
   if (kind == "send") return read_send(body, workload, scope);
-  if (kind == "answer") return read_answer(body, scope);
+  if (kind == "receive") return read_answer(body, scope);
   if (kind == "member") return read_member(body, scope);
   if (auto fault = read_fault_step(kind, body, scope)) return *std::move(fault);
   for (std::size_t i = 0; i < std::size(process_actions); ++i) {

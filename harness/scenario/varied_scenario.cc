@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/scenario/scenario.h"
@@ -35,16 +36,27 @@ std::vector<Word> node_names_in(std::string_view line) {
   return words;
 }
 
+// Whether the line starts this top-level key, under its current or its old name.
+bool starts_key(std::string_view line, std::string_view key) {
+  return current_name(AliasScope::scenario, "", line.substr(0, line.find(':'))) == key;
+}
+
+// Comments would be untrue after a change, and their capitalised words would be taken for nodes.
+std::string without_comment(std::string line) {
+  line.resize(line.starts_with('#') ? 0 : std::min(line.find(" #"), line.size()));
+  while (line.ends_with(' ')) line.pop_back();
+  return line;
+}
+
 class Variation {
  public:
   Variation(const std::string& yaml, nemesis::Draw& draw) : draw_(&draw) {
     bool in_steps = false;
     for (std::size_t begin = 0; begin < yaml.size();) {
       const std::size_t end = std::min(yaml.find('\n', begin), yaml.size());
-      const std::string line = yaml.substr(begin, end - begin);
+      const std::string line = without_comment(yaml.substr(begin, end - begin));
       begin = end + 1;
-      if (line.starts_with("#") || line.starts_with("name:") || line.starts_with("teaches:") ||
-          line.starts_with("mutants:")) {
+      if (line.empty() || starts_key(line, "name") || starts_key(line, "description") || starts_key(line, "mutants")) {
         continue;
       }
       if (!in_steps) {
@@ -62,8 +74,8 @@ class Variation {
   }
 
   std::string yaml(std::uint64_t seed, const std::string& name) const {
-    std::string text = fmt::format("name: {}\nteaches: what {} does not; seed {}\ndemands: no\n{}", varied_scenario,
-                                   name, seed, header_);
+    std::string text = fmt::format("name: {}\ndescription: Random variation of {}; seed {}\nstrict: no\n{}",
+                                   varied_scenario, name, seed, header_);
     for (const std::string& step : steps_) text += step;
     return text;
   }
@@ -94,7 +106,7 @@ class Variation {
       const std::string what = draw_->heads() ? fmt::format("read: {}", draw_->heads() ? "linearizable" : "lease")
                                               : fmt::format("write: {}", 1000 + names_drawn_);
       insert_two(fmt::format("send: {{as: {}, at: {}, {}, timeout: 2s}}", as, node(), what),
-                 fmt::format("answer: {{to: {}}}", as));
+                 fmt::format("receive: {{to: {}}}", as));
     }
   }
 
@@ -127,7 +139,7 @@ class Variation {
     const std::array<std::pair<std::string, std::string>, 7> faults{{
         {"kill: " + at, "start: " + at},
         {"pause: " + at, "resume: " + at},
-        {fmt::format("power_failure: {{as: {}, nodes: {}, torn: {}}}", as, at, draw_->heads() ? "yes" : "no"),
+        {fmt::format("power-failure: {{as: {}, nodes: {}, torn: {}}}", as, at, draw_->heads() ? "yes" : "no"),
          "heal: " + as},
         {fmt::format("cut: {{as: {}, between: {}, and: {}}}", as, at, other), "heal: " + as},
         {fmt::format("drop: {{as: {}, from: {}, to: {}}}", as, at, other), "heal: " + as},
@@ -181,9 +193,12 @@ bool has_rising_serials(const Scenario& scenario) {
 
 // Leaves out the steps for targets that cannot play the others: only the others are changed.
 std::string without_otherwise(const std::string& yaml) {
-  const std::size_t begin = yaml.find("\notherwise:");
   const std::size_t end = yaml.find("\nsteps:");
-  return begin >= end ? yaml : yaml.substr(0, begin) + yaml.substr(end);
+  for (std::size_t begin = yaml.find('\n'); begin < end; begin = yaml.find('\n', begin + 1)) {
+    if (starts_key(std::string_view(yaml).substr(begin + 1), "fallback"))
+      return yaml.substr(0, begin) + yaml.substr(end);
+  }
+  return yaml;
 }
 
 std::string name_of_scenario(const std::string& yaml) {
@@ -203,7 +218,10 @@ std::string vary_scenario(std::uint64_t seed, const std::vector<std::string>& di
     const std::optional<Scenario> scenario = parsed(yaml, name_of_scenario(yaml));
     return scenario && bears_changes(*scenario) && why_not_playable(for_target(*scenario, target), target).empty();
   });
-  if (base == bases.end()) throw ConfigError(fmt::format("varied: no scenario can be played on {}", target.name));
+  if (base == bases.end())
+    throw ConfigError(fmt::format(
+        "varied: target {} supports no scenario that can be varied; `ordeal list scenarios --target TARGET` shows why",
+        target.name));
   const std::string name = name_of_scenario(*base);
   Variation variation(*base, draw);
   // Applies the changes one after the other, and keeps each only if the result is a scenario that this target can play.

@@ -7,7 +7,7 @@
 //
 //   - kill: L                                          - kill: F                 another node that is known there
 //   - await: {leader: M, not: L}                       - await: {leader: M, not: L}
-//   - heal: alone                       becomes        - power_failure: {as: z1, nodes: M, torn: no}
+//   - heal: alone                       becomes        - power-failure: {as: z1, nodes: M, torn: no}
 //   - invoke: {at: M, read: linearizable, sees: 1}     - heal: alone
 //                                                      - heal: z1
 //

@@ -32,9 +32,8 @@ OwnedDescriptor listen_to(int network_namespace, const nemesis::Node& node) {
   const nemesis::NamespaceVisit visit(network_namespace, node);
   const int opened = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_IP));
   if (opened < 0) {
-    throw std::runtime_error(
-        fmt::format("cannot watch the packets of {}: {}; `ordeal doctor` says what this machine lacks", node,
-                    std::strerror(errno)));
+    throw std::runtime_error(fmt::format(
+        "cannot capture the packets of {}: {}; run `ordeal doctor` to check this machine", node, std::strerror(errno)));
   }
   if (setsockopt(opened, SOL_SOCKET, SO_RCVBUFFORCE, &room_for_packets, sizeof room_for_packets) != 0) {
     setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &room_for_packets, sizeof room_for_packets);

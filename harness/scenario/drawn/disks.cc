@@ -51,9 +51,9 @@ std::string DrawnSteps::trouble_disk(const std::string& node) {
   if (kind > 2) return slow_down_disks({node}, draw_.heads() ? 40ms : 150ms);
   const std::string fault = name('d');
   if (kind == 0) {
-    step("disk_full: {{as: {}, nodes: {}}}", fault, node);
+    step("disk-full: {{as: {}, nodes: {}}}", fault, node);
   } else {
-    step("io_error: {{as: {}, nodes: {}, call: {}, error: eio}}", fault, node, draw_.heads() ? "write" : "fsync");
+    step("io-error: {{as: {}, nodes: {}, call: {}, error: EIO}}", fault, node, draw_.heads() ? "write" : "fsync");
   }
   return fault;
 }
@@ -61,7 +61,7 @@ std::string DrawnSteps::trouble_disk(const std::string& node) {
 // Returns the name of the fault.
 std::string DrawnSteps::slow_down_disks(const Names& nodes, milliseconds lag) {
   const std::string fault = name('d');
-  step("slow_disk: {{as: {}, nodes: {}, delay: {}ms}}", fault, list(nodes), lag.count());
+  step("slow-disk: {{as: {}, nodes: {}, delay: {}ms}}", fault, list(nodes), lag.count());
   return fault;
 }
 
@@ -77,7 +77,7 @@ void DrawnSteps::damage_a_narrow_majority() {
   invoke(leader_, /*reads=*/false, name('k'));
   holders.erase(holders.begin());
   const std::string back = stop(holders, Blow::kill);
-  step("corrupt: {{as: {}, nodes: {}}}", damage, keeper);
+  step("corrupt-file: {{as: {}, nodes: {}}}", damage, keeper);
   step("heal: [{}, {}]", cut, damage);
   invoke(await_election(holders, 500ms + timeouts(400)), /*reads=*/false);
   step("{}", back);

@@ -20,7 +20,7 @@ void DrawnSteps::change_members() {
 
 void DrawnSteps::add_the_spare() {
   const std::string joins = fmt::format("n{}", ++known_);
-  step("member: {{add: {}, ask: {}}}", joins, leader_);
+  step("member: {{add: {}, at: {}}}", joins, leader_);
   if (target_.members->promote) {
     learner_ = joins;
     if (draw_.below(4) == 0) promote_the_learner();
@@ -31,7 +31,7 @@ void DrawnSteps::add_the_spare() {
 }
 
 void DrawnSteps::promote_the_learner() {
-  step("member: {{promote: {}, ask: {}}}", std::exchange(learner_, ""), leader_);
+  step("member: {{promote: {}, at: {}}}", std::exchange(learner_, ""), leader_);
   ++voters_;
 }
 
@@ -75,7 +75,7 @@ void DrawnSteps::do_with_a_bare_majority() {
 }
 
 void DrawnSteps::compare_members_of(const Names& nodes) {
-  step("await: {{same_members: {}, within: {}ms}}", list(nodes), patience().count());
+  step("await: {{same-members: {}, within: {}ms}}", list(nodes), patience().count());
 }
 
 // After a restart some servers (etcd's) know of a change of members only if another entry follows it in the log. Until
@@ -122,7 +122,7 @@ void DrawnSteps::change_in_trouble() {
 }
 
 void DrawnSteps::ask_to_remove(const std::string& node, const std::string& asked) {
-  step("member: {{remove: {}, ask: {}, expect: any, within: 100ms}}", node, asked);
+  step("member: {{remove: {}, at: {}, expect: any, within: 100ms}}", node, asked);
 }
 
 // All must have healed.
@@ -132,7 +132,7 @@ void DrawnSteps::finish_removing(const Names& gone) {
   const std::string leads = name('L');
   step("await: {{leader: {}, within: 60s}}", leads);
   for (const std::string& node : gone) {
-    step("member: {{remove: {}, ask: {}, within: 60s}}", node, leads);
+    step("member: {{remove: {}, at: {}, within: 60s}}", node, leads);
     removed_.push_back(node);
     --voters_;
   }

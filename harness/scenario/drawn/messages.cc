@@ -64,7 +64,7 @@ void DrawnSteps::reorder_messages() {
   std::string sender = leader_, receiver = followers_.front();
   if (draw_.below(4) == 0) std::swap(sender, receiver);
   const milliseconds lag = timeouts(200);
-  step("delay: {{as: {}, from: {}, to: {}, by: {}ms, overtaken: yes}}", late, sender, receiver, lag.count());
+  step("delay: {{as: {}, from: {}, to: {}, by: {}ms, reorder: yes}}", late, sender, receiver, lag.count());
   for (int left = 10; left > 0; --left) {
     invoke(leader_, /*reads=*/false);
     wait(lag / 30, lag / 15);

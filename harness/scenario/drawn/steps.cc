@@ -110,7 +110,7 @@ std::string DrawnSteps::call(const std::string& at, bool reads, const std::strin
   const std::string where = fmt::format("at: {}, key: {}", at, key);
   if (reads) return fmt::format("{}, read: {}", where, read_modes_[draw_.below(read_modes_.size())]);
   if (!counts_) return fmt::format("{}, write: {}", where, ++written_);
-  return fmt::format("{}, increment: 1, session: {}, serial: 1, retry_at: {}", where, name('s'), list(present()));
+  return fmt::format("{}, increment: 1, session: {}, serial: 1, retry-at: {}", where, name('s'), list(present()));
 }
 
 void DrawnSteps::invoke(const std::string& at, bool reads, const std::string& key) {
@@ -123,7 +123,7 @@ void DrawnSteps::send(const std::string& at, bool reads, const std::string& key)
 }
 
 void DrawnSteps::await_answers() {
-  for (const std::string& call : std::exchange(unanswered_, {})) step("answer: {{to: {}, {}}}", call, whatever);
+  for (const std::string& call : std::exchange(unanswered_, {})) step("receive: {{to: {}, {}}}", call, whatever);
 }
 
 void DrawnSteps::use(std::uint64_t most) {
@@ -185,7 +185,7 @@ void DrawnSteps::ask_the_overtaken() {
 }
 
 void DrawnSteps::remove(const std::string& node) {
-  step("member: {{remove: {}, ask: {}}}", node, leader_);
+  step("member: {{remove: {}, at: {}}}", node, leader_);
   removed_.push_back(node);
 }
 
@@ -204,7 +204,7 @@ std::string DrawnSteps::stop(const Names& nodes, Blow blow) {
   }
   if (disks_ && (blow == Blow::power_failure || (blow != Blow::kill && draw_.heads()))) {
     const std::string failure = name('p');
-    step("power_failure: {{as: {}, nodes: {}, torn: {}}}", failure, list(nodes), draw_.heads() ? "yes" : "no");
+    step("power-failure: {{as: {}, nodes: {}, torn: {}}}", failure, list(nodes), draw_.heads() ? "yes" : "no");
     return "heal: " + failure;
   }
   step("kill: {}", list(nodes));
