@@ -12,8 +12,8 @@ constexpr std::size_t most_parts = 16;  // larger lists and maps are not compare
 
 struct KindName {
   std::string_view operator()(Nil) const { return "nothing"; }
-  std::string_view operator()(bool) const { return "a truth value"; }
-  std::string_view operator()(const std::string&) const { return "a text"; }
+  std::string_view operator()(bool) const { return "a boolean"; }
+  std::string_view operator()(const std::string&) const { return "a string"; }
   std::string_view operator()(const List&) const { return "a list"; }
   std::string_view operator()(const Map&) const { return "a map"; }
   template <typename Number>
@@ -62,17 +62,17 @@ std::string differing_fields(const Value& one, const Value& other) {
 std::string why_not_equal(const Value& one, const Value& other) {
   if (one == other || one.is_nil() || other.is_nil()) return "";
   const std::string a = to_string(one), b = to_string(other);
-  if (holds(one, other)) return fmt::format("{} is {} that holds {}", a, kind(one), b);
-  if (holds(other, one)) return fmt::format("{} is {} that holds {}", b, kind(other), a);
+  if (holds(one, other)) return fmt::format("{} is {} that contains {}", a, kind(one), b);
+  if (holds(other, one)) return fmt::format("{} is {} that contains {}", b, kind(other), a);
   if (const std::string fields = differing_fields(one, other); !fields.empty()) {
-    return fmt::format("the two differ in {}", fields);
+    return fmt::format("the two values differ in {}", fields);
   }
   if (kind(one) != kind(other)) {
-    return unquoted(one) == unquoted(other) ? fmt::format("{} is {} and {} {}", a, kind(one), b, kind(other)) : "";
+    return unquoted(one) == unquoted(other) ? fmt::format("{} is {} and {} is {}", a, kind(one), b, kind(other)) : "";
   }
   const std::string *text = one.get_if<std::string>(), *other_text = other.get_if<std::string>();
   if (text == nullptr || trimmed(*text) != trimmed(*other_text)) return "";
-  return fmt::format("{} and {} differ in blanks", a, b);
+  return fmt::format("{} and {} differ in whitespace", a, b);
 }
 
 }  // namespace ordeal::checker

@@ -46,7 +46,7 @@ std::string named_with_events(const History& history, OperationPlace operation) 
   const Event* call = event_at(history, operation.call);
   const std::string who = call == nullptr ? "an operation" : fmt::format("process {}'s {}", call->process, call->f);
   if (operation.completion == OperationPlace::nowhere)
-    return fmt::format("{} (called at event {})", who, operation.call);
+    return fmt::format("{} (invoked at event {})", who, operation.call);
   return fmt::format("{} (events {} to {})", who, operation.call, operation.completion);
 }
 

@@ -19,7 +19,8 @@ std::string why_nothing_is_proven(EventSource& source) {
   }
   source.rewind();
   if (answered || (uncertain > 0 && !asks)) return "";
-  if (calls == 0) return "the history holds no operation";
+  if (calls == 0) return "the history contains no operations";
+  if (calls == 1) return "the only operation did not succeed";
   return fmt::format("none of the {} operations succeeded", calls);
 }
 

@@ -12,11 +12,11 @@ TEST(Exercised, IsAHistoryInWhichSomethingWasAnswered) {
     std::string history, why;
   };
   const std::vector<Case> cases = {
-      {"", "the history holds no operation"},
+      {"", "the history contains no operations"},
       {"0 invoke read; 0 ok read nil", ""},
       {"0 invoke write 1; 0 ok write 1", ""},
-      {"0 invoke write 1", "none of the 1 operations succeeded"},
-      {"0 invoke write 1; 0 fail write 1", "none of the 1 operations succeeded"},
+      {"0 invoke write 1", "the only operation did not succeed"},
+      {"0 invoke write 1; 0 fail write 1", "the only operation did not succeed"},
       {"0 invoke write 1; 0 info write 1; 1 invoke read; 1 info read", "none of the 2 operations succeeded"},
       {"0 invoke write 1; 0 info write 1", ""},  // there was no read
   };

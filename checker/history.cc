@@ -21,17 +21,17 @@ std::string name(const std::optional<std::string>& key) {
 void begin(std::vector<Operation>& operations, ProcessRecord& process, const Event& event, std::size_t position) {
   if (process.state == ProcessState::busy) {
     throw MalformedHistory(
-        event.index, fmt::format("process {} calls {} while its {} of event {} is still open; a process does one "
-                                 "operation at a time: complete the first with ok, fail or info, or use another number",
-                                 event.process, event.f, operations[process.operation].call->f,
-                                 operations[process.operation].call->index));
+        event.index,
+        fmt::format("process {} invokes {} while its {} of event {} is still pending; a process runs one operation at "
+                    "a time: complete the first with ok, fail or info, or use another process number",
+                    event.process, event.f, operations[process.operation].call->f,
+                    operations[process.operation].call->index));
   }
   if (process.state == ProcessState::retired) {
-    throw MalformedHistory(event.index,
-                           fmt::format("process {} calls {} although its {} of event {} ended as info and may still be "
-                                       "running; go on under a process number that was never used",
-                                       event.process, event.f, operations[process.operation].call->f,
-                                       operations[process.operation].call->index));
+    throw MalformedHistory(event.index, fmt::format("process {} invokes {} although its {} of event {} ended as info "
+                                                    "and may still be running; continue with a new process number",
+                                                    event.process, event.f, operations[process.operation].call->f,
+                                                    operations[process.operation].call->index));
   }
   process = {.state = ProcessState::busy, .operation = operations.size()};
   operations.push_back({.call = &event, .called = position});
@@ -41,8 +41,8 @@ void complete(std::vector<Operation>& operations, ProcessRecord& process, const 
   if (process.state != ProcessState::busy) {
     throw MalformedHistory(
         event.index,
-        fmt::format("process {} completes {} without a call that is open{}; each completion needs its own invoke "
-                    "before it",
+        fmt::format("process {} completes {} without a pending invocation{}; each completion needs its own invoke "
+                    "event before it",
                     event.process, event.f,
                     process.state == ProcessState::retired
                         ? fmt::format(" (its {} of event {} ended as info, which is final)",
@@ -52,8 +52,8 @@ void complete(std::vector<Operation>& operations, ProcessRecord& process, const 
   Operation& operation = operations[process.operation];
   if (operation.call->f != event.f || operation.call->key != event.key) {
     throw MalformedHistory(
-        event.index, fmt::format("process {} completes {} with {}, but the call of event {} was {} with {}; a "
-                                 "completion repeats the f and the key of its call",
+        event.index, fmt::format("process {} completes {} with {}, but the invocation at event {} was {} with {}; a "
+                                 "completion must have the same f and key as its invocation",
                                  event.process, event.f, name(event.key), operation.call->index, operation.call->f,
                                  name(operation.call->key)));
   }
@@ -81,13 +81,14 @@ std::vector<Operation> pair_operations(const History& history) {
   for (std::size_t position = 0; position < history.size(); ++position) {
     const Event& event = history[position];
     if (position > 0 && event.index <= history[position - 1].index) {
-      throw MalformedHistory(event.index, fmt::format("its index follows {}; the index must grow from event to event",
-                                                      history[position - 1].index));
+      throw MalformedHistory(event.index,
+                             fmt::format("the previous event has index {}; indices must be strictly increasing",
+                                         history[position - 1].index));
     }
     if (event.process == nemesis_process) continue;
     if (event.process < 0) {
       throw MalformedHistory(event.index,
-                             fmt::format("the process is {}; processes are numbered from 0", event.process));
+                             fmt::format("invalid process {}; processes are numbered from 0", event.process));
     }
     ProcessRecord& process = processes[event.process];
     if (event.type == EventType::invoke) {

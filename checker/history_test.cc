@@ -35,20 +35,21 @@ TEST(Pairing, RefusesMalformedHistoriesWithIndexAndCure) {
   };
   const std::vector<Case> cases = {
       {"0 ok read 1",
-       "event 0: process 0 completes read without a call that is open; each completion needs its own invoke before it"},
+       "event 0: process 0 completes read without a pending invocation; each completion needs its own invoke event "
+       "before it"},
       {"3 invoke write 1; 3 invoke read",
-       "event 1: process 3 calls read while its write of event 0 is still open; a process does one operation at a "
-       "time: complete the first with ok, fail or info, or use another number"},
+       "event 1: process 3 invokes read while its write of event 0 is still pending; a process runs one operation at a "
+       "time: complete the first with ok, fail or info, or use another process number"},
       {"3 invoke write 1; 3 info write; 3 invoke read",
-       "event 2: process 3 calls read although its write of event 0 ended as info and may still be running; go on "
-       "under a process number that was never used"},
+       "event 2: process 3 invokes read although its write of event 0 ended as info and may still be running; continue "
+       "with a new process number"},
       {"3 invoke write 1; 3 info write; 3 ok write",
-       "event 2: process 3 completes write without a call that is open (its write of event 0 ended as info, which is "
-       "final); each completion needs its own invoke before it"},
+       "event 2: process 3 completes write without a pending invocation (its write of event 0 ended as info, which is "
+       "final); each completion needs its own invoke event before it"},
       {"3 invoke write 1; 3 ok read 1",
-       "event 1: process 3 completes read with no key, but the call of event 0 was write with no key; a completion "
-       "repeats the f and the key of its call"},
-      {"-5 invoke write 1", "event 0: the process is -5; processes are numbered from 0"},
+       "event 1: process 3 completes read with no key, but the invocation at event 0 was write with no key; a "
+       "completion must have the same f and key as its invocation"},
+      {"-5 invoke write 1", "event 0: invalid process -5; processes are numbered from 0"},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.history);

@@ -29,7 +29,7 @@ std::string to_string(Verdict verdict);  // "valid", "not-exercised", "unknown",
 struct LastState {
   std::string state;    // "the register could be 2"
   std::string pending;  // "process 7's write of 4 may still take effect"; empty: there is none
-  std::string why_not;  // "reading 0 is refused: it holds 2"
+  std::string why_not;  // "in that state, a read cannot return 0"
   bool operator==(const LastState&) const = default;
 };
 

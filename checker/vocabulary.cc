@@ -60,7 +60,8 @@ std::optional<std::string> Vocabulary::key_name(KeyId key) const {
 Verb Vocabulary::verb(std::string_view name) {
   if (const auto found = verb_numbers_.find(name); found != verb_numbers_.end()) return found->second;
   if (verb_names_.size() > std::numeric_limits<Verb>::max()) {
-    throw std::length_error("a history with more than 256 different functions (\"f\"); is that field right?");
+    throw std::length_error(
+        "the history has more than 256 different operation names; check that the field \"f\" holds the operation name");
   }
   const auto number = static_cast<Verb>(verb_names_.size());
   verb_names_.emplace_back(name);

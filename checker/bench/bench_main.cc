@@ -109,7 +109,7 @@ std::vector<Input> inputs_of(const Flags& flags) {
     if (std::filesystem::exists(folder / "expected.tsv")) {
       inputs = recorded_inputs(folder);
     } else {
-      std::cerr << "no recorded histories in " << folder << "; name their folder with --histories\n";
+      std::cerr << "no recorded histories in " << folder << "; specify their directory with --histories\n";
     }
   }
   const std::vector<std::string>& classes = !flags.classes.empty() ? flags.classes
@@ -129,7 +129,7 @@ void write_model_history(const ModelHistory& history, const std::string& path) {
   std::ofstream out(path, std::ios::binary);
   for (const Event& event : history.events) out << write_json_line(event) << '\n';
   out.close();
-  if (!out) throw std::runtime_error(path + ": cannot be written; is there space, and may you write there?");
+  if (!out) throw std::runtime_error(path + ": cannot be written; check the free space and the permissions");
 }
 
 int write_history(const Flags& flags) {
@@ -138,15 +138,15 @@ int write_history(const Flags& flags) {
     return 0;
   }
   const std::optional<GeneratorOptions> options = generator_class(flags.write[0]);
-  if (!options) throw std::invalid_argument("\"" + flags.write[0] + "\" is no class of histories (see --help)");
+  if (!options) throw std::invalid_argument("\"" + flags.write[0] + "\" is not a history class (see --help)");
   GeneratedSource source(*options, flags.seeds.front());
   std::ofstream out(flags.write[1], std::ios::binary);
   for (auto batch = source.next(); !batch.empty(); batch = source.next()) {
     for (const CompactEvent& event : batch) out << write_json_line(full_event(event, source.vocabulary())) << '\n';
   }
   out.close();
-  if (!out) throw std::runtime_error(flags.write[1] + ": cannot be written; is there space, and may you write there?");
-  if (const auto planted = source.planted_event()) std::cerr << "impossible at event " << *planted << "\n";
+  if (!out) throw std::runtime_error(flags.write[1] + ": cannot be written; check the free space and the permissions");
+  if (const auto planted = source.planted_event()) std::cerr << "violation planted at event " << *planted << "\n";
   return 0;
 }
 
@@ -180,28 +180,34 @@ int run(const Flags& flags) {
 int main(int argc, char** argv) {
   using namespace ordeal::checker;
   CLI::App app{
-      "Measures the engines of the checker on recorded and generated histories.\n"
-      "Classes: u (unique values), c (unique, 20 % cas), d (5 values, 20 % cas); keys k processes; vN values;\n"
-      "operations; iN: N percent of writes and cas end as info; bad, lost, swapped: one lie in the middle.\n"
-      "Of other models: a (appended strings), l (lists), r (a store with revisions), with i and bad; pN (N puts "
-      "without\n"
-      "an answer, with revisions).\n"
+      "Benchmark the checker's engines on recorded and generated histories.\n"
+      "A class name such as d1k10_1e4_i10_bad describes a generated history:\n"
+      "  d     u: unique values; c: unique values, 20% cas; d: 5 values, 20% cas;\n"
+      "        a: string appends; l: list appends; r: store with revisions\n"
+      "  1k10  1 key, 10 processes; vN sets the number of values\n"
+      "  1e4   Number of operations\n"
+      "  i10   10% of the writes and cas operations are indeterminate\n"
+      "  bad   Plant one violation in the middle (registers also accept lost and swapped)\n"
+      "The class pN has N indeterminate puts on a store with revisions.\n"
+      "Examples:\n"
       "  ordeal-checker-bench --class d1k10_1e4_i10_bad --seed 1 2 3 --engine check\n"
       "  ordeal-checker-bench --write u100k50_1e6 history.jsonl --seed 7"};
   Flags flags;
   std::string names;
   for (const BenchEngine& engine : bench_engines()) names += fmt::format("\n  {}: {}", engine.name, engine.what);
-  app.add_option("--class", flags.classes, "only these classes, and no recorded histories");
-  app.add_option("--engine", flags.engines, "only these engines:" + names);
-  app.add_option("--seed", flags.seeds, "of the generated histories")->capture_default_str();
-  app.add_option("--histories", flags.histories, "recorded histories with expected.tsv; else $ORDEAL_HISTORIES");
-  app.add_option("--only", flags.only, "histories whose name contains this");
-  app.add_option("--repeats", flags.repeats, "the fastest of so many runs counts")->capture_default_str();
-  app.add_option("--limit", flags.limit, "seconds for all runs of one engine on one history")->capture_default_str();
+  app.add_option("--class", flags.classes, "Run only these classes, and no recorded histories");
+  app.add_option("--engine", flags.engines, "Run only these engines:" + names);
+  app.add_option("--seed", flags.seeds, "Seeds for the generated histories")->capture_default_str();
+  app.add_option("--histories", flags.histories,
+                 "Directory of recorded histories with expected.tsv (default: $ORDEAL_HISTORIES)");
+  app.add_option("--only", flags.only, "Run only histories whose name contains this string");
+  app.add_option("--repeats", flags.repeats, "Number of runs; the fastest is reported")->capture_default_str();
+  app.add_option("--limit", flags.limit, "Time limit in seconds for all runs of one engine on one history")
+      ->capture_default_str();
   app.add_option("--write", flags.write, "CLASS FILE: write a generated history as JSON Lines")->expected(2);
-  app.add_flag("--quick", flags.quick, "few and small classes");
-  app.add_flag("--json", flags.json, "one JSON object a line");
-  app.add_flag("--no-recorded", flags.no_recorded, "generated histories only");
+  app.add_flag("--quick", flags.quick, "Run only a few small classes");
+  app.add_flag("--json", flags.json, "Print JSON Lines");
+  app.add_flag("--no-recorded", flags.no_recorded, "Run only generated histories");
   CLI11_PARSE(app, argc, argv);
   try {
     return run(flags);

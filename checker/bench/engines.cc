@@ -147,14 +147,12 @@ std::string by_search(PreparedKeys& keys) {
 constexpr std::array engines = {
     BenchEngine{"check", "the whole check, from events to the verdict and its witness", prepare_check},
     BenchEngine{"stream", "registers with unique values: one pass over the events of all keys", prepare_stream},
-    BenchEngine{"order", "the model's own fast path, each key after the other, already collected",
-                prepare_keys<by_order>},
-    BenchEngine{"zones", "blocks and zones, each key after the other, already prepared", prepare_keys<by_zones>},
-    BenchEngine{"portfolio", "the engines in turn, each key after the other, already collected",
-                prepare_keys<by_portfolio>},
-    BenchEngine{"verdict", "the same from the events in memory, who completes which call included", prepare_verdict},
-    BenchEngine{"quick", "the first look, each key after the other, already collected", prepare_keys<by_quick_walk>},
-    BenchEngine{"search", "the search, each key after the other, already prepared", prepare_keys<by_search>},
+    BenchEngine{"order", "the model's fast path, key by key, on collected operations", prepare_keys<by_order>},
+    BenchEngine{"zones", "the zone algorithm, key by key, on prepared operations", prepare_keys<by_zones>},
+    BenchEngine{"portfolio", "all engines in turn, key by key, on collected operations", prepare_keys<by_portfolio>},
+    BenchEngine{"verdict", "all engines in turn on events in memory, including the pairing of events", prepare_verdict},
+    BenchEngine{"quick", "the quick walk, key by key, on collected operations", prepare_keys<by_quick_walk>},
+    BenchEngine{"search", "the search, key by key, on prepared operations", prepare_keys<by_search>},
 };
 
 }  // namespace

@@ -156,7 +156,7 @@ void GeneratedTransactions::write(const std::string& path) const {
                        process, types[static_cast<std::size_t>(type)], value);
   }
   out.close();
-  if (!out) throw std::runtime_error(path + ": cannot be written; is there space, and may you write there?");
+  if (!out) throw std::runtime_error(path + ": cannot be written; check the free space and the permissions");
 }
 
 }  // namespace ordeal::checker

@@ -67,7 +67,7 @@ Input generated_input(const std::string& name, std::uint64_t seed) {
   const std::optional<GeneratorOptions> options = generator_class(name);
   if (!options) {
     throw std::invalid_argument("\"" + name +
-                                "\" is no class of histories; such are u1k10_1e4, d1k10_1e4_i10_bad and a10k50_2e3");
+                                "\" is not a history class; examples are u1k10_1e4, d1k10_1e4_i10_bad and a10k50_2e3");
   }
   Input input{.name = name, .expected = options->plant == Plant::nothing ? "valid" : ""};
   // Otherwise there may have been no opportunity for a lie.

@@ -103,7 +103,7 @@ Measured parsed(const std::string& text, int status) {
 
 Measured measure(const Prepare& prepare, const Effort& effort) {
   int ends[2] = {-1, -1};
-  if (pipe(ends) != 0) throw std::runtime_error(std::string("cannot make a pipe: ") + std::strerror(errno));
+  if (pipe(ends) != 0) throw std::runtime_error(std::string("cannot create a pipe: ") + std::strerror(errno));
   const pid_t child = fork();
   if (child < 0) throw std::runtime_error(std::string("cannot start a child process: ") + std::strerror(errno));
   if (child == 0) {

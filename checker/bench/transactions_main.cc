@@ -42,7 +42,7 @@ int run(const TransactionLoad& load, std::size_t repeats, const std::string& pat
   const Measured measured =
       measure(prepare, {.repeats = repeats, .enough = std::chrono::seconds(20), .limit = std::chrono::seconds(600)});
   const auto count = static_cast<double>(load.transactions);
-  fmt::print("{} transactions on {}: {}, {:.3f} s, {:.0f} a second, {:.0f} bytes each\n", load.transactions,
+  fmt::print("{} transactions on {}: {}, {:.3f} s, {:.0f} per second, {:.0f} bytes each\n", load.transactions,
              load.lists ? "lists" : "registers", measured.verdict, measured.ns / 1e9, count / measured.ns * 1e9,
              static_cast<double>(measured.peak_bytes) / count);
   return measured.verdict == (load.stale ? "invalid" : "valid") ? 0 : 1;
@@ -54,30 +54,29 @@ int run(const TransactionLoad& load, std::size_t repeats, const std::string& pat
 int main(int argc, char** argv) {
   using namespace ordeal::checker;
   CLI::App app{
-      "Measures how fast transactions are judged, from memory. They are drawn as clients of a strictly serializable "
-      "store\n"
-      "see them; ends with 1 when the verdict is wrong.\n"
+      "Benchmark the transaction checker on a generated history of a strictly serializable store.\n"
+      "Exits with code 1 if the verdict is wrong.\n"
       "  ordeal-transactions-bench --transactions 1000000\n"
       "  ordeal-transactions-bench --registers --write history.jsonl"};
   TransactionLoad load;
   bool registers = false;
   std::size_t repeats = 5;
   std::string path;
-  app.add_flag("--registers", registers, "registers instead of lists");
+  app.add_flag("--registers", registers, "Use registers instead of lists");
   app.add_option("--transactions", load.transactions)->capture_default_str();
   app.add_option("--processes", load.processes)->capture_default_str();
-  app.add_option("--objects", load.objects_at_once, "that are accessed at one time")->capture_default_str();
-  app.add_option("--writes", load.writes_to_an_object, "to an object before a fresh one takes its place")
+  app.add_option("--objects", load.objects_at_once, "Number of objects in use at any time")->capture_default_str();
+  app.add_option("--writes", load.writes_to_an_object, "Number of writes to an object before a new object replaces it")
       ->capture_default_str();
-  app.add_option("--accesses", load.most_accesses, "of a transaction, at most")->capture_default_str();
-  app.add_option("--info", load.info_percent, "percent of the transactions whose fate nobody knows")
+  app.add_option("--accesses", load.most_accesses, "Maximum number of reads and writes per transaction")
       ->capture_default_str();
-  app.add_flag("--snapshots", load.snapshots, "the store gives snapshot isolation, and is judged by that");
-  app.add_option("--lag", load.lag, "reads miss up to so many transactions; real time is not demanded then");
-  app.add_flag("--stale", load.stale, "one transaction in the middle reads the past");
+  app.add_option("--info", load.info_percent, "Percentage of indeterminate transactions")->capture_default_str();
+  app.add_flag("--snapshots", load.snapshots, "Generate and check snapshot isolation");
+  app.add_option("--lag", load.lag, "Let reads miss up to this many transactions, and do not check real-time order");
+  app.add_flag("--stale", load.stale, "Plant one stale read in the middle");
   app.add_option("--seed", load.seed)->capture_default_str();
-  app.add_option("--repeats", repeats, "the fastest of so many runs counts")->capture_default_str();
-  app.add_option("--write", path, "write the history as JSON Lines instead");
+  app.add_option("--repeats", repeats, "Number of runs; the fastest is reported")->capture_default_str();
+  app.add_option("--write", path, "Write the history to this file as JSON Lines instead of checking it");
   CLI11_PARSE(app, argc, argv);
   load.lists = !registers;
   try {

@@ -20,7 +20,7 @@ using binary::Kind;
 std::string BinaryStream::text() {
   const std::uint64_t size = checked_varint();
   if (at_ > records_end_ || size > static_cast<std::uint64_t>(records_end_ - at_)) {
-    refuse("a text that goes beyond the records");
+    refuse("a string extends past the end of the records");
   }
   std::string out(at_, static_cast<std::size_t>(size));
   at_ += size;
@@ -41,7 +41,7 @@ Value BinaryStream::value(int depth) {
     case Kind::integer:
       return binary::unzigzag(checked_varint());
     case Kind::real: {
-      if (records_end_ - at_ < 8) refuse("a number that goes beyond the records");
+      if (records_end_ - at_ < 8) refuse("a number extends past the end of the records");
       const std::uint64_t bits = word_at(at_);
       at_ += 8;
       return std::bit_cast<double>(bits);
@@ -64,21 +64,21 @@ Value BinaryStream::value(int depth) {
       return map;
     }
   }
-  refuse("a value of an unknown kind");
+  refuse("unknown value type");
 }
 
 // Whole numbers beyond 64 bits are equal only if they were read from the same digits.
 Value BinaryStream::large_integer() {
   const std::string digits = text();
   const bool is_number = digits.find_first_not_of("0123456789", digits.starts_with('-') ? 1 : 0) == digits.npos;
-  if (!is_number || digits.empty() || digits == "-") refuse("a number that is none");
+  if (!is_number || digits.empty() || digits == "-") refuse("invalid number");
   return *decimal_value(digits);
 }
 
 void BinaryStream::define_slot() {
   const std::uint32_t slot = number_below(slots_.size() + 1, "slot");
   const std::int64_t process = binary::unzigzag(checked_varint());
-  if (process < nemesis_process) refuse(fmt::format("process {}", process));
+  if (process < nemesis_process) refuse(fmt::format("invalid process {}", process));
   if (slot == slots_.size()) {
     slots_.emplace_back();
     if (full_) full_slots_.emplace_back();
@@ -88,7 +88,7 @@ void BinaryStream::define_slot() {
 
 void BinaryStream::define_shape() {
   const std::uint64_t bits = checked_varint(), form = checked_varint();
-  if (bits > 31 || form > static_cast<std::uint64_t>(Form::inline_value)) refuse("a shape of an unknown kind");
+  if (bits > 31 || form > static_cast<std::uint64_t>(Form::inline_value)) refuse("unknown shape type");
   Shape shape{.type = static_cast<EventType>(bits & binary::type_bits),
               .has_index = (bits & binary::index_bit) != 0,
               .as_called = (bits & binary::as_called_bit) != 0,
@@ -140,7 +140,7 @@ void BinaryStream::define() {
     case Definition::shape:
       return define_shape();
   }
-  refuse("a definition of an unknown kind");
+  refuse("unknown definition type");
 }
 
 }  // namespace ordeal::checker

@@ -36,7 +36,7 @@ const std::string& BinaryStream::format() const {
 }
 
 void BinaryStream::refuse(const std::string& what) const {
-  throw FormatError(fmt::format("{}: in the block at byte {}: {}; write the file again from its source", file_name_,
+  throw FormatError(fmt::format("{}: in the block at byte {}: {}; recreate the file from its source", file_name_,
                                 reader_.offset(), what));
 }
 
@@ -50,7 +50,7 @@ void BinaryStream::begin_file() {
                                   version_at, static_cast<unsigned>(static_cast<unsigned char>(head[version_at]))));
   }
   if (head.substr(0, binary::magic.size()) != binary::magic.substr(0, head.size())) {
-    throw FormatError(fmt::format("{}: byte 0: expected the magic of a binary history", file_name_));
+    throw FormatError(fmt::format("{}: byte 0: expected the magic number of a binary history", file_name_));
   }
   names_.assign(1, "");
   key_of_name_.assign(1, nothing);
@@ -67,7 +67,7 @@ void BinaryStream::begin_file() {
   damage_ = nullptr;
   ended_ = head.size() < binary::file_header_size;
   if (ended_) {
-    cut_ = fmt::format("{}: the file was cut at byte {}, before its first event", file_name_, head.size());
+    cut_ = fmt::format("{}: the file is truncated at byte {}, before its first event", file_name_, head.size());
     return;
   }
   nil_reads_say_nothing_ = (head[binary::magic.size()] & 1) != 0;
@@ -100,31 +100,31 @@ bool BinaryStream::begin_block() {
     if (reader_.more()) continue;
     ended_ = true;
     cut_ = fmt::format(
-        "{}: the file was cut at byte {}, in the block that begins at byte {}; checked up to there, {} events",
+        "{}: the file is truncated at byte {}, in the block that begins at byte {}; events read before the cut: {}",
         file_name_, reader_.offset() + reader_.available().size(), reader_.offset(), events_);
     return false;
   }
   const std::string_view block = reader_.available().substr(0, size);
   const std::uint32_t checksum = crc32c(crc32c(0, block.substr(0, 12)), block.substr(binary::block_header_size));
-  if (checksum != u32_at(block.data() + 12)) refuse("its checksum is wrong, so the file is damaged here");
+  if (checksum != u32_at(block.data() + 12)) refuse("checksum mismatch, the file is damaged");
   at_ = block.data() + binary::block_header_size;
   times_ = records_end_ = at_ + u32_at(block.data());
   times_end_ = block.data() + size;
   left_ = u32_at(block.data() + 8);
   block_size_ = size;
   if (size > binary::block_header_size || left_ > 0) {
-    if (left_ > size) refuse("it says that it holds more events than bytes");
+    if (left_ > size) refuse("the header declares more events than bytes");
     return true;
   }
   ended_ = true;
   reader_.consume(size);
-  if (!reader_.available().empty() || reader_.more()) refuse("bytes behind the end mark");
+  if (!reader_.available().empty() || reader_.more()) refuse("unexpected data after the end marker");
   return false;
 }
 
 void BinaryStream::end_block() {
-  if (at_ != records_end_) refuse("its records do not end where its header says");
-  if (full_ && times_ != times_end_) refuse("its times do not end where its header says");
+  if (at_ != records_end_) refuse("the size of the records does not match the header");
+  if (full_ && times_ != times_end_) refuse("the size of the timestamps does not match the header");
   reader_.consume(block_size_);
 }
 
@@ -149,12 +149,12 @@ std::uint64_t BinaryStream::long_varint() {
     number |= std::uint64_t{byte & 0x7fU} << shift;
     if (byte < 0x80) return number;
   }
-  refuse("a number of more than ten bytes");
+  refuse("a varint is longer than ten bytes");
 }
 
 // For numbers within values and definitions: a record may hold more of them than the padding allows to read ahead.
 std::uint64_t BinaryStream::checked_varint() {
-  if (at_ >= records_end_) refuse("a record that goes beyond the records");
+  if (at_ >= records_end_) refuse("a record extends past the end of the records");
   return varint();
 }
 
@@ -243,14 +243,14 @@ void BinaryStream::begin_call() {
 bool BinaryStream::begin_event() {
   if (left_ == 0) {
     while (at_ < records_end_) {  // definitions after the last event
-      if (varint() != 0) refuse("more events than it says");
+      if (varint() != 0) refuse("more events than the header declares");
       define();
     }
     return false;
   }
   std::uint64_t number = varint();
   for (; number == 0; number = varint()) {
-    if (at_ >= records_end_) refuse("fewer events than it says");
+    if (at_ >= records_end_) refuse("fewer events than the header declares");
     define();
   }
   if (number > shapes_.size()) refuse(fmt::format("shape {} is not defined", number - 1));
@@ -264,10 +264,10 @@ bool BinaryStream::begin_event() {
   if (!shape_->as_called) {
     begin_call();
   } else if (!slot_->is_used()) {
-    refuse(fmt::format("an event as the one before it in slot {}, where none is", slot));
+    refuse(fmt::format("an event refers to the previous event of slot {}, but the slot is empty", slot));
   }
   read_value(*shape_, *slot_);
-  if (at_ > records_end_) refuse("a record that goes beyond the records");
+  if (at_ > records_end_) refuse("a record extends past the end of the records");
   next_index_ = index_ + 1;
   --left_;
   ++events_;
@@ -339,7 +339,7 @@ bool BinaryStream::advance_in_full() {
       end_block();
       continue;
     }
-    if (times_ >= times_end_) refuse("fewer times than events");
+    if (times_ >= times_end_) refuse("fewer timestamps than events");
     std::swap(at_, times_);
     last_time_ += static_cast<std::uint64_t>(binary::unzigzag(varint()));
     std::swap(at_, times_);

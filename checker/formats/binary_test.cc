@@ -165,7 +165,8 @@ TEST(Binary, IsReadUpToItsLastWholeBlockWhereverItWasCut) {
       return true;
     });
     ASSERT_EQ(stream.warnings().size(), 1U) << size;
-    EXPECT_THAT(stream.warnings()[0], testing::HasSubstr("h: the file was cut at byte " + std::to_string(size) + ","));
+    EXPECT_THAT(stream.warnings()[0],
+                testing::HasSubstr("h: the file is truncated at byte " + std::to_string(size) + ","));
     EXPECT_GE(events, most);
     most = events;
   }
@@ -185,9 +186,9 @@ TEST(Binary, RefusesDamageWithItsPlace) {
       ADD_FAILURE() << "accepted damage at " << at;
     } catch (const FormatError& error) {
       if (at < 17) continue;
-      EXPECT_STREQ(error.what(),
-                   "h: in the block at byte 9: its checksum is wrong, so the file is damaged here; write the file "
-                   "again from its source");
+      EXPECT_STREQ(
+          error.what(),
+          "h: in the block at byte 9: checksum mismatch, the file is damaged; recreate the file from its source");
     }
   }
   std::string longer = bytes + "x";

@@ -102,7 +102,7 @@ std::size_t Cursor::line_of(std::size_t where) const {
 }
 
 std::string Cursor::found_here() const {
-  if (at_end()) return "the end";
+  if (at_end()) return "the end of the input";
   if (peek() == '\n' || peek() == '\r') return "the end of the line";
   const std::string_view rest = text_.substr(at_, 16);
   std::size_t length = std::min(rest.find_first_of(" \t\r\n,", 1), rest.size());
@@ -155,7 +155,7 @@ Value parse_number(Cursor& cursor) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), small);
   if (error == std::errc() && end == text.data() + text.size()) return small;
   if (const std::optional<Value> value = decimal_value(text)) return *value;
-  cursor.fail_at(begin, fmt::format("the number {}", text.substr(0, 40)), "one between -1.8e308 and 1.8e308");
+  cursor.fail_at(begin, fmt::format("the number {}", text.substr(0, 40)), "a number between -1.8e308 and 1.8e308");
 }
 
 std::string parse_string(Cursor& cursor, bool over_lines) {
@@ -165,13 +165,13 @@ std::string parse_string(Cursor& cursor, bool over_lines) {
   std::string out(cursor.take_while(is_plain));
   while (true) {
     if (cursor.take_if('"')) return out;
-    if (cursor.at_end()) cursor.fail_at(begin - 1, "a string that does not end", "its closing double quote");
+    if (cursor.at_end()) cursor.fail_at(begin - 1, "an unterminated string", "a closing double quote");
     if (cursor.take_if('\\')) {
       parse_escape(cursor, out);
     } else if (over_lines) {
       out += cursor.take();
     } else {
-      cursor.fail("the string's closing double quote, or \\n or \\r inside of it");
+      cursor.fail("a closing double quote (write a line break in a string as \\n or \\r)");
     }
     out += cursor.take_while(is_plain);
   }

@@ -52,9 +52,8 @@ HistoryFile read_edn(std::string_view text, const std::string& file_name, ReadMe
     if (cursor.at_end()) {
       if (close == '\0') break;
       file.warnings.push_back(
-          fmt::format("{}: the end is missing, so it was checked up to there, {} events: '{}' is "
-                      "never closed",
-                      file_name, file.events.size(), text[begin]));
+          fmt::format("{}: the file is truncated (events read before the cut: {}): '{}' is never closed", file_name,
+                      file.events.size(), text[begin]));
       break;
     }
     const std::size_t event_at = cursor.at();

@@ -107,7 +107,7 @@ Value parse_map(Cursor& cursor, int depth, std::string_view space = "") {
       // 1 and "1" are different names, though both are stored as "1".
       const bool differs = is_text == numbers.contains(name);
       if (!differs || !names.add(fmt::format("{} as {}", name, is_text ? "text" : "it is"))) {
-        cursor.fail_at(at, fmt::format("{} a second time", name), "each name once");
+        cursor.fail_at(at, fmt::format("{} a second time", name), "unique field names");
       }
       name = fmt::format("{} as {}", name, is_text ? "text" : "it is");
     } else if (!is_text) {

@@ -117,7 +117,7 @@ Value parse_edn_number(Cursor& cursor) {
     cursor.fail_at(
         begin,
         fmt::format("the number {}", cursor.text().substr(begin, std::min<std::size_t>(cursor.at() - begin, 40))),
-        "one as 12, -1.5e3, 0x1f or 3/2, that a double can hold unless it is whole");
+        "an integer, or a number within the range of a double, such as 12, -1.5e3, 0x1f or 3/2");
   }
   return is_negative ? negated(*value) : *value;
 }

@@ -265,8 +265,8 @@ HistoryFile etcd_history(std::vector<EtcdRequest> requests, const std::string& f
   report.play();
   if (report.is_of_one_client()) {
     throw FormatError(
-        fmt::format("{}: most changes that its answers speak of were made by other clients; name the folder that holds "
-                    "the client-1, client-2, ... of the report",
+        fmt::format("{}: this is the log of one client, and other clients made most of the changes that it observed; "
+                    "pass the report directory that contains client-1, client-2, ...",
                     file_name));
   }
   return {.events = report.events(), .format = "etcd's robustness report", .notes = {.clients = report.client_names()}};

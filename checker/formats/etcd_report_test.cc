@@ -167,8 +167,9 @@ TEST(EtcdReport, OfOneClientIsRefused) {
     const std::string line = of_all.substr(begin, of_all.find('\n', begin) + 1 - begin);
     if (line.starts_with(R"({"ClientId":1,)")) of_one += line;
   }
-  EXPECT_THAT([&] { read_history(of_one, "operations.json"); },
-              testing::ThrowsMessage<FormatError>(testing::HasSubstr("name the folder that holds the client-1")));
+  EXPECT_THAT(
+      [&] { read_history(of_one, "operations.json"); },
+      testing::ThrowsMessage<FormatError>(testing::HasSubstr("pass the report directory that contains client-1")));
 }
 
 }  // namespace

@@ -88,7 +88,7 @@ EtcdRequest etcd_request(const Value& operation, const Cursor& cursor, std::size
   constexpr std::string_view known[] = {"range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"};
   if (std::find(std::begin(known), std::end(known), type) == std::end(known)) {
     cursor.fail_at(
-        at, "an operation of Porcupine's whose Input is none of etcd's requests",
+        at, "a Porcupine operation whose Input is not an etcd request",
         "an operations.json of etcd's robustness tests, or a history as JSON Lines, with process, type and f");
   }
   EtcdRequest request{.client = std::max<std::int64_t>(0, number(operation, "ClientId")),

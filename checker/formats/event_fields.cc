@@ -48,7 +48,7 @@ Process process_of(const Value& value, const Cursor& cursor, std::size_t at) {
   const std::string* text = value.get_if<std::string>();
   if (text != nullptr && without_colon(in_lower_case(*text)) == "nemesis") return nemesis_process;
   const std::optional<std::int64_t> number = whole_number(value);
-  if (!number || *number < 0) cursor.fail_at(at, to_string(value), "a process: a whole number from 0, or nemesis");
+  if (!number || *number < 0) cursor.fail_at(at, to_string(value), "a process: a non-negative integer, or nemesis");
   return *number;
 }
 
@@ -112,7 +112,7 @@ void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std:
   switch (field) {
     case EventField::index: {
       const std::optional<std::int64_t> number = whole_number(value);
-      if (!number && !value.is_nil()) cursor.fail_at(at, to_string(value), "a whole number as index");
+      if (!number && !value.is_nil()) cursor.fail_at(at, to_string(value), "an integer as the index");
       has = number && *number >= 0;
       if (has) event_.index = static_cast<std::uint64_t>(*number);
       return;
@@ -193,7 +193,7 @@ Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint
 
 std::optional<std::string> UnreadFields::warning(const std::string& file_name) const {
   if (names_.empty()) return std::nullopt;
-  return fmt::format("{}: nothing here reads the fields {}{}", file_name, fmt::join(names_, ", "),
+  return fmt::format("{}: ignored unrecognized fields: {}{}", file_name, fmt::join(names_, ", "),
                      names_.size() == most ? ", ..." : "");
 }
 

@@ -57,7 +57,7 @@ class LogReader {
   bool is_usable() const { return missing_.empty(); }
 
   std::string how_to_map() const {
-    return fmt::format("name the field with --field {}=FIELD{}; the fields are {}", missing_,
+    return fmt::format("specify the field with --field {}=FIELD{}; the fields are {}", missing_,
                        missing_ == "type" ? ", or the times with --field start=FIELD --field end=FIELD" : "",
                        fields_.names());
   }
@@ -75,7 +75,7 @@ class LogReader {
     outcomes.finish(file);
     if (records_.passed_over > 0) {
       file.warnings.push_back(
-          fmt::format("{}: lines that are no operations, and were passed over: {}", file_name_, records_.passed_over));
+          fmt::format("{}: ignored lines that are not operations: {}", file_name_, records_.passed_over));
     }
     return file;
   }
@@ -114,33 +114,32 @@ class LogReader {
     if (const auto type = known_type(row)) return *type;
     const std::string word = row.text(Role::type);
     constexpr std::string_view types =
-        "invoke for a call, and for a return ok, fail (it certainly did not happen) or info (nobody knows, as after a "
-        "timeout)";
+        "invoke for an invocation; ok, fail (no effect) or info (indeterminate, as after a timeout) for a completion";
     if (word.empty()) reject(row, "no type", types);
     const FieldMapping example{
         .role = Role::type, .path = row.find(Role::type)->column->path, .meanings = {{word, "info"}}};
     reject(row, fmt::format("the type {}", in_words(in_lower_case(word))),
-           fmt::format("{}, or its meaning, for example {}", types, field_flag(example)));
+           fmt::format("{}; declare any other type, for example with {}", types, field_flag(example)));
   }
 
   std::string client_of(const LogRow& row) const {
     std::string client = row.text(Role::client);
-    if (client.empty() && has_calls_ && !has_boolean_type(row))
-      reject(row, "no client", "each record to name its client");
+    if (client.empty() && has_calls_ && !has_boolean_type(row)) reject(row, "no client", "a client in every record");
     return client;
   }
 
   std::string function_of(const LogRow& row) const {
     const std::string word = row.text(Role::op);
     if (word.empty() && is_transaction(row.value(Role::value))) return "txn";
-    if (word.empty()) reject(row, "no operation", "op: what is called, as read or write");
+    if (word.empty()) reject(row, "no operation", "an op field with the name of the operation, such as read or write");
     if (!std::ranges::all_of(word, is_digit)) return function_meant_by(word);
     const FieldMapping example{.role = Role::op,
                                .path = row.find(Role::op)->column->path,
                                .meanings = {{"0", "get"}, {"1", "put"}, {"2", "append"}}};
     reject(row, fmt::format("the number {} as the operation", word),
-           fmt::format("the name of each number; for the key-value model of Porcupine and MIT 6.5840 that is {}",
-                       field_flag(example)));
+           fmt::format(
+               "a name; declare what each number means, for the key-value model of Porcupine and MIT 6.5840 with {}",
+               field_flag(example)));
   }
 
   Value argument_of(const LogRow& row, const std::string& f) const {
@@ -189,7 +188,7 @@ class LogReader {
     if (row.value(Role::end).is_nil()) return std::nullopt;
     const long double end = time_of(row, Role::end);
     if (end >= never_ends || (end < start && (end == 0 || end == -1))) return std::nullopt;
-    if (end < start) reject(row, "an end before the begin", "both by the same clock");
+    if (end < start) reject(row, "an end time before the start time", "both times to come from the same clock");
     return end;
   }
 
@@ -257,18 +256,18 @@ class LogReader {
       auto found = open.find(name);
       if (type == EventType::invoke && found != open.end()) {
         reject(*row,
-               fmt::format("a call of client {} before its call in line {} has returned", printable(name.first),
-                           found->second.line),
-               "one operation at a time, and a return for each: info where none came; or --field id=FIELD for a field "
-               "that pairs calls with returns");
+               fmt::format("an invocation by client {} while its operation from line {} is still pending",
+                           printable(name.first), found->second.line),
+               "one operation at a time per client, each with a completion (info if there was no response); if a field "
+               "pairs invocations with completions, pass --field id=FIELD");
       }
       if (type == EventType::invoke || !has_calls_) {
         found = open.emplace(name, Call{call_of(*row), row->line}).first;
         found->second.event.process = clients.call(name.first);
       }
       if (found == open.end()) {
-        reject(*row, fmt::format("a return to client {}, which has called nothing", printable(name.first)),
-               "the call of each operation before its return");
+        reject(*row, fmt::format("a completion for client {}, which has no pending operation", printable(name.first)),
+               "an invocation before each completion");
       }
       if (type == EventType::invoke) {
         events.push_back(found->second.event);
@@ -309,7 +308,7 @@ HistoryFile read_mapped_history(std::string_view text, const std::string& file_n
                                   reader.fields().names()));
   }
   if (reader.is_usable()) return reader.read();
-  throw FormatError(fmt::format("{}: a necessary field was not recognized; {}", file_name, reader.how_to_map()));
+  throw FormatError(fmt::format("{}: a required field was not recognized; {}", file_name, reader.how_to_map()));
 }
 
 HistoryFile read_foreign_history(std::string_view text, const std::string& file_name, const FormatError& rejection,

@@ -83,8 +83,9 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
       {"what may be both",
        R"({"process":0,"type":"invoke","f":"write","value":3}
 {"process":0,"type":"error","f":"write","value":3})",
-       "h:2:1: found the type \"error\"; expected invoke for a call, and for a return ok, fail (it certainly did not "
-       "happen) or info (nobody knows, as after a timeout), or its meaning, for example --field type=type:error=info"},
+       "h:2:1: found the type \"error\"; expected invoke for an invocation; ok, fail (no effect) or info "
+       "(indeterminate, as after a timeout) for a completion; declare any other type, for example with --field "
+       "type=type:error=info"},
   });
 }
 
@@ -117,7 +118,7 @@ TEST(ForeignHistories, HaveARecordForEachOperation) {
 {"client":1,"type":"read","value":false,"start":3,"end":4,"ok":true})",
        "0 invoke write 3; 1 invoke read nil; 1 ok read false"},
       {"an end before the begin", R"({"client":0,"op":"read","value":3,"start":4,"end":3})",
-       "h:1:1: found an end before the begin; expected both by the same clock"},
+       "h:1:1: found an end time before the start time; expected both times to come from the same clock"},
   });
 }
 
@@ -134,7 +135,7 @@ TEST(ForeignHistories, StandInAllKindsOfFiles) {
       {"with tabs, quotes and a byte-order mark",
        "\xef\xbb\xbf\"process\"\t\"type\"\t\"f\"\t\"value\"\n0\tinvoke\twrite\t\"[1, 2]\"\n", "0 invoke write [1, 2]"},
       {"a cell too many", "process,type,f,value\n0,invoke,write,3,4\n0,ok,write,3\n",
-       "h:2:1: found 5 cells; expected 4, one for each column; a separator in a cell needs quotes around that cell"},
+       "h:2:1: found 5 cells; expected 4, one for each column; quote any cell that contains the separator"},
       {"in a field of an object", R"({"test":"mine","history":[)" + call + "," + answer + "]}", write},
       {"the same in EDN",
        "{:test \"mine\" :history [{:process 0 :type :invoke :f :write :value 3}{:process 0 :type :ok :f :write}]}",

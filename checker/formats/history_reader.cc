@@ -54,7 +54,7 @@ Value parse_value(std::string_view text) {
   cursor.take_while(is_space);
   Value value = parse_edn(cursor);
   cursor.take_while(is_space);
-  if (!cursor.at_end()) cursor.fail("nothing after the value; put quotes around a text with blanks");
+  if (!cursor.at_end()) cursor.fail("nothing after the value; quote a string that contains spaces");
   return value;
 }
 

@@ -74,7 +74,7 @@ TEST(HistoryReader, ReadsJepsensTextLog) {
   EXPECT_EQ(file.events[2].error, "timed-out");
   EXPECT_TRUE(file.events[2].value.is_nil());
   EXPECT_EQ(file.events[3].process, nemesis_process);
-  EXPECT_THAT(file.warnings, testing::ElementsAre("h: lines that are no operations, and were passed over: 1"));
+  EXPECT_THAT(file.warnings, testing::ElementsAre("h: ignored lines that are not operations: 1"));
 }
 
 TEST(HistoryReader, TakesStringAndNumberKeys) {
@@ -92,7 +92,7 @@ TEST(HistoryReader, ChecksUpToALastLineThatWasCutShort) {
     EXPECT_EQ(file.events.size(), 2U);
     ASSERT_EQ(file.warnings.size(), 1U);
     EXPECT_THAT(file.warnings[0],
-                testing::HasSubstr("line 3 is the last and was cut short; checked up to there, 2 events"));
+                testing::HasSubstr("the file is truncated in its last line, 3; events read before the cut: 2"));
   }
 }
 
@@ -107,32 +107,32 @@ TEST(HistoryReader, SaysWhereAndWhatIsBroken) {
   const auto line = [](const std::string& text) { return text + "\n"; };
   const std::string ok = line(R"({"process":0,"type":"ok","f":"read"})");
   const std::vector<Case> cases = {
-      {ok + "{\"process\":0,\n", "h:2:14: found the end; expected a string in double quotes"},
+      {ok + "{\"process\":0,\n", "h:2:14: found the end of the input; expected a string in double quotes"},
       {ok + line(R"({"process":-1,"type":"ok","f":"read"})"),
-       "h:2:12: found -1; expected a process: a whole number from 0, or nemesis"},
+       "h:2:12: found -1; expected a process: a non-negative integer, or nemesis"},
       {line(R"({"process":0,"type":"okay","f":"read"})"),
        R"(h:1:21: found "okay"; expected a type: invoke, ok, fail or info)"},
       {line(R"({"process":0,"f":"read"})"),
        "h:1:1: found an event without type; expected each event to have process, type and f"},
-      {line(R"({"process":0,"process":1})"), R"(h:1:14: found "process" a second time; expected each field once)"},
+      {line(R"({"process":0,"process":1})"), R"(h:1:14: found "process" a second time; expected unique field names)"},
       {line(R"({"procces":0})"),
        "h:1:1: found an event without process; expected each event to have process, type and f"},
       {line(R"({"process":0,"type":"ok","f":"read","value":tru})"), "h:1:45: found 'tru}'; expected a JSON value"},
       {line(R"({"process":0,"type":"ok","f":"read","value":01})"),
        "h:1:45: found the number 01; expected a number without leading zeros"},
       {line(R"({"process":0,"type":"ok","f":"read","value":1e999})"),
-       "h:1:45: found the number 1e999; expected one between -1.8e308 and 1.8e308"},
+       "h:1:45: found the number 1e999; expected a number between -1.8e308 and 1.8e308"},
       {line(R"({"process":0,"type":"ok","f":"re)"),
-       "h:1:30: found a string that does not end; expected its closing double quote"},
+       "h:1:30: found an unterminated string; expected a closing double quote"},
       {line(R"({"process":0,"type":"ok","f":"read"}})"),
        "h:1:37: found '}'; expected the end of the line after the event's '}'"},
       {line(R"({"process":0,"type":"ok","f":"\q"})"),
        "h:1:32: found 'q\"}'; expected one of \" \\ / b f n r t u after a backslash"},
-      {line(R"({"index":1.5})"), "h:1:10: found 1.5; expected a whole number as index"},
+      {line(R"({"index":1.5})"), "h:1:10: found 1.5; expected an integer as the index"},
       {"[{:process 0, :type :ok, :f :read]", "h:1:34: found ']'; expected '}' to close the map first"},
       {"[{:process 0, :type :ok, :f}]", "h:1:28: found '}]'; expected the value of f"},
       {"[{:process :n1, :type :ok, :f :read}]",
-       R"(h:1:12: found "n1"; expected a process: a whole number from 0, or nemesis)"},
+       R"(h:1:12: found "n1"; expected a process: a non-negative integer, or nemesis)"},
       {"[7]", "h:1:2: found '7]'; expected an event: a map like {:process 0, :type :invoke, :f :read, :value nil}"},
       {"INFO  jepsen.util - 4\t:invoke\n", "h:1:30: found the end of the line; expected the name of an operation"},
       {"INFO  jepsen.util - 4 :invoke :read nil nil\n", "h:1:41: found 'nil'; expected the end of the line"},
@@ -140,7 +140,7 @@ TEST(HistoryReader, SaysWhereAndWhatIsBroken) {
       {std::string("\x7f"
                    "ELF\x02\x01",
                    6),
-       "h:1:5: found the byte 0x02, so this is no text; expected " + any_history},
+       "h:1:5: found binary data (the byte 0x02); expected " + any_history},
       {"7\n", "h:1:1: found '7'; expected " + any_history},
   };
   for (const Case& c : cases) {

@@ -1,4 +1,4 @@
-// The size limits that every reader of histories enforces; checker/README.md lists them for users. Pure; any thread.
+// The size limits that every reader of histories enforces; see docs/reference/history-formats.md. Pure; any thread.
 
 #pragma once
 

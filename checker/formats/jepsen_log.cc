@@ -160,8 +160,7 @@ HistoryFile read_jepsen_log(std::string_view original, const std::string& file_n
     if (!cursor.at_end()) cursor.take();
   }
   if (passed_over > 0) {
-    file.warnings.push_back(
-        fmt::format("{}: lines that are no operations, and were passed over: {}", file_name, passed_over));
+    file.warnings.push_back(fmt::format("{}: ignored lines that are not operations: {}", file_name, passed_over));
   }
   return file;
 }

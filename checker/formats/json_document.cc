@@ -64,8 +64,8 @@ HistoryFile read_json_document(std::string_view text, const std::string& file_na
     if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
   }
   if (cut) {
-    file.warnings.push_back(fmt::format("{}: the end is missing, so it was checked up to there, {} events: {}",
-                                        file_name, file.events.size(), *cut));
+    file.warnings.push_back(fmt::format("{}: the file is truncated (events read before the cut: {}): {}", file_name,
+                                        file.events.size(), *cut));
   }
   return file;
 }

@@ -57,7 +57,7 @@ Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& u
       cursor.expect_document(false);
       return;
     }
-    if (builder.has(field)) cursor.fail_at(name_at, fmt::format("\"{}\" a second time", name), "each field once");
+    if (builder.has(field)) cursor.fail_at(name_at, fmt::format("\"{}\" a second time", name), "unique field names");
     const std::size_t value_at = cursor.at();
     builder.set(field, parse_json(cursor), cursor, value_at);
   });
@@ -82,8 +82,8 @@ Event parse_json_line(Cursor& cursor, std::uint64_t next_index, UnreadFields& un
 }
 
 std::string cut_line_warning(const FormatError& error, std::size_t line, std::size_t events) {
-  return fmt::format("{} (line {} is the last and was cut short; checked up to there, {} events)", error.what(), line,
-                     events);
+  return fmt::format("{} (the file is truncated in its last line, {}; events read before the cut: {})", error.what(),
+                     line, events);
 }
 
 HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const BeforePiece& before,

@@ -224,9 +224,9 @@ TEST(JsonLinesStream, UnderstandsWhatOthersWriteAndSaysWhatIsBroken) {
       {R"({"index":1,"time":1,"process":0,"type":"ok","f":"read","value":4}})",
        "h:2:66: found '}'; expected the end of the line after the event's '}'"},
       {R"({"index":1,"time":1,"process":0,"type":"ok","f":"read","node":"n1","node":"n1"})",
-       R"(h:2:68: found "node" a second time; expected each field once)"},
+       R"(h:2:68: found "node" a second time; expected unique field names)"},
       {R"({"index":1,"time":1,"process":99999999999999999999,"type":"ok","f":"read"})",
-       "h:2:31: found 99999999999999999999; expected a process: a whole number from 0, or nemesis"},
+       "h:2:31: found 99999999999999999999; expected a process: a non-negative integer, or nemesis"},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.line);
@@ -251,7 +251,7 @@ TEST(JsonLinesStream, RefusesMoreFunctionsThanAVerbCanCount) {
   for (int i = 0; i < 300; ++i) {
     text += write_json_line({.index = static_cast<std::uint64_t>(i), .f = "f" + std::to_string(i)}) + "\n";
   }
-  EXPECT_THAT(in_pieces(text, 1000).error, testing::HasSubstr("h:247:1: a history with more than 256 different"));
+  EXPECT_THAT(in_pieces(text, 1000).error, testing::HasSubstr("h:247:1: the history has more than 256 different"));
 }
 
 TEST(JsonLinesStream, FetchesFullEventsAndVisitsAllOfThem) {

@@ -51,7 +51,7 @@ Value parse_array(Cursor& cursor, int depth, Elements& elements) {
 // Calls `field(name, name_at)` for each field; it must read the value.
 template <typename Field>
 void parse_object(Cursor& cursor, const Field& field) {
-  if (!cursor.take_if('{')) cursor.fail("'{', the begin of an object");
+  if (!cursor.take_if('{')) cursor.fail("'{' to start an object");
   skip_json_blanks(cursor);
   if (cursor.take_if('}')) return;
   while (true) {
@@ -80,7 +80,7 @@ Value parse_any(Cursor& cursor, int depth, Elements& elements) {
       Map map;
       FieldNames names;
       parse_object(cursor, [&](const std::string& name, std::size_t at) {
-        if (!names.add(name)) cursor.fail_at(at, fmt::format("\"{}\" a second time", name), "each name once");
+        if (!names.add(name)) cursor.fail_at(at, fmt::format("\"{}\" a second time", name), "unique field names");
         map.emplace_back(name, parse_nested(cursor, depth + 1, elements));
       });
       return map;

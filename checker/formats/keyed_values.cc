@@ -72,8 +72,8 @@ class KeyedStream final : public DerivedStream {
     std::optional<Event> event = history_->next_in_full();
     if (event && !keys_.take(*event)) {
       throw FormatError(fmt::format(
-          "{}: event {}: found process {}'s {} called with {}; expected {} as in other calls, or say "
-          "--keyed no",
+          "{}: event {}: found process {}'s {} invoked with {}; expected {} as in the other invocations; if the values "
+          "contain no keys, pass --keyed no",
           file_name_, event->index, event->process, event->f, to_string(event->value), words_of(form_).shape));
     }
     return event;

@@ -36,8 +36,9 @@ std::optional<ReportedOutcome> outcome_of_cell(const LogCell& cell) {
 }
 
 std::string how_to_declare(const LogColumn& column) {
-  return fmt::format("its meaning, for example {} (each value is ok, fail, info, absent or mismatch), or {}",
-                     field_flag(column.example_for_outcome()), field_flag({.role = Role::ignore, .path = column.path}));
+  return fmt::format(
+      "its meaning with a flag such as {} (each value is ok, fail, info, absent or mismatch), or pass {}",
+      field_flag(column.example_for_outcome()), field_flag({.role = Role::ignore, .path = column.path}));
 }
 
 // The mapping under which the bare `false` of this field means `meant`.
@@ -123,7 +124,7 @@ LogOutcomes::Report LogOutcomes::strongest_report(const LogRow& row, const std::
     if (outcome && applies_to(*outcome, f) && *outcome > report.outcome) report = {*outcome, &cell};
   }
   if (unknown == nullptr || report.outcome >= ReportedOutcome::negative) return report;
-  throw FormatError(fmt::format("{}:{}:1: found {} in the field {}, which is not a known outcome; expected {}",
+  throw FormatError(fmt::format("{}:{}:1: found {} in the field {}, which is not a known outcome; declare {}",
                                 file_name_, row.line, in_words(*unknown->value), printable(unknown->column->path),
                                 how_to_declare(*unknown->column)));
 }
@@ -213,7 +214,7 @@ void LogOutcomes::account_for_unread_fields(HistoryFile& file) {
     unread.note(printable(column->path));
     const Suspicion suspicion = suspicion_of(*column, completions_);
     const std::string message =
-        fmt::format("{}: found the field {}, which may report how operations ended; expected {}", file_name_,
+        fmt::format("{}: found the field {}, which may report the outcome of operations; declare {}", file_name_,
                     printable(column->path), how_to_declare(*column));
     if (suspicion == Suspicion::likely) throw FormatError(message);
     if (suspicion == Suspicion::possible) file.notes.unread_outcome = message;
@@ -222,10 +223,10 @@ void LogOutcomes::account_for_unread_fields(HistoryFile& file) {
     };
     if (has_ok_read_ && !has_read_value_ && !column->values.empty() &&
         std::ranges::all_of(column->values, is_written)) {
-      file.notes.unread_outcome =
-          fmt::format("{}: found no read that returned a value, and written values in the field {}; expected {} or {}",
-                      file_name_, printable(column->path), field_flag({.role = Role::result, .path = column->path}),
-                      field_flag({.role = Role::ignore, .path = column->path}));
+      file.notes.unread_outcome = fmt::format(
+          "{}: no read returned a value, but the unrecognized field {} contains written values; pass {} or {}",
+          file_name_, printable(column->path), field_flag({.role = Role::result, .path = column->path}),
+          field_flag({.role = Role::ignore, .path = column->path}));
     }
   }
   if (auto warning = unread.warning(file_name_)) file.warnings.push_back(std::move(*warning));
@@ -234,8 +235,8 @@ void LogOutcomes::account_for_unread_fields(HistoryFile& file) {
 void LogOutcomes::finish(HistoryFile& file) {
   if (false_beside_value_ != nullptr && !has_ok_read_) {
     throw FormatError(fmt::format(
-        "{}: found reads that returned a value although {} is false for all of them; expected its meaning: "
-        "{} if it only reports the result of a cas, or {}",
+        "{}: found reads that returned a value although {} is false for all of them; pass {} if the field only reports "
+        "the result of a cas, or else {}",
         file_name_, printable(false_beside_value_->path), field_flag(with_false_as(*false_beside_value_, "mismatch")),
         field_flag(with_false_as(*false_beside_value_, "info"))));
   }

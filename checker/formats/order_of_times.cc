@@ -39,9 +39,10 @@ std::optional<std::string> contradiction_of_times(HistoryStream& history) {
     open.erase(found);
     if (event.time < one.latest.time) {
       out = fmt::format(
-          "The order of the lines contradicts their times: event {} ended before event {} was called, and yet its call "
-          "stands behind the end of that one. The order of the lines counts here. If the times are right, sort the "
-          "lines by them, as with jq -sc 'sort_by(.time)[]'; else leave them out.",
+          "The order of the lines contradicts their timestamps: by the timestamps, event {} completed before event {} "
+          "was invoked, but the lines have the two operations in the opposite order. The checker uses the order of the "
+          "lines. If the timestamps are right, sort the lines, for example with jq -sc 'sort_by(.time)[]'. Otherwise "
+          "remove the timestamps.",
           event.index, one.latest.event);
       return false;
     }

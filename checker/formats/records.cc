@@ -215,7 +215,7 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
       std::find_if(first, names_end, [&](std::string_view line) { return names_columns(cells_of(line, separator)); });
   if (names_at == names_end) {
     throw FormatError(
-        fmt::format("{}:1:1: found a table without the names of its columns; expected them in its first line, such as "
+        fmt::format("{}:1:1: found a table without a header; expected the column names in the first line, such as "
                     "process{}type{}f{}value",
                     file_name, separator, separator, separator));
   }
@@ -233,10 +233,9 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
       break;
     }
     if (cells.size() != names.size()) {
-      throw FormatError(
-          fmt::format("{}:{}:1: found {} cells; expected {}, one for each column; a separator in a cell "
-                      "needs quotes around that cell",
-                      file_name, record.line, cells.size(), names.size()));
+      throw FormatError(fmt::format(
+          "{}:{}:1: found {} cells; expected {}, one for each column; quote any cell that contains the separator",
+          file_name, record.line, cells.size(), names.size()));
     }
     for (std::size_t i = 0; i < cells.size(); ++i)
       record.fields.emplace_back(names[i], cell_value(cells[i], file_name, record.line, memory));

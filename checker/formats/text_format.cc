@@ -22,16 +22,17 @@ constexpr std::string_view histories =
 struct FileKind {
   std::string_view begin, found, expected;
 };
-constexpr std::string_view as_utf8 = "UTF-8: iconv -f UTF-16 -t UTF-8 FILE > NEW-FILE";
+constexpr std::string_view as_utf8 = "UTF-8; convert the file with iconv -f UTF-16 -t UTF-8 FILE > NEW-FILE";
 constexpr std::array kinds = {
-    FileKind{"\xff\xfe", "a text in UTF-16", as_utf8},
-    FileKind{"\xfe\xff", "a text in UTF-16", as_utf8},
-    FileKind{"PK\x03\x04", "a zip archive or a spreadsheet", "the history that is in it: unpack it first"},
+    FileKind{"\xff\xfe", "UTF-16 text", as_utf8},
+    FileKind{"\xfe\xff", "UTF-16 text", as_utf8},
+    FileKind{"PK\x03\x04", "a zip archive or a spreadsheet",
+             "a history; unpack the archive, or export the spreadsheet as CSV"},
     FileKind{"\xfd"
              "7zXZ",
-             "data compressed by xz", "a history, plain or in gzip or zstd: unxz FILE"},
-    FileKind{"BZh", "data compressed by bzip2", "a history, plain or in gzip or zstd: bunzip2 FILE"},
-    FileKind{"JEPSEN", "Jepsen's own binary form", "the history.edn that Jepsen writes beside it"},
+             "data compressed by xz", "a plain, gzip or zstd history; decompress it with unxz FILE"},
+    FileKind{"BZh", "data compressed by bzip2", "a plain, gzip or zstd history; decompress it with bunzip2 FILE"},
+    FileKind{"JEPSEN", "Jepsen's binary format", "the history.edn that Jepsen writes to the same directory"},
 };
 
 void refuse_what_is_no_text(const Cursor& cursor) {
@@ -43,8 +44,8 @@ void refuse_what_is_no_text(const Cursor& cursor) {
   if (zero == head.npos) return;
   // In UTF-16, every other byte of an English text is zero.
   const auto zeros = static_cast<std::size_t>(std::count(head.begin(), head.end(), '\0'));
-  if (zeros >= head.size() / 3) cursor.fail_at(0, "a text in UTF-16", as_utf8);
-  cursor.fail_at(zero, "the byte 0x00, so this is no text", histories);
+  if (zeros >= head.size() / 3) cursor.fail_at(0, "UTF-16 text", as_utf8);
+  cursor.fail_at(zero, "binary data (the byte 0x00)", histories);
 }
 
 std::string_view first_line(std::string_view text) {
@@ -56,18 +57,18 @@ std::string_view first_line(std::string_view text) {
   const std::string_view line = first_line(cursor.text().substr(cursor.at()));
   if (cursor.peek() == '<') {
     cursor.fail_at(cursor.at(), "a web page or XML",
-                   "the history itself: on a page that shows it, follow its link to the raw file");
+                   "a history; if you saved a page that displays one, download the raw file instead");
   }
   const auto control = std::find_if(line.begin(), line.end(),
                                     [](char c) { return static_cast<unsigned char>(c) < 0x20 && !is_space(c); });
   if (control != line.end()) {
     cursor.fail_at(cursor.at() + static_cast<std::size_t>(control - line.begin()),
-                   fmt::format("the byte 0x{:02x}, so this is no text", static_cast<unsigned>(*control)), histories);
+                   fmt::format("binary data (the byte 0x{:02x})", static_cast<unsigned>(*control)), histories);
   }
   for (const char separator : {',', ';', '\t'}) {
     if (std::count(line.begin(), line.end(), separator) < 2) continue;
     cursor.fail_at(cursor.at(), "a table (CSV)",
-                   "columns named process, type, f and value, or one JSON object a line, such as "
+                   "columns named process, type, f and value, or one JSON object per line, such as "
                    "{\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"value\":3}");
   }
   cursor.fail(histories);
@@ -141,8 +142,8 @@ std::optional<std::string> code_page_warning(std::string_view head, const std::s
     const std::size_t length = utf8_length(head.substr(at));
     if (length == 0) {
       return fmt::format(
-          "{}: byte {} is no UTF-8, so names may look odd here; if it was saved in Windows' code page, convert it: "
-          "iconv -f CP1252 -t UTF-8",
+          "{}: byte {} is not valid UTF-8, so names may be garbled; if the file uses a Windows code page, convert it "
+          "with iconv -f CP1252 -t UTF-8",
           file_name, at);
     }
     at += length;

@@ -113,7 +113,7 @@ TEST(UnderstoodTexts, HaveFieldsThatNobodyKnows) {
       understood(R"({"process":1,"type":"ok","f":"read","value":3,"op_id":2,"meta":{"node":["n2"]}})"
                  "\n");
   EXPECT_THAT(lines.events, ElementsAre("1 ok read 3"));
-  EXPECT_THAT(lines.warnings, ElementsAre("h: nothing here reads the fields meta, op_id"));
+  EXPECT_THAT(lines.warnings, ElementsAre("h: ignored unrecognized fields: meta, op_id"));
 }
 
 TEST(UnderstoodTexts, NumberTheirEventsThemselvesOrNot) {
@@ -198,7 +198,8 @@ TEST(UnderstoodTexts, AreEdnWhole) {
       {"{1 :a, \"1\" :b}", R"({"1": "a", "1 as text": "b"})"},
   };
   for (const auto& [text, expected] : values) EXPECT_EQ(value(text), "understood: 0 ok read " + expected) << text;
-  EXPECT_THAT(value("09"), HasSubstr("found the number 09; expected one as 12"));
+  EXPECT_THAT(value("09"),
+              HasSubstr("found the number 09; expected an integer, or a number within the range of a double"));
   EXPECT_THAT(value("7f00"), HasSubstr("found the number 7f00"));
   EXPECT_THAT(value("1/0"), HasSubstr("found the number 1/0"));
 }
@@ -219,8 +220,9 @@ TEST(UnderstoodTexts, NeedNotSayWhichProcessWasAnsweredIfOnlyOneCanBe) {
   const std::string read = "{:type :invoke :f :read}", answer = "{:type :ok :f :read :value 1}";
   EXPECT_THAT(
       refusal_of(read + read + answer),
-      HasSubstr("h: event 2: found a completed read that may answer event 0 or 1; expected each event to have"));
-  EXPECT_THAT(refusal_of("{:type :invoke :f :write}" + answer), HasSubstr("found a completed read that nobody called"));
+      HasSubstr("h: event 2: found a completed read whose invocation may be event 0 or 1; expected a process number"));
+  EXPECT_THAT(refusal_of("{:type :invoke :f :write}" + answer),
+              HasSubstr("found a completed read without an invocation"));
   EXPECT_THAT(refusal_of(read + "{:process 1 :type :invoke :f :read}"), HasSubstr("event 0: found an event without"));
 }
 
@@ -358,18 +360,19 @@ TEST(KeyedValues, NameTheCallThatHasNoKey) {
             Keyed::tuples);
       },
       testing::ThrowsMessage<FormatError>(
-          HasSubstr("h: event 1: found process 1's read called with 5; expected [key value]")));
+          HasSubstr("h: event 1: found process 1's read invoked with 5; expected [key value]")));
 }
 
 TEST(Refusals, NameTheRealCause) {
   const std::vector<std::pair<std::string, std::string>> cases = {
-      {std::string("\xff\xfe{\0\"\0", 6), "h:1:1: found a text in UTF-16; expected UTF-8: iconv -f UTF-16"},
-      {std::string("{\0\"\0p\0", 6), "found a text in UTF-16"},
-      {"<!DOCTYPE html>\n<html>", "h:1:1: found a web page or XML; expected the history itself"},
+      {std::string("\xff\xfe{\0\"\0", 6),
+       "h:1:1: found UTF-16 text; expected UTF-8; convert the file with iconv -f UTF-16"},
+      {std::string("{\0\"\0p\0", 6), "found UTF-16 text"},
+      {"<!DOCTYPE html>\n<html>", "h:1:1: found a web page or XML; expected a history; if you saved a page"},
       {"who,what,when\n0,write,3\n", "h:1:1: found a table (CSV); expected columns named process, type, f and value"},
-      {"0,invoke,write,3\n", "found a table without the names of its columns"},
+      {"0,invoke,write,3\n", "found a table without a header"},
       {"PK\x03\x04zip", "found a zip archive or a spreadsheet"},
-      {"JEPSEN\x01", "found Jepsen's own binary form; expected the history.edn"},
+      {"JEPSEN\x01", "found Jepsen's binary format; expected the history.edn"},
       {"nodes: 3\n", "h:1:1: found 'nodes:'; expected a history: JSON Lines"},
       {R"([{"ClientId":1,"Input":{"op":1},"Call":1,"Output":{},"Return":2}])",
        "--field op=Input.op:0=get,1=put,2=append"},
@@ -378,7 +381,7 @@ TEST(Refusals, NameTheRealCause) {
   EXPECT_THAT(understood("{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"Stra\xdf"
                          "e 1\"}\n")
                   .warnings,
-              ElementsAre(HasSubstr("h: byte 49 is no UTF-8")));
+              ElementsAre(HasSubstr("h: byte 49 is not valid UTF-8")));
   for (const std::string blank : {"", "\r\r", "\n", "  \t"}) {
     EXPECT_THAT(understood(blank).events, IsEmpty());
     EXPECT_THAT(understood(blank).warnings, ElementsAre("h: the file is empty"));

@@ -21,8 +21,8 @@ bool fills_in(const Value& called, const Value& answer) {
 }
 
 [[noreturn]] void refuse_unnamed(const std::string& file_name, const Event& event, const std::string& found) {
-  throw FormatError(fmt::format("{}: event {}: found {}; expected each event to have its process, a number", file_name,
-                                event.index, found));
+  throw FormatError(
+      fmt::format("{}: event {}: found {}; expected a process number in every event", file_name, event.index, found));
 }
 
 class OpenCalls {
@@ -42,12 +42,12 @@ class OpenCalls {
     };
     const auto found = std::find_if(open_.begin(), open_.end(), fits);
     if (found == open_.end())
-      refuse_unnamed(file_name_, event, fmt::format("a completed {} that nobody called", event.f));
+      refuse_unnamed(file_name_, event, fmt::format("a completed {} without an invocation", event.f));
     const auto other = std::find_if(found + 1, open_.end(), fits);
     if (other != open_.end()) {
-      refuse_unnamed(
-          file_name_, event,
-          fmt::format("a completed {} that may answer event {} or {}", event.f, (*found)->index, (*other)->index));
+      refuse_unnamed(file_name_, event,
+                     fmt::format("a completed {} whose invocation may be event {} or {}", event.f, (*found)->index,
+                                 (*other)->index));
     }
     event.process = (*found)->process;
     if (event.type != EventType::info) free_.insert(event.process);

@@ -48,24 +48,26 @@ int run(FuzzOptions options, double minutes) {
 int main(int argc, char** argv) {
   using namespace ordeal::checker;
   CLI::App app{
-      "Judges random small histories by every engine of the checker and by trying every order.\n"
+      "Compare every engine of the checker with exhaustive search on small random histories.\n"
       "  ordeal-checker-fuzz --count 100000000 --shard 0 --shards 2"};
   FuzzOptions options;
   std::string model;
   double minutes = 0;
   app.add_option("--seed", options.seed)->capture_default_str();
-  app.add_option("--first", options.first, "number of the first history")->capture_default_str();
-  app.add_option("--count", options.count, "how many histories, over all shards")->capture_default_str();
-  app.add_option("--shard", options.shard, "judge only this one, from 0, ...")->capture_default_str();
-  app.add_option("--shards", options.shards, "... of so many equal parts")->check(CLI::PositiveNumber);
-  app.add_option("--minutes", minutes, "stop after so long; 0: never")->capture_default_str();
-  app.add_option("--operations", options.most_operations, "in a history, at most")->check(CLI::Range(2, 10));
-  app.add_flag("--middling", options.middling, "registers' histories of 10 to 60 operations, against the search");
-  app.add_option("--model", model, "only this one");
-  app.add_option("--engine", options.engine, "only this one");
+  app.add_option("--first", options.first, "Index of the first history")->capture_default_str();
+  app.add_option("--count", options.count, "Total number of histories across all shards")->capture_default_str();
+  app.add_option("--shard", options.shard, "Index of the shard to check, starting at 0")->capture_default_str();
+  app.add_option("--shards", options.shards, "Number of shards")->check(CLI::PositiveNumber);
+  app.add_option("--minutes", minutes, "Stop after this many minutes (0: no limit)")->capture_default_str();
+  app.add_option("--operations", options.most_operations, "Maximum number of operations per history")
+      ->check(CLI::Range(2, 10));
+  app.add_flag("--middling", options.middling,
+               "Use register histories of 10 to 60 operations, with the search engine as the oracle");
+  app.add_option("--model", model, "Test only this model");
+  app.add_option("--engine", options.engine, "Test only this engine");
   CLI11_PARSE(app, argc, argv);
   if (!model.empty() && !(options.model = model_named(model))) {
-    std::cerr << "ordeal-checker-fuzz: there is no model \"" << model << "\"\n";
+    std::cerr << "ordeal-checker-fuzz: unknown model \"" << model << "\"\n";
     return 2;
   }
   signal(SIGINT, interrupt);

@@ -23,15 +23,16 @@ constexpr std::array turns = {
 
 std::optional<std::string> contradiction(const FuzzedEngine& engine, const FuzzedAnswer& answer,
                                          const SmallVerdict& twin) {
-  const std::string truth = twin.linearizable ? "it is valid" : fmt::format("it is invalid at event {}", twin.failing);
+  const std::string truth =
+      twin.linearizable ? "the history is valid" : fmt::format("the history is invalid at event {}", twin.failing);
   if (answer.answer == Answer::silent) {
-    return engine.may_be_silent ? std::nullopt : std::optional("says nothing; " + truth);
+    return engine.may_be_silent ? std::nullopt : std::optional("is inconclusive; " + truth);
   }
   if ((answer.answer == Answer::valid) != twin.linearizable) {
-    return fmt::format("says {}; {}", answer.answer == Answer::valid ? "valid" : "invalid", truth);
+    return fmt::format("reports {}; {}", answer.answer == Answer::valid ? "valid" : "invalid", truth);
   }
   if (answer.failing && *answer.failing != twin.failing) {
-    return fmt::format("says invalid at event {}; {}", *answer.failing, truth);
+    return fmt::format("reports invalid at event {}; {}", *answer.failing, truth);
   }
   return std::nullopt;
 }

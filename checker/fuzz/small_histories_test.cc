@@ -131,9 +131,9 @@ TEST(SmallHistory, AWrongEngineIsFoundAndItsHistoryCanBeRead) {
                             return FuzzedAnswer{.answer = FuzzedAnswer::Answer::invalid, .failing = 6};
                           }};
   const FuzzedEngine mute{.name = "mute", .judge = [](FuzzedHistory&) { return FuzzedAnswer(); }};
-  EXPECT_EQ(wrong_about(optimist, stale), "says valid; it is invalid at event 5");
-  EXPECT_EQ(wrong_about(late, stale), "says invalid at event 6; it is invalid at event 5");
-  EXPECT_EQ(wrong_about(mute, stale), "says nothing; it is invalid at event 5");
+  EXPECT_EQ(wrong_about(optimist, stale), "reports valid; the history is invalid at event 5");
+  EXPECT_EQ(wrong_about(late, stale), "reports invalid at event 6; the history is invalid at event 5");
+  EXPECT_EQ(wrong_about(mute, stale), "is inconclusive; the history is invalid at event 5");
   EXPECT_THAT(described({.number = 1234, .engine = "late", .what = "says this", .lines = json_lines(stale)}, {}),
               testing::AllOf(testing::HasSubstr("--seed 1 --first 1000 --count 1000"),
                              testing::HasSubstr(R"("process":2,"type":"ok","f":"read","value":1)")));

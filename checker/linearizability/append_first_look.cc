@@ -232,7 +232,7 @@ OrderResult append_first_look(const OrderQuestion& question) {
     if (in_sequence.answer != Answer::not_applicable) return in_sequence;
   }
   if (InCallOrder(question).run()) return {.answer = Answer::linearizable};
-  return {.why = "no order was found at first sight"};
+  return {.why = "the first pass found no order"};
 }
 
 }  // namespace ordeal::checker

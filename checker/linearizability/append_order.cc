@@ -51,7 +51,8 @@ class Orderer {
   }
   // Proves that the history is not linearizable, unless something was guessed before.
   bool contradiction() {
-    if (guessed_) return not_applicable("a value came from one of several operations, and a guess from which failed");
+    if (guessed_)
+      return not_applicable("a value has several possible writers, and the chosen writer led to a contradiction");
     result_ = {.answer = Answer::not_linearizable};
     return false;
   }
@@ -238,7 +239,7 @@ bool Orderer::take_apart(Era& era) {
     const AppendValues::Match match = values_->match(longest, at);
     if (match.kind == AppendValues::Match::Kind::none) return contradiction();
     if (match.kind == AppendValues::Match::Kind::several)
-      return not_applicable("a read can be taken apart in several ways");
+      return not_applicable("a read can be split into appends in several ways");
     at += match.length;
     era.pieces.push_back({.appended = match.appended});
     stage = &era.pieces.back().after;

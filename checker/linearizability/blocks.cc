@@ -14,6 +14,7 @@
 #include <set>
 
 #include "checker/linearizability/witness.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -113,11 +114,11 @@ class Blocks {
 
   std::string returned(std::uint32_t i) const {
     const Operation& operation = key_.operations[at(i).source];
-    return fmt::format("{} had returned (event {})", describe(operation), operation.completion->index);
+    return fmt::format("{} completed (event {})", describe(operation), operation.completion->index);
   }
   std::string called(std::uint32_t i) const {
     const Operation& operation = key_.operations[at(i).source];
-    return fmt::format("{} was called (event {})", describe(operation), operation.call->index);
+    return fmt::format("{} began (event {})", describe(operation), operation.call->index);
   }
 
   std::string name(const Block& block) const {
@@ -128,24 +129,30 @@ class Blocks {
     return text;
   }
 
+  std::string phrase(const Block& block) const {
+    return block.values.size() > 1 ? fmt::format("the cas chain ({})", name(block)) : "the value " + name(block);
+  }
+
   Contradiction in_words(const Block& a, const Block& b) const {
-    const std::string first = name(a), second = name(b);
-    Contradiction out{.one = first, .other = second, .operations = {}, .sentence = {}};
+    const std::string first = phrase(a), second = phrase(b);
+    Contradiction out{.one = name(a), .other = name(b), .operations = {}, .sentence = {}};
     std::vector<std::uint32_t> proof = {b.first_to_return, a.last_called};
     std::string why;
     if (begins(a)) {
-      why = fmt::format("{} was there first: it is the initial value", first);
+      why = fmt::format("{} comes first, because it {} the initial value", first,
+                        a.values.size() > 1 ? "starts from" : "is");
     } else {
       proof.insert(proof.end(), {a.first_to_return, b.last_called});
-      why = fmt::format("{} was there before {}: {} before {}", first, second, returned(a.first_to_return),
+      why = fmt::format("{} must precede {}, because {} before {}", first, second, returned(a.first_to_return),
                         called(b.last_called));
     }
     const bool chains = a.values.size() + b.values.size() > 2;
-    const std::string once = chains      ? "Each value was written once, and a cas replaces one at once"
-                             : begins(a) ? "Nobody writes " + first
-                                         : "Each of them was written once";
-    out.sentence = fmt::format("{}. And yet {} was there before {}: {} before {}. {}, so it was not there twice.", why,
-                               second, first, returned(b.first_to_return), called(a.last_called), once);
+    const std::string once = chains      ? "each value was written only once, and a cas replaces its value atomically"
+                             : begins(a) ? "no operation writes " + name(a)
+                                         : "each value was written only once";
+    out.sentence =
+        fmt::format("{}. But {} must also precede {}, because {} before {}. The two orders conflict: {}.",
+                    sentence_case(why), second, first, returned(b.first_to_return), called(a.last_called), once);
     std::sort(proof.begin(), proof.end());
     proof.erase(std::unique(proof.begin(), proof.end()), proof.end());
     for (const std::uint32_t i : proof) out.operations.push_back(key_.operations[at(i).source].call->index);

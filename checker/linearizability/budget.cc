@@ -21,17 +21,16 @@ bool is_out_of_time(const LinearizableOptions& options) {
 std::string in_words(Budget::Exceeded exceeded, const LinearizableOptions& options) {
   switch (exceeded) {
     case Budget::Exceeded::time:
-      return fmt::format(
-          "the time limit of {:g} s was reached (allow more with --time-limit, in a plan with check.time-limit)",
-          std::chrono::duration<double>(options.time_limit).count());
+      return fmt::format("the time limit of {:g} s was reached (raise --time-limit, or check.time-limit in a plan)",
+                         std::chrono::duration<double>(options.time_limit).count());
     case Budget::Exceeded::memory:
       return fmt::format(
-          "the memory limit of {} MiB was reached (allow more with --memory-limit, in a plan with check.memory-limit)",
+          "the memory limit of {} MiB was reached (raise --memory-limit, or check.memory-limit in a plan)",
           options.memory_limit >> 20);
     case Budget::Exceeded::cancelled:
       return "the check was interrupted";
     default:
-      return "the search was given up";
+      return "the search was abandoned";
   }
 }
 

@@ -8,13 +8,14 @@
 
 #include "checker/alike_values.h"
 #include "checker/linearizability/witness.h"
+#include "checker/models/mutex.h"
 
 namespace ordeal::checker {
 namespace {
 
 std::string when(const Operation& operation) {
   if (operation.outcome == EventType::info) {
-    return fmt::format("called at event {}, outcome unknown", operation.call->index);
+    return fmt::format("invoked at event {}, indeterminate", operation.call->index);
   }
   return fmt::format("events {} to {}", operation.call->index, operation.completion->index);
 }
@@ -23,9 +24,9 @@ std::string with_time(const Operation& operation) {
   return fmt::format("{} ({})", describe(operation), when(operation));
 }
 
-std::string capitalized(std::string text) {
-  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
-  return text;
+// "Stale read on key 8".
+std::string headline(const std::string& anomaly, const Operation& operation) {
+  return operation.call->key ? fmt::format("{} on key {}", anomaly, *operation.call->key) : anomaly;
 }
 
 class RegisterStory {
@@ -53,12 +54,16 @@ class RegisterStory {
   const Operation& source(const PreparedOperation& operation) const { return key_.operations[operation.source]; }
   std::string value(StateId state) const { return in_words(key_.known_states[state]); }
 
-  std::string what_happened() const {
+  bool is_cas() const { return source(refused_).call->f == "cas"; }
+
+  std::string what_happened(const std::string& anomaly) const {
     const Operation& refused = source(refused_);
-    if (refused.call->f == "cas") {
-      return fmt::format("{} succeeded ({}), so it found {}", describe(refused), when(refused), value(refused_.needs));
+    if (is_cas()) {
+      return fmt::format("{}: {} ({}) succeeded, so it observed {}", headline(anomaly, refused), describe(refused),
+                         when(refused), value(refused_.needs));
     }
-    return fmt::format("process {} read {} ({})", refused.call->process, value(refused_.needs), when(refused));
+    return fmt::format("{}: process {} read {} ({})", headline(anomaly, refused), refused.call->process,
+                       value(refused_.needs), when(refused));
   }
 
   // Only operations that were called before the value was seen can have written it.
@@ -70,14 +75,16 @@ class RegisterStory {
       const Value* written = written_by(operation);
       if (written == nullptr || &operation == &source(refused_)) continue;
       if (*written == seen) {  // this write failed, or it would count as a writer
-        return fmt::format("{}, although nobody had written {}: {} had failed, and a failed {} has no effect.",
-                           what_happened(), in_words(seen), with_time(operation), operation.call->f);
+        return fmt::format(
+            "{}, but {} failed, and a failed {} must have no effect. No other operation could have written {} by then.",
+            what_happened("Dirty read"), with_time(operation), operation.call->f, in_words(seen));
       }
       if (const std::string why = why_not_equal(seen, *written); !why.empty()) {
-        alike = fmt::format(": there was {}, but {}", with_time(operation), why);
+        alike = fmt::format(" A similar value comes from {}, but {}.", with_time(operation), why);
       }
     }
-    return fmt::format("{}, although nobody had written {} by then{}.", what_happened(), in_words(seen), alike);
+    return fmt::format("{}, but no operation had written {} by then.{}", what_happened("Unexpected value"),
+                       in_words(seen), alike);
   }
 
   static const Value* written_by(const Operation& operation) {
@@ -93,8 +100,9 @@ class RegisterStory {
     for (const PreparedOperation& operation : key_.prepared) {
       const bool replaces = operation.needs == refused_.needs && !operation.observes();
       if (!replaces || operation.returned >= position_) continue;
-      return fmt::format("{}; but {} had found it, too. Each of the two replaced {}, which was there only once.",
-                         what_happened(), with_time(source(operation)), value(refused_.needs));
+      return fmt::format(
+          "{}, but {} also succeeded. The value {} was present only once, so only one of them could have replaced it.",
+          what_happened("Lost update"), with_time(source(operation)), value(refused_.needs));
     }
     return "";
   }
@@ -145,26 +153,26 @@ class RegisterStory {
     const std::string old = value(refused_.needs);
     const std::string now = value(leaves(other));
     const Event& by = *source(other).call;
-    std::string text = fmt::format("{}, although ", what_happened());
-    if (other.observes()) {
-      text += fmt::format("process {} had already seen {} in its place before that {} began", by.process, now,
-                          source(refused_).call->f);
-    } else {
-      text += fmt::format("process {} had already overwritten it with {} before that {} began", by.process, now,
-                          source(refused_).call->f);
-    }
-    const std::uint64_t end = source(refused_).completion->index;
+    const Operation& refused = source(refused_);
+    const char* noun = is_cas() ? "cas" : "read";
+    const std::string change = other.observes()   ? "observed the newer value " + now
+                               : by.f == "delete" ? "deleted that value"
+                                                  : "overwritten that value with " + now;
+    std::string text =
+        fmt::format("{}, but process {} had already {} before this {} began.",
+                    what_happened(is_cas() ? "Stale read in a cas" : "Stale read"), by.process, change, noun);
     if (writer == nullptr) {
-      return text + fmt::format(
-                        ": {} is the initial value, {} had returned, and nothing that was called before event "
-                        "{} writes {}.",
-                        old, with_time(source(other)), end, old);
+      text += fmt::format(" The initial value was {}.", old);
+    } else if (in_place == writer) {
+      text += fmt::format(" First, {} completed.", with_time(source(*writer)));
+    } else {
+      text +=
+          fmt::format(" First, {} took effect, as {} shows.", with_time(source(*writer)), with_time(source(*in_place)));
     }
-    text += fmt::format(": {} came from {}", old, with_time(source(*writer)));
-    if (in_place != writer) text += fmt::format(" and was there no later than {}", with_time(source(*in_place)));
-    text += fmt::format("; after that had returned came {}; only then was event {}, the call of the {}.",
-                        with_time(source(other)), source(refused_).call->index, source(refused_).call->f);
-    return text + fmt::format(" Nothing else that was called before event {} can have brought {} back.", end, old);
+    return text + fmt::format(
+                      " Then {} began and completed. The stale {} began after that, and no other operation could have "
+                      "restored {} before it completed at event {}.",
+                      with_time(source(other)), noun, old, refused.completion->index);
   }
 
   const KeyHistory& key_;
@@ -173,23 +181,22 @@ class RegisterStory {
 };
 
 std::string generic(const KeyHistory& key, const Operation& refused, const Core& core, const Witness& witness) {
+  const bool acquires = acquires_lock(refused.call->f).value_or(false);
   std::string text = fmt::format(
-      "{} cannot have happened. Everything up to event {} can be put into an order that the model {} allows; its "
-      "return at "
-      "event {} cannot.",
-      with_time(refused), refused.completion->index - 1, key.model->text, refused.completion->index);
-  if (!witness.states.empty()) text += fmt::format(" Just before, {}.", sentence(witness.states.front()));
-  if (witness.blocks) return text + " " + capitalized(witness.blocks->sentence);
+      "{}: {} is impossible under the {} model. {} is linearizable until this operation completes at event {}.",
+      headline(acquires ? "Lock acquired while held" : "Linearizability violation", refused), with_time(refused),
+      key.model->text, refused.call->key && key.model->keys_are_independent ? "The history of this key" : "The history",
+      refused.completion->index);
+  if (!witness.states.empty()) text += fmt::format(" Just before that, {}.", sentence(witness.states.front()));
+  if (witness.blocks) return text + " " + witness.blocks->sentence;
   if (core.operations.size() == 1) return text;
-  if (!witness.begins.empty()) text += fmt::format(" The operations that matter begin with {}.", witness.begins);
+  if (!witness.begins.empty()) text += fmt::format(" The relevant operations begin with {}.", witness.begins);
   const auto shown =
       static_cast<std::size_t>(std::count_if(witness.operations.begin(), witness.operations.end(),
                                              [](const Event& e) { return e.type == EventType::invoke; }));
   const std::string how_many = shown < core.operations.size() ? fmt::format(" (the last {} are shown)", shown) : "";
-  return text + fmt::format(
-                    " No order of the {} operations that matter{}, in which each comes after those that had "
-                    "returned before it was called, avoids this.",
-                    core.operations.size(), how_many);
+  return text + fmt::format(" No order of the {} relevant operations{} satisfies both the model and real-time order.",
+                            core.operations.size(), how_many);
 }
 
 }  // namespace
@@ -198,7 +205,7 @@ std::string where_it_begins(const KeyHistory& key, const Core& core) {
   if (core.anchor == Core::nobody) return "";
   const PreparedOperation& anchor = key.prepared[core.anchor];
   const std::string who = with_time(key.operations[anchor.source]);
-  if (anchor.overwrites()) return fmt::format("{}, whatever was there before", who);
+  if (anchor.overwrites()) return fmt::format("{}, which overwrites any earlier value", who);
   return fmt::format("the {} being {}, as {} shows", key.model->noun,
                      state_text(*key.model, key.known_states[core.initial]), who);
 }
@@ -209,7 +216,7 @@ std::string explain(const KeyHistory& key, std::uint32_t position, const Core& c
                            key.model->name == ModelName::kv;
   std::string story = is_register && !key.begins_in_the_middle ? RegisterStory(key, position).tell() : "";
   if (story.empty()) story = generic(key, refused, core, witness);
-  return refused.call->key ? fmt::format("Key {}: {}", *refused.call->key, story) : capitalized(std::move(story));
+  return story;
 }
 
 }  // namespace ordeal::checker

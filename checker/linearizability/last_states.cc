@@ -86,7 +86,7 @@ std::optional<Scope> from_the_middle(const KeyHistory& key, const std::vector<Pr
   return Scope{.operations = std::move(cropped->operations),
                .initial = cropped->initial,
                .cut = operations[*chosen].called,
-               .caveat = fmt::format(", as far as the last {} operations tell", end - *chosen)};
+               .caveat = fmt::format(", based on the last {} operations", end - *chosen)};
 }
 
 // nullopt: a search would be too expensive.

@@ -13,6 +13,7 @@
 #include "checker/linearizability/judge_object.h"
 #include "checker/linearizability/stream_rounds.h"
 #include "checker/linearizability/violation_finding.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -209,12 +210,12 @@ class Check {
       finding.verdict = Verdict::unknown;
       finding.summary = unknown_ > 0
                             ? fmt::format("{} of {} keys could not be decided: {}", unknown_, keys_, unknown_reason_)
-                            : fmt::format("no violation up to there, but {}", unknown_reason_);
+                            : fmt::format("no violation found so far, but {}", unknown_reason_);
       finding.details.push_back(unknown_reason_);
     } else {
       finding.verdict = Verdict::valid;
       finding.summary =
-          fmt::format("linearizable: {} operations on {} {}", operations_, keys_, keys_ == 1 ? "key" : "keys");
+          fmt::format("linearizable: {} on {}", quantity(operations_, "operation"), quantity(keys_, "key"));
     }
     if (first_) conclude_invalid();
     for (const auto& [engine, count] : engines_) result_.engines.emplace_back(engine, count);
@@ -225,7 +226,7 @@ class Check {
     conclude_violation(source_, options_, *first_, result_.finding);
     if (violating_ > 1) {
       result_.finding.details.push_back(
-          fmt::format("{} of {} keys are not linearizable; this is the one that failed first", violating_, keys_));
+          fmt::format("{} of {} keys are not linearizable; the earliest violation is shown", violating_, keys_));
     }
   }
 

@@ -68,36 +68,37 @@ TEST(Linearizable, ExplainsARegisterViolationInASentence) {
   };
   const std::vector<Case> cases = {
       {stale_read,
-       "Key 7: process 2 read 1 (events 4 to 5), although process 1 had already overwritten it with 2 before that read "
-       "began: 1 came from process 0's write of 1 (events 0 to 1); after that had returned came process 1's write of 2 "
-       "(events 2 to 3); only then was event 4, the call of the read. Nothing else that was called before event 5 can "
-       "have brought 1 back."},
+       "Stale read on key 7: process 2 read 1 (events 4 to 5), but process 1 had already overwritten that value with 2 "
+       "before this read began. First, process 0's write of 1 (events 0 to 1) completed. Then process 1's write of 2 "
+       "(events 2 to 3) began and completed. The stale read began after that, and no other operation could have "
+       "restored 1 before it completed at event 5."},
       {"1 invoke write 2; 1 ok write 2; 2 invoke read; 2 ok read",
-       "Key 7: process 2 read nil (events 2 to 3), although process 1 had already overwritten it with 2 before that "
-       "read began: nil is the initial value, process 1's write of 2 (events 0 to 1) had returned, and nothing that "
-       "was called before event 3 writes nil."},
+       "Stale read on key 7: process 2 read nil (events 2 to 3), but process 1 had already overwritten that value with "
+       "2 before this read began. The initial value was nil. Then process 1's write of 2 (events 0 to 1) began and "
+       "completed. The stale read began after that, and no other operation could have restored nil before it completed "
+       "at event 3."},
       {"0 invoke write 1; 0 info write; 1 invoke read; 1 ok read 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; 2 "
        "ok read 1",
-       "Key 7: process 2 read 1 (events 6 to 7), although process 1 had already overwritten it with 2 before that read "
-       "began: 1 came from process 0's write of 1 (called at event 0, outcome unknown) and was there no later than "
-       "process 1's read of 1 (events 2 to 3); after that had returned came process 1's write of 2 (events 4 to 5); "
-       "only then was event 6, the call of the read. Nothing else that was called before event 7 can have brought 1 "
-       "back."},
+       "Stale read on key 7: process 2 read 1 (events 6 to 7), but process 1 had already overwritten that value with 2 "
+       "before this read began. First, process 0's write of 1 (invoked at event 0, indeterminate) took effect, as "
+       "process 1's read of 1 (events 2 to 3) shows. Then process 1's write of 2 (events 4 to 5) began and completed. "
+       "The stale read began after that, and no other operation could have restored 1 before it completed at event 7."},
       {"0 invoke write 1; 0 ok write 1; 0 invoke write 1; 0 ok write 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; "
        "2 ok read 1",
-       "Key 7: process 2 read 1 (events 6 to 7), although process 1 had already overwritten it with 2 before that read "
-       "began: 1 came from process 0's write of 1 (events 2 to 3); after that had returned came process 1's write of 2 "
-       "(events 4 to 5); only then was event 6, the call of the read. Nothing else that was called before event 7 can "
-       "have brought 1 back."},
+       "Stale read on key 7: process 2 read 1 (events 6 to 7), but process 1 had already overwritten that value with 2 "
+       "before this read began. First, process 0's write of 1 (events 2 to 3) completed. Then process 1's write of 2 "
+       "(events 4 to 5) began and completed. The stale read began after that, and no other operation could have "
+       "restored 1 before it completed at event 7."},
       {"0 invoke write 1; 0 ok write 1; 2 invoke read; 2 ok read 9; 1 invoke write 9; 1 ok write 9",
-       "Key 7: process 2 read 9 (events 2 to 3), although nobody had written 9 by then."},
+       "Unexpected value on key 7: process 2 read 9 (events 2 to 3), but no operation had written 9 by then."},
       {"0 invoke write 9; 0 fail write; 2 invoke read; 2 ok read 9",
-       "Key 7: process 2 read 9 (events 2 to 3), although nobody had written 9: process 0's write of 9 (events 0 to 1) "
-       "had failed, and a failed write has no effect."},
-      {"2 invoke read; 2 ok read 9", "Key 7: process 2 read 9 (events 0 to 1), although nobody had written 9 by then."},
+       "Dirty read on key 7: process 2 read 9 (events 2 to 3), but process 0's write of 9 (events 0 to 1) failed, and "
+       "a failed write must have no effect. No other operation could have written 9 by then."},
+      {"2 invoke read; 2 ok read 9",
+       "Unexpected value on key 7: process 2 read 9 (events 0 to 1), but no operation had written 9 by then."},
       {"0 invoke write 12; 0 ok write; 2 invoke read; 2 ok read [12]",
-       "Key 7: process 2 read [12] (events 2 to 3), although nobody had written [12] by then: there was process 0's "
-       "write of 12 (events 0 to 1), but [12] is a list that holds 12."},
+       "Unexpected value on key 7: process 2 read [12] (events 2 to 3), but no operation had written [12] by then. A "
+       "similar value comes from process 0's write of 12 (events 0 to 1), but [12] is a list that contains 12."},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.history);
@@ -115,8 +116,9 @@ TEST(Linearizable, ShowsTheLastStatesAndWhyTheOperationCannotGo) {
   EXPECT_THAT(
       result.finding.witness->last_states,
       testing::ElementsAre(
-          "the register could be 2 (process 7's write of 4 may still take effect); reading 0 is refused: it holds 2",
-          "the register could be 4 (if process 7's write of 4 took effect); reading 0 is refused: it holds 4"));
+          "the register could be 2 (process 7's write of 4 may still take effect); in that state, a read cannot return "
+          "0",
+          "the register could be 4 (if process 7's write of 4 took effect); in that state, a read cannot return 0"));
 }
 
 TEST(Linearizable, ShrinksTheWitnessToTheOperationsThatMatter) {
@@ -129,7 +131,7 @@ TEST(Linearizable, ShrinksTheWitnessToTheOperationsThatMatter) {
     ASSERT_EQ(result.finding.verdict, Verdict::invalid);
     EXPECT_EQ(result.finding.witness->completion.index, history.back().index);
     EXPECT_EQ(result.finding.witness->operations.size(), 6U);
-    EXPECT_THAT(result.finding.witness->explanation, HasSubstr("had already overwritten it with 99999"));
+    EXPECT_THAT(result.finding.witness->explanation, HasSubstr("had already overwritten that value with 99999"));
   }
 }
 

@@ -72,13 +72,13 @@ TEST(Replay, RefusesWhatIsNoLinearizationAndSaysWhy) {
       {{0, 2, 1}, std::nullopt},
       {{1, 0, 2}, std::nullopt},
       {{0, 2, 1, 3}, std::nullopt},
-      {{0, 1, 2}, ReplayError{2, "the model refuses it there"}},
-      {{2, 0, 1}, ReplayError{0, "the model refuses it there"}},
-      {{1, 2, 0}, ReplayError{1, "the model refuses it there"}},
-      {{0, 2}, ReplayError{2, "operation 1 returned and has no place"}},
-      {{0, 2, 2, 1}, ReplayError{2, "the operation has its place already"}},
+      {{0, 1, 2}, ReplayError{2, "the model rejects the operation at this position"}},
+      {{2, 0, 1}, ReplayError{0, "the model rejects the operation at this position"}},
+      {{1, 2, 0}, ReplayError{1, "the model rejects the operation at this position"}},
+      {{0, 2}, ReplayError{2, "operation 1 completed but is missing from the order"}},
+      {{0, 2, 2, 1}, ReplayError{2, "the operation occurs twice in the order"}},
       {{0, 2, 7}, ReplayError{2, "there is no such operation"}},
-      {{3, 0, 2, 1}, ReplayError{1, "it stands after an operation that was called only after it had returned"}},
+      {{3, 0, 2, 1}, ReplayError{1, "the operation is ordered after one that began after it completed"}},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(testing::PrintToString(c.order));

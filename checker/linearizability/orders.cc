@@ -37,7 +37,7 @@ ObjectOrder order_of(const std::vector<Operation>& operations, const Linearizabl
     const Operation& operation = operations[key.prepared[i].source];
     out.calls.push_back(operation.call->index);
     if (order->size() > most_operations_in_words) continue;
-    out.words.push_back(fmt::format("{} (called at event {})", describe(operation), operation.call->index));
+    out.words.push_back(fmt::format("{} (invoked at event {})", describe(operation), operation.call->index));
   }
   return out;
 }

@@ -62,7 +62,8 @@ struct NotApplicable {
 };
 inline void spend(Budget& budget, std::size_t bytes) {
   const Budget::Exceeded exceeded = budget.spend(bytes);
-  if (exceeded != Budget::Exceeded::nothing) throw NotApplicable{.reason = "the budget ended", .exceeded = exceeded};
+  if (exceeded != Budget::Exceeded::nothing)
+    throw NotApplicable{.reason = "the budget was exhausted", .exceeded = exceeded};
 }
 
 // Two blocks that must precede each other; nullopt: there are none, so the blocks have an order. zones.cc explains how

@@ -23,19 +23,19 @@ std::optional<ReplayError> replay(const Problem& problem, std::span<const std::u
   std::uint32_t last_call = 0;  // the latest call among those placed so far
   for (std::size_t at = 0; at < order.size(); ++at) {
     if (order[at] >= placed.size()) return ReplayError{at, "there is no such operation"};
-    if (placed[order[at]]) return ReplayError{at, "the operation has its place already"};
+    if (placed[order[at]]) return ReplayError{at, "the operation occurs twice in the order"};
     placed[order[at]] = true;
     const PreparedOperation& operation = problem.operations[order[at]];
     if (operation.returned < last_call) {
-      return ReplayError{at, "it stands after an operation that was called only after it had returned"};
+      return ReplayError{at, "the operation is ordered after one that began after it completed"};
     }
     last_call = std::max(last_call, operation.called);
     state = after(problem, state, operation);
-    if (state == no_state) return ReplayError{at, "the model refuses it there"};
+    if (state == no_state) return ReplayError{at, "the model rejects the operation at this position"};
   }
   for (std::size_t i = 0; i < placed.size(); ++i) {
     if (placed[i] || problem.operations[i].optional()) continue;
-    return ReplayError{order.size(), fmt::format("operation {} returned and has no place", i)};
+    return ReplayError{order.size(), fmt::format("operation {} completed but is missing from the order", i)};
   }
   return std::nullopt;
 }

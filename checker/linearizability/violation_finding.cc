@@ -40,10 +40,10 @@ LinearizableOptions limits_of_the_witness(const LinearizableOptions& options) {
 void say_without_witness(const ViolationPlace& place, Finding& finding) {
   finding.verdict = Verdict::invalid;
   finding.summary =
-      fmt::format("not linearizable: the operation that returned at event {} cannot be linearized", place.event);
+      fmt::format("not linearizable: the operation that completed at event {} cannot be linearized", place.event);
   finding.details.push_back(
-      "the check was interrupted, or reached its time limit, before the operations that prove it were fetched; allow "
-      "more with --time-limit, in a plan with check.time-limit");
+      "no witness is available, because the check was interrupted or reached its time limit; raise --time-limit, or "
+      "check.time-limit in a plan");
 }
 
 }  // namespace
@@ -68,15 +68,17 @@ void conclude_violation(EventSource& source, const LinearizableOptions& options,
   if (witness.confirmed == false) {
     finding.verdict = Verdict::unknown;
     finding.summary = fmt::format(
-        "an engine refuses {} of {} at event {}, but trying every order does not: a bug of "
-        "the checker; please report it with this history",
+        "checker bug: an engine rejects {} in {} at event {}, but exhaustive search finds a valid order; please report "
+        "this and attach the history",
         describe(refused), object_name(refused.call->key), place.event);
   } else {
     finding.verdict = Verdict::invalid;
-    finding.summary = fmt::format("not linearizable: {}, {} (event {}) cannot be linearized",
-                                  object_name(refused.call->key), describe(refused), place.event);
-    finding.details.push_back(witness.confirmed ? "confirmed by trying every order of the operations that matter"
-                                                : "too many operations matter to try every order of them");
+    finding.summary =
+        fmt::format("not linearizable: {}{} (event {}) cannot be linearized",
+                    refused.call->key ? object_name(refused.call->key) + ", " : "", describe(refused), place.event);
+    finding.details.push_back(witness.confirmed
+                                  ? "confirmed by trying every order of the relevant operations"
+                                  : "not double-checked: there are too many relevant operations to try every order");
   }
   finding.witness = std::move(witness);
 }

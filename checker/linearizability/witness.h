@@ -19,7 +19,7 @@ namespace ordeal::checker {
 // fixes the state, or, if there is none, as far as the sentence says.
 std::vector<LastState> last_states(KeyHistory& key, std::uint32_t position, std::size_t limit, Budget& budget);
 
-// "the register could be 2 (process 7's write of 4 may still take effect); reading 0 is refused: it holds 2"
+// "the register could be 2 (process 7's write of 4 may still take effect); in that state, a read cannot return 0"
 std::string sentence(const LastState& state);
 
 // A paragraph for a person who has never seen the run. `witness` must be complete except for this explanation.

@@ -34,179 +34,187 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
   const std::vector<Case> cases = {
       {ModelName::register_,
        "0 invoke write 1; 0 ok write; 1 invoke write 2; 1 ok write; 2 invoke read; 2 ok read 1",
-       "Process 2 read 1 (events 4 to 5), although process 1 had already overwritten it with 2 before that read began: "
-       "1 came from process 0's write of 1 (events 0 to 1); after that had returned came process 1's write of 2 "
-       "(events 2 to 3); only then was event 4, the call of the read. Nothing else that was called before event 5 can "
-       "have brought 1 back.",
-       {"the register could be 2; reading 1 is refused: it holds 2"},
-       "1 was there before 2: process 0's write of 1 had returned (event 1) before process 1's write of 2 was called "
-       "(event 2). And yet 2 was there before 1: process 1's write of 2 had returned (event 3) before process 2's read "
-       "of 1 was called (event 4). Each of them was written once, so it was not there twice.",
+       "Stale read: process 2 read 1 (events 4 to 5), but process 1 had already overwritten that value with 2 before "
+       "this read began. First, process 0's write of 1 (events 0 to 1) completed. Then process 1's write of 2 (events "
+       "2 to 3) began and completed. The stale read began after that, and no other operation could have restored 1 "
+       "before it completed at event 5.",
+       {"the register could be 2; in that state, a read cannot return 1"},
+       "The value 1 must precede the value 2, because process 0's write of 1 completed (event 1) before process 1's "
+       "write of 2 began (event 2). But the value 2 must also precede the value 1, because process 1's write of 2 "
+       "completed (event 3) before process 2's read of 1 began (event 4). The two orders conflict: each value was "
+       "written only once.",
        {0, 2}},
       {ModelName::register_,
        "0 invoke write 1; 1 invoke write 2; 2 invoke read; 2 ok read 1; 2 invoke read; 2 ok read 2; 2 invoke read; 2 "
        "ok read 1",
-       "Process 2 read 1 (events 6 to 7), although process 2 had already seen 2 in its place before that read began: 1 "
-       "came from process 0's write of 1 (called at event 0, outcome unknown) and was there no later than process 2's "
-       "read of 1 (events 2 to 3); after that had returned came process 2's read of 2 (events 4 to 5); only then was "
-       "event 6, the call of the read. Nothing else that was called before event 7 can have brought 1 back.",
-       {"the register could be 2; reading 1 is refused: it holds 2"},
-       "1 was there before 2: process 2's read of 1 had returned (event 3) before process 2's read of 2 was called "
-       "(event 4). And yet 2 was there before 1: process 2's read of 2 had returned (event 5) before process 2's read "
-       "of 1 was called (event 6). Each of them was written once, so it was not there twice.",
+       "Stale read: process 2 read 1 (events 6 to 7), but process 2 had already observed the newer value 2 before this "
+       "read began. First, process 0's write of 1 (invoked at event 0, indeterminate) took effect, as process 2's read "
+       "of 1 (events 2 to 3) shows. Then process 2's read of 2 (events 4 to 5) began and completed. The stale read "
+       "began after that, and no other operation could have restored 1 before it completed at event 7.",
+       {"the register could be 2; in that state, a read cannot return 1"},
+       "The value 1 must precede the value 2, because process 2's read of 1 completed (event 3) before process 2's "
+       "read of 2 began (event 4). But the value 2 must also precede the value 1, because process 2's read of 2 "
+       "completed (event 5) before process 2's read of 1 began (event 6). The two orders conflict: each value was "
+       "written only once.",
        {0, 2, 1, 4}},
       {ModelName::register_,
        "0 invoke write 1; 0 ok write; 2 invoke read; 2 ok read nil",
-       "Process 2 read nil (events 2 to 3), although process 0 had already overwritten it with 1 before that read "
-       "began: nil is the initial value, process 0's write of 1 (events 0 to 1) had returned, and nothing that was "
-       "called before event 3 writes nil.",
-       {"the register could be 1; reading nil is refused: it holds 1"},
-       "nil was there first: it is the initial value. And yet 1 was there before nil: process 0's write of 1 had "
-       "returned (event 1) before process 2's read of nil was called (event 2). Nobody writes nil, so it was not there "
-       "twice.",
+       "Stale read: process 2 read nil (events 2 to 3), but process 0 had already overwritten that value with 1 before "
+       "this read began. The initial value was nil. Then process 0's write of 1 (events 0 to 1) began and completed. "
+       "The stale read began after that, and no other operation could have restored nil before it completed at event "
+       "3.",
+       {"the register could be 1; in that state, a read cannot return nil"},
+       "The value nil comes first, because it is the initial value. But the value 1 must also precede the value nil, "
+       "because process 0's write of 1 completed (event 1) before process 2's read of nil began (event 2). The two "
+       "orders conflict: no operation writes nil.",
        {0}},
       {ModelName::register_,
        "0 invoke write 1; 0 ok write; 7 invoke write 4; 1 invoke read; 1 ok read 9",
-       "Process 1 read 9 (events 3 to 4), although nobody had written 9 by then.",
-       {"the register could be 1 (process 7's write of 4 may still take effect); reading 9 is refused: it holds 1",
-        "the register could be 4 (if process 7's write of 4 took effect); reading 9 is refused: it holds 4"},
+       "Unexpected value: process 1 read 9 (events 3 to 4), but no operation had written 9 by then.",
+       {"the register could be 1 (process 7's write of 4 may still take effect); in that state, a read cannot return 9",
+        "the register could be 4 (if process 7's write of 4 took effect); in that state, a read cannot return 9"},
        "",
        {}},
       {ModelName::register_,
        "0 invoke write 1; 1 invoke write 2; 0 ok write; 1 ok write; 2 invoke read; 3 invoke read; 2 ok read 1; 3 ok "
        "read 2",
-       "Process 3's read of 2 (events 5 to 7) cannot have happened. Everything up to event 6 can be put into an order "
-       "that the model register allows; its return at event 7 cannot. Just before, the register could be 1; reading 2 "
-       "is refused: it holds 1. 1 was there before 2: process 0's write of 1 had returned (event 2) before process 3's "
-       "read of 2 was called (event 5). And yet 2 was there before 1: process 1's write of 2 had returned (event 3) "
-       "before process 2's read of 1 was called (event 4). Each of them was written once, so it was not there twice.",
-       {"the register could be 1; reading 2 is refused: it holds 1"},
-       "1 was there before 2: process 0's write of 1 had returned (event 2) before process 3's read of 2 was called "
-       "(event 5). And yet 2 was there before 1: process 1's write of 2 had returned (event 3) before process 2's read "
-       "of 1 was called (event 4). Each of them was written once, so it was not there twice.",
+       "Linearizability violation: process 3's read of 2 (events 5 to 7) is impossible under the register model. The "
+       "history is linearizable until this operation completes at event 7. Just before that, the register could be 1; "
+       "in that state, a read cannot return 2. The value 1 must precede the value 2, because process 0's write of 1 "
+       "completed (event 2) before process 3's read of 2 began (event 5). But the value 2 must also precede the value "
+       "1, because process 1's write of 2 completed (event 3) before process 2's read of 1 began (event 4). The two "
+       "orders conflict: each value was written only once.",
+       {"the register could be 1; in that state, a read cannot return 2"},
+       "The value 1 must precede the value 2, because process 0's write of 1 completed (event 2) before process 3's "
+       "read of 2 began (event 5). But the value 2 must also precede the value 1, because process 1's write of 2 "
+       "completed (event 3) before process 2's read of 1 began (event 4). The two orders conflict: each value was "
+       "written only once.",
        {1, 0, 4}},
       {ModelName::cas_register,
        "0 invoke cas [1 2]; 0 ok cas",
-       "Process 0's cas from 1 to 2 succeeded (events 0 to 1), so it found 1, although nobody had written 1 by then.",
-       {"the register could be nil; a cas that expects 1 is refused: it holds nil"},
+       "Unexpected value: process 0's cas from 1 to 2 (events 0 to 1) succeeded, so it observed 1, but no operation "
+       "had written 1 by then.",
+       {"the register could be nil; in that state, a cas that expects 1 cannot succeed"},
        "",
        {}},
       {ModelName::cas_register,
        "0 invoke write 1; 0 ok write; 1 invoke cas [1 2]; 2 invoke cas [1 3]; 1 ok cas; 2 ok cas",
-       "Process 2's cas from 1 to 3 succeeded (events 3 to 5), so it found 1; but process 1's cas from 1 to 2 (events "
-       "2 to 4) had found it, too. Each of the two replaced 1, which was there only once.",
-       {"the register could be 2; a cas that expects 1 is refused: it holds 2"},
+       "Lost update: process 2's cas from 1 to 3 (events 3 to 5) succeeded, so it observed 1, but process 1's cas from "
+       "1 to 2 (events 2 to 4) also succeeded. The value 1 was present only once, so only one of them could have "
+       "replaced it.",
+       {"the register could be 2; in that state, a cas that expects 1 cannot succeed"},
        "",
        {0, 2}},
       {ModelName::cas_register,
        "0 invoke write 1; 0 ok write; 1 invoke cas [1 2]; 1 ok cas; 2 invoke read; 2 ok read 1",
-       "Process 2 read 1 (events 4 to 5), although process 1 had already overwritten it with 2 before that read began: "
-       "1 came from process 0's write of 1 (events 0 to 1); after that had returned came process 1's cas from 1 to 2 "
-       "(events 2 to 3); only then was event 4, the call of the read. Nothing else that was called before event 5 can "
-       "have brought 1 back.",
-       {"the register could be 2; reading 1 is refused: it holds 2"},
-       "1 was there before 2: process 0's write of 1 had returned (event 1) before process 1's cas from 1 to 2 was "
-       "called (event 2). And yet 2 was there before 1: process 1's cas from 1 to 2 had returned (event 3) before "
-       "process 2's read of 1 was called (event 4). Each of them was written once, so it was not there twice.",
+       "Stale read: process 2 read 1 (events 4 to 5), but process 1 had already overwritten that value with 2 before "
+       "this read began. First, process 0's write of 1 (events 0 to 1) completed. Then process 1's cas from 1 to 2 "
+       "(events 2 to 3) began and completed. The stale read began after that, and no other operation could have "
+       "restored 1 before it completed at event 5.",
+       {"the register could be 2; in that state, a read cannot return 1"},
+       "The value 1 must precede the value 2, because process 0's write of 1 completed (event 1) before process 1's "
+       "cas from 1 to 2 began (event 2). But the value 2 must also precede the value 1, because process 1's cas from 1 "
+       "to 2 completed (event 3) before process 2's read of 1 began (event 4). The two orders conflict: each value was "
+       "written only once.",
        {0, 2}},
       {ModelName::cas_register,
        "0 invoke write 1; 0 ok write; 1 invoke cas [1 2]; 1 fail cas [1 2] mismatch",
-       "Process 1's failed cas from 1 to 2 (events 2 to 3) cannot have happened. Everything up to event 2 can be put "
-       "into an order that the model cas-register allows; its return at event 3 cannot. Just before, the register "
-       "could be 1; a cas that fails because the value is not 1 is refused: it holds 1. No order of the 2 operations "
-       "that matter, in which each comes after those that had returned before it was called, avoids this.",
-       {"the register could be 1; a cas that fails because the value is not 1 is refused: it holds 1"},
+       "Linearizability violation: process 1's failed cas from 1 to 2 (events 2 to 3) is impossible under the "
+       "cas-register model. The history is linearizable until this operation completes at event 3. Just before that, "
+       "the register could be 1; in that state, a cas that expects 1 cannot fail with a mismatch. No order of the 2 "
+       "relevant operations satisfies both the model and real-time order.",
+       {"the register could be 1; in that state, a cas that expects 1 cannot fail with a mismatch"},
        "",
        {0}},
       {ModelName::mutex,
        "0 invoke acquire; 0 ok acquire; 1 invoke acquire; 1 ok acquire",
-       "Process 1's acquire (events 2 to 3) cannot have happened. Everything up to event 2 can be put into an order "
-       "that the model mutex allows; its return at event 3 cannot. Just before, the lock could be held; acquiring is "
-       "refused: it is held. No order of the 2 operations that matter, in which each comes after those that had "
-       "returned before it was called, avoids this.",
-       {"the lock could be held; acquiring is refused: it is held"},
+       "Lock acquired while held: process 1's acquire (events 2 to 3) is impossible under the mutex model. The history "
+       "is linearizable until this operation completes at event 3. Just before that, the lock could be held; a lock "
+       "that is held cannot be acquired. No order of the 2 relevant operations satisfies both the model and real-time "
+       "order.",
+       {"the lock could be held; a lock that is held cannot be acquired"},
        "",
        {0}},
       {ModelName::mutex,
        "0 invoke release; 0 ok release",
-       "Process 0's release (events 0 to 1) cannot have happened. Everything up to event 0 can be put into an order "
-       "that the model mutex allows; its return at event 1 cannot. Just before, the lock could be free; releasing is "
-       "refused: it is free.",
-       {"the lock could be free; releasing is refused: it is free"},
+       "Linearizability violation: process 0's release (events 0 to 1) is impossible under the mutex model. The "
+       "history is linearizable until this operation completes at event 1. Just before that, the lock could be free; a "
+       "lock that is free cannot be released.",
+       {"the lock could be free; a lock that is free cannot be released"},
        "",
        {}},
       {ModelName::mutex,
        "0 invoke acquire; 0 ok acquire; 0 invoke release; 0 info release; 1 invoke acquire; 1 ok acquire; 2 invoke "
        "acquire; 2 ok acquire",
-       "Process 2's acquire (events 6 to 7) cannot have happened. Everything up to event 6 can be put into an order "
-       "that the model mutex allows; its return at event 7 cannot. Just before, the lock could be held; acquiring is "
-       "refused: it is held. No order of the 4 operations that matter, in which each comes after those that had "
-       "returned before it was called, avoids this.",
-       {"the lock could be held; acquiring is refused: it is held"},
+       "Lock acquired while held: process 2's acquire (events 6 to 7) is impossible under the mutex model. The history "
+       "is linearizable until this operation completes at event 7. Just before that, the lock could be held; a lock "
+       "that is held cannot be acquired. No order of the 4 relevant operations satisfies both the model and real-time "
+       "order.",
+       {"the lock could be held; a lock that is held cannot be acquired"},
        "",
        {0, 2, 4}},
       {ModelName::owned_mutex,
        "0 invoke acquire; 0 ok acquire; 1 invoke release; 1 ok release",
-       "Process 1's release (events 2 to 3) cannot have happened. Everything up to event 2 can be put into an order "
-       "that the model owned-mutex allows; its return at event 3 cannot. Just before, the lock could be held by 0; "
-       "releasing is refused: it is held by 0.",
-       {"the lock could be held by 0; releasing is refused: it is held by 0"},
+       "Linearizability violation: process 1's release (events 2 to 3) is impossible under the owned-mutex model. The "
+       "history is linearizable until this operation completes at event 3. Just before that, the lock could be held by "
+       "0; a lock that is held by 0 cannot be released by anyone else.",
+       {"the lock could be held by 0; a lock that is held by 0 cannot be released by anyone else"},
        "",
        {}},
       {ModelName::kv_append,
        "0 invoke append a; 0 ok append; 1 invoke append b; 1 ok append; 2 invoke get; 2 ok get ba",
-       "Process 2's get of \"ba\" (events 4 to 5) cannot have happened. Everything up to event 4 can be put into an "
-       "order that the model kv-append allows; its return at event 5 cannot. Just before, the key could be \"ab\"; "
-       "reading \"ba\" is refused: it holds \"ab\". No order of the 3 operations that matter, in which each comes "
-       "after those that had returned before it was called, avoids this.",
-       {"the key could be \"ab\"; reading \"ba\" is refused: it holds \"ab\""},
+       "Linearizability violation: process 2's get of \"ba\" (events 4 to 5) is impossible under the kv-append model. "
+       "The history is linearizable until this operation completes at event 5. Just before that, the value could be "
+       "\"ab\"; in that state, a get cannot return \"ba\". No order of the 3 relevant operations satisfies both the "
+       "model and real-time order.",
+       {"the value could be \"ab\"; in that state, a get cannot return \"ba\""},
        "",
        {0, 2}},
       {ModelName::kv_append,
        "0 invoke put a; 0 ok put; 1 invoke append b; 1 ok append; 2 invoke get; 2 ok get a",
-       "Process 2's get of \"a\" (events 4 to 5) cannot have happened. Everything up to event 4 can be put into an "
-       "order that the model kv-append allows; its return at event 5 cannot. Just before, the key could be \"ab\"; "
-       "reading \"a\" is refused: it holds \"ab\". No order of the 3 operations that matter, in which each comes after "
-       "those that had returned before it was called, avoids this.",
-       {"the key could be \"ab\"; reading \"a\" is refused: it holds \"ab\""},
+       "Linearizability violation: process 2's get of \"a\" (events 4 to 5) is impossible under the kv-append model. "
+       "The history is linearizable until this operation completes at event 5. Just before that, the value could be "
+       "\"ab\"; in that state, a get cannot return \"a\". No order of the 3 relevant operations satisfies both the "
+       "model and real-time order.",
+       {"the value could be \"ab\"; in that state, a get cannot return \"a\""},
        "",
        {0, 2}},
       {ModelName::kv_append,
        "0 invoke append a; 1 invoke append b; 0 ok append; 1 ok append; 2 invoke get; 2 ok get ab; 2 invoke get; 2 ok "
        "get ba",
-       "Process 2's get of \"ba\" (events 6 to 7) cannot have happened. Everything up to event 6 can be put into an "
-       "order that the model kv-append allows; its return at event 7 cannot. Just before, the key could be \"ab\"; "
-       "reading \"ba\" is refused: it holds \"ab\". No order of the 4 operations that matter, in which each comes "
-       "after those that had returned before it was called, avoids this.",
-       {"the key could be \"ab\"; reading \"ba\" is refused: it holds \"ab\""},
+       "Linearizability violation: process 2's get of \"ba\" (events 6 to 7) is impossible under the kv-append model. "
+       "The history is linearizable until this operation completes at event 7. Just before that, the value could be "
+       "\"ab\"; in that state, a get cannot return \"ba\". No order of the 4 relevant operations satisfies both the "
+       "model and real-time order.",
+       {"the value could be \"ab\"; in that state, a get cannot return \"ba\""},
        "",
        {0, 1, 4}},
       {ModelName::kv,
        "0 invoke put 1; 0 ok put; 1 invoke delete; 1 ok delete; 2 invoke get; 2 ok get 1",
-       "Process 2 read 1 (events 4 to 5), although process 1 had already overwritten it with nil before that get "
-       "began: 1 came from process 0's put of 1 (events 0 to 1); after that had returned came process 1's delete "
-       "(events 2 to 3); only then was event 4, the call of the get. Nothing else that was called before event 5 can "
-       "have brought 1 back.",
-       {"the key could be nil; reading 1 is refused: it holds nil"},
+       "Stale read: process 2 read 1 (events 4 to 5), but process 1 had already deleted that value before this read "
+       "began. First, process 0's put of 1 (events 0 to 1) completed. Then process 1's delete (events 2 to 3) began "
+       "and completed. The stale read began after that, and no other operation could have restored 1 before it "
+       "completed at event 5.",
+       {"the value could be nil; in that state, a get cannot return 1"},
        "",
        {0, 2}},
       {ModelName::kv,
        "0 invoke put 1; 0 ok put; 1 invoke get; 1 ok get nil",
-       "Process 1 read nil (events 2 to 3), although process 0 had already overwritten it with 1 before that get "
-       "began: nil is the initial value, process 0's put of 1 (events 0 to 1) had returned, and nothing that was "
-       "called before event 3 writes nil.",
-       {"the key could be 1; reading nil is refused: it holds 1"},
-       "nil was there first: it is the initial value. And yet 1 was there before nil: process 0's put of 1 had "
-       "returned (event 1) before process 1's get of nil was called (event 2). Nobody writes nil, so it was not there "
-       "twice.",
+       "Stale read: process 1 read nil (events 2 to 3), but process 0 had already overwritten that value with 1 before "
+       "this read began. The initial value was nil. Then process 0's put of 1 (events 0 to 1) began and completed. The "
+       "stale read began after that, and no other operation could have restored nil before it completed at event 3.",
+       {"the value could be 1; in that state, a get cannot return nil"},
+       "The value nil comes first, because it is the initial value. But the value 1 must also precede the value nil, "
+       "because process 0's put of 1 completed (event 1) before process 1's get of nil began (event 2). The two orders "
+       "conflict: no operation writes nil.",
        {0}},
       {ModelName::list_append,
        "0 invoke append 1; 0 ok append; 1 invoke append 2; 1 ok append; 2 invoke read; 2 ok read [2 1]",
-       "Process 2's read of [2, 1] (events 4 to 5) cannot have happened. Everything up to event 4 can be put into an "
-       "order that the model list-append allows; its return at event 5 cannot. Just before, the list could be [1, 2]; "
-       "reading [2, 1] is refused: it holds [1, 2]. No order of the 3 operations that matter, in which each comes "
-       "after those that had returned before it was called, avoids this.",
-       {"the list could be [1, 2]; reading [2, 1] is refused: it holds [1, 2]"},
+       "Linearizability violation: process 2's read of [2, 1] (events 4 to 5) is impossible under the list-append "
+       "model. The history is linearizable until this operation completes at event 5. Just before that, the list could "
+       "be [1, 2]; in that state, a read cannot return [2, 1]. No order of the 3 relevant operations satisfies both "
+       "the model and real-time order.",
+       {"the list could be [1, 2]; in that state, a read cannot return [2, 1]"},
        "",
        {0, 2}},
   };
@@ -361,10 +369,10 @@ TEST(Witness, TakesAChainOfCasForOneBlock) {
       ModelName::cas_register);
   ASSERT_TRUE(witness.has_value() && witness->blocks.has_value());
   EXPECT_EQ(witness->blocks->sentence,
-            "38 then 41 was there before 40: process 1's write of 38 had returned (event 2) before process 3's read of "
-            "40 was called (event 4). And yet 40 was there before 38 then 41: process 3's read of 40 had returned "
-            "(event 6) before process 4's read of 41 was called (event 7). Each value was written once, and a cas "
-            "replaces one at once, so it was not there twice.");
+            "The cas chain (38 then 41) must precede the value 40, because process 1's write of 38 completed (event 2) "
+            "before process 3's read of 40 began (event 4). But the value 40 must also precede the cas chain (38 then "
+            "41), because process 3's read of 40 completed (event 6) before process 4's read of 41 began (event 7). "
+            "The two orders conflict: each value was written only once, and a cas replaces its value atomically.");
   EXPECT_EQ(witness->blocks->operations, (std::vector<std::uint64_t>{0, 4, 7}));
 }
 
@@ -388,7 +396,7 @@ TEST(Witness, OfALongLockHistoryBeginsWhereTheLockWasSeen) {
   EXPECT_EQ(witness->confirmed, true);
   EXPECT_EQ(witness->operations_in_all, 2U);
   EXPECT_EQ(witness->begins, "the lock being free, as process 1's acquire (events 2000 to 2001) shows");
-  EXPECT_THAT(witness->explanation, testing::HasSubstr("The operations that matter begin with the lock being free"));
+  EXPECT_THAT(witness->explanation, testing::HasSubstr("The relevant operations begin with the lock being free"));
 }
 
 }  // namespace

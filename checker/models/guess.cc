@@ -75,8 +75,8 @@ constexpr Synonym synonyms[] = {
 std::string cure_for(std::string_view unknown) {
   const Synonym* same =
       std::find_if(std::begin(synonyms), std::end(synonyms), [&](const Synonym& one) { return one.f == unknown; });
-  if (same != std::end(synonyms)) return fmt::format("if it means {}, write that instead", same->known);
-  return "`ordeal check --help` lists the operations of each";
+  if (same != std::end(synonyms)) return fmt::format("if it means {}, rename it", same->known);
+  return "`ordeal list models` shows the operations of each model";
 }
 
 // The function of ["append", key, value]; nullptr if the value is no access to a register or list.
@@ -190,11 +190,12 @@ JudgeGuess chosen(std::string_view name, std::string_view because) {
 }
 
 JudgeGuess no_guess(std::string_view because) {
-  return {.judge = nullptr, .why = fmt::format("no model, because {}; name one with --model", because)};
+  return {.judge = nullptr,
+          .why = fmt::format("cannot detect the model, because {}; specify one with --model", because)};
 }
 
 JudgeGuess none_yet(std::string_view what) {
-  return {.judge = nullptr, .why = fmt::format("these are operations on {}, which no model here judges", what)};
+  return {.judge = nullptr, .why = fmt::format("this is a history of {}, which no model supports", what)};
 }
 
 }  // namespace
@@ -203,28 +204,28 @@ JudgeGuess none_yet(std::string_view what) {
 JudgeGuess JudgeGuesser::guess_with_adds(const Functions& saw) const {
   if (saw(WordKind::write) || saw(WordKind::store) || saw(WordKind::append) || saw(WordKind::transaction) ||
       saw(WordKind::lock)) {
-    return no_guess("none knows all of its operations together");
+    return no_guess("no single model supports all operations in the history");
   }
-  if (saw(WordKind::count)) return chosen("counter", "it counts up");
+  if (saw(WordKind::count)) return chosen("counter", "the history has increments");
   if ((read_.numbers || read_.strings) && !read_.lists) {
-    return chosen("counter", "it adds, and what it reads are numbers");
+    return chosen("counter", "the history has adds, and reads return numbers");
   }
-  if (!read_.lists && adds_again_) return chosen("counter", "it adds one number several times");
-  return chosen("set", read_.lists ? "it adds elements, and reads them all" : "it adds elements");
+  if (!read_.lists && adds_again_) return chosen("counter", "the history adds the same number more than once");
+  return chosen("set", read_.lists ? "the history has adds, and reads return lists" : "the history adds elements");
 }
 
 // For transactions on registers: it must be clear who wrote each value that was read, or only a search can judge.
 JudgeGuess JudgeGuesser::guess_transactions() const {
-  if (saw_appends_in_transactions()) return chosen("txn", "it appends to lists in transactions");
+  if (saw_appends_in_transactions()) return chosen("txn", "transactions append to lists");
   if (inserts_only_ && reads_groups_ && !written_accesses_.empty() && !writes_twice_) {
-    return chosen("long-fork", "it writes each register once, and reads several at a time");
+    return chosen("long-fork", "transactions write each register once and read several registers together");
   }
   if ((asked_.accesses || written_.accesses) && !writes_twice_) {
-    return chosen("txn", "it reads and writes registers in transactions");
+    return chosen("txn", "transactions read and write registers");
   }
-  return chosen("multi-register",
-                writes_twice_ ? "it reads and writes registers in transactions, and writes a value more than once"
-                              : "it reads and writes several registers in transactions");
+  return chosen("multi-register", writes_twice_
+                                      ? "transactions read and write registers, and the written values are not unique"
+                                      : "transactions read and write several registers");
 }
 
 JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
@@ -232,66 +233,74 @@ JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
   if (saw.unjudged != nullptr) return none_yet(fmt::format("{} (\"{}\")", saw.unjudged->what, saw.unjudged->f));
   if (!saw.unknown.empty()) {
     return {.judge = nullptr,
-            .why = fmt::format("no model, because none knows \"{}\"; {}", saw.unknown, cure_for(saw.unknown))};
+            .why = fmt::format("cannot detect the model, because no model supports the operation \"{}\"; {}",
+                               saw.unknown, cure_for(saw.unknown))};
   }
   if (saw(WordKind::generate) || saw(WordKind::insert)) {
     const auto kinds = std::count(std::begin(saw.kinds), std::end(saw.kinds), true);
     if (kinds > (saw(WordKind::insert) && saw(WordKind::read) ? 2 : 1))
-      return no_guess("none knows all of its operations together");
-    return saw(WordKind::insert) ? chosen("adya-g2", "it inserts pairs of rows, as Jepsen's G2 test does")
-                                 : chosen("unique-ids", "it generates ids");
+      return no_guess("no single model supports all operations in the history");
+    return saw(WordKind::insert) ? chosen("adya-g2", "the history inserts pairs of rows, as Jepsen's G2 test does")
+                                 : chosen("unique-ids", "the history generates ids");
   }
-  if (saw(WordKind::watch)) return chosen("watch", "it changes keys, and watches them");
-  if (saw(WordKind::transfer)) return chosen("bank", "it transfers between accounts");
+  if (saw(WordKind::watch)) return chosen("watch", "the history changes and watches keys");
+  if (saw(WordKind::transfer)) return chosen("bank", "the history has transfers between accounts");
   if (saw(WordKind::queue)) {
     const bool is_all = std::count(std::begin(saw.kinds), std::end(saw.kinds), true) == 1;
-    return is_all ? chosen("queue", "it enqueues and dequeues") : no_guess("none knows all of its operations together");
+    return is_all ? chosen("queue", "the history has queue operations")
+                  : no_guess("no single model supports all operations in the history");
   }
   if (saw(WordKind::count) && (times_ || saw(WordKind::past))) {
-    return chosen("monotonic", "it takes numbers that only grow, with their times");
+    return chosen("monotonic", "the history has increments with timestamps");
   }
-  if (saw(WordKind::add) && read_.rows) return chosen("monotonic", "it adds rows with numbers and their times");
-  if (saw(WordKind::past)) return no_guess("none reads the past of these objects");
+  if (saw(WordKind::add) && read_.rows) return chosen("monotonic", "the history adds rows with values and timestamps");
+  if (saw(WordKind::past)) return no_guess("no model supports historical reads of these objects");
   if (saw(WordKind::add) || saw(WordKind::count)) return guess_with_adds(saw);
   const bool locks = saw(WordKind::lock), appends = saw(WordKind::append), stores = saw(WordKind::store);
   const bool transactions = saw(WordKind::transaction) || asked_.accesses || written_.accesses;
   const bool registers = saw(WordKind::read) || saw(WordKind::write);
   const bool only_reads_too = saw(WordKind::read) && !saw(WordKind::write) && !stores && !appends && !transactions;
-  if (locks && tokens_ && only_reads_too) return chosen("lock", "it acquires, and reads the last fencing token");
+  if (locks && tokens_ && only_reads_too)
+    return chosen("lock", "the history acquires a lock and reads the last fencing token");
   if ((locks ? 1 : 0) + (appends ? 1 : 0) + (transactions ? 1 : 0) > 1 || (locks && (stores || registers))) {
-    return no_guess("none knows all of its operations together");
+    return no_guess("no single model supports all operations in the history");
   }
   if (locks && tokens_) {
-    JudgeGuess guess = chosen("mutex", "it acquires and releases; lock would also ask whether its fencing tokens rise");
+    JudgeGuess guess =
+        chosen("mutex", "the history has lock operations (--model lock also requires increasing fencing tokens)");
     guess.stricter = "lock";
     return guess;
   }
-  if (locks) return chosen("mutex", "it acquires and releases; owned-mutex would also ask who releases");
-  if (revisions_) return chosen("kv-revisions", "its answers carry revisions");
+  if (locks)
+    return chosen("mutex", "the history has lock operations (--model owned-mutex also checks who releases the lock)");
+  if (revisions_) return chosen("kv-revisions", "responses include revisions");
   if (transactions) return guess_transactions();
   const bool puts = verb::put < seen_.size() && seen_[verb::put];
-  if (appends && (puts || (appended_.strings && !read_.lists))) return chosen("kv-append", "it appends to strings");
-  if (appends) return chosen("list-append", "it appends elements to lists");
-  if (asked_.maps && read_.maps) return chosen("multi-register", "it reads and writes maps from registers to values");
+  if (appends && (puts || (appended_.strings && !read_.lists)))
+    return chosen("kv-append", "the history appends to strings");
+  if (appends) return chosen("list-append", "the history appends to lists");
+  if (asked_.maps && read_.maps)
+    return chosen("multi-register", "the history reads and writes maps from registers to values");
   // A register may hold such values too, but then somebody writes them.
   const bool only_reads =
       std::none_of(std::begin(changes), std::end(changes), [&](Verb f) { return f < seen_.size() && seen_[f]; });
-  if (only_reads && read_.balances && !asked_.maps) return chosen("bank", "it reads balances of accounts");
+  if (only_reads && read_.balances && !asked_.maps) return chosen("bank", "reads return account balances");
   if (only_reads && (read_.maps || read_.lists)) {
-    return no_guess(fmt::format("there are only reads of {}, and a bank, a set or a register may answer so",
+    return no_guess(fmt::format("the history has only reads of {}, which could come from a bank, a set or a register",
                                 read_.maps ? "maps" : "lists"));
   }
   const bool only_writes = saw(WordKind::write) && !(verb::cas < seen_.size() && seen_[verb::cas]);
   if (only_writes && read_.lists && !read_.mixed && written_.numbers && !written_.lists) {
     // Jepsen's test of dirty reads writes one value to all rows of a table, and reads them.
-    if (read_.alike) return no_guess("there are reads of one value several times, and no set holds it twice");
-    JudgeGuess guess = chosen("set", "it writes elements, and reads them all");
+    if (read_.alike) return no_guess("reads return lists that repeat one value, which a set cannot contain");
+    JudgeGuess guess = chosen("set", "the history writes single elements, and reads return lists");
     guess.milder = "causal-reverse";
     return guess;
   }
-  if (stores) return chosen("kv", "it gets, puts or deletes keys");
+  if (stores) return chosen("kv", "the history has get, put or delete operations");
   const bool nothing = std::none_of(std::begin(saw.kinds), std::end(saw.kinds), [](bool seen) { return seen; });
-  return chosen("cas-register", nothing ? "no operation says otherwise" : "it reads, writes or compares and sets");
+  return chosen("cas-register",
+                nothing ? "no operation suggests another model" : "the history has read, write or cas operations");
 }
 
 JudgeGuess guess_judge(EventSource& source) {

@@ -37,11 +37,11 @@ Atom checked_answer(const CompactOperation& operation, const Vocabulary& vocabul
       return operation.result;
     }
   }
-  throw MalformedHistory(operation.completion_event,
-                         fmt::format("{} was answered with {}; with kv-revisions it must be a map with a revision that "
-                                     "is a whole number{}",
-                                     vocabulary.verb_name(operation.f), to_string(vocabulary.value(operation.result)),
-                                     reads ? ", a value and a mod_revision" : ""));
+  throw MalformedHistory(
+      operation.completion_event,
+      fmt::format("{} returned {}; with kv-revisions the result must be a map with an integer revision{}",
+                  vocabulary.verb_name(operation.f), to_string(vocabulary.value(operation.result)),
+                  reads ? ", a value and a mod_revision" : ""));
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ constexpr std::array<Model, 9> models = {{
      .has_cas = true},
     {.name = ModelName::kv,
      .text = "kv",
-     .noun = "key",
+     .noun = "value",
      .initial = register_initial,
      .effect = kv_effect,
      .fast_path =
@@ -57,7 +57,7 @@ constexpr std::array<Model, 9> models = {{
      .state_text = lock_text},
     {.name = ModelName::kv_append,
      .text = "kv-append",
-     .noun = "key",
+     .noun = "value",
      .initial = kv_append_initial,
      .effect = kv_append_effect,
      .fast_path =
@@ -193,25 +193,29 @@ std::optional<Value> step(const Value& state, const FullEffect& effect) {
 std::string refusal(const Value& state, const FullEffect& effect, const Operation& operation) {
   const std::string& f = operation.call->f;
   if (const auto acquires = acquires_lock(f)) {
-    return fmt::format("{} is refused: it is {}", *acquires ? "acquiring" : "releasing", lock_text(state));
+    return fmt::format("a lock that is {} cannot be {}", lock_text(state),
+                       *acquires        ? "acquired"
+                       : state.is_nil() ? "released"
+                                        : "released by anyone else");
   }
-  std::string what = f;
+  std::string what = fmt::format("the {} is impossible", f);
   if ((f == "read" || f == "get") && effect.needs) {
-    what = fmt::format("reading {}", in_words(*effect.needs));
+    what = fmt::format("a {} cannot return {}", f, in_words(*effect.needs));
   } else if (effect.needs) {
-    what = fmt::format("a {} that expects {}", f, in_words(*effect.needs));
+    what = fmt::format("a {} that expects {} cannot succeed", f, in_words(*effect.needs));
   } else if (effect.forbids) {
-    what = fmt::format("a {} that fails because the value is not {}", f, in_words(*effect.forbids));
+    what = fmt::format("a {} that expects {} cannot fail with a mismatch", f, in_words(*effect.forbids));
   } else if (effect.result) {
-    what = fmt::format("a {} that answers {}", f, in_words(*effect.result));
+    what = fmt::format("the {} cannot return {}", f, in_words(*effect.result));
   }
-  return fmt::format("{} is refused: it holds {}", what, in_words(state));
+  return fmt::format("in that state, {}", what);
 }
 
 void refuse_unknown(const CompactOperation& operation, std::string_view model, std::string_view known,
                     const Vocabulary& vocabulary) {
-  throw MalformedHistory(operation.event, fmt::format("the model {} does not know \"{}\"; it knows {}", model,
-                                                      vocabulary.verb_name(operation.f), known));
+  throw MalformedHistory(operation.event,
+                         fmt::format("the model {} does not support the operation \"{}\"; it supports {}", model,
+                                     vocabulary.verb_name(operation.f), known));
 }
 
 }  // namespace ordeal::checker

@@ -150,7 +150,7 @@ bool says_something(const CompactOperation& operation, const Model& model, const
 FullEffect full(const Effect& effect, const Model& model, const Vocabulary& vocabulary);
 // The next state; nullopt: the model refuses.
 std::optional<Value> step(const Value& state, const FullEffect& effect);
-// Why step() refused: "reading 0 is refused: it holds 2".
+// Why step() refused: "in that state, a read cannot return 0".
 std::string refusal(const Value& state, const FullEffect& effect, const Operation& operation);
 
 // For use by models: throws because of an operation that `model` does not know.

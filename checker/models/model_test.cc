@@ -24,24 +24,28 @@ TEST(Models, StepOrSayWhyNot) {
   };
   const std::vector<Case> cases = {
       {ModelName::register_, 2, "0 invoke read; 0 ok read 2", 2, ""},
-      {ModelName::register_, 2, "0 invoke read; 0 ok read 0", {}, "reading 0 is refused: it holds 2"},
+      {ModelName::register_, 2, "0 invoke read; 0 ok read 0", {}, "in that state, a read cannot return 0"},
       {ModelName::register_, 2, "0 invoke write 5; 0 ok write", 5, ""},
       {ModelName::cas_register, 2, "0 invoke cas [2 3]; 0 ok cas", 3, ""},
-      {ModelName::cas_register, 2, "0 invoke cas [4 3]; 0 ok cas", {}, "a cas that expects 4 is refused: it holds 2"},
+      {ModelName::cas_register,
+       2,
+       "0 invoke cas [4 3]; 0 ok cas",
+       {},
+       "in that state, a cas that expects 4 cannot succeed"},
       {ModelName::cas_register, 2, "0 invoke cas [4 3]; 0 fail cas", 2, ""},
       {ModelName::cas_register,
        4,
        "0 invoke cas [4 3]; 0 fail cas",
        {},
-       "a cas that fails because the value is not 4 is refused: it holds 4"},
+       "in that state, a cas that expects 4 cannot fail with a mismatch"},
       {ModelName::mutex, {}, "0 invoke acquire; 0 ok acquire", -1, ""},
-      {ModelName::mutex, -1, "0 invoke acquire; 0 ok acquire", {}, "acquiring is refused: it is held"},
-      {ModelName::mutex, {}, "0 invoke release; 0 ok release", {}, "releasing is refused: it is free"},
+      {ModelName::mutex, -1, "0 invoke acquire; 0 ok acquire", {}, "a lock that is held cannot be acquired"},
+      {ModelName::mutex, {}, "0 invoke release; 0 ok release", {}, "a lock that is free cannot be released"},
       {ModelName::mutex, {}, "0 invoke lock; 0 ok lock", -1, ""},
-      {ModelName::mutex, {}, "0 invoke unlock; 0 ok unlock", {}, "releasing is refused: it is free"},
+      {ModelName::mutex, {}, "0 invoke unlock; 0 ok unlock", {}, "a lock that is free cannot be released"},
       {ModelName::kv_append, "ab", "0 invoke append c; 0 ok append", "abc", ""},
       {ModelName::kv_append, "ab", "0 invoke put c; 0 ok put", "c", ""},
-      {ModelName::kv_append, "ab", "0 invoke get; 0 ok get b", {}, "reading \"b\" is refused: it holds \"ab\""},
+      {ModelName::kv_append, "ab", "0 invoke get; 0 ok get b", {}, "in that state, a get cannot return \"b\""},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(to_string(c.model) + ": " + c.operation);
@@ -69,7 +73,7 @@ TEST(Models, RefuseWhatTheyDoNotKnowWithTheEventAndACure) {
   };
   const std::vector<Case> cases = {
       {ModelName::register_, "0 invoke cas [1 2]; 0 ok cas",
-       "event 0: the model register does not know \"cas\"; it knows read and write"},
+       "event 0: the model register does not support the operation \"cas\"; it supports read and write"},
       {ModelName::cas_register, "0 invoke cas 7; 0 ok cas",
        "event 0: the value of a cas is 7; it must be [expected, new]"},
       {ModelName::kv_append, "0 invoke append 7; 0 ok append",

@@ -83,8 +83,8 @@ Effect multi_register_effect(const CompactOperation& operation, const Vocabulary
   if (!answers(call, checked(operation.result, operation.completion_event, operation, vocabulary))) {
     throw MalformedHistory(
         operation.completion_event,
-        fmt::format("the {} of event {} was answered with {}; an answer has the registers of its call, in its order, "
-                    "and what was written",
+        fmt::format("the {} of event {} returned {}; a completion must repeat the registers and written values of its "
+                    "invocation, in the same order",
                     vocabulary.verb_name(operation.f), operation.event, to_string(vocabulary.value(operation.result))));
   }
   effect.refusable = true;

@@ -27,7 +27,9 @@ class ReentrantLock final : public ObjectCheck {
     if (!acquires) {
       throw MalformedHistory(
           event.index,
-          fmt::format("the model reentrant-mutex does not know \"{}\"; it knows acquire and release", event.f));
+          fmt::format(
+              "the model reentrant-mutex does not support the operation \"{}\"; it supports acquire and release",
+              event.f));
     }
     int& depth = depths_[{event.key, event.process}];
     // The outermost acquire counts from its acknowledgement on, the outermost release from its call on.

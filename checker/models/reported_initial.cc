@@ -47,8 +47,8 @@ Value of_registers(const Shapes& shapes, const Value& reported) {
   if (!shapes.any()) return reported;
   if (reported.get_if<List>() != nullptr && !shapes.lists) {
     throw std::invalid_argument(
-        fmt::format("the initial value is the list {}, but nothing in this history holds a "
-                    "list; give the value that every key begins with, as 0",
+        fmt::format("the initial value is the list {}, but no value in this history is a list; specify one initial "
+                    "value for all keys, such as 0",
                     to_string(reported)));
   }
   const Map* map = reported.get_if<Map>();
@@ -57,9 +57,8 @@ Value of_registers(const Shapes& shapes, const Value& reported) {
       std::all_of(map->begin(), map->end(), [&](const Field& field) { return field.second == map->front().second; });
   if (!map->empty() && all_alike) return of_registers(shapes, map->front().second);
   throw std::invalid_argument(
-      fmt::format("the initial value is the map {}, but nothing in this history holds a map, and "
-                  "keys that begin differently cannot be told; give the value that every key "
-                  "begins with, as 0, and judge keys that begin otherwise by themselves",
+      fmt::format("the initial value is the map {}, but no value in this history is a map, and per-key initial values "
+                  "are not supported; specify one initial value for all keys, such as 0, or check the keys separately",
                   to_string(reported)));
 }
 

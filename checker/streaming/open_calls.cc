@@ -92,12 +92,13 @@ std::vector<OpenCalls::Call*> OpenCalls::open_calls() {
 }
 
 void OpenCalls::refuse_index(const CompactEvent& event) const {
-  throw MalformedHistory(event.index,
-                         fmt::format("its index follows {}; the index must grow from event to event", next_index_ - 1));
+  throw MalformedHistory(
+      event.index,
+      fmt::format("the previous event has index {}; indices must be strictly increasing", next_index_ - 1));
 }
 
 void OpenCalls::refuse_process(const CompactEvent& event) {
-  throw MalformedHistory(event.index, fmt::format("the process is {}; processes are numbered from 0", event.process));
+  throw MalformedHistory(event.index, fmt::format("invalid process {}; processes are numbered from 0", event.process));
 }
 
 void OpenCalls::refuse_call(const Entry& entry, const CompactEvent& event) const {
@@ -105,14 +106,14 @@ void OpenCalls::refuse_call(const Entry& entry, const CompactEvent& event) const
   const std::string& f = vocabulary_.verb_name(event.f);
   if (entry.is_open()) {
     throw MalformedHistory(
-        event.index, fmt::format("process {} calls {} while its {} of event {} is still open; a process does one "
-                                 "operation at a time: complete the first with ok, fail or info, or use another number",
-                                 event.process, f, vocabulary_.verb_name(entry.call.event.f), entry.call.event.index));
+        event.index,
+        fmt::format("process {} invokes {} while its {} of event {} is still pending; a process runs one operation at "
+                    "a time: complete the first with ok, fail or info, or use another process number",
+                    event.process, f, vocabulary_.verb_name(entry.call.event.f), entry.call.event.index));
   }
-  throw MalformedHistory(event.index,
-                         fmt::format("process {} calls {} although an operation of it ended as info and may still be "
-                                     "running; go on under a process number that was never used",
-                                     event.process, f));
+  throw MalformedHistory(event.index, fmt::format("process {} invokes {} although one of its operations ended as info "
+                                                  "and may still be running; continue with a new process number",
+                                                  event.process, f));
 }
 
 void OpenCalls::refuse_completion(const Entry& entry, const CompactEvent& event) const {
@@ -121,16 +122,16 @@ void OpenCalls::refuse_completion(const Entry& entry, const CompactEvent& event)
   const CompactEvent& call = entry.call.event;
   if (entry.is_open()) {
     throw MalformedHistory(event.index,
-                           fmt::format("process {} completes {} with {}, but the call of event {} was {} with {}; a "
-                                       "completion repeats the f and the key of its call",
+                           fmt::format("process {} completes {} with {}, but the invocation at event {} was {} with "
+                                       "{}; a completion must have the same f and key as its invocation",
                                        event.process, f, key_words(vocabulary_, event.key), call.index,
                                        vocabulary_.verb_name(call.f), key_words(vocabulary_, call.key)));
   }
   throw MalformedHistory(
       event.index,
-      fmt::format("process {} completes {} without a call that is open{}; each completion needs its own "
-                  "invoke before it",
-                  event.process, f, entry.is_retired() ? " (one of it ended as info, which is final)" : ""));
+      fmt::format("process {} completes {} without a pending invocation{}; each completion needs its own invoke event "
+                  "before it",
+                  event.process, f, entry.is_retired() ? " (its last operation ended as info, which is final)" : ""));
 }
 
 }  // namespace ordeal::checker

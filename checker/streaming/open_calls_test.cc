@@ -135,21 +135,19 @@ TEST(OpenCalls, PairsRandomHistoriesAsTheSlowTwinAlsoBrokenOnes) {
 }
 
 TEST(OpenCalls, SaysWhatIsWrong) {
-  expect_refused(
-      "3 invoke read; 3 invoke read",
-      "event 1: process 3 calls read while its read of event 0 is still open; a process does one operation at a "
-      "time: complete the first with ok, fail or info, or use another number");
-  expect_refused(
-      "3 invoke write 1; 3 info write 1; 3 invoke read",
-      "event 2: process 3 calls read although an operation of it ended as info and may still be running; go on "
-      "under a process number that was never used");
+  expect_refused("3 invoke read; 3 invoke read",
+                 "event 1: process 3 invokes read while its read of event 0 is still pending; a process runs one "
+                 "operation at a time: complete the first with ok, fail or info, or use another process number");
+  expect_refused("3 invoke write 1; 3 info write 1; 3 invoke read",
+                 "event 2: process 3 invokes read although one of its operations ended as info and may still be "
+                 "running; continue with a new process number");
   expect_refused("3 ok read",
-                 "event 0: process 3 completes read without a call that is open; each completion needs its own invoke "
-                 "before it");
+                 "event 0: process 3 completes read without a pending invocation; each completion needs its own invoke "
+                 "event before it");
   expect_refused("3 invoke read; 3 ok write 1",
-                 "event 1: process 3 completes write with no key, but the call of event 0 was read with no key; a "
-                 "completion repeats the f and the key of its call");
-  expect_refused("-2 invoke read", "event 0: the process is -2; processes are numbered from 0");
+                 "event 1: process 3 completes write with no key, but the invocation at event 0 was read with no key; "
+                 "a completion must have the same f and key as its invocation");
+  expect_refused("-2 invoke read", "event 0: invalid process -2; processes are numbered from 0");
 }
 
 // A million operations by fifty clients; each client takes a new process number at every tenth operation.

@@ -90,7 +90,7 @@ void RegisterKeys::call(const SlowEvent& slow) {
   if (key.status != Status::followed || event.f == verb::read || is_effectless(slow)) return;
   const bool is_cas = event.f == verb::cas && has_cas_ && !slow.second.is_absent();
   if (!is_cas && event.f != verb::write) {
-    give_up(event.key, fmt::format("event {} is a {} that the model does not know", event.now - 1,
+    give_up(event.key, fmt::format("event {} is a {}, which the model does not support", event.now - 1,
                                    vocabulary_.verb_name(event.f)));
     return;
   }
@@ -150,7 +150,7 @@ void RegisterKeys::complete_stopped(Key& key, const SlowEvent& slow) {
   const bool was_seen = id == no_stage ? event.called < key.stopped : table_[id].is_seen();
   if (id != no_stage) table_.release(key.window, id);
   if (key.status == Status::violated && event.type == EventType::fail && writes(slow) && was_seen) {
-    give_up(event.key, "a violation, but among its values is one whose write failed");
+    give_up(event.key, "a suspected violation involves a value whose write failed");
   }
 }
 
@@ -197,8 +197,9 @@ void RegisterKeys::forget(KeyId id) {
   const auto is_seen = [&](StageId stage) { return table_[stage].is_seen(); };
   const auto seen = std::count_if(key.values.begin(), key.values.end(), is_seen);
   if (seen > limits_.most_live) {
-    give_up(id, fmt::format("at event {} {} of its values could still be read, as an operation is open for long",
-                            now_ - 1, seen));
+    give_up(id, fmt::format(
+                    "at event {}, {} values could still be read, because an operation has been pending for a long time",
+                    now_ - 1, seen));
   }
 }
 

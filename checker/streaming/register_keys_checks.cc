@@ -198,7 +198,7 @@ void RegisterKeys::forbid(Key& key, KeyId id, Atom value, Moment called) {
   if (candidates == 0) {
     violate(key, {.kind = StreamViolation::Kind::failed_cas, .key = id, .events = {stage.written, stage.first_return}});
   } else if (candidates > 1) {
-    give_up(id, "a failed cas that several values may have made fail");
+    give_up(id, "a failed cas may have observed any of several values");
   } else if (table_[candidate].is_seen()) {
     raise(key, candidate, called);
   } else {

@@ -36,7 +36,7 @@ int check_run(const CheckFlags& flags) {
   const RunFolder folder{std::filesystem::path(flags.path)};
   for (const auto& file : {folder.plan(), folder.target(), folder.history()}) {
     if (std::filesystem::exists(file)) continue;
-    throw ConfigError(fmt::format("{}: this is no run folder, {} is missing; pass a folder of the store, or a history",
+    throw ConfigError(fmt::format("{}: not a run directory, {} is missing; pass a run directory or a history file",
                                   flags.path, file.filename().string()));
   }
   const Plan plan = load_plan(folder.plan(), {});
@@ -81,24 +81,24 @@ Action declare_check(CLI::App& app) {
   auto flags = std::make_shared<CheckFlags>();
   flags->memory_limit = default_memory_limit() >> 20;
   app.add_option("PATH", flags->path,
-                 "a history (JSON, EDN, Jepsen's logs, etcd's robustness report, our binary form; plain, gzip or zstd; "
-                 "- is standard input), or the folder of a run of ours, Jepsen, Maelstrom or etcd's tests")
+                 "History file (JSON, EDN, CSV, Jepsen log or binary; plain, gzip or zstd; - for standard input), run "
+                 "directory, or output directory of Jepsen, Maelstrom or etcd's robustness tests")
       ->required();
-  app.add_option("--model", flags->model, "of a history; auto: by what it holds, and says why")
+  app.add_option("--model", flags->model,
+                 "Model to check the history against. auto detects the model from the operations")
       ->check(one_of(models_to_choose()))
       ->capture_default_str();
   app.add_option("--initial", flags->initial,
-                 "what every object begins with: nil, a number, a quoted string, a list, free; by default what "
-                 "explains the first reads");
+                 "Initial value of every key: nil, a number, a quoted string, a list, or free for a lock (default: "
+                 "inferred from the first reads)");
   app.add_option("--failed-cas", flags->failed_cas,
-                 "a failed cas observes (the value differed), is ignored, or by-error: observes when its error is "
-                 "\"mismatch\"")
+                 "What a failed cas proves. observes: the value differed from the expected one; ignored: nothing; "
+                 "by-error: the value differed only if the error is \"mismatch\"")
       ->check(one_of({"observes", "ignored", "by-error"}))
       ->capture_default_str();
-  app.add_option(
-         "--keyed", flags->keyed,
-         "values are [key value], as Jepsen's independent tests write them: tuples, no, or auto: when reads are "
-         "called with [key nil]")
+  app.add_option("--keyed", flags->keyed,
+                 "Whether values are [key value] tuples, as in Jepsen's independent tests. auto assumes tuples if "
+                 "reads are invoked with [key nil]")
       ->check(one_of({"auto", "tuples", "no"}))
       ->capture_default_str();
   app.add_option("--nil-reads", flags->nil_reads,
@@ -112,44 +112,53 @@ Action declare_check(CLI::App& app) {
                      checker::role_names())
       ->allow_extra_args(false)
       ->type_name("ROLE=FIELD");
-  app.add_option("--time-limit", flags->time_limit, "seconds, then the verdict is unknown")
-      ->check(above_zero("a number of seconds above 0, as 30 or 0.5"))
+  app.add_option("--time-limit", flags->time_limit, "Stop with the verdict unknown after this many seconds")
+      ->check(above_zero("a positive number of seconds, such as 30 or 0.5"))
       ->capture_default_str();
-  app.add_option("--memory-limit", flags->memory_limit,
-                 "MiB, then the verdict is unknown; by default a quarter of the machine")
-      ->check(above_zero("a number of MiB above 0, as 512"))
+  app.add_option(
+         "--memory-limit", flags->memory_limit,
+         "Stop with the verdict unknown at this memory use, in MiB. The default is a quarter of the machine's memory")
+      ->check(above_zero("a positive number of MiB, such as 512"))
       ->capture_default_str();
   const std::vector<std::string_view> consistency_models = checker::consistency_names();
   app.add_option("--consistency-model,--consistency-models", flags->consistency_model,
-                 "of transactions, what was promised; by default what a store directory records, or else the "
-                 "strongest. Names as Elle's")
+                 "Consistency model for transactions, named as in Elle (default: the model that a Jepsen store "
+                 "directory records, otherwise strict-serializable)")
       ->transform(usual_name)
       ->check(one_of({consistency_models.begin(), consistency_models.end()}))
       ->type_name("NAME");
   app.add_flag("--linearizable-keys", flags->linearizable_keys,
-               "of transactions on registers: each of them is linearizable by itself, whatever was promised of all");
-  app.add_flag("--sequential-keys", flags->sequential_keys, "the same: each register is sequentially consistent");
+               "For register transactions, assume that each key is linearizable");
+  app.add_flag("--sequential-keys", flags->sequential_keys,
+               "For register transactions, assume that each key is sequentially consistent");
   app.add_flag("--wfr-keys", flags->wfr_keys,
-               "the same: who writes what it has read writes a later value (always taken)");
+               "For register transactions, assume that writes follow reads within a transaction (always assumed; "
+               "accepted for compatibility with Elle)");
   app.add_option("--transaction-order", flags->transaction_order,
-                 "of transactions on registers, the order in which they took effect, if the database tells it: "
-                 "EVENT=PLACE,...")
+                 "Commit order of register transactions, if the database reports it: EVENT=POSITION,...")
       ->delimiter(';')
       ->type_name("ORDER");
-  app.add_option("--total-amount", flags->total_amount, "of a bank; by default what the first read sums up to");
-  app.add_option("--accounts", flags->accounts, "of a bank; by default those of the first read")->delimiter(',');
-  app.add_flag("--negative-balances", flags->negative_balances, "of a bank: balances may be negative");
-  app.add_flag("--json", flags->json, "one JSON object instead of text");
-  app.add_flag("--explain", flags->explain, "of a valid history: an order that shows it, verified by replay");
-  app.add_option("--svg", flags->svg, "of a violation: a picture, into FILE")->type_name("FILE");
-  app.footer("Models, with their operations as a history has them (-> what the answer carries):\n" + models_in_words() +
-             "The answer says which promise was checked.\n\n"
+  app.add_option("--total-amount", flags->total_amount,
+                 "Total balance for the bank model (default: the total of the first read)");
+  app.add_option("--accounts", flags->accounts, "Accounts for the bank model (default: the accounts in the first read)")
+      ->delimiter(',');
+  app.add_flag("--negative-balances", flags->negative_balances, "Allow negative balances in the bank model");
+  app.add_flag("--json", flags->json, "Print the result as one JSON object");
+  app.add_flag("--explain", flags->explain,
+               "If the history is linearizable, print a linearization that was verified by replay");
+  app.add_option("--svg", flags->svg, "Write a diagram of the violation to FILE")->type_name("FILE");
+  app.footer("Models and their operations (-> marks the result):\n" + models_in_words() +
+             "\nA run directory is checked against its own plan, and its reports are regenerated.\n"
+             "Ctrl-C stops the check and prints the result so far.\n\n"
              "Example: ordeal check history.jsonl.zst\n"
              "         ordeal check --model cas-register --initial nil --failed-cas observes etcd_002.log\n"
-             "         ordeal check store/latest\n"
-             "An interrupt (Ctrl-C) ends the check with what is known by then.\n"
-             "A run folder is judged by its own plan, and its reports are written anew.\n"
-             "Exit code: 0 valid, 1 invalid or unavailable, 2 unknown or not-exercised, 254 usage, 255 failure.");
+             "         ordeal check store/latest\n\n"
+             "Exit codes:\n"
+             "  0    Valid\n"
+             "  1    Invalid or unavailable\n"
+             "  2    Inconclusive (unknown or not-exercised)\n"
+             "  254  Usage error or malformed history\n"
+             "  255  Harness failure");
   return [flags] {
     must_exist(flags->path);
     return is_run(flags->path) ? check_run(*flags) : check_history(*flags);

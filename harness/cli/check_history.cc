@@ -12,6 +12,7 @@
 #include "checker/formats/history_reader.h"
 #include "checker/formats/history_stream.h"
 #include "checker/linearizability/orders.h"
+#include "checker/phrases.h"
 #include "harness/cli/client_names.h"
 #include "harness/cli/history_answers.h"
 #include "harness/history/open_bytes.h"
@@ -84,8 +85,8 @@ std::string answers_text(const HistoryAnswers& answers) {
       operations += result.operations;
       keys += result.keys;
     }
-    models += fmt::format("model       {}, initially {}{}{}\npromise     {}\n", assumed.judge.name, assumed.initial,
-                          assumed.why.empty() ? "" : "; assumed: ", assumed.why, assumed.judge.promise);
+    models += fmt::format("model       {}, initially {}{}{}\nguarantee   {}\n", assumed.judge.name, assumed.initial,
+                          assumed.why.empty() ? "" : "\nassumed     ", assumed.why, assumed.judge.promise);
   }
   // Counting reads the history again: not a large one, and not after a limit has ended the check.
   if (operations <= most_read_again && results.verdict != checker::Verdict::unknown) {
@@ -96,9 +97,9 @@ std::string answers_text(const HistoryAnswers& answers) {
     });
     digest.count_into(results);
   }
-  return fmt::format("{}read as     {}; {} operations on {} {}\n{}",
-                     to_summary(results, "", colour_on_standard_output()), answers.history->format(), operations, keys,
-                     keys == 1 ? "object" : "objects", models);
+  return fmt::format("{}read as     {}; {} on {}\n{}", to_summary(results, "", colour_on_standard_output()),
+                     answers.history->format(), checker::quantity(operations, "operation"),
+                     checker::quantity(keys, "object"), models);
 }
 
 void write_picture(const CheckFlags& flags, const std::optional<checker::Witness>& witness, const ClientNames& names) {

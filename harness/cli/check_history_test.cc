@@ -83,25 +83,25 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
   const std::vector<Case> cases = {
       // Registers with an initial value.
       {"a write was pending before the first read", "", "0 invoke write 5; 0 info write 5; 1 invoke read; 1 ok read 0",
-       0, "initially 0, which explains what was read at event 3"},
+       0, "initially 0 (inferred from the value observed at event 3)"},
       {"the same with a model that was named", "--model register",
-       "0 invoke write 5; 0 info write 5; 1 invoke read; 1 ok read 0", 0, "initially 0, which explains"},
+       "0 invoke write 5; 0 info write 5; 1 invoke read; 1 ok read 0", 0, "initially 0 (inferred"},
       {"told otherwise", "--initial nil", "0 invoke write 5; 0 info write 5; 1 invoke read; 1 ok read 0", 1,
-       "nobody had written 0 by then"},
+       "no operation had written 0 by then"},
       {"a failed write is no begin", "", "4 invoke read; 5 invoke write 9; 5 fail write 9; 4 ok read 9", 1,
-       "process 5's write of 9 (events 1 to 2) had failed, and a failed write has no effect"},
+       "process 5's write of 9 (events 1 to 2) failed, and a failed write must have no effect"},
       {"a later write is no reason", "", "0 invoke write 5; 0 ok write 5; 1 invoke read; 1 ok read 9; 0 invoke write 9",
-       1, "although nobody had written 9 by then."},
+       1, "but no operation had written 9 by then."},
       {"a map for each of several registers", "--initial '{x 0, y 5}'", "0 invoke write 1; 0 ok write 1", 254,
        "--initial: the initial value is the map"},
       {"no lock begins with 7", "--initial 7", "0 invoke acquire; 0 ok acquire", 254, "it must be free or held"},
       // Histories that prove nothing must not be called valid.
-      {"nothing at all", "", "", 2, "the history holds no operation"},
+      {"nothing at all", "", "", 2, "the history contains no operations"},
       {"no answer", "", "0 invoke write 1; 1 invoke read", 2, "none of the 2 operations succeeded"},
       {"a set that nobody read", "", "0 invoke add 1; 0 ok add 1", 2, "never read again"},
       // An object that no model covers is named.
       {"reads of lists", "", "0 invoke read; 0 ok read [12 -2]", 254, "a bank, a set or a register"},
-      {"a log of messages", "", "0 invoke send 1; 0 ok send 1", 254, "operations on a log of messages"},
+      {"a log of messages", "", "0 invoke send 1; 0 ok send 1", 254, "a history of a log of messages"},
       // Registers that promise less.
       {"a read that is late", "--model sequential",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 1 invoke read; 1 ok read 1", 0,
@@ -119,7 +119,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "value 3 was enqueued to the queue and is lost"},
       {"another order, and nobody said that there was one", "",
        "0 invoke enqueue 3; 0 ok enqueue 3; 0 invoke enqueue 4; 0 ok enqueue 4; 1 invoke drain; 1 ok drain [4 3]", 2,
-       "depends on what was promised"},
+       "depends on what the system guarantees"},
       {"another order of a queue", "--model queue",
        "0 invoke enqueue 3; 0 ok enqueue 3; 0 invoke enqueue 4; 0 ok enqueue 4; 1 invoke drain; 1 ok drain [4 3]", 1,
        "value 4 came out of the queue before 3"},
@@ -129,7 +129,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "the total of 2 accounts is 10, by 1 reads; taken from the first read, at event 1"},
       {"a total that was told", "--total-amount 11", "0 invoke read; 0 ok read {0 12, 1 0}", 1,
        "read as 12, and it is 11"},
-      {"no bank", "--total-amount 11", "0 invoke write 1; 0 ok write 1", 254, "for a bank"},
+      {"no bank", "--total-amount 11", "0 invoke write 1; 0 ok write 1", 254, "apply only to the bank model"},
       // Transactions.
       {"lists in transactions", "", "0 invoke txn [[:append 1 5]]; 0 ok txn [[:append 1 5]]", 0,
        "strict-serializable: 1 transactions on 1 objects"},
@@ -156,7 +156,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"a misspelt promise", "--consistency-model serialisable", "0 invoke txn [[:w 1 5]]; 0 ok txn [[:w 1 5]]", 254,
        "did you mean serializable?"},
       {"a promise about other things", "--consistency-model serializable", "0 invoke write 1; 0 ok write 1", 254,
-       "are for transactions"},
+       "apply only to transactions"},
       {"an order that the database told", "--transaction-order 1=2,3=1 --model rw-register",
        "0 invoke txn [[:w 1 5]]; 0 ok txn [[:w 1 5]]; 0 invoke txn [[:w 1 6]]; 0 ok txn [[:w 1 6]]", 1,
        "not strict-serializable"},
@@ -169,13 +169,13 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"an old read, which is no fork", "",
        "0 invoke txn [[:w 0 1]]; 0 ok txn [[:w 0 1]]; 1 invoke txn [[:r 0 nil] [:r 1 nil]]; "
        "1 ok txn [[:r 0 nil] [:r 1 nil]]",
-       0, "assumed: long-fork, because it writes each register once"},
+       0, "assumed long-fork, because transactions write each register once"},
       {"elements of a table that has a key", "",
        "0 invoke write [7 1]; 0 ok write [7 1]; 1 invoke write [7 2]; 1 ok write [7 2]; 2 invoke read [7 nil]; "
        "2 ok read [7 #{2}]",
        1,
-       "This breaks causal-reverse, too: table 7: 2 was read without 1, although 1 had been written before the write "
-       "of 2 began"},
+       "The history also violates causal-reverse: table 7: 2 was read without 1, although 1 had been written before "
+       "the write of 2 began"},
       {"numbers with the times of FaunaDB", "",
        "0 invoke inc nil; 0 ok inc [\"2018-12-05T22:15:09\" 3]; 1 invoke read-at [nil nil]; "
        "1 ok read-at [\"2018-12-05T22:15:09.143\" 2]",
@@ -187,13 +187,13 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       // Sets.
       {"elements that are written, and one is lost that others were written after", "",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read [2]", 1,
-       "This breaks causal-reverse, too: 2 was read without 1"},
+       "The history also violates causal-reverse: 2 was read without 1"},
       {"the newest one is missing, which a set forbids and a causal order allows", "",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read [1]", 2,
        "Element 2 was added to the set and is lost"},
       {"one value in all rows of a table is no set", "",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read [2 2 2]", 254,
-       "reads of one value several times"},
+       "lists that repeat one value"},
       {"a lost element", "", "0 invoke add 0; 0 ok add 0; 0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read #{0}", 1,
        "Element 1 was added to the set and is lost: process 0's add (events 2 to 3) was acknowledged. After that began "
        "process 0's read (events 4 to 5), which asked for it and did not see it, nor did any read after it. No read "
@@ -203,14 +203,14 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "It was last seen by process 1's read (events 2 to 3)."},
       {"a stale read, and nobody said what was promised", "",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}; 1 invoke read; 1 ok read #{1}", 2,
-       "depends on what was promised"},
+       "depends on what the system guarantees"},
       {"a stale read of a linearizable set", "--model set",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}; 1 invoke read; 1 ok read #{1}", 1,
        "answered from the past"},
       {"a stale read of an eventually consistent set", "--model eventual-set",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}; 1 invoke read; 1 ok read #{1}", 0, "nothing is lost"},
       {"an element of another type", "", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 \"1\"}", 1,
-       "\"1\" is a text and 1 a number"},
+       "\"1\" is a string and 1 is a number"},
       {"a set that held something before", "",
        "1 invoke read; 1 ok read #{7}; 0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 7}", 0,
        "initially holding what was read at event 1"},
@@ -235,18 +235,18 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "the counter was read as 1 when it was 2 or more"},
       {"a counter that is read too early, and nobody said what was promised", "",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read 0; 1 invoke read; 1 ok read 1", 2,
-       "depends on what was promised"},
+       "depends on what the system guarantees"},
       {"a counter that began with 10", "--initial 10", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read 11", 0,
        "initially 10"},
       // Locks.
       {"a lock held twice", "", "0 invoke lock \"bob\"; 0 ok lock \"bob\"; 1 invoke lock \"bob\"; 1 ok lock \"bob\"", 1,
-       "acquiring is refused: it is held"},
+       "a lock that is held cannot be acquired"},
       {"a lock that a process acquires again", "", "0 invoke acquire; 0 ok acquire; 0 invoke acquire; 0 ok acquire", 2,
-       "it is none"},
+       "but not --model reentrant-mutex"},
       {"fencing tokens that fall", "",
        "0 invoke acquire; 0 ok acquire {:fence 12}; 0 invoke release; 0 ok release; 1 invoke acquire; 1 ok acquire "
        "{:fence 9}",
-       2, "With --model lock"},
+       2, "It violates --model lock"},
       {"fencing tokens that rise", "",
        "0 invoke acquire; 0 ok acquire 9; 0 invoke release; 0 ok release; 1 invoke acquire; 1 ok acquire 12", 0,
        "valid"},
@@ -307,12 +307,12 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"a register that holds maps", "",
        "0 invoke write {:value \"a\" :version 1}; 0 ok write {:value \"a\" :version 1}; 1 invoke read; "
        "1 ok read {:value \"a\" :version 2}",
-       1, "the two differ in version"},
+       1, "the two values differ in version"},
       {"a wrapped value", "", "0 invoke write 3; 0 ok write 3; 1 invoke read; 1 ok read [\"row\" 3]", 1,
-       "[\"row\", 3] is a list that holds 3"},
+       "[\"row\", 3] is a list that contains 3"},
       {"a counter whose values are texts", "", "0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read \"1\"", 0, "fit"},
       {"a text for a number", "", "0 invoke write 12; 0 ok write 12; 1 invoke read; 1 ok read \"12\"", 1,
-       "\"12\" is a text and 12 a number"},
+       "\"12\" is a string and 12 is a number"},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
@@ -347,8 +347,8 @@ TEST_F(OrdealCheck, UnderstandsOrNamesEveryOutcomeInOtherProgramsLogs) {
       {"false, without effect", "", log(R"("Ok":true)", R"("Ok":false)", a), 0, "valid"},
       {"false, with effect", "", log(R"("Ok":true)", R"("Ok":false)", b), 2, "--field outcome=Output.Ok:false=fail"},
       {"false, declared to be a failure", "--field outcome=Output.Ok:false=fail", log("", R"("Ok":false)", b), 1,
-       "had failed"},
-      {"a definite error", "", log(R"("Err":"OK")", R"("Err":"ErrVersion")", b), 1, "had failed"},
+       "failed, and a failed"},
+      {"a definite error", "", log(R"("Err":"OK")", R"("Err":"ErrVersion")", b), 1, "failed, and a failed"},
       {"an indefinite error", "", log(R"("Err":"OK")", R"("Err":"ErrMaybe")", b), 0, "valid"},
       {"a missing key", "", log("", "", R"("Value":"","Err":"ErrNoKey")"), 1, "get of nil"},
       {"found is false after a timeout", "", log("", "", R"("Found":false,"Err":"timeout")"), 0, "valid"},
@@ -367,8 +367,8 @@ TEST_F(OrdealCheck, UnderstandsOrNamesEveryOutcomeInOtherProgramsLogs) {
       {"a flag that could explain a violation", "",
        table + "good\n0,put,a,1,2,true\n0,put,b,3,4,false\n0,get,a,5,6,true\n", 254, "--field ignore=good"},
       {"clients with names", "", table + "err\nbob,put,a,1,2,OK\nbob,put,b,3,4,OK\neve,get,a,5,6,OK\n", 1,
-       "Client eve read"},
-      {"a table without rows", "", table + "err\n", 2, "holds no operation"},
+       "Stale read: client eve read"},
+      {"a table without rows", "", table + "err\n", 2, "contains no operations"},
       {"our own fields with a result", "", R"({"process":0,"type":"invoke","f":"write","value":1}
 {"process":0,"type":"ok","f":"write","value":1}
 {"process":0,"type":"invoke","f":"read"}
@@ -430,7 +430,7 @@ TEST_F(OrdealCheck, LeavesOpenWhatDependsOnLinesThatContradictTheirTimes) {
 )";
   const Finished finished = check("history.jsonl", logs, "");
   EXPECT_EQ(finished.exit_code, 2) << finished.out;
-  EXPECT_NE(finished.out.find("event 5 ended before event 2 was called"), std::string::npos) << finished.out;
+  EXPECT_NE(finished.out.find("event 5 completed before event 2 was invoked"), std::string::npos) << finished.out;
   const std::string hidden =
       R"({"process":0,"type":"invoke","f":"write","value":1,"time":100}
 {"process":0,"type":"ok","f":"write","value":1,"time":200}

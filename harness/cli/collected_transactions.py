@@ -84,7 +84,7 @@ def main() -> int:
                     print(f"{row['file']} {' '.join(flags)}: {verdict}, not {' or '.join(answer)}")
     for name in sorted(unlike_elle ^ UNLIKE_ELLE.keys()):
         wrong += 1
-        print(f"{name}: " + ("is as Elle says now" if name in UNLIKE_ELLE else "is not as Elle says; explain why"))
+        print(f"{name}: " + ("now agrees with Elle" if name in UNLIKE_ELLE else "disagrees with Elle; explain why"))
     return 1 if wrong else 0
 
 

@@ -8,6 +8,7 @@
 
 #include "checker/formats/history_stream.h"
 #include "checker/formats/history_writer.h"
+#include "checker/phrases.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/history_answers.h"
 #include "harness/cli/one_of.h"
@@ -40,13 +41,14 @@ WrittenFormat format_of(const ConvertFlags& flags) {
   if (name.extension() == ".jsonl") return WrittenFormat::json_lines;
   if (name.extension() == ".ordh") return WrittenFormat::binary;
   if (name.extension() == ".edn") return WrittenFormat::edn;
-  throw ConfigError(fmt::format("{}: its name does not say the format; add --to json-lines, binary or edn", flags.to));
+  throw ConfigError(fmt::format(
+      "{}: cannot infer the output format from the file name; add --to json-lines, binary or edn", flags.to));
 }
 
 void refuse_same_file(const ConvertFlags& flags) {
   std::error_code ignored;
   if (flags.to != "-" && std::filesystem::equivalent(flags.from, flags.to, ignored)) {
-    throw ConfigError(fmt::format("{}: would be overwritten while it is read; name another file", flags.to));
+    throw ConfigError(fmt::format("{}: the output would overwrite the input; specify another output file", flags.to));
   }
 }
 
@@ -61,7 +63,7 @@ void warn_about_lost_notes(const checker::HistoryNotes& notes, const std::string
 
 int convert_by_key(const ConvertFlags& flags, checker::HistoryStream& history) {
   if (!flags.format.empty() && flags.format != "edn") {
-    throw ConfigError(fmt::format("--by-key writes EDN, not {}; leave --to out", flags.format));
+    throw ConfigError(fmt::format("--by-key writes EDN, not {}; remove --to", flags.format));
   }
   KeyFiles files(flags.to);
   history.for_each([&](const Event& event) {
@@ -71,11 +73,11 @@ int convert_by_key(const ConvertFlags& flags, checker::HistoryStream& history) {
   files.finish();
   for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
   if (files.keys() == 0) {
-    throw ConfigError(
-        fmt::format("{}: no operation has a key, so there is one object; leave --by-key out", shown_name(flags.from)));
+    throw ConfigError(fmt::format("{}: no operation has a key, so the history cannot be split; remove --by-key",
+                                  shown_name(flags.from)));
   }
-  fmt::print(stderr, "{} {} from {}, each a file in {}\n", files.keys(), files.keys() == 1 ? "key" : "keys",
-             history.format(), flags.to);
+  fmt::print(stderr, "converted {} {} from {}, one file per key in {}\n", files.keys(),
+             files.keys() == 1 ? "key" : "keys", history.format(), flags.to);
   return static_cast<int>(ExitCode::valid);
 }
 
@@ -104,13 +106,12 @@ int convert(const ConvertFlags& flags) {
   writer->finish();
   for (const std::string& warning : history->warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
   if (format == WrittenFormat::json_lines && history->nil_reads_say_nothing() && reads_of_nil > 0) {
-    fmt::print(
-        stderr,
-        "ordeal: warning: {}: {} reads of nil say nothing in {}, but are values in JSON Lines; convert to binary "
-        "to keep their meaning\n",
-        shown_name(flags.from), reads_of_nil, history->format());
+    fmt::print(stderr,
+               "ordeal: warning: {}: reads of nil ({} here) can mean an unknown value in {}, but are checked in JSON "
+               "Lines; convert to binary to keep their meaning\n",
+               shown_name(flags.from), reads_of_nil, history->format());
   }
-  fmt::print(stderr, "{} events from {}\n", events, history->format());
+  fmt::print(stderr, "converted {} from {}\n", checker::quantity(events, "event"), history->format());
   return static_cast<int>(ExitCode::valid);
 }
 
@@ -118,29 +119,34 @@ int convert(const ConvertFlags& flags) {
 
 Action declare_convert(CLI::App& app) {
   auto flags = std::make_shared<ConvertFlags>();
-  app.add_option("FROM", flags->from, "a history in any format that is read, also gzip or zstd; - is standard input")
+  app.add_option("FROM", flags->from,
+                 "Input history in any supported format (plain, gzip or zstd; - for standard input)")
       ->required();
-  app.add_option("TO", flags->to, "the file to write; .gz or .zst at its end compresses it; - is standard output")
+  app.add_option("TO", flags->to, "Output file, compressed if the name ends in .gz or .zst (- for standard output)")
       ->required();
-  app.add_option("--to", flags->format, "its format; else by its name: .jsonl, .ordh (binary) or .edn")
+  app.add_option("--to", flags->format, "Output format (default: inferred from the extension .jsonl, .ordh or .edn)")
       ->check(one_of({"json-lines", "binary", "edn"}));
-  app.add_option("--keyed", flags->keyed, "as `ordeal check` has it: whether values are [key value]")
+  app.add_option("--keyed", flags->keyed,
+                 "Whether values are [key value] tuples, as in Jepsen's independent tests. auto assumes tuples if "
+                 "reads are invoked with [key nil]")
       ->check(one_of({"auto", "tuples", "no"}))
       ->capture_default_str();
   app.add_option("--field", flags->fields,
                  "Declare the role of a field in another program's log, as for `ordeal check`")
       ->allow_extra_args(false)
       ->type_name("ROLE=FIELD");
-  app.add_flag("--by-key", flags->by_key, "TO is a folder: an EDN file for each key, as Knossos takes them");
+  app.add_flag("--by-key", flags->by_key, "Treat TO as a directory and write one EDN file per key, for Knossos");
   app.footer(
+      "The binary format (.ordh) is the fastest to read. EDN output has one map per line, as in Jepsen,\n"
+      "and stores keys in the value as [key value]. Jepsen's independent checker needs these as tuples:\n"
+      "  (if (:independent op) (update op :value #(apply jepsen.independent/tuple %)) op)\n\n"
       "Example: ordeal convert store/latest/history.jsonl history.ordh.zst\n"
       "         zcat history.jsonl.gz | ordeal convert - - --to edn > history.edn\n"
-      "         ordeal convert history.jsonl keys --by-key && java -jar knossos.jar keys/*.edn\n"
-      "Binary is read fastest. EDN is a map a line, as Jepsen writes it, with a key in the value, [key value]. For "
-      "its\n"
-      "independent checkers, which know such a value by its type, make it one again:\n"
-      "         (if (:independent op) (update op :value #(apply jepsen.independent/tuple %)) op)\n"
-      "Exit code: 0 written, 254 usage or broken input, 255 failure.");
+      "         ordeal convert history.jsonl keys --by-key && java -jar knossos.jar keys/*.edn\n\n"
+      "Exit codes:\n"
+      "  0    The output was written\n"
+      "  254  Usage error or malformed history\n"
+      "  255  Harness failure");
   return [flags] { return convert(*flags); };
 }
 

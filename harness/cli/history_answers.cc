@@ -127,11 +127,10 @@ HistoryAnswers answers_for_completions(const CheckFlags& flags, const checker::H
   if (sequential.verdict() != checker::Verdict::invalid) return sequential;
   HistoryAnswers concurrent = with_calls(checker::CallTime::earliest);
   if (concurrent.verdict() == checker::Verdict::invalid) return concurrent;
-  leave_violations_open(
-      sequential,
-      "The history has no calls. This is a violation if the operations ran one after the other, but "
-      "they may have overlapped. Record the calls, or choose a model without real-time order, such as "
-      "--consistency-model serializable for transactions.");
+  leave_violations_open(sequential,
+                        "The history has no invocations. This is a violation if the operations ran one after the "
+                        "other, but they may have overlapped. Record the invocations, or choose a model without "
+                        "real-time order, such as --consistency-model serializable for transactions.");
   return sequential;
 }
 

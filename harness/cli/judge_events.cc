@@ -130,7 +130,7 @@ EventJudgement judge_events(checker::HistoryStream& history, const checker::Judg
   Finding& finding = out.result.finding;
   if (finding.verdict != Verdict::invalid && !hearing.why_ended().empty()) {
     finding.verdict = Verdict::unknown;
-    finding.summary = "no violation up to there, but " + hearing.why_ended();
+    finding.summary = "no violation found so far, but " + hearing.why_ended();
   }
   return out;
 }

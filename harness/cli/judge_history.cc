@@ -106,12 +106,15 @@ std::map<std::uint64_t, std::int64_t> given_order(const std::vector<std::string>
       std::int64_t number = 0;
       const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
       if (error != std::errc() || end != word.data() + word.size()) {
-        throw ConfigError(fmt::format("--transaction-order: `{}` is no number; write EVENT=PLACE, as 4=1,9=2", word));
+        throw ConfigError(fmt::format(
+            "--transaction-order: `{}` is not an integer; expected EVENT=POSITION pairs, such as 4=1,9=2", word));
       }
       numbers.push_back(number);
     }
   }
-  if (numbers.size() % 2 != 0) throw ConfigError("--transaction-order: write EVENT=PLACE, as 4=1,9=2");
+  if (numbers.size() % 2 != 0)
+    throw ConfigError(
+        "--transaction-order: the last event has no position; expected EVENT=POSITION pairs, such as 4=1,9=2");
   std::map<std::uint64_t, std::int64_t> order;
   for (std::size_t i = 0; i < numbers.size(); i += 2) order[static_cast<std::uint64_t>(numbers[i])] = numbers[i + 1];
   return order;
@@ -123,9 +126,10 @@ checker::Consistency consistency_of(const CheckFlags& flags, const Background& b
   if (flags.consistency_model.empty() && !background.consistency_model.empty()) {
     const std::optional<checker::Consistency> recorded = checker::consistency_named(background.consistency_model);
     if (!recorded) {
-      throw ConfigError(fmt::format(
-          "{}: jepsen.log records the consistency model {}, which is unknown here; choose one with --consistency-model",
-          flags.path, checker::printable(background.consistency_model)));
+      throw ConfigError(
+          fmt::format("{}: jepsen.log records the consistency model {}, which is not supported; choose one with "
+                      "--consistency-model",
+                      flags.path, checker::printable(background.consistency_model)));
     }
     explain(fmt::format("{}, because jepsen.log records it", checker::to_string(*recorded)));
     return *recorded;
@@ -150,14 +154,14 @@ checker::Judge as_promised(checker::Judge judge, const CheckFlags& flags, const 
       flags.linearizable_keys || flags.sequential_keys || flags.wfr_keys || !flags.transaction_order.empty();
   if ((claims || !flags.consistency_model.empty()) && judge.name != "txn") {
     throw ConfigError(
-        fmt::format("--consistency-model and claims about keys are for transactions, and this history is "
-                    "judged by {}; name another one with --model, or leave them out",
+        fmt::format("--consistency-model, --transaction-order and the --*-keys flags apply only to transactions, but "
+                    "the model is {}; remove these flags, or pass --model txn",
                     judge.name));
   }
   if ((flags.total_amount || !flags.accounts.empty() || flags.negative_balances) && judge.name != "bank") {
     throw ConfigError(
-        fmt::format("--total-amount, --accounts and --negative-balances are for a bank, and this history is "
-                    "judged by {}; name another one with --model, or leave them out",
+        fmt::format("--total-amount, --accounts and --negative-balances apply only to the bank model, but the model is "
+                    "{}; remove these flags, or pass --model bank",
                     judge.name));
   }
   if (judge.name == "txn") {
@@ -206,7 +210,7 @@ void settle_initial(Assumed& assumed, checker::HistoryStream& history) {
   if (seen) assumed.options.initial = seen->value;
   assumed.begins_differ = seen && !seen->agreed;
   assumed.initial = checker::to_string(assumed.options.initial);
-  if (seen) assumed.initial += fmt::format(", which explains what was read at event {}", seen->event);
+  if (seen) assumed.initial += fmt::format(" (inferred from the value observed at event {})", seen->event);
 }
 
 Assumed assumed(const CheckFlags& flags, const Background& background, checker::HistoryStream& history) {
@@ -274,8 +278,8 @@ checker::LinearizableResult judged_by(const checker::Judge& judge, Assumed& assu
 
 std::string depends_on_guarantee(const checker::Judge& stricter, const checker::Judge& weaker) {
   return fmt::format(
-      "Whether this is a violation depends on what was promised, which a history does not "
-      "say. With --model {} ({}) it is one; with --model {} ({}) it is none.",
+      "Whether this is a violation depends on what the system guarantees, which the history does not record. It "
+      "violates --model {} ({}), but not --model {} ({}). Pass one of the two to get a definite verdict.",
       stricter.name, stricter.promise, weaker.name, weaker.promise);
 }
 
@@ -289,7 +293,7 @@ void leave_open_if_weaker_holds(checker::Finding& finding, Assumed& assumed, che
   if (milder.verdict == checker::Verdict::invalid) {
     // Such as a causal reverse, of which a set only says that an element is missing.
     if (milder.summary != finding.summary) {
-      finding.details.push_back(fmt::format("This breaks {}, too: {}", weaker.name, milder.summary));
+      finding.details.push_back(fmt::format("The history also violates {}: {}", weaker.name, milder.summary));
     }
     return;
   }
@@ -336,9 +340,9 @@ checker::LinearizableResult judged(Assumed& assumed, checker::HistoryStream& his
   if (finding.verdict == checker::Verdict::invalid) leave_open_if_weaker_holds(finding, assumed, history);
   if (finding.verdict == checker::Verdict::invalid && assumed.begins_differ) {
     leave_open(finding,
-               "This may be no violation: each key that was read before it was written began with another value, "
-               "and one value was taken for all. Judge the keys one by one, or say with --initial what all of "
-               "them began with.");
+               "This may not be a violation: the first reads suggest that the keys had different initial values, but "
+               "the check assumes one initial value for all keys. Check the keys separately, or specify their common "
+               "initial value with --initial.");
   }
   if (finding.verdict == checker::Verdict::valid) leave_open_if_stricter_fails(finding, assumed, history);
   if (finding.verdict != checker::Verdict::valid) return result;
@@ -364,7 +368,7 @@ void leave_open_if_times_disagree(checker::LinearizableResult& result, const Che
     if (judged(again, *sorted).finding.verdict == finding.verdict) return;
   } catch (const checker::MalformedHistory&) {  // a return before its call, or the like
   }
-  if (valid) finding.summary = "valid by the order of the lines, and not by their times";
+  if (valid) finding.summary = "valid in the order of the lines, but not in the order of their timestamps";
   leave_open(finding, std::move(*contradiction));
 }
 

@@ -33,7 +33,7 @@ class Gunzipped final : public checker::ByteSource {
     while (stream_.avail_out == room) {
       if (stream_.avail_in == 0 && !refill()) {
         if (between_members_) return 0;
-        refuse("the data ends in the middle; was the file cut?");
+        refuse("unexpected end of data; the file may have been cut short");
       }
       if (between_members_) inflateReset(&stream_);
       const int outcome = inflate(&stream_, Z_NO_FLUSH);

@@ -52,7 +52,7 @@ TEST_F(Folders, OfEtcdsTestsHoldTheOperationsOfAllClients) {
 
 TEST_F(Folders, WithoutAHistorySaySo) {
   EXPECT_THAT([&] { open_bytes(root_.string()); },
-              testing::ThrowsMessage<std::system_error>(testing::HasSubstr("name a file in it")));
+              testing::ThrowsMessage<std::system_error>(testing::HasSubstr("no history found in this directory")));
 }
 
 TEST_F(Folders, HoldAFileForEachKeyAsKnossosReadsIt) {

@@ -21,7 +21,8 @@ namespace {
 std::unique_ptr<checker::ByteSource> joined(const std::string& folder) {
   const std::vector<std::filesystem::path> files = history_files_in(folder);
   if (files.empty()) {
-    throw std::system_error(EISDIR, std::generic_category(), fmt::format("{}: name a file in it", folder));
+    throw std::system_error(EISDIR, std::generic_category(),
+                            fmt::format("{}: no history found in this directory; specify a file", folder));
   }
   std::vector<std::unique_ptr<checker::ByteSource>> parts;
   for (const std::filesystem::path& file : files) parts.push_back(open_bytes(file.string()));

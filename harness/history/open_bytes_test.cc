@@ -89,7 +89,7 @@ TEST_F(Bytes, ThatAreCutOrDamagedAreRefusedWithFileAndByte) {
     for (std::size_t size = 4; size < whole.size(); ++size) {
       folder_.write(name, std::string_view(whole).substr(0, size));
       const std::string message = said + std::to_string(size) + " of the " + (name == "c.gz" ? "gzip" : "zstd") +
-                                  " data: the data ends in the middle; was the file cut?";
+                                  " data: unexpected end of data; the file may have been cut short";
       EXPECT_THAT(read_all, testing::ThrowsMessage<checker::FormatError>(message));
     }
     for (std::size_t at = 30; at < whole.size(); at += 10) {

@@ -19,7 +19,7 @@ class FileSink final : public checker::ByteSink {
   void write(std::string_view bytes) override {
     if (file_.write_all(bytes)) return;
     throw std::system_error(errno, std::generic_category(),
-                            fmt::format("{}: cannot be written; is there space?", name_));
+                            fmt::format("{}: cannot be written; check the free disk space", name_));
   }
 
  private:
@@ -36,7 +36,7 @@ std::unique_ptr<checker::ByteSink> open_sink(const std::string& path) {
   if (!file.is_open()) {
     throw std::system_error(
         errno, std::generic_category(),
-        fmt::format("{}: cannot be created; check that its folder exists and may be written", name));
+        fmt::format("{}: cannot be created; check that its directory exists and is writable", name));
   }
   std::unique_ptr<checker::ByteSink> sink = std::make_unique<FileSink>(std::move(file), name);
   if (path.ends_with(".gz")) return gzipped(std::move(sink));

@@ -28,7 +28,7 @@ std::size_t read_at(int file, std::span<char> into, std::uint64_t at, const std:
 OwnedDescriptor unnamed_file() {
   std::string path = (std::filesystem::temp_directory_path() / "ordeal-input-XXXXXX").string();
   const int file = ::mkostemp(path.data(), O_CLOEXEC);
-  if (file < 0) refuse_input(path, "no temporary file can be created; set TMPDIR to a folder that may be written");
+  if (file < 0) refuse_input(path, "cannot create a temporary file; set TMPDIR to a writable directory");
   ::unlink(path.c_str());
   return OwnedDescriptor(file);
 }
@@ -64,7 +64,7 @@ void SpooledBytes::keep(std::string_view bytes) {
       rest = kept_;
     }
     if (!spool_.write_all(rest)) {
-      refuse_input(name_, "cannot be kept in the folder for temporary files; set TMPDIR to one with space");
+      refuse_input(name_, "cannot be buffered in a temporary file; set TMPDIR to a directory with enough free space");
     }
     kept_ = std::string();
   }

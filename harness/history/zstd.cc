@@ -22,7 +22,7 @@ class Unzstded final : public checker::ByteSource {
     while (out.pos == 0) {
       if (in_.pos == in_.size && !flushing_ && !refill()) {
         if (between_frames_) return 0;
-        refuse("the data ends in the middle; was the file cut?");
+        refuse("unexpected end of data; the file may have been cut short");
       }
       const std::size_t outcome = ZSTD_decompressStream(context_.get(), &out, &in_);
       if (ZSTD_isError(outcome) != 0) refuse(ZSTD_getErrorName(outcome));
