@@ -20,40 +20,40 @@ struct Key {
 };
 
 constexpr Key keys[] = {
-    {"name", "required; the folder in the store: letters, digits, `-`, `_`, `.`", false},
-    {"target", "a name of `ordeal list targets`, or a path (with a slash, or ending in .yaml)"},
-    {"hosts", "machines for the nodes, one each, by ssh: [user@a, user@b, user@c]; none: all run on this one"},
-    {"nodes", "1 to 250, called n1, n2, ...; 3..5: the seed draws how many"},
-    {"spares", "more nodes, which start only when a fault adds them"},
-    {"duration", "how long clients work while faults strike"},
-    {"seed", "decides every draw, of the schedule and of the workload; without it one is drawn and printed", false},
-    {"clients", "each performs one operation at a time; 2n: two for each node"},
-    {"rate", "operations a second over all clients; 0: as fast as answers come"},
-    {"bursts",
-     "{lasting: 500ms..3s, apart: 200ms..2s}: clients work for so long, then all rest, and then all begin at once"},
-    {"value-bytes",
-     "written numbers are padded with zeros to this length, up to 1000000; not for clients that are adapters"},
+    {"name", "Name of the plan's directory in the store: letters, digits, `-`, `_` and `.` (required)", false},
+    {"target",
+     "System under test: a name from `ordeal list targets`, or a path that contains a slash or ends in .yaml"},
+    {"hosts", "SSH destinations, one per node, such as [user@a, user@b, user@c]; if empty, all nodes run locally"},
+    {"nodes",
+     "Number of nodes, from 1 to 250, named n1, n2, ...; with a range such as 3..5, the seed chooses the number"},
+    {"spares", "Number of extra nodes that start only when a membership fault adds them"},
+    {"duration", "How long the workload runs while faults are injected"},
+    {"seed", "Seed for the fault schedule and the workload (default: random, and printed)", false},
+    {"clients", "Number of clients, up to 10000, each running one operation at a time; 2n means two per node"},
+    {"rate", "Total operations per second across all clients; 0 means no limit"},
+    {"bursts", "Alternate between load and idle time, such as {duration: 500ms..3s, gap: 200ms..2s}"},
+    {"value-bytes", "Pad written values with zeros to this length, up to 1000000; not supported with adapters"},
     {"timeout",
-     "how long a client waits for an answer; unless given, longer than each pause of the plan, up to 10s; a range "
-     "such as 100ms..3s: each client has one of its own"},
-    {"pin", "a node to which every client talks, instead of all of them in turn"},
-    {"workload.name",
-     "what clients do; `ordeal list workloads` has the others, and the options of each; or `any`: drawn from the seed"},
-    {"nemesis.interval", "mean time between injections"},
-    {"nemesis.lasting", "how long a fault lasts that does not say so itself"},
-    {"nemesis.at-once", "how many faults may be active at the same time; not more than there are nodes"},
+     "Request timeout; a range such as 100ms..3s gives each client its own. If unset, it grows to outlast the plan's "
+     "longest pause, up to 10s"},
+    {"pin", "Send all requests to this node instead of spreading the clients across all nodes"},
+    {"workload.name", "Workload from `ordeal list workloads`, or `any` to let the seed choose"},
+    {"nemesis.interval", "Mean time between fault injections"},
+    {"nemesis.duration", "Duration of faults that do not set their own"},
+    {"nemesis.max-concurrent", "Maximum number of concurrent faults, up to the number of nodes"},
     {"nemesis.episodes",
-     "instead of interval and at-once: {faults: 2..4, apart: 1ms..1s, calm: 500ms..2s}; so many faults come "
-     "together, apart or one into the next, and then none for the time of calm"},
-    {"nemesis.faults", "each entry is one kind, and all come equally often; or `swarm`: the seed draws everything"},
-    {"knobs", "what the target's file lets a plan choose, such as {timing: fast}"},
-    {"checks", "what judges the run; unless given, all checks that the workload has"},
-    {"promises",
-     "what is judged where less than the most is promised, such as sequential of registers, or snapshot-isolation of "
-     "transactions; unless given, what the target's file says"},
-    {"availability", "the longest that writes may fail under load while one connected majority lasts"},
-    {"recovery", "how soon after healing every node must serve a read"},
-    {"check", "the limits of the search for an order of the operations; beyond them the verdict is unknown"},
+     "Inject faults in groups, such as {faults: 2..4, spacing: 1ms..1s, cooldown: 500ms..2s}; replaces interval and "
+     "max-concurrent"},
+    {"nemesis.faults",
+     "Faults from `ordeal list faults`, each injected equally often, or `swarm` to let the seed choose faults and "
+     "timing"},
+    {"knobs", "Choices for the knobs that the target file defines, such as {timing: fast}"},
+    {"checks", "Checks to run; if unset, all standard checks for the workload"},
+    {"consistency",
+     "Consistency models to check, such as sequential or snapshot-isolation; if empty, the target file decides"},
+    {"availability", "How long writes may keep failing while a majority is connected"},
+    {"recovery", "How soon every node must serve a read after all faults are healed"},
+    {"check", "Time and memory limits of the checker; if it exceeds one, the verdict is unknown"},
 };
 
 const Key& key_named(const std::string& name) {
@@ -76,7 +76,7 @@ std::vector<ListRow> plan_rows() {
       section = name + ".";
     } else if (section != "workload." || name == "workload.name") {
       const Key& key = key_named(name);
-      const std::string usual = key.has_default ? fmt::format(" ({})", line.substr(colon + 2)) : "";
+      const std::string usual = key.has_default ? fmt::format(" (default: {})", line.substr(colon + 2)) : "";
       rows.push_back({"", name, fmt::format("{}{}", key.meaning, usual)});
     }
   }

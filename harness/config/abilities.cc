@@ -15,7 +15,7 @@ using nemesis::Ability;
 struct AbilityRow {
   Ability ability;
   bool (*reported)(const Target&);
-  std::string_view missing;  // "its file has no ..."
+  std::string_view missing;  // "the fault needs ..."
   std::string_view cure;
 };
 
@@ -34,28 +34,29 @@ bool uses_names(const Target& target) {
          std::ranges::any_of(target.environment, [&](const auto& entry) { return names_one(entry.second); });
 }
 
-constexpr std::string_view corruptible = "disk.corruptible of that kind";
-constexpr std::string_view corruptible_cure = "write which files the target must find damaged, or leave the kind out";
+constexpr std::string_view corruptible = "disk.corruptible for this kind of corruption";
+constexpr std::string_view corruptible_cure =
+    "list the files in which the target must detect corruption, or remove this kind from the plan";
 
 const AbilityRow& row_of(Ability ability) {
   static constexpr AbilityRow table[] = {
-      {Ability::leader, [](const Target& target) { return target.leader.has_value(); }, "leader",
-       "write how to ask a node whether it leads"},
+      {Ability::leader, [](const Target& target) { return target.leader.has_value(); }, "leader", "add a leader probe"},
       {Ability::transfer, [](const Target& target) { return target.transfer.has_value(); }, "transfer",
-       "write the request that hands the leadership over"},
+       "add the leadership transfer request"},
       {Ability::members, [](const Target& target) { return target.members.has_value(); }, "members",
-       "write how its members are listed, added and removed"},
+       "add the requests that list, add and remove members"},
       {Ability::promotion, [](const Target& target) { return target.members && target.members->promote; },
-       "members.promote", "write the request, or leave the kind out"},
+       "members.promote", "add the request that promotes a learner, or remove this kind from the plan"},
       {Ability::other_version, [](const Target& target) { return target.upgrade.has_value(); }, "upgrade",
-       "write what the other version is, such as upgrade: {words: [--new]}"},
-      {Ability::peer_port, [](const Target& target) { return target.peer_port.has_value(); }, "peer_port",
-       "write the TCP port on which its nodes talk to each other"},
+       "describe the other version, such as upgrade: {extra-args: [--new]}"},
+      {Ability::peer_port, [](const Target& target) { return target.peer_port.has_value(); }, "peer-port",
+       "add the TCP port that the nodes use to communicate with each other"},
       {Ability::names, uses_names, "{host}",
-       "let its nodes find each other by names, such as --peers=${peers:{host}:7100}, as raftd-names does"},
+       "make the nodes address each other by host name, such as --peers=${peers:{host}:7100} (see the target "
+       "raftd-names)"},
       {Ability::programs, [](const Target& target) { return !target.programs.empty(); }, "programs",
-       "write how the processes of each program are recognised, such as sentinel: {matches: ^redis-sentinel}, or leave "
-       "the setting out, which strikes the whole node"},
+       "add a pattern for each program, such as sentinel: {matches: ^redis-sentinel}, or remove programs from the "
+       "fault to affect the whole node"},
       {Ability::noticed_bit_flip, notices<nemesis::CorruptKind::bit_flip>, corruptible, corruptible_cure},
       {Ability::noticed_truncation, notices<nemesis::CorruptKind::truncate>, corruptible, corruptible_cure},
   };
@@ -71,7 +72,7 @@ void require_programs(const nemesis::FaultSpec& fault, const Target& target, con
     if constexpr (requires { spec.programs; }) {
       for (const std::string& program : spec.programs) {
         if (target.programs.contains(program)) continue;
-        throw ConfigError(fmt::format("{}: nemesis.faults: {}: programs: target {} names no program \"{}\"; {}",
+        throw ConfigError(fmt::format("{}: nemesis.faults: {}: programs: target {} has no program \"{}\"; {}",
                                       plan_file, Spec::Fault::name, target.name, program, suggestion(program, known)));
       }
     }
@@ -85,7 +86,7 @@ std::string_view missing_for(nemesis::EventKind event, const Target& target) {
   using nemesis::EventKind;
   if (event == EventKind::behind && target.status_path.empty()) return "status";
   if ((event == EventKind::elected || event == EventKind::append) && !target.leader) return "leader";
-  return event == EventKind::append && !target.peer_port ? "peer_port" : "";
+  return event == EventKind::append && !target.peer_port ? "peer-port" : "";
 }
 
 std::vector<std::string> names_of_programs(const Target& target) {
@@ -111,8 +112,9 @@ void require_abilities(const nemesis::NemesisSpec& faults, const Target& target,
     for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
       const AbilityRow& row = row_of(demand.ability);
       if (row.reported(target)) continue;
-      throw ConfigError(fmt::format("{}: nemesis.faults: {}: target {} does not say how: its file has no {}; {}",
-                                    plan_file, demand.whose, target.name, row.missing, row.cure));
+      throw ConfigError(
+          fmt::format("{0}: nemesis.faults: the fault \"{1}\" needs {3}, which is missing from target {2}; {4}",
+                      plan_file, demand.whose, target.name, row.missing, row.cure));
     }
     require_programs(fault, target, plan_file);
   }

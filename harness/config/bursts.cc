@@ -8,16 +8,16 @@ namespace ordeal::harness {
 
 std::optional<Bursts> bursts_of(const Setting& setting) {
   if (is_the_word(setting, "none")) return std::nullopt;
-  const Section section(setting, {"lasting", "apart"});
+  const Section section(setting, {"duration", "gap"});
   Bursts bursts;
-  if (const auto lasting = section.find("lasting")) bursts.lasting = duration_range_of(*lasting);
-  if (const auto apart = section.find("apart")) bursts.apart = duration_range_of(*apart);
+  if (const auto lasting = section.find("duration")) bursts.lasting = duration_range_of(*lasting);
+  if (const auto apart = section.find("gap")) bursts.apart = duration_range_of(*apart);
   return bursts;
 }
 
 std::string bursts_text(const std::optional<Bursts>& bursts) {
   if (!bursts) return "none";
-  return fmt::format("{{lasting: {}, apart: {}}}", value_text(bursts->lasting), value_text(bursts->apart));
+  return fmt::format("{{duration: {}, gap: {}}}", value_text(bursts->lasting), value_text(bursts->apart));
 }
 
 }  // namespace ordeal::harness

@@ -17,7 +17,7 @@ struct Bursts {
   bool operator==(const Bursts&) const = default;
 };
 
-// `none`, or {lasting: 500ms..3s, apart: 200ms..2s}. Throws ConfigError.
+// `none`, or {duration: 500ms..3s, gap: 200ms..2s}. Throws ConfigError.
 std::optional<Bursts> bursts_of(const Setting& setting);
 std::string bursts_text(const std::optional<Bursts>& bursts);  // can be read back
 

@@ -14,26 +14,25 @@ namespace {
 // Any node of etcd answers linearizable reads, after asking the leader how far it must have come. So these count as
 // reads at followers, too. etcd has no leader leases.
 std::string why_not_able_by_etcd(const std::string& f, const std::string& read_mode) {
-  if (f == "increment")
-    return "cannot increment: etcd knows no sessions in which a request that is sent again counts once";
+  if (f == "increment") return "cannot increment: etcd has no client sessions to deduplicate retries";
   if (f == "read" && read_mode == "lease") {
-    return "cannot read in the mode lease; etcd's reads are linearizable, follower or local";
+    return "cannot read in lease mode: etcd supports linearizable, follower and local reads";
   }
   return "";
 }
 
 std::string why_not_able_by_templates(const HttpTemplates& templates, const std::string& f,
                                       const std::string& read_mode) {
-  if (f == "increment") return "cannot increment: templates say nothing of sessions in which a request counts once";
+  if (f == "increment") return "cannot increment: HTTP templates have no client sessions to deduplicate retries";
   if (f == "txn" || f == "cas-all" || f == "change") {
-    return "cannot run transactions: templates are requests of single keys";
+    return "cannot run transactions: HTTP templates support only single-key requests";
   }
-  if (f == "watch") return "cannot watch: a template's answer is a single value";
+  if (f == "watch") return "cannot watch: HTTP templates do not support streaming responses";
   if (f == "cas" && !templates.cas) {
-    return "cannot compare and set: its file has no http.cas; write one, or set the share of cas to 0";
+    return "cannot compare and set: the target file does not define http.cas; add it, or set workload.mix.cas to 0";
   }
   if (f == "read" && !templates.reads.contains(read_mode)) {
-    return fmt::format("cannot read in the mode {}: its file has no http.read-{}", read_mode, read_mode);
+    return fmt::format("cannot read in {} mode: the target file does not define http.read-{}", read_mode, read_mode);
   }
   return "";
 }
@@ -43,10 +42,11 @@ std::string why_not_able_by_adapter(const ClientSpec& client, const std::string&
     return all.empty() || std::ranges::find(all, one) != all.end();
   };
   if (!offers(client.operations, f)) {
-    return fmt::format("cannot {}: its adapter supports {}", f, fmt::join(client.operations, ", "));
+    return fmt::format("cannot run {} operations: its adapter supports only {}", f, fmt::join(client.operations, ", "));
   }
   if (f == "read" && !offers(client.reads, read_mode)) {
-    return fmt::format("cannot read in the mode {}: its adapter supports {}", read_mode, fmt::join(client.reads, ", "));
+    return fmt::format("cannot read in {} mode: its adapter supports only {}", read_mode,
+                       fmt::join(client.reads, ", "));
   }
   return "";
 }
@@ -81,15 +81,15 @@ std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, 
 void require_client_for(const workloads::WorkloadSpec& workload, const Target& target, const std::string& plan_file,
                         std::uint64_t value_bytes) {
   if (value_bytes > 0 && target.client.kind == ClientKind::adapter) {
-    throw ConfigError(
-        fmt::format("{}: value-bytes: a client of {} is an adapter, which is given numbers as they are; leave it out",
-                    plan_file, target.name));
+    throw ConfigError(fmt::format(
+        "{}: value-bytes: target {} uses an adapter, and adapters do not support padded values; remove this key",
+        plan_file, target.name));
   }
   for (const std::string& f : workloads::requests_of(workload)) {
     const std::string why = why_not_able(target.client, f, read_modes_of(workload, target.client).front());
     if (why.empty()) continue;
-    throw ConfigError(
-        fmt::format("{}: workload {}: a client of {} {}", plan_file, workloads::name_of(workload), target.name, why));
+    throw ConfigError(fmt::format("{}: workload {}: the client for {} {}", plan_file, workloads::name_of(workload),
+                                  target.name, why));
   }
 }
 

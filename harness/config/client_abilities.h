@@ -13,7 +13,7 @@
 namespace ordeal::harness {
 
 // Why such a client cannot send the request `f` (read, write, cas, increment, txn), as a part of a sentence:
-// "cannot read in the mode lease"; empty: it can. `read_mode` matters only for reads.
+// "cannot read in lease mode"; empty: it can. `read_mode` matters only for reads.
 std::string why_not_able(const ClientSpec& client, const std::string& f, const std::string& read_mode);
 
 // The read modes that the clients use: the workload's, or for `any` all modes that promise linearizable answers and

@@ -51,9 +51,9 @@ TEST(ClientAbilities, AWorkloadThatTheClientCannotDoIsRefusedBeforeAnythingStart
   EXPECT_EQ(refusal(workloads::RegisterSpec{}, ClientKind::etcd_v3), "accepted");
   EXPECT_EQ(refusal(workloads::SetSpec{}, ClientKind::etcd_v3), "accepted");
   EXPECT_THAT(refusal(workloads::CounterSpec{}, ClientKind::etcd_v3),
-              HasSubstr("plan.yaml: workload counter: a client of t cannot increment"));
+              HasSubstr("plan.yaml: workload counter: the client for t cannot increment"));
   EXPECT_THAT(refusal(leases, ClientKind::etcd_v3),
-              HasSubstr("plan.yaml: workload register: a client of t cannot read"));
+              HasSubstr("plan.yaml: workload register: the client for t cannot read"));
 }
 
 }  // namespace

@@ -26,14 +26,14 @@ class Builder : public YAML::EventHandler {
   YamlNode take() { return std::move(root_); }
 
   void OnDocumentStart(const YAML::Mark& mark) override {
-    if (++documents_ == 2) refuse(place(mark), "", "a second document begins here; write one document a file");
+    if (++documents_ == 2) refuse(place(mark), "", "found a second YAML document; use one document per file");
   }
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     add(start(mark, YamlNode::Kind::null, "", anchor));
   }
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override {
-    refuse(place(mark), "", "aliases (*name) are not read; write the value out");
+    refuse(place(mark), "", "YAML aliases (*name) are not supported; repeat the value instead");
   }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& value) override {
@@ -65,8 +65,10 @@ class Builder : public YAML::EventHandler {
   }
 
   YamlNode start(const YAML::Mark& mark, YamlNode::Kind kind, const std::string& tag, YAML::anchor_t anchor) const {
-    if (anchor != 0) refuse(place(mark), "", "anchors (&name) are not read; write the value out where it is needed");
-    if (!tag.empty() && tag != "?" && tag != "!") refuse(place(mark), "", "tags (!name) are not read; leave it out");
+    if (anchor != 0)
+      refuse(place(mark), "", "YAML anchors (&name) are not supported; repeat the value where it is needed");
+    if (!tag.empty() && tag != "?" && tag != "!")
+      refuse(place(mark), "", "YAML tags (!name) are not supported; remove the tag");
     return make_node(kind, place(mark));
   }
 
@@ -92,11 +94,12 @@ class Builder : public YAML::EventHandler {
   }
 
   Entry key(YamlNode node) const {
-    if (node.kind != YamlNode::Kind::scalar) refuse(node.place, "", "a key must be a word; a list or a map is none");
+    if (node.kind != YamlNode::Kind::scalar)
+      refuse(node.place, "", "a key must be a string, not a list, a map or null");
     for (const Entry& earlier : open_.back().node.entries) {
       if (earlier.key != node.text) continue;
       refuse(node.place, quotable(node.text),
-             fmt::format("is given twice, first in line {}; leave one of them out", earlier.place.line));
+             fmt::format("duplicate key, first defined on line {}; remove one of them", earlier.place.line));
     }
     return {node.text, node.place, {}};
   }
@@ -118,13 +121,12 @@ void refuse_odd_blanks(std::string_view yaml, const std::string& origin) {
     begin = end + 1;
     const std::size_t tab = text.substr(0, text.find_first_not_of(" \t")).find('\t');
     if (tab != std::string_view::npos) {
-      refuse({origin, line, static_cast<int>(tab) + 1}, "",
-             "is indented with a tab, which YAML does not allow; write spaces");
+      refuse({origin, line, static_cast<int>(tab) + 1}, "", "YAML does not allow tabs for indentation; use spaces");
     }
     const std::size_t at = text.substr(0, text.find('#')).find(no_break_space);
     if (at != std::string_view::npos) {
       refuse({origin, line, static_cast<int>(at) + 1}, "",
-             "holds a no-break space, as some editors and web pages write them; type a space instead");
+             "found a no-break space (U+00A0), probably pasted from a web page; replace it with a regular space");
     }
   }
 }
@@ -157,7 +159,7 @@ const YamlNode* find(const YamlNode& map, std::string_view key) {
 YamlNode parse_document(std::string_view yaml, const std::string& origin) {
   refuse_binary(yaml, origin);
   if (yaml.starts_with("```")) {
-    refuse({origin, 1, 1}, "", "begins with the ``` of a Markdown text; leave out the lines around the YAML");
+    refuse({origin, 1, 1}, "", "the file starts with a Markdown code fence; remove the ``` lines around the YAML");
   }
   const std::string text = with_line_feeds(yaml);
   std::istringstream stream{text};
@@ -169,12 +171,12 @@ YamlNode parse_document(std::string_view yaml, const std::string& origin) {
     parser.HandleNextDocument(builder);
     return root;
   } catch (const YAML::DeepRecursion& error) {
-    refuse({origin, 0, 0}, "", "is nested too deeply; no plan or target needs more than a few levels");
+    refuse({origin, 0, 0}, "", "the YAML is nested too deeply; check for unbalanced brackets");
   } catch (const YAML::Exception& error) {
     const bool placed = !is_override(origin) && !error.mark.is_null();
     if (placed) refuse_odd_blanks(text, origin);
     refuse(placed ? Place{origin, error.mark.line + 1, error.mark.column + 1} : Place{origin, 0, 0}, "",
-           fmt::format("is no YAML: {}; check quotes, brackets and indentation here", error.msg));
+           fmt::format("invalid YAML: {}; check quotes, brackets and indentation", error.msg));
   }
 }
 

@@ -43,8 +43,8 @@ const YamlNode* find(const YamlNode& map, std::string_view key);  // nullptr: no
 YamlNode parse_document(std::string_view yaml, const std::string& origin);
 
 // Applies the argument of `--set`: "nodes=3", "workload.mix.read=9", "nemesis.faults.0.kill.targets=[leader]". Creates
-// missing maps on the way. Whether the path makes sense is checked when the tree is read. `root` must be a map. Throws
-// ConfigError.
+// missing maps on the way. Whether the path makes sense is checked when the tree is read. `root` must be the map of a
+// plan with current names (aliases.h); the argument may use old ones. Throws ConfigError.
 void apply_override(YamlNode& root, const std::string& path_and_value);
 
 // The message is `place: key: what`, or `place: what` if there is no key. `what` says what is wrong and, after a

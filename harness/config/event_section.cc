@@ -27,7 +27,7 @@ bool has_place(EventKind kind) {
 
 void read_place(const Setting& at, const nemesis::RunSize& size, nemesis::Event& event) {
   if (!has_place(event.kind)) {
-    refuse(at, fmt::format("means nothing to {}; leave it out", nemesis::name_of(event.kind)));
+    refuse(at, fmt::format("does not apply to the {} event; remove it", nemesis::name_of(event.kind)));
   }
   if (const auto place = nemesis::value_named<nemesis::Place>(at.node.text)) {
     event.at = *place;
@@ -41,7 +41,7 @@ void read_place(const Setting& at, const nemesis::RunSize& size, nemesis::Event&
 std::string plain_text_of(const Setting& setting) {
   std::string text = text_of(setting);
   if (std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
-    refuse(setting, "holds a control character; write a part of it without");
+    refuse(setting, "must not contain control characters; use a substring without them");
   }
   return text;
 }
@@ -54,18 +54,18 @@ nemesis::Event event_of(const Setting& setting, const nemesis::RunSize& size) {
   for (const auto& kind : words(EventKind{})) {
     const auto given = section.find(kind.name);
     if (!given) continue;
-    if (event) refuse(*given, "is a second event; write a list of events that come one after the other");
+    if (event) refuse(*given, "only one event is allowed per entry; use a list for a sequence of events");
     event = nemesis::Event{.kind = kind.value};
     if (kind.value == EventKind::line) {
       event->text = plain_text_of(*given);
     } else {
-      event->count = whole_number_of(*given, 1, most_events, "write a number, such as {elected: 1}");
+      event->count = whole_number_of(*given, 1, most_events, "the value is a count, as in {elected: 1}");
     }
   }
-  if (!event) refuse(setting, "names no event; write one such as {elected: 1}; `ordeal list faults` names them");
+  if (!event) refuse(setting, "no event is specified; add one, such as {elected: 1} (see `ordeal list faults`)");
   if (const auto at = section.find("at")) read_place(*at, size, *event);
   if (const auto file = section.find("file")) {
-    if (!has_file(event->kind)) refuse(*file, "is of fsync and synced; leave it out");
+    if (!has_file(event->kind)) refuse(*file, "applies only to the fsync and synced events; remove it");
     event->text = plain_text_of(*file);
   }
   return *event;
@@ -95,7 +95,7 @@ std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemes
   const auto hold = section.find("hold"), within = section.find("within");
   if (!when) {
     for (const auto& alone : {hold, within}) {
-      if (alone) refuse(*alone, "is of a fault that waits for an event; write when: {elected: 1} as well");
+      if (alone) refuse(*alone, "requires a trigger; add one, such as when: {elected: 1}, or remove this key");
     }
     return std::nullopt;
   }
@@ -104,16 +104,16 @@ std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemes
     trigger.events.push_back(event_of(item, size));
   }
   if (trigger.events.size() > longest_chain) {
-    refuse(*when, fmt::format("holds more than {} events; leave some out", longest_chain));
+    refuse(*when, fmt::format("a trigger can have at most {} events; remove some", longest_chain));
   }
   if (hold) trigger.hold = duration_of(*hold);
   if (trigger.hold > longest_hold) {
-    refuse(*hold,
-           fmt::format("is longer than {}, for which a target may wait; write less", plan_duration(longest_hold)));
+    refuse(*hold, fmt::format("must be at most {}, because the target is blocked during the hold",
+                              plan_duration(longest_hold)));
   }
   if (within) trigger.within = duration_of(*within);
   if (trigger.within > size.duration) {
-    if (within) refuse(*within, fmt::format("is longer than the run ({}); write less", plan_duration(size.duration)));
+    if (within) refuse(*within, fmt::format("must not be longer than the run ({})", plan_duration(size.duration)));
     trigger.within = size.duration;
   }
   return trigger;

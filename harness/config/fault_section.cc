@@ -38,7 +38,7 @@ void read_repeat(const Section& section, const About& about, Repeat& repeat) {
   for (const auto& [key, range] : {std::pair{"down", &repeat.down}, std::pair{"up", &repeat.up}}) {
     const auto given = section.find(key);
     if (!given) continue;
-    if (repeat.times == 1) refuse(*given, "is of a fault that repeats; write repeat: 10 as well, or leave it out");
+    if (repeat.times == 1) refuse(*given, "requires repeat; add repeat: 10, for example, or remove this key");
     *range = duration_range_of(*given);
   }
 }
@@ -110,9 +110,10 @@ bool repeats(const FaultSpec& fault) {
 
 void refuse_event_mistakes(const Setting& setting, const FaultSpec& fault) {
   if (!fault.when && strikes_event(fault)) {
-    refuse(setting, "aims at the node of an event and waits for none; write when: {elected: 1}, or other targets");
+    refuse(setting,
+           "the target \"event\" requires a trigger; add one, such as when: {elected: 1}, or choose other targets");
   }
-  if (fault.when && repeats(fault)) refuse(setting, "waits for an event and repeats; leave one of them out");
+  if (fault.when && repeats(fault)) refuse(setting, "when cannot be combined with repeat; remove one of them");
 }
 
 // Throws with the place of the setting that the mistake is about. `whole` is the fault's entry.
@@ -142,21 +143,22 @@ FaultSpec read_settings(const std::optional<Setting>& setting, const Setting& en
   const Setting& whole = plain ? entry : *setting;
   Keys keys;
   Spec::describe(keys);
-  keys.names.insert(keys.names.end(), {"lasting", "at", "when", "hold", "within"});
+  keys.names.insert(keys.names.end(), {"duration", "at", "when", "hold", "within"});
   const Section section(plain ? Setting{empty, ""} : *setting, keys.names);
   FaultSpec fault{.what = read_spec<Spec>(section, whole, size)};
   if constexpr (requires { Spec::usual_lasting; }) {
     const std::chrono::nanoseconds lasting = std::min<std::chrono::nanoseconds>(Spec::usual_lasting, size.duration);
     fault.lasting = {{lasting, lasting}};
   }
-  if (const auto lasting = section.find("lasting")) {
+  if (const auto lasting = section.find("duration")) {
     fault.lasting = duration_range_of(*lasting);
     refuse_too_long(*lasting, *fault.lasting, size.duration);
   }
   if (const auto at = section.find("at")) {
     fault.at = duration_of(*at);
     if (*fault.at >= size.duration) {
-      refuse(*at, fmt::format("lies behind the end of the run ({}); write less", plan_duration(size.duration)));
+      refuse(*at,
+             fmt::format("must be before the end of the run ({}); use an earlier time", plan_duration(size.duration)));
     }
   }
   fault.when = read_trigger(section, size);
@@ -179,18 +181,19 @@ std::optional<FaultSpec> read_kind(std::string_view kind, const std::optional<Se
 FaultSpec read_fault(const Setting& setting, const RunSize& size) {
   const std::vector<std::string_view> kinds = nemesis::kinds_of_faults();
   if (setting.node.kind != YamlNode::Kind::map) {
-    return *read_kind(one_of(setting, "kind of fault", kinds), std::nullopt, setting, size);
+    return *read_kind(one_of(setting, "fault", kinds), std::nullopt, setting, size);
   }
   if (setting.node.entries.size() != 1) {
     std::vector<std::string> keys;
     for (const Entry& entry : setting.node.entries) keys.push_back(quotable(entry.key));
-    refuse(setting, fmt::format("holds {} keys ({}); write one kind of fault per entry, its settings indented below it",
-                                keys.size(), fmt::join(keys, ", ")));
+    refuse(setting,
+           fmt::format("expected one fault per list entry, got {} keys ({}); indent a fault's settings below its name",
+                       keys.size(), fmt::join(keys, ", ")));
   }
   const Entry& entry = setting.node.entries.front();
   if (const auto fault = read_kind(entry.key, setting_of(setting, entry), setting, size)) return *fault;
   refuse(entry.place, setting.path,
-         fmt::format("unknown kind of fault \"{}\"; {}", quotable(entry.key), suggestion(entry.key, kinds)));
+         fmt::format("unknown fault \"{}\"; {}", quotable(entry.key), suggestion(entry.key, kinds)));
 }
 
 std::string fault_yaml(const FaultSpec& fault) {
@@ -200,7 +203,7 @@ std::string fault_yaml(const FaultSpec& fault) {
     return std::pair{Spec::Fault::name, settings.text};
   };
   auto [kind, settings] = std::visit(write, fault.what);
-  if (fault.lasting) settings += fmt::format(", lasting: {}", value_text(*fault.lasting));
+  if (fault.lasting) settings += fmt::format(", duration: {}", value_text(*fault.lasting));
   if (fault.at) settings += fmt::format(", at: {}", plan_duration(*fault.at));
   if (fault.when) settings += ", " + trigger_yaml(*fault.when);
   return settings.empty() ? std::string(kind) : fmt::format("{}: {{{}}}", kind, settings.substr(2));
@@ -208,7 +211,7 @@ std::string fault_yaml(const FaultSpec& fault) {
 
 void refuse_too_long(const Setting& setting, const nemesis::DurationRange& lasting, std::chrono::nanoseconds duration) {
   if (lasting.least <= duration) return;
-  refuse(setting, fmt::format("{} does not fit into a duration of {}; let faults last less, or the run longer",
+  refuse(setting, fmt::format("{} is longer than the run ({}); shorten the faults, or increase the plan's duration",
                               value_text(lasting), plan_duration(duration)));
 }
 

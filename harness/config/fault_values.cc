@@ -20,13 +20,14 @@ using nemesis::Selector;
 
 constexpr double one_rate_ppm = 1e6;
 constexpr double least_rate = 0.01, most_rate = 100;
-constexpr std::string_view rate_cure = "write one such as 0.5..2, from 0.01 to 100; a clock that stands is a freeze";
+constexpr std::string_view rate_cure =
+    "use rates from 0.01 to 100, such as 0.5..2 (to stop a clock, use the kind freeze)";
 
 Selector named_nodes_of(const Setting& setting, int nodes) {
   Selector selector{nemesis::NodeChoice::named};
   for (const Setting& item : items_of(setting, "[n1, n3]")) {
     if (!selector.named.insert(node_of(item, nodes)).second) {
-      refuse(item, fmt::format("{} is named twice; leave one of them out", described(item)));
+      refuse(item, fmt::format("duplicate entry {}; remove one of them", described(item)));
     }
   }
   return selector;
@@ -42,7 +43,7 @@ std::pair<std::string, std::string> ends_of(const std::string& text) {
 ClockRate rate_in(const Setting& setting, std::string_view text) {
   const std::optional<double> rate = parse_decimal<double>(text);
   if (!rate || !std::isfinite(*rate) || *rate < least_rate || *rate > most_rate) {
-    refuse(setting, fmt::format("{} is no rate of a clock; {}", described(setting), rate_cure));
+    refuse(setting, fmt::format("invalid clock rate {}; {}", described(setting), rate_cure));
   }
   return {std::llround(*rate * one_rate_ppm)};
 }
@@ -62,7 +63,8 @@ void read_value(const Setting& setting, const About& about, int nodes, Selector&
   }
   const std::vector<nemesis::Node> all = node_names(nodes);
   if (std::ranges::find(all, setting.node.text) != all.end()) {
-    refuse(setting, fmt::format("{} is a node; write a list of nodes: [{}]", described(setting), setting.node.text));
+    refuse(setting,
+           fmt::format("the node name {} must be in a nested list; use [{}]", described(setting), setting.node.text));
   }
   value = {};
   read_value(setting, about, nodes, value.target);
@@ -71,11 +73,11 @@ void read_value(const Setting& setting, const About& about, int nodes, Selector&
 void read_value(const Setting& setting, const About& about, int, std::string& value) {
   value = text_of(setting);
   if (nemesis::is_program_name(value)) return;
-  refuse(setting, fmt::format("{} is no name of a {}; write letters and digits", described(setting), about.noun));
+  refuse(setting, fmt::format("invalid {1} name {0}; use letters and digits", described(setting), about.noun));
 }
 
 void read_value(const Setting& setting, const About&, int, bool& value) {
-  value = truth_of(setting, "choice");
+  value = truth_of(setting);
 }
 
 void read_value(const Setting& setting, const About& about, int, int& value) {
@@ -95,21 +97,21 @@ void read_value(const Setting& setting, const About& about, int, DurationRange& 
   const std::chrono::nanoseconds least(about.least), most(about.most);
   if (value.most > most) {
     refuse(setting,
-           fmt::format("{} is longer than {}, {}; write less", value_text(value), plan_duration(most), about.why_most));
+           fmt::format("{} exceeds the maximum of {} ({})", value_text(value), plan_duration(most), about.why_most));
   }
   if (value.least < least) {
-    refuse(setting, fmt::format("{} is shorter than {}, {}; write more", value_text(value), plan_duration(least),
-                                about.why_least));
+    refuse(setting,
+           fmt::format("{} is below the minimum of {} ({})", value_text(value), plan_duration(least), about.why_least));
   }
 }
 
 void read_value(const Setting& setting, const About& about, int, Range<int>& value) {
   const auto [first, last] = ends_of(text_of(setting));
   const std::optional<int> least = parse_decimal<int>(first), most = parse_decimal<int>(last);
-  const std::string cure = fmt::format("write one from {} to {}, or a range such as 2..6", about.least, about.most);
-  if (!least || !most) refuse(setting, fmt::format("{} is no {}; {}", described(setting), about.noun, cure));
+  const std::string cure = fmt::format("use a value from {} to {}, or a range such as 2..6", about.least, about.most);
+  if (!least || !most) refuse(setting, fmt::format("invalid {1} {0}; {2}", described(setting), about.noun, cure));
   if (*least < about.least || *most > about.most || *least > *most) {
-    refuse(setting, fmt::format("{} is out of range, or runs backwards; {}", described(setting), cure));
+    refuse(setting, fmt::format("{} is out of range or reversed; {}", described(setting), cure));
   }
   value = {*least, *most};
 }
@@ -118,7 +120,7 @@ void read_value(const Setting& setting, const About&, int, Range<ClockRate>& val
   const auto [first, last] = ends_of(text_of(setting));
   value = {rate_in(setting, first), rate_in(setting, last)};
   if (value.least.ppm > value.most.ppm) {
-    refuse(setting, fmt::format("{} is the wrong way round; {}", described(setting), rate_cure));
+    refuse(setting, fmt::format("the range {} is reversed; {}", described(setting), rate_cure));
   }
 }
 

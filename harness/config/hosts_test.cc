@@ -32,14 +32,14 @@ TEST(HostsOfAPlan, TheLastOnesAreForItsSpares) {
 
 TEST(HostsOfAPlan, ThatCannotBeUsedAreRefusedWithTheCure) {
   const std::pair<const char*, const char*> cases[] = {
-      {"hosts: [a, b]\nnodes: 5", "plan.yaml:3:8: nodes: 5 nodes need as many hosts, and the plan names 2"},
+      {"hosts: [a, b]\nnodes: 5", "plan.yaml:3:8: nodes: 5 nodes need one host each, but the plan lists only 2"},
       {"hosts: [a, b, c]\nnodes: 3\nspares: 1",
-       "plan.yaml:3:8: nodes: 4 nodes with the spares need as many hosts, and the plan names 3; write nodes: 2"},
-      {"hosts: [a, b]\nspares: 2", "one host must be left for a node"},
-      {"hosts: [a, a]", "\"a\" is named twice"},
-      {"hosts: [-oProxyCommand=x]", "is no destination of ssh"},
-      {"hosts: [a b]", "is no destination of ssh"},
-      {"hosts: [\"a;b\"]", "is no destination of ssh"},
+       "plan.yaml:3:8: nodes: 4 nodes (including spares) need one host each, but the plan lists only 3; set nodes: 2"},
+      {"hosts: [a, b]\nspares: 2", "at least one host must run a regular node"},
+      {"hosts: [a, a]", "duplicate host \"a\""},
+      {"hosts: [-oProxyCommand=x]", "invalid SSH destination"},
+      {"hosts: [a b]", "invalid SSH destination"},
+      {"hosts: [\"a;b\"]", "invalid SSH destination"},
       {"hosts: a", "[user@a, user@b, user@c]"},
   };
   for (const auto& [yaml, wanted] : cases) EXPECT_THAT(complaint(yaml), HasSubstr(wanted)) << yaml;

@@ -49,12 +49,12 @@ std::string text_template(const Setting& setting, const VariableNames& allowed, 
   const std::string text = text_of(setting);
   for (std::size_t begin = text.find("${"); begin != std::string::npos; begin = text.find("${", begin + 2)) {
     const std::size_t end = text.find('}', begin);
-    if (end == std::string::npos) refuse(setting, "opens a variable with ${ and does not close it");
+    if (end == std::string::npos) refuse(setting, "unclosed variable; add the closing brace, as in ${key}");
     std::string name = text.substr(begin + 2, end - begin - 2);
     if (name.ends_with(encoded)) name.resize(name.size() - encoded.size());
     if (std::ranges::find(allowed, name) == allowed.end()) {
       const std::string cure =
-          allowed.empty() ? "it is the same for every request, write it out" : suggestion(name, allowed);
+          allowed.empty() ? "this value is shared by all requests and cannot use variables" : suggestion(name, allowed);
       refuse(setting, fmt::format("unknown variable ${{{}}}; {}", name, cure));
     }
     used.insert(std::move(name));
@@ -65,40 +65,44 @@ std::string text_template(const Setting& setting, const VariableNames& allowed, 
 std::string pointer_of(const Setting& setting) {
   std::string pointer = text_of(setting);
   if (!pointer.starts_with('/')) {
-    refuse(setting, fmt::format("{} is no JSON pointer; write one such as /node/value", described(setting)));
+    refuse(setting,
+           fmt::format("invalid JSON pointer {}; start it with a slash, as in /node/value", described(setting)));
   }
   return pointer;
 }
 
 AnswerPattern pattern_of(const Setting& setting, const VariableNames& allowed) {
-  const Section section(setting, {"is", "status", "text", "field", "equals", "there", "error"});
+  const Section section(setting, {"is", "status", "text", "field", "equals", "exists", "error"});
   AnswerPattern pattern;
-  const std::string is = one_of(section.require("is", "write what the answer means, such as fail"), "meaning", allowed);
+  const std::string is =
+      one_of(section.require("is", "specify the outcome of a matching response, such as fail"), "outcome", allowed);
   pattern.is = std::ranges::find(meanings, is, &MeaningName::name)->meaning;
   if (const auto status = section.find("status")) {
     pattern.status = static_cast<int>(whole_number_of(*status, 100, 599));
   }
   if (const auto text = section.find("text")) pattern.text = text_of(*text);
-  const auto equals = section.find("equals"), there = section.find("there");
+  const auto equals = section.find("equals"), there = section.find("exists");
   if (const auto field = section.find("field")) {
     pattern.field = pointer_of(*field);
     if (equals) pattern.equals = text_of(*equals);
-    if (there) pattern.there = truth_of(*there, "answer");
+    if (there) pattern.there = truth_of(*there);
     if (equals.has_value() == there.has_value()) {
-      refuse(*field, "needs either equals: what it holds, or there: true or false");
+      refuse(*field, "requires exactly one of equals: VALUE and exists: true|false");
     }
   } else if (equals || there) {
-    refuse(setting, "has no field to look at; write field: /node/value");
+    refuse(setting, "equals and exists require a field; add one, such as field: /node/value");
   }
   if (!pattern.status && pattern.text.empty() && pattern.field.empty()) {
-    refuse(setting, "fits every answer; write its status, a text of its body, or a field");
+    refuse(setting, "this rule would match every response; add status, text or field");
   }
   if (const auto error = section.find("error")) {
     pattern.error = text_of(*error);
     if (pattern.is != Meaning::fail && pattern.is != Meaning::info && pattern.is != Meaning::impossible) {
-      refuse(*error, fmt::format("names a fail, an info or an impossible reply, and this is {}", is));
+      refuse(*error, fmt::format("applies only to the outcomes fail, info and impossible, not to {}; remove it", is));
     }
-    if (pattern.error == "mismatch") refuse(*error, "is kept for a cas; write is: mismatch there");
+    if (pattern.error == "mismatch")
+      refuse(*error,
+             "the error name \"mismatch\" is reserved for compare-and-set; use is: mismatch in the cas request");
   }
   return pattern;
 }
@@ -114,7 +118,7 @@ std::vector<AnswerPattern> patterns_of(const Setting& setting, const VariableNam
 std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setting, const VariableNames& allowed,
                                                             std::set<std::string>& used) {
   std::vector<std::pair<std::string, std::string>> headers;
-  for (const Entry& entry : entries_of(setting, "write names and values, such as Content-Type: text/plain")) {
+  for (const Entry& entry : entries_of(setting, "specify names and values, such as Content-Type: text/plain")) {
     headers.emplace_back(entry.key, text_template(setting_of(setting, entry), allowed, used));
   }
   return headers;
@@ -123,7 +127,7 @@ std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setti
 std::vector<std::pair<std::string, std::string>> echoes_of(const Setting& setting, const VariableNames& allowed) {
   std::vector<std::pair<std::string, std::string>> echoes;
   std::set<std::string> used;  // these do not count: they are not sent
-  for (const Entry& entry : entries_of(setting, "write JSON pointers and values, such as /key: \"${key}\"")) {
+  for (const Entry& entry : entries_of(setting, "specify JSON pointers and values, such as /key: \"${key}\"")) {
     const Setting value = setting_of(setting, entry);
     if (!entry.key.starts_with('/')) refuse(value, "the key must be a JSON pointer, such as /node/key");
     echoes.emplace_back(entry.key, text_template(value, allowed, used));
@@ -135,7 +139,8 @@ std::vector<std::pair<std::string, std::string>> echoes_of(const Setting& settin
 void read_place_of_value(const Setting& setting, HttpTemplate& request) {
   if (setting.node.kind == YamlNode::Kind::map) {
     const Section section(setting, {"matches"});
-    const Setting pattern = section.require("matches", "write a regular expression, whose first group is the value");
+    const Setting pattern =
+        section.require("matches", "specify a regular expression whose first group captures the value");
     request.value_pattern = pattern_with_group_of(pattern);
   } else if (text_of(setting) != "text") {
     request.value = pointer_of(setting);
@@ -149,7 +154,7 @@ struct Common {
 };
 
 HttpTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
-  VariableNames keys{"method", "url", "body", "headers", "answers", "echoes"};
+  VariableNames keys{"method", "url", "body", "headers", "responses", "echoes"};
   keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
   const Section section(setting, keys);
   HttpTemplate request;
@@ -160,15 +165,15 @@ HttpTemplate request_template(const Setting& setting, const Kind& kind, const Co
   if (const auto method = section.find("method")) {
     request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
   }
-  const Setting url = section.require("url", "write the path below the endpoint, such as /kv/${key}");
+  const Setting url = section.require("url", "specify the URL path, such as /kv/${key}");
   request.url = text_template(url, variables, used);
-  if (!request.url.starts_with('/')) refuse(url, "is no path below the endpoint; write one such as /kv/${key}");
+  if (!request.url.starts_with('/')) refuse(url, "must start with a slash; use a URL path such as /kv/${key}");
   if (const auto body = section.find("body")) request.body = text_template(*body, variables, used);
   request.headers = common.headers;
   if (const auto own = section.find("headers")) {
     for (auto& header : headers_of(*own, variables, used)) request.headers.push_back(std::move(header));
   }
-  if (const auto answers = section.find("answers")) request.answers = patterns_of(*answers, kind.meanings);
+  if (const auto answers = section.find("responses")) request.answers = patterns_of(*answers, kind.meanings);
   request.answers.insert(request.answers.end(), common.answers.begin(), common.answers.end());
   if (const auto echoes = section.find("echoes")) request.echoes = echoes_of(*echoes, variables);
   if (const auto value = section.find("value")) read_place_of_value(*value, request);
@@ -177,11 +182,11 @@ HttpTemplate request_template(const Setting& setting, const Kind& kind, const Co
   }
   for (const std::string_view needed : {"key", "value"}) {
     if (std::ranges::find(variables, needed) == variables.end() || used.contains(std::string(needed))) continue;
-    refuse(setting, fmt::format("nowhere uses ${{{}}}; write it into its url or body", needed));
+    refuse(setting, fmt::format("the request does not use ${{{}}}; add it to the url or body", needed));
   }
   if (std::ranges::find(variables, "expected") != variables.end() && !used.contains("expected") &&
       !used.contains("version")) {
-    refuse(setting, "nowhere uses ${expected}, nor ${version} of a read before it; write one into its url or body");
+    refuse(setting, "the request uses neither ${expected} nor ${version}; add one of them to the url or body");
   }
   return request;
 }
@@ -190,8 +195,8 @@ HttpTemplate read_of(const Setting& setting, const Common& common) {
   HttpTemplate read = request_template(setting, read_kind, common);
   if (find(setting.node, "value") == nullptr) {
     refuse(setting,
-           "does not say where the value is; write value: and a JSON pointer into the answer, or value: text where the "
-           "whole answer is the value");
+           "missing key \"value\"; specify a JSON pointer into the response, or value: text if the whole body is the "
+           "value");
   }
   return read;
 }
@@ -201,7 +206,8 @@ HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& comm
   // A target that may compare with old data must call that a fail, since a mismatch counts as a linearizable read.
   const auto rejects = [](const AnswerPattern& one) { return one.is == Meaning::mismatch || one.is == Meaning::fail; };
   if (std::none_of(cas.answers.begin(), cas.answers.end() - std::ssize(common.answers), rejects)) {
-    refuse(setting, "does not say which answer is a mismatch; write answers: [{is: mismatch, status: 412}]");
+    refuse(setting,
+           "no rule recognizes a failed comparison; add one, such as responses: [{is: mismatch, status: 412}]");
   }
   return cas;
 }
@@ -209,7 +215,7 @@ HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& comm
 }  // namespace
 
 HttpTemplates http_templates_of(const Setting& setting) {
-  VariableNames keys{"headers", "answers", "read", "write", "cas", "cas-absent"};
+  VariableNames keys{"headers", "responses", "read", "write", "cas", "cas-absent"};
   std::vector<std::string> of_modes;
   for (const std::string& mode : workloads::read_modes()) {
     if (mode != "linearizable") of_modes.push_back("read-" + mode);
@@ -219,23 +225,23 @@ HttpTemplates http_templates_of(const Setting& setting) {
   Common common;
   std::set<std::string> unused;
   if (const auto headers = section.find("headers")) common.headers = headers_of(*headers, {}, unused);
-  if (const auto answers = section.find("answers")) common.answers = patterns_of(*answers, write_kind.meanings);
+  if (const auto answers = section.find("responses")) common.answers = patterns_of(*answers, write_kind.meanings);
   HttpTemplates templates;
-  templates.reads["linearizable"] = read_of(
-      section.require("read", "write the request that reads a key, and is never answered with an old value"), common);
+  templates.reads["linearizable"] =
+      read_of(section.require("read", "specify the request for a linearizable read of a key"), common);
   for (const std::string& key : of_modes) {
     if (const auto read = section.find(key)) templates.reads[key.substr(5)] = read_of(*read, common);
   }
-  templates.write = request_template(section.require("write", "write the request that sets a key, whatever it held"),
+  templates.write = request_template(section.require("write", "specify the request that writes a key unconditionally"),
                                      write_kind, common);
   if (const auto cas = section.find("cas")) {
     templates.cas = cas_of(*cas, cas_kind, common);
     templates.cas_absent = cas_of(section.require("cas-absent",
-                                                  "write the request that sets a key only when it is not there, or "
-                                                  "leave out cas, and set its share in plans to 0"),
+                                                  "specify the request that writes a key only if it does not exist, or "
+                                                  "remove cas and set workload.mix.cas to 0 in your plans"),
                                   cas_absent_kind, common);
   } else if (const auto absent = section.find("cas-absent")) {
-    refuse(*absent, "stands without cas; write both or none");
+    refuse(*absent, "requires cas; specify both or neither");
   }
   return templates;
 }

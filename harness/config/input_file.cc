@@ -38,7 +38,7 @@ std::string cure_for_missing(const fs::path& file, const std::string& what) {
     return fmt::format("did you mean {}?", file.has_parent_path() ? (folder / name).string() : name);
   }
   std::error_code ignored;
-  return fmt::format("looked for {}; give the path of a {}{}", fs::absolute(file, ignored).string(), what,
+  return fmt::format("looked for {}; specify the path of a {}{}", fs::absolute(file, ignored).string(), what,
                      example_of(what));
 }
 
@@ -46,7 +46,7 @@ std::string cure_for_missing(const fs::path& file, const std::string& what) {
 
 std::string read_input_file(const fs::path& file, const std::string& what) {
   const std::string shown = quotable_path(file);
-  if (file.empty()) throw ConfigError(fmt::format("the path of the {0} is empty; give the path of a {0}", what));
+  if (file.empty()) throw ConfigError(fmt::format("the {0} path is empty; specify the path of a {0}", what));
   std::error_code error;
   const fs::file_status status = fs::status(file, error);
   if (status.type() == fs::file_type::not_found) {
@@ -55,7 +55,7 @@ std::string read_input_file(const fs::path& file, const std::string& what) {
   if (status.type() == fs::file_type::none)
     throw ConfigError(fmt::format("{}: {}; check the path", shown, error.message()));
   if (status.type() == fs::file_type::directory) {
-    throw ConfigError(fmt::format("{}: is a folder; give the path of a {} in it", shown, what));
+    throw ConfigError(fmt::format("{}: is a directory; specify a {} file", shown, what));
   }
   errno = 0;
   std::ifstream stream(file, std::ios::binary);
@@ -67,7 +67,7 @@ std::string read_input_file(const fs::path& file, const std::string& what) {
   stream.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(stream.gcount()));
   if (text.size() > largest) {
-    throw ConfigError(fmt::format("{}: is larger than 1 MiB; a {} is a short YAML text", shown, what));
+    throw ConfigError(fmt::format("{}: the file exceeds the 1 MiB limit for a {}; check the path", shown, what));
   }
   return text;
 }
@@ -84,8 +84,9 @@ fs::path find_named_file(const std::string& name, const std::vector<fs::path>& f
     looked_for += (looked_for.empty() ? "" : " and ") + file.string();
   }
   const std::string cure =
-      known.empty() ? fmt::format("give the path of a {} file; ./install.sh installs those that come with ordeal", what)
-                    : suggestion(name, {known.begin(), known.end()});
+      known.empty()
+          ? fmt::format("specify the path of a {} file, or run ./install.sh to install the bundled files", what)
+          : suggestion(name, {known.begin(), known.end()});
   throw ConfigError(fmt::format("{0} {1}: no such {0}, looked for {2}; {3}", what, quotable(name), looked_for, cure));
 }
 

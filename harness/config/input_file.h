@@ -20,7 +20,7 @@ std::filesystem::path find_named_file(const std::string& name, const std::vector
 
 // Names that stand for scenarios without a file; they are made anew for each seed (harness/scenario/drawn_scenario.h
 // and varied_scenario.h).
-inline constexpr std::string_view drawn_scenario = "drawn", varied_scenario = "varied";
+inline constexpr std::string_view drawn_scenario = "random", varied_scenario = "varied";
 
 // The names of the YAML files in a folder, without .yaml and sorted; empty if there is no such folder.
 std::vector<std::string> yaml_files(const std::filesystem::path& folder);

@@ -18,7 +18,8 @@ std::string member_pattern_of(const Setting& setting) {
   for (const char* name : {"id", "node"}) {
     if (!groups.contains(name)) {
       refuse(setting,
-             fmt::format("has no group named {}; write what fits one member, such as {}", name, example_of_member));
+             fmt::format("the pattern has no group named {}; use a pattern that matches one member, such as {}", name,
+                         example_of_member));
     }
   }
   return pattern;
@@ -29,12 +30,15 @@ MemberList listed_in_text(const Section& section, const Setting& matches) {
   MemberList list;
   list.matches = member_pattern_of(matches);
   for (const char* key : {"items", "id", "learner"}) {
-    if (const auto found = section.find(key)) refuse(*found, "stands beside matches, which says it all; leave it out");
+    if (const auto found = section.find(key)) refuse(*found, "cannot be combined with matches; remove one of them");
   }
-  const Section node(section.require("node", "write what the group named node holds: {equals: \"${member.ip}:7100\"}"),
-                     {"equals"});
-  list.equals = template_of(node.require("equals", "write what the group named node holds, such as ${member.ip}:7100"),
-                            of_node_and_member);
+  const Section node(
+      section.require("node",
+                      "specify the expected value of the group named node, such as {equals: \"${member.ip}:7100\"}"),
+      {"equals"});
+  list.equals = template_of(
+      node.require("equals", "specify the expected value of the group named node, such as ${member.ip}:7100"),
+      of_node_and_member);
   return list;
 }
 
@@ -43,20 +47,20 @@ MemberList listed_in_fields(const Section& section) {
   MemberList list;
   if (const auto items = section.find("items")) list.items = text_of(*items);
   list.id = text_of(section.require(
-      "id", fmt::format("write the field of a member that holds its number or name; of an answer that is plain text, "
-                        "matches: {}",
-                        example_of_member)));
-  const Section node(section.require("node",
-                                     "write which field of a member says which node it is, such as "
-                                     "{field: address, equals: \"${member.ip}:7100\"}"),
-                     {"field", "equals"});
-  list.field = text_of(node.require("field", "write the field of a member that says which node it is"));
-  list.equals =
-      template_of(node.require("equals", "write what that field holds, such as ${member.ip}:7100"), of_node_and_member);
+      "id",
+      fmt::format("specify the JSON field that contains a member's ID, or for a plain-text response use matches: {}",
+                  example_of_member)));
+  const Section node(
+      section.require(
+          "node", "specify how to match a member to a node, such as {field: address, equals: \"${member.ip}:7100\"}"),
+      {"field", "equals"});
+  list.field = text_of(node.require("field", "specify the JSON field that identifies a member's node"));
+  list.equals = template_of(node.require("equals", "specify the field's expected value, such as ${member.ip}:7100"),
+                            of_node_and_member);
   if (const auto found = section.find("learner")) {
     const Section learner(*found, {"field", "equals"});
-    list.learner_field = text_of(learner.require("field", "write the field of a member that says that it only learns"));
-    list.learner_equals = text_of(learner.require("equals", "write what that field holds in a learner, such as true"));
+    list.learner_field = text_of(learner.require("field", "specify the JSON field that marks a member as a learner"));
+    list.learner_equals = text_of(learner.require("equals", "specify the field's value for a learner, such as true"));
   }
   return list;
 }
@@ -76,12 +80,12 @@ MemberList member_list_of(const Setting& setting) {
 MemberRequests members_of(const Setting& setting) {
   const Section section(setting, {"list", "add", "promote", "remove", "removed", "join"});
   MemberRequests members;
-  members.list = member_list_of(section.require("list", "write how to ask a node who the members are"));
-  members.add = change_request_of(section.require("add", "write the request that adds a server"));
-  members.remove = change_request_of(section.require("remove", "write the request that removes a server"));
+  members.list = member_list_of(section.require("list", "specify the request that lists the members"));
+  members.add = change_request_of(section.require("add", "specify the request that adds a member"));
+  members.remove = change_request_of(section.require("remove", "specify the request that removes a member"));
   if (const auto promote = section.find("promote")) members.promote = change_request_of(*promote);
   if (const auto removed = section.find("removed")) {
-    members.removed_ends = one_of(*removed, "what a removed server does", {"runs", "ends"}) == "ends";
+    members.removed_ends = one_of(*removed, "behavior of a removed member", {"runs", "exits"}) == "exits";
   }
   if (const auto join = section.find("join")) members.join = words_of(*join, "[--join]");
   return members;

@@ -27,8 +27,10 @@ std::vector<FaultSpec> faults_of(const Setting& setting, const RunSize& size) {
   NemesisSpec spec;
   spec.faults = faults;
   if (nemesis::feasible(spec, node_names(size.nodes)).faults.empty()) {
-    refuse(setting, fmt::format("none of them can strike a cluster of {} node{}; choose others, or more nodes",
-                                size.nodes, size.nodes == 1 ? "" : "s"));
+    refuse(setting,
+           fmt::format(
+               "none of these faults can be injected into a cluster of {} node{}; choose other faults, or add nodes",
+               size.nodes, size.nodes == 1 ? "" : "s"));
   }
   return faults;
 }
@@ -37,24 +39,25 @@ std::vector<FaultSpec> faults_of(const Setting& setting, const RunSize& size) {
 std::optional<nemesis::Episodes> episodes_of(const Setting& setting) {
   if (is_the_word(setting, "none")) return std::nullopt;
   constexpr nemesis::About number{.name = "faults", .noun = "number of faults", .most = 1000};
-  const Section section(setting, {"faults", "apart", "calm"});
+  const Section section(setting, {"faults", "spacing", "cooldown"});
   nemesis::Episodes episodes;
   if (const auto faults = section.find("faults")) read_value(*faults, number, 0, episodes.faults);
-  if (const auto apart = section.find("apart")) episodes.apart = duration_range_of(*apart);
-  if (const auto calm = section.find("calm")) episodes.calm = duration_range_of(*calm);
+  if (const auto apart = section.find("spacing")) episodes.apart = duration_range_of(*apart);
+  if (const auto calm = section.find("cooldown")) episodes.calm = duration_range_of(*calm);
   return episodes;
 }
 
 std::string episodes_text(const std::optional<nemesis::Episodes>& episodes) {
   if (!episodes) return "none";
-  return fmt::format("{{faults: {}, apart: {}, calm: {}}}", value_text(episodes->faults), value_text(episodes->apart),
-                     value_text(episodes->calm));
+  return fmt::format("{{faults: {}, spacing: {}, cooldown: {}}}", value_text(episodes->faults),
+                     value_text(episodes->apart), value_text(episodes->calm));
 }
 
 // In a swarm everything else is drawn later, when the seed and the target are known.
 NemesisSpec swarm_of(const Section& section) {
-  for (const std::string_view key : {"interval", "lasting", "at-once", "episodes"}) {
-    if (const auto given = section.find(key)) refuse(*given, "is drawn by a swarm; leave it out");
+  for (const std::string_view key : {"interval", "duration", "max-concurrent", "episodes"}) {
+    if (const auto given = section.find(key))
+      refuse(*given, "cannot be combined with faults: swarm, which chooses this setting at random; remove it");
   }
   NemesisSpec spec;
   spec.swarm = true;
@@ -66,35 +69,35 @@ NemesisSpec swarm_of(const Section& section) {
 NemesisSpec read_nemesis(const Setting& setting, const RunSize& size) {
   const nanoseconds duration = size.duration;
   const int nodes = size.nodes;
-  const Section section(setting, {"interval", "lasting", "at-once", "episodes", "faults"});
+  const Section section(setting, {"interval", "duration", "max-concurrent", "episodes", "faults"});
   const std::optional<Setting> interval = section.find("interval");
-  const std::optional<Setting> lasting = section.find("lasting");
+  const std::optional<Setting> lasting = section.find("duration");
   NemesisSpec spec;
   const std::optional<Setting> faults = section.find("faults");
   if (faults && is_the_word(*faults, "swarm")) return swarm_of(section);
   if (interval) spec.interval = duration_of(*interval);
   if (lasting) spec.lasting = duration_range_of(*lasting);
-  if (const auto at_once = section.find("at-once")) {
-    const std::string why_most = fmt::format("more faults at once than nodes ({}) make no sense", nodes);
+  if (const auto at_once = section.find("max-concurrent")) {
+    const std::string why_most = fmt::format("the limit is the number of nodes, {}", nodes);
     spec.at_once = static_cast<int>(whole_number_of(*at_once, 1, nodes, why_most));
   }
   if (const auto episodes = section.find("episodes")) spec.episodes = episodes_of(*episodes);
-  for (const std::string_view key : {"interval", "at-once"}) {
+  for (const std::string_view key : {"interval", "max-concurrent"}) {
     const auto given = section.find(key);
-    if (given && spec.episodes) refuse(*given, "says how single faults come, and these come in episodes; leave it out");
+    if (given && spec.episodes) refuse(*given, "cannot be combined with episodes; remove one of them");
   }
   if (faults) spec.faults = faults_of(*faults, size);
   const auto inherits = [](const FaultSpec& fault) { return !fault.lasting.has_value(); };
   if (std::ranges::any_of(spec.faults, inherits)) {
-    refuse_too_long(lasting ? *lasting : Setting{setting.node, "nemesis.lasting"}, spec.lasting, duration);
+    refuse_too_long(lasting ? *lasting : Setting{setting.node, "nemesis.duration"}, spec.lasting, duration);
   }
   if (spec.episodes && duration / spec.episodes->calm.least > most_faults / spec.episodes->faults.most) {
-    refuse(*section.find("episodes"), fmt::format("may make more than {} faults in {}; write a longer calm",
+    refuse(*section.find("episodes"), fmt::format("could generate more than {} faults in {}; increase cooldown",
                                                   most_faults, plan_duration(duration)));
   }
   if (!spec.episodes && !spec.faults.empty() && duration / spec.interval > most_faults) {
     refuse(interval ? *interval : Setting{setting.node, "nemesis.interval"},
-           fmt::format("one fault every {} for {} makes {} faults; write an interval that makes at most {}",
+           fmt::format("one fault every {} for {} would generate {} faults, but the limit is {}; increase the interval",
                        plan_duration(spec.interval), plan_duration(duration), duration / spec.interval, most_faults));
   }
   return spec;
@@ -104,8 +107,8 @@ std::string nemesis_yaml(const NemesisSpec& spec) {
   if (spec.swarm) return "nemesis:\n  faults: swarm\n";
   std::string text = "nemesis:\n";
   if (!spec.episodes) text += fmt::format("  interval: {}\n", plan_duration(spec.interval));
-  text += fmt::format("  lasting: {}\n", value_text(spec.lasting));
-  if (!spec.episodes) text += fmt::format("  at-once: {}\n", spec.at_once);
+  text += fmt::format("  duration: {}\n", value_text(spec.lasting));
+  if (!spec.episodes) text += fmt::format("  max-concurrent: {}\n", spec.at_once);
   text += fmt::format("  episodes: {}\n  faults:{}\n", episodes_text(spec.episodes), spec.faults.empty() ? " []" : "");
   for (const FaultSpec& fault : spec.faults) text += fmt::format("    - {}\n", fault_yaml(fault));
   return text;
@@ -121,8 +124,8 @@ nemesis::Node node_of(const Setting& setting, int nodes) {
   const std::string name = text_of(setting);
   const std::vector<nemesis::Node> all = node_names(nodes);
   if (std::ranges::find(all, name) == all.end()) {
-    const std::string range = nodes == 1 ? "the only one is n1" : fmt::format("they are n1 to n{}", nodes);
-    refuse(setting, fmt::format("{} is none of the nodes; {}", described(setting), range));
+    const std::string range = nodes == 1 ? "the only node is n1" : fmt::format("the nodes are n1 to n{}", nodes);
+    refuse(setting, fmt::format("unknown node {}; {}", described(setting), range));
   }
   return name;
 }

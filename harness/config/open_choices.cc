@@ -196,13 +196,13 @@ Target with_knobs(Target target, const Plan& plan, const std::string& plan_file)
   for (const auto& [knob, choice] : plan.knobs) {
     const auto known = target.knobs.find(knob);
     if (known == target.knobs.end()) {
-      const std::string cure =
-          target.knobs.empty() ? "its file has no knobs: leave it out" : suggestion(knob, keys_of(target.knobs));
+      const std::string cure = target.knobs.empty() ? "the target file defines no knobs, so remove this key"
+                                                    : suggestion(knob, keys_of(target.knobs));
       throw ConfigError(fmt::format("{}: knobs: target {} has no knob \"{}\"; {}", plan_file, target.name, knob, cure));
     }
     const auto words = known->second.find(choice);
     if (words == known->second.end()) {
-      throw ConfigError(fmt::format("{}: knobs.{}: target {} has no choice \"{}\" for it; {}", plan_file, knob,
+      throw ConfigError(fmt::format("{}: knobs.{}: target {} has no choice \"{}\" for this knob; {}", plan_file, knob,
                                     target.name, choice, suggestion(choice, keys_of(known->second))));
     }
     const auto add_to = [&](std::vector<std::string>& command) {

@@ -132,23 +132,21 @@ TEST(RequireAbilities, AProgramMustBeOneThatTheTargetNames) {
   const nemesis::NemesisSpec faults{.faults = {{nemesis::PauseSpec{.programs = {"sentinle"}}}}};
   Target target = target_with_knobs();
   const auto refusal = [&] { return refusal_by([&] { require_abilities(faults, target, "x.yaml"); }); };
-  EXPECT_EQ(
-      refusal(),
-      "x.yaml: nemesis.faults: pause: programs: target full does not say how: its file has no programs; write how "
-      "the processes of each program are recognised, such as sentinel: {matches: ^redis-sentinel}, or leave the "
-      "setting out, which strikes the whole node");
+  EXPECT_EQ(refusal(),
+            "x.yaml: nemesis.faults: the fault \"pause: programs\" needs programs, which is missing from target full; "
+            "add a pattern for each program, such as sentinel: {matches: ^redis-sentinel}, or remove programs from the "
+            "fault to affect the whole node");
   target.programs = {{"sentinel", {.matches = "s"}}, {"server", {.matches = "r"}}};
-  EXPECT_EQ(
-      refusal(),
-      "x.yaml: nemesis.faults: pause: programs: target full names no program \"sentinle\"; did you mean sentinel?");
+  EXPECT_EQ(refusal(),
+            "x.yaml: nemesis.faults: pause: programs: target full has no program \"sentinle\"; did you mean sentinel?");
 }
 
 TEST(RequireAbilities, AnUpgradeNeedsAnotherVersion) {
   const nemesis::NemesisSpec faults{.faults = {{nemesis::UpgradeSpec{}}}};
   Target target = target_with_knobs();
   EXPECT_EQ(refusal_by([&] { require_abilities(faults, target, "x.yaml"); }),
-            "x.yaml: nemesis.faults: upgrade: target full does not say how: its file has no upgrade; write what "
-            "the other version is, such as upgrade: {words: [--new]}");
+            "x.yaml: nemesis.faults: the fault \"upgrade\" needs upgrade, which is missing from target full; describe "
+            "the other version, such as upgrade: {extra-args: [--new]}");
   target.upgrade = OtherVersion{.binary = "newer"};
   require_abilities(faults, target, "x.yaml");
 }
@@ -261,10 +259,10 @@ TEST(WithKnobs, AKnobOrChoiceThatIsNotThereIsRefusedWithTheCure) {
     return refusal_by([&] { with_knobs(target, plan, "x.yaml"); });
   };
   EXPECT_EQ(refusal({{"pace", "fats"}}, target_with_knobs()),
-            "x.yaml: knobs.pace: target full has no choice \"fats\" for it; did you mean fast?");
+            "x.yaml: knobs.pace: target full has no choice \"fats\" for this knob; did you mean fast?");
   EXPECT_EQ(refusal({{"pcae", "fast"}}, target_with_knobs()),
             "x.yaml: knobs: target full has no knob \"pcae\"; did you mean pace?");
-  EXPECT_THAT(refusal({{"pace", "fast"}}, Target()), HasSubstr("its file has no knobs: leave it out"));
+  EXPECT_THAT(refusal({{"pace", "fast"}}, Target()), HasSubstr("the target file defines no knobs, so remove this key"));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "harness/config/aliases.h"
 #include "harness/config/document.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/units.h"
@@ -25,11 +26,11 @@ Path split(std::string_view text, const Place& place) {
   Path path;
   for (std::size_t begin = 0; begin <= text.size();) {
     const std::size_t end = std::min(text.find('.', begin), text.size());
-    if (end == begin) refuse(place, "", "a part of the path is empty; write --set path=value, such as nodes=3");
+    if (end == begin) refuse(place, "", "the path has an empty component; use --set path=value, such as nodes=3");
     path.segments.emplace_back(text.substr(begin, end - begin));
     begin = end + 1;
   }
-  if (path.segments.size() > deepest) refuse(place, "", "the path is too deep; write one such as workload.mix.read");
+  if (path.segments.size() > deepest) refuse(place, "", "the path is too deep; use a path such as workload.mix.read");
   return path;
 }
 
@@ -37,9 +38,9 @@ YamlNode& item(YamlNode& list, const Path& path, std::size_t depth, const Place&
   const std::string& segment = path.segments[depth];
   const std::optional<std::size_t> index = parse_decimal<std::size_t>(segment);
   if (!index || *index >= list.items.size()) {
-    const std::string right = list.items.empty() ? "the list is empty, set it as a whole"
-                                                 : fmt::format("write a number from 0 to {}", list.items.size() - 1);
-    refuse(place, path.first(depth), fmt::format("is a list without an item \"{}\"; {}", quotable(segment), right));
+    const std::string right = list.items.empty() ? "the list is empty, so set the whole list"
+                                                 : fmt::format("use an index from 0 to {}", list.items.size() - 1);
+    refuse(place, path.first(depth), fmt::format("the list has no index \"{}\"; {}", quotable(segment), right));
   }
   return list.items[*index];
 }
@@ -50,7 +51,7 @@ YamlNode& child(YamlNode& parent, const Path& path, std::size_t depth, const Pla
   if (parent.kind == YamlNode::Kind::list) return item(parent, path, depth, place);
   if (parent.kind == YamlNode::Kind::scalar) {
     refuse(place, path.first(depth),
-           fmt::format("is \"{}\", which has no parts; set it as a whole", quotable(parent.text)));
+           fmt::format("the value \"{}\" is not a map or a list; set the whole value instead", quotable(parent.text)));
   }
   parent.kind = YamlNode::Kind::map;
   for (Entry& entry : parent.entries) {
@@ -65,13 +66,21 @@ YamlNode& child(YamlNode& parent, const Path& path, std::size_t depth, const Pla
 void apply_override(YamlNode& root, const std::string& path_and_value) {
   const Place place{"--set " + quotable(path_and_value), 0, 0};
   const std::size_t equals = path_and_value.find('=');
-  if (equals == std::string::npos) refuse(place, "", "has no =; write --set path=value, such as nodes=3");
+  if (equals == std::string::npos) refuse(place, "", "missing \"=\"; use --set path=value, such as nodes=3");
   refuse_binary(path_and_value, place.origin);
-  const Path path = split(std::string_view(path_and_value).substr(0, equals), place);
+  Path path = split(std::string_view(path_and_value).substr(0, equals), place);
   YamlNode value = parse_document(std::string_view(path_and_value).substr(equals + 1), place.origin);
   YamlNode* node = &root;
-  for (std::size_t depth = 0; depth < path.segments.size(); ++depth) node = &child(*node, path, depth, place);
-  *node = std::move(value);
+  std::string keys;  // the path so far, without list indexes
+  for (std::size_t depth = 0; depth < path.segments.size(); ++depth) {
+    if (node->kind != YamlNode::Kind::list) {
+      std::string& key = path.segments[depth];
+      key = std::string(current_name(AliasScope::plan, keys, key));
+      keys = alias_path(keys, key);
+    }
+    node = &child(*node, path, depth, place);
+  }
+  *node = with_current_names(std::move(value), AliasScope::plan, keys);
 }
 
 }  // namespace ordeal::harness

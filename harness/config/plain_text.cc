@@ -35,14 +35,14 @@ bool is_override(std::string_view origin) {
 void refuse_binary(std::string_view text, const std::string& origin) {
   Place place = is_override(origin) ? Place{origin, 0, 0} : Place{origin, 1, 1};
   if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    refuse(place, "", "is UTF-16, as some editors and PowerShell write it; save the file as UTF-8 text");
+    refuse(place, "", "the file is encoded as UTF-16; save it as UTF-8");
   }
   for (std::size_t i = 0; i < text.size();) {
     const std::size_t length = checker::utf8_length(text.substr(i));
     const auto byte = static_cast<unsigned char>(text[i]);
     if (length == 0) refuse(place, "", fmt::format("byte 0x{:02x} is not UTF-8; save the file as UTF-8 text", byte));
     if (is_control(text[i])) {
-      refuse(place, "", fmt::format("byte 0x{:02x} is no text; this should be a YAML file, not a binary one", byte));
+      refuse(place, "", fmt::format("unexpected control character 0x{:02x}; expected a YAML text file", byte));
     }
     i += length;
     if (place.line == 0) continue;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/config/aliases.h"
 #include "harness/config/fault_values.h"
 #include "harness/config/input_file.h"
 #include "harness/config/nemesis_section.h"
@@ -29,11 +30,12 @@ std::string name_of(const Setting& setting) {
   constexpr std::size_t longest = 100;
   const std::string name = text_of(setting);
   const std::string shown = described(setting);
-  constexpr std::string_view cure = "write letters, digits, '-', '_' and '.', such as quickstart";
+  constexpr std::string_view cure = "use up to 100 letters, digits, '-', '_' and '.', and do not start with '.'";
   if (name.find_first_not_of(allowed) != std::string::npos || name.front() == '.' || name.size() > longest) {
-    refuse(setting, fmt::format("{} cannot name a folder of the store; {}", shown, cure));
+    refuse(setting, fmt::format("{} is not a valid directory name for the store; {}", shown, cure));
   }
-  if (name == "latest") refuse(setting, fmt::format("{} is the store's link to the latest run; choose another", shown));
+  if (name == "latest")
+    refuse(setting, fmt::format("{} is reserved for the store's link to the latest run; choose another name", shown));
   return name;
 }
 
@@ -47,10 +49,10 @@ std::vector<std::string> hosts_of(const Setting& setting) {
     const std::string host = text_of(item);
     if (host.front() == '-' || host.find_first_not_of(allowed) != std::string::npos) {
       refuse(item,
-             fmt::format("{} is no destination of ssh; write user@host, or a Host of ~/.ssh/config", described(item)));
+             fmt::format("invalid SSH destination {}; use user@host, or a Host from ~/.ssh/config", described(item)));
     }
     if (std::ranges::find(hosts, host) != hosts.end()) {
-      refuse(item, fmt::format("\"{}\" is named twice; a host runs one node", host));
+      refuse(item, fmt::format("duplicate host \"{}\"; each host runs one node", host));
     }
     hosts.push_back(host);
   }
@@ -76,8 +78,8 @@ void read_nodes_and_spares(const Section& section, Plan& plan) {
   const int count = static_cast<int>(plan.hosts.size());
   const bool by_hosts = count > 0 && !nodes;
   if (spares) {
-    const std::string why_most =
-        by_hosts ? "one host must be left for a node" : fmt::format("{} with the nodes", most_nodes);
+    const std::string why_most = by_hosts ? "at least one host must run a regular node"
+                                          : fmt::format("nodes and spares together are limited to {}", most_nodes);
     const int most = by_hosts ? count - 1 : most_nodes - plan.most_nodes.value_or(plan.nodes);
     plan.spares = static_cast<int>(whole_number_of(*spares, 0, most, why_most));
   }
@@ -86,8 +88,8 @@ void read_nodes_and_spares(const Section& section, Plan& plan) {
   const int needed = plan.most_nodes.value_or(plan.nodes) + plan.spares;
   if (count == 0 || needed <= count) return;
   refuse(*nodes,
-         fmt::format("{} nodes{} need as many hosts, and the plan names {}; write nodes: {}, or more hosts", needed,
-                     plan.spares > 0 ? " with the spares" : "", count, std::max(count - plan.spares, 1)));
+         fmt::format("{} nodes{} need one host each, but the plan lists only {}; set nodes: {}, or add hosts", needed,
+                     plan.spares > 0 ? " (including spares)" : "", count, std::max(count - plan.spares, 1)));
 }
 
 std::vector<std::string> checks_of(const Setting& setting, const std::vector<std::string>& known) {
@@ -95,7 +97,7 @@ std::vector<std::string> checks_of(const Setting& setting, const std::vector<std
   for (const Setting& item : items_of(setting, "[linearizable, liveness]")) {
     const std::string check = one_of(item, "check", {known.begin(), known.end()});
     if (std::ranges::find(checks, check) != checks.end()) {
-      refuse(item, fmt::format("\"{}\" is named twice; leave one of them out", check));
+      refuse(item, fmt::format("duplicate entry \"{}\"; remove one of them", check));
     }
     checks.push_back(check);
   }
@@ -109,7 +111,7 @@ void read_judging(const Section& section, Plan& plan) {
     known.emplace_back(steady_leader);
     plan.checks = checks_of(*checks, known);
   }
-  if (const auto promises = section.find("promises")) {
+  if (const auto promises = section.find("consistency")) {
     plan.promises = promises_of(*promises);
     for (const std::string& promise : plan.promises) {
       const std::string why = why_meaningless(promise, plan);
@@ -164,7 +166,7 @@ std::map<std::string, std::string> knobs_of(const Setting& setting) {
   std::map<std::string, std::string> knobs;
   if (setting.node.kind == YamlNode::Kind::null) return knobs;
   if (setting.node.kind != YamlNode::Kind::map)
-    refuse(setting, "is no map; write knobs of the target, such as {snapshots: often}");
+    refuse(setting, "expected a map from the target's knobs to choices, such as {snapshots: often}");
   for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
   return knobs;
 }
@@ -177,17 +179,18 @@ void require_sound_leases(const Setting& setting, const Plan& plan) {
     const auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
     if (clock == nullptr || clock->clocks == std::vector{nemesis::AffectedClock::wall}) continue;
     refuse(setting,
-           "leases rest on the monotonic clock, which the faults change: an old value would be right; write clocks: "
-           "[wall] below clock, or read: linearizable");
+           "lease reads rely on the monotonic clock, so this clock fault could cause stale reads in a correct system; "
+           "set clocks: [wall] in the clock fault, or workload.read: linearizable");
   }
 }
 
 Plan read_plan(const Setting& setting) {
   const Section section(setting, {"name",    "target", "hosts",  "nodes",       "spares",       "duration", "seed",
                                   "clients", "rate",   "bursts", "value-bytes", "timeout",      "pin",      "workload",
-                                  "nemesis", "knobs",  "checks", "promises",    "availability", "recovery", "check"});
+                                  "nemesis", "knobs",  "checks", "consistency", "availability", "recovery", "check"});
   Plan plan;
-  plan.name = name_of(section.require("name", "it names the folder of the runs, such as name: quickstart"));
+  plan.name = name_of(
+      section.require("name", "specify a name for the plan's directory in the store, such as name: quickstart"));
   if (const auto target = section.find("target")) plan.target = name_or_path_of(*target);
   read_nodes_and_spares(section, plan);
   if (const auto duration = section.find("duration")) plan.duration = duration_of(*duration);
@@ -211,11 +214,11 @@ Plan read_plan(const Setting& setting) {
 void refuse_other_files(const YamlNode& root, const std::string& file) {
   const std::string shown = quotable_path(file);
   const std::pair<std::string_view, std::string> others[] = {
-      {"binary", "is a target, not a plan; write a plan that names it, target: " + shown},
-      {"extends", "is a target, not a plan; write a plan that names it, target: " + shown},
-      {"steps",
-       "is a scenario, not a plan; play it with: ordeal scenario " + quotable_path(std::filesystem::path(file).stem())},
-      {"verdict", "is the result of a run, not a plan; the plan is plan.yaml beside it"},
+      {"binary", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
+      {"extends", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
+      {"steps", "this is a scenario, not a plan; run it with: ordeal scenario " +
+                    quotable_path(std::filesystem::path(file).stem())},
+      {"verdict", "this is the result of a run, not a plan; use plan.yaml in the same directory"},
   };
   for (const auto& [key, what] : others) {
     if (find(root, key) != nullptr && find(root, "nemesis") == nullptr) refuse({file, 0, 0}, "", what);
@@ -225,12 +228,12 @@ void refuse_other_files(const YamlNode& root, const std::string& file) {
 }  // namespace
 
 Plan parse_plan(std::string_view yaml, const std::string& file, const std::vector<std::string>& overrides) {
-  YamlNode root = parse_document(yaml, file);
+  YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::plan);
   if (root.kind == YamlNode::Kind::null)
-    refuse(root.place, "", "is empty; a plan needs at least a line such as name: quickstart");
+    refuse(root.place, "", "the file is empty; a plan needs at least a name, such as name: quickstart");
   if (root.kind != YamlNode::Kind::map) {
-    refuse({root, ""},
-           fmt::format("{} is not a plan; write keys and values, such as name: quickstart", described({root, ""})));
+    refuse({root, ""}, fmt::format("expected a plan, got {}; use keys and values, such as name: quickstart",
+                                   described({root, ""})));
   }
   refuse_other_files(root, file);
   for (const std::string& path_and_value : overrides) apply_override(root, path_and_value);

@@ -188,8 +188,8 @@ TEST(Plan, IsChangedByOverrides) {
   EXPECT_EQ(std::get<workloads::RegisterSpec>(read({"workload.mix.read=9"}).workload).read_share, 9);
   EXPECT_EQ(std::get<workloads::RegisterSpec>(read({"workload.mix.read=9"}).workload).write_share, 4);
   EXPECT_EQ(workloads::read_mode_of(read({"workload.read=local"}).workload), "local");
-  EXPECT_EQ(read({"nemesis.at-once=2"}).nemesis.at_once, 2);
-  EXPECT_EQ(read({"nemesis.lasting=1s..2s"}).nemesis.lasting.most, seconds(2));
+  EXPECT_EQ(read({"nemesis.max-concurrent=2"}).nemesis.at_once, 2);
+  EXPECT_EQ(read({"nemesis.duration=1s..2s"}).nemesis.lasting.most, seconds(2));
   EXPECT_EQ(read({"check.time-limit=1s"}).check_time_limit, seconds(1));
   EXPECT_EQ(read({"checks=[liveness]"}).checks, std::vector<std::string>{"liveness"});
   EXPECT_THAT(read({"nemesis.faults=[]"}).nemesis.faults, IsEmpty());
@@ -203,34 +203,33 @@ TEST(Plan, IsChangedByOverrides) {
 TEST(Plan, NamesTheOverrideThatIsWrong) {
   const std::string yaml = "name: x\nnodes: 5\nnemesis:\n  faults:\n    - kill: {targets: [one]}\n";
   const std::vector<std::pair<std::string, std::string>> cases{
-      {"nodes", "--set nodes: has no =; write --set path=value, such as nodes=3"},
-      {"=3", "--set =3: a part of the path is empty; write --set path=value, such as nodes=3"},
+      {"nodes", "--set nodes: missing \"=\"; use --set path=value, such as nodes=3"},
+      {"=3", "--set =3: the path has an empty component; use --set path=value, such as nodes=3"},
       {"workload..keys=3",
-       "--set workload..keys=3: a part of the path is empty; write --set path=value, such as nodes=3"},
-      {"workload.=3", "--set workload.=3: a part of the path is empty; write --set path=value, such as nodes=3"},
-      {"nodes=0", "--set nodes=0: nodes: 0 is out of range; write one from 1 to 250"},
-      {"nodes=", "--set nodes=: nodes: nothing is not a whole number; write one from 1 to 250"},
-      {"nodse=3", "--set nodse=3: nodse: is an unknown key; did you mean nodes?"},
-      {"workload.mx.read=9", "--set workload.mx.read=9: workload.mx: is an unknown key; did you mean mix?"},
-      {"nemesis.at_once=1", "--set nemesis.at_once=1: nemesis.at_once: is an unknown key; did you mean at-once?"},
-      {"nodes.n1=3", "--set nodes.n1=3: nodes: is \"5\", which has no parts; set it as a whole"},
+       "--set workload..keys=3: the path has an empty component; use --set path=value, such as nodes=3"},
+      {"workload.=3", "--set workload.=3: the path has an empty component; use --set path=value, such as nodes=3"},
+      {"nodes=0", "--set nodes=0: nodes: 0 is out of range; use a value from 1 to 250"},
+      {"nodes=", "--set nodes=: nodes: expected an integer, got no value; use a value from 1 to 250"},
+      {"nodse=3", "--set nodse=3: nodse: unknown key; did you mean nodes?"},
+      {"workload.mx.read=9", "--set workload.mx.read=9: workload.mx: unknown key; did you mean mix?"},
+      {"nemesis.max_concurrent=1",
+       "--set nemesis.max_concurrent=1: nemesis.max_concurrent: unknown key; did you mean max-concurrent?"},
+      {"nodes.n1=3", "--set nodes.n1=3: nodes: the value \"5\" is not a map or a list; set the whole value instead"},
       {"nemesis.faults.1.kill=",
-       "--set nemesis.faults.1.kill=: nemesis.faults: is a list without an item \"1\"; write a number from 0 to 0"},
+       "--set nemesis.faults.1.kill=: nemesis.faults: the list has no index \"1\"; use an index from 0 to 0"},
       {"nemesis.faults.x=kill",
-       "--set nemesis.faults.x=kill: nemesis.faults: is a list without an item \"x\"; write a number from 0 to 0"},
+       "--set nemesis.faults.x=kill: nemesis.faults: the list has no index \"x\"; use an index from 0 to 0"},
       {"nemesis.faults.-1=kill",
-       "--set nemesis.faults.-1=kill: nemesis.faults: is a list without an item \"-1\"; write a number from 0 to 0"},
+       "--set nemesis.faults.-1=kill: nemesis.faults: the list has no index \"-1\"; use an index from 0 to 0"},
       {"checks=[liveness",
-       "--set checks=[liveness: is no YAML: end of sequence flow not found; check quotes, brackets and indentation "
-       "here"},
+       "--set checks=[liveness: invalid YAML: end of sequence flow not found; check quotes, brackets and indentation"},
       {"nemesis.faults=[{kill: {targets: [leadr]}}]",
        "--set nemesis.faults=[{kill: {targets: [leadr]}}]: nemesis.faults[0].kill.targets[0]: unknown target "
        "\"leadr\"; did you mean leader?"},
-      {"duration=-5s",
-       "--set duration=-5s: duration: \"-5s\" is negative; write a duration such as 200ms, 60s or 1m30s"},
+      {"duration=-5s", "--set duration=-5s: duration: \"-5s\" is negative; use a duration such as 200ms, 60s or 1m30s"},
       {"name=\xff", "--set name=\\xff: byte 0xff is not UTF-8; save the file as UTF-8 text"},
       {"a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a=1",
-       "--set a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a=1: the path is too deep; write one such as workload.mix.read"},
+       "--set a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a=1: the path is too deep; use a path such as workload.mix.read"},
   };
   for (const auto& [override, expected] : cases) {
     EXPECT_EQ(refusal_by([&, &set = override] { parse_plan(yaml, "plan.yaml", {set}); }), expected);
@@ -240,20 +239,20 @@ TEST(Plan, NamesTheOverrideThatIsWrong) {
 TEST(Plan, ThatCannotBeReadSaysWhatWasLookedFor) {
   const fs::path folder = testdata;
   const auto message = [](const fs::path& file) { return refusal_by([&] { load_plan(file, {}); }); };
-  EXPECT_EQ(message(""), "the path of the plan is empty; give the path of a plan");
-  EXPECT_EQ(message(folder), folder.string() + ": is a folder; give the path of a plan in it");
+  EXPECT_EQ(message(""), "the plan path is empty; specify the path of a plan");
+  EXPECT_EQ(message(folder), folder.string() + ": is a directory; specify a plan file");
   EXPECT_EQ(message(folder / "plan_minimal.god.yaml"),
             fmt::format("{0}/plan_minimal.god.yaml: no such file; did you mean {0}/plan_minimal.good.yaml?",
                         folder.string()));
   EXPECT_EQ(message("/nowhere/at/all.yaml"),
-            "/nowhere/at/all.yaml: no such file; looked for /nowhere/at/all.yaml; give the path of a plan, such as "
+            "/nowhere/at/all.yaml: no such file; looked for /nowhere/at/all.yaml; specify the path of a plan, such as "
             "configs/quickstart.yaml");
   const std::string far = "/nowhere/" + std::string(200, 'x') + "/plan.yaml";
   EXPECT_TRUE(message(far).starts_with(far + ": no such file; ")) << "a path that was cut names nothing";
-  EXPECT_EQ(message("/dev/zero"), "/dev/zero: is larger than 1 MiB; a plan is a short YAML text");
+  EXPECT_EQ(message("/dev/zero"), "/dev/zero: the file exceeds the 1 MiB limit for a plan; check the path");
   EXPECT_EQ(message(folder / "plan_full.good.yaml" / "x"),
-            fmt::format("{0}/plan_full.good.yaml/x: no such file; looked for {0}/plan_full.good.yaml/x; give the path "
-                        "of a plan, such as configs/quickstart.yaml",
+            fmt::format("{0}/plan_full.good.yaml/x: no such file; looked for {0}/plan_full.good.yaml/x; specify the "
+                        "path of a plan, such as configs/quickstart.yaml",
                         folder.string()));
 }
 
@@ -280,13 +279,13 @@ workload:
   readers: 0
 nemesis:
   interval: 5s
-  lasting: 1s..8s
-  at-once: 1
+  duration: 1s..8s
+  max-concurrent: 1
   episodes: none
   faults: []
 knobs: {}
 checks: [linearizable, liveness, availability, log-alarms, status]
-promises: []
+consistency: []
 availability: {within: 10s}
 recovery: {within: 20s}
 check: {time-limit: 5m, memory-limit: 4GiB}
@@ -295,7 +294,7 @@ check: {time-limit: 5m, memory-limit: 4GiB}
 
 TEST(Plan, MayShapeTheLoad) {
   const Plan plan = parse_plan(
-      "{name: x, clients: 3000, bursts: {lasting: 1s, apart: 100ms..5s}, value-bytes: 9000, workload: {hot-percent: "
+      "{name: x, clients: 3000, bursts: {duration: 1s, gap: 100ms..5s}, value-bytes: 9000, workload: {hot-percent: "
       "80}}",
       "plan.yaml", {});
   EXPECT_EQ(plan.bursts, (Bursts{.lasting = {seconds(1), seconds(1)}, .apart = {milliseconds(100), seconds(5)}}));

@@ -54,7 +54,8 @@ std::string to_yaml(const Plan& plan) {
                   bursts_text(plan.bursts), plan.value_bytes, value_text(plan.timeout), scalar(plan.pin));
   text += plan.any_workload ? "workload:\n  name: any\n" : workload_yaml(plan.workload);
   text += nemesis_yaml(plan.nemesis) + knobs_yaml(plan.knobs);
-  text += fmt::format("checks: [{}]\npromises: [{}]\n", fmt::join(plan.checks, ", "), fmt::join(plan.promises, ", "));
+  text +=
+      fmt::format("checks: [{}]\nconsistency: [{}]\n", fmt::join(plan.checks, ", "), fmt::join(plan.promises, ", "));
   text += fmt::format("availability: {{within: {}}}\n",
                       plan.any_availability ? "any" : plan_duration(plan.availability_within));
   text += fmt::format("recovery: {{within: {}}}\n", plan_duration(plan.recovery_within));

@@ -24,15 +24,15 @@ std::vector<std::string> promises_of(const Setting& setting) {
   std::vector<std::string_view> known{strongest};
   for (const checker::SessionPromise& promise : checker::session_promises()) known.push_back(promise.name);
   for (const std::string_view model : checker::consistency_names()) known.push_back(model);
-  if (setting.node.kind == YamlNode::Kind::scalar) return {one_of(setting, "promise", known)};
+  if (setting.node.kind == YamlNode::Kind::scalar) return {one_of(setting, "consistency model", known)};
   std::vector<std::string> promises;
-  for (const Setting& item : items_or_none_of(setting, "sequential, or [read-your-writes, monotonic-reads]")) {
-    const std::string promise = one_of(item, "promise", known);
+  for (const Setting& item : items_or_none_of(setting, "[read-your-writes, monotonic-reads]")) {
+    const std::string promise = one_of(item, "consistency model", known);
     if (std::ranges::find(promises, promise) != promises.end()) {
-      refuse(item, fmt::format("\"{}\" is named twice; leave one of them out", promise));
+      refuse(item, fmt::format("duplicate entry \"{}\"; remove one of them", promise));
     }
     if (is_of_transactions(promise) && std::ranges::any_of(promises, is_of_transactions)) {
-      refuse(item, "is a second model for transactions; name only the strongest that is promised");
+      refuse(item, "only one transactional model is allowed; keep the strongest one that the target guarantees");
     }
     promises.push_back(promise);
   }
@@ -55,8 +55,8 @@ std::string why_meaningless(const std::string& promise, const Plan& plan) {
   const std::vector<std::string> judges = workloads::own_checks_of(plan.workload);
   const std::string_view judge = of_transactions ? workloads::TxnSpec::check : workloads::RegisterSpec::check;
   if (std::ranges::find(judges, judge) != judges.end()) return "";
-  return fmt::format("{} is for {}, which the workload {} has not; leave it out", promise,
-                     of_transactions ? "the transactions of txn and list-append" : "registers",
+  return fmt::format("{} applies only to {}, which the {} workload does not use; remove it", promise,
+                     of_transactions ? "txn and list-append transactions" : "registers",
                      workloads::name_of(plan.workload));
 }
 

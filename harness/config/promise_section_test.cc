@@ -33,24 +33,24 @@ std::vector<std::string> promised(const std::string& in_plan, const std::string&
 }
 
 TEST(Promises, AreThoseOfThePlanElseThoseOfTheTargetForSuchReads) {
-  const std::string local = ", workload: {read: local}", by_read = ", promises: {local: ordered-sequential}";
+  const std::string local = ", workload: {read: local}", by_read = ", consistency: {local: ordered-sequential}";
   EXPECT_THAT(promised("", ""), IsEmpty());
   EXPECT_THAT(promised("", by_read), IsEmpty());
   EXPECT_THAT(promised(local, by_read), ElementsAre("ordered-sequential"));
-  EXPECT_THAT(promised("", ", promises: sequential"), ElementsAre("sequential"));
-  EXPECT_THAT(promised(local + ", promises: [read-your-writes, monotonic-reads]", by_read),
+  EXPECT_THAT(promised("", ", consistency: sequential"), ElementsAre("sequential"));
+  EXPECT_THAT(promised(local + ", consistency: [read-your-writes, monotonic-reads]", by_read),
               ElementsAre("read-your-writes", "monotonic-reads"));
-  EXPECT_THAT(promised(local + ", promises: linearizable", by_read), IsEmpty());
-  EXPECT_THAT(promised(", workload: {name: set}", ", promises: sequential"), IsEmpty()) << "it has no registers";
+  EXPECT_THAT(promised(local + ", consistency: linearizable", by_read), IsEmpty());
+  EXPECT_THAT(promised(", workload: {name: set}", ", consistency: sequential"), IsEmpty()) << "it has no registers";
 }
 
 TEST(Promises, OfTransactionsAreLookedUpApartFromThoseOfRegisters) {
-  const std::string txn = ", workload: {name: txn}", both = ", promises: [sequential, snapshot-isolation]";
+  const std::string txn = ", workload: {name: txn}", both = ", consistency: [sequential, snapshot-isolation]";
   EXPECT_EQ(all_promised(txn, "").transactions, "");
   EXPECT_EQ(all_promised(txn, both).transactions, "snapshot-isolation");
-  EXPECT_EQ(all_promised(txn + ", promises: serializable", both).transactions, "serializable");
+  EXPECT_EQ(all_promised(txn + ", consistency: serializable", both).transactions, "serializable");
   EXPECT_THAT(promised("", both), ElementsAre("sequential"));
-  const Promised mixed = all_promised(", workload: {name: mixed, mix: {txn: 1}}, promises: linearizable", both);
+  const Promised mixed = all_promised(", workload: {name: mixed, mix: {txn: 1}}, consistency: linearizable", both);
   EXPECT_THAT(mixed.registers, IsEmpty());
   EXPECT_EQ(mixed.transactions, "snapshot-isolation");
 }
@@ -59,12 +59,13 @@ TEST(Promises, AreRefusedWhereTheyMeanNothing) {
   const auto refusal = [](const std::string& in_plan, const std::string& in_target) {
     return refusal_by([&] { promised(in_plan, in_target); });
   };
-  EXPECT_THAT(refusal(", promises: sequentail", ""), HasSubstr("did you mean sequential?"));
-  EXPECT_THAT(refusal(", promises: [sequential, sequential]", ""), HasSubstr("is named twice"));
-  EXPECT_THAT(refusal(", workload: {name: set}, promises: sequential", ""), HasSubstr("is for registers"));
-  EXPECT_THAT(refusal(", promises: serializable", ""), HasSubstr("is for the transactions of txn and list-append"));
-  EXPECT_THAT(refusal("", ", promises: [serializable, causal]"), HasSubstr("is a second model"));
-  EXPECT_THAT(refusal("", ", promises: {lokal: sequential}"), HasSubstr("did you mean local?"));
+  EXPECT_THAT(refusal(", consistency: sequentail", ""), HasSubstr("did you mean sequential?"));
+  EXPECT_THAT(refusal(", consistency: [sequential, sequential]", ""), HasSubstr("duplicate entry"));
+  EXPECT_THAT(refusal(", workload: {name: set}, consistency: sequential", ""), HasSubstr("applies only to registers"));
+  EXPECT_THAT(refusal(", consistency: serializable", ""),
+              HasSubstr("applies only to txn and list-append transactions"));
+  EXPECT_THAT(refusal("", ", consistency: [serializable, causal]"), HasSubstr("only one transactional model"));
+  EXPECT_THAT(refusal("", ", consistency: {lokal: sequential}"), HasSubstr("did you mean local?"));
 }
 
 }  // namespace

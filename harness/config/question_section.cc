@@ -23,7 +23,7 @@ Keys with_question_keys(const Keys& others) {
 std::string address_of(const Setting& setting, const Allowed& allowed) {
   std::string address = template_of(setting, allowed);
   if (address.find(':') == std::string::npos || address.ends_with(':')) {
-    refuse(setting, fmt::format("{} is no address; write one such as ${{ip}}:2181", described(setting)));
+    refuse(setting, fmt::format("invalid address {}; use host:port, such as ${{ip}}:2181", described(setting)));
   }
   return address;
 }
@@ -32,7 +32,7 @@ std::string url_of(const Setting& setting, const Allowed& allowed) {
   std::string url = template_of(setting, allowed);
   if (!url.starts_with("http://") || url.size() == std::string_view("http://").size()) {
     refuse(setting,
-           fmt::format("{} is not an HTTP address; write one such as http://${{ip}}:8100/status", described(setting)));
+           fmt::format("invalid HTTP URL {}; use a URL such as http://${{ip}}:8100/status", described(setting)));
   }
   return url;
 }
@@ -45,8 +45,8 @@ void refuse_keys_of_others(const Section& section, std::string_view way) {
   for (const auto& [key, owner] : owners) {
     const auto found = section.find(key);
     if (!found || owner == way) continue;
-    refuse(*found, key == owner ? fmt::format("asks a second time, beside {}; leave one of them out", way)
-                                : fmt::format("belongs to {}, and this asks by {}; leave it out", owner, way));
+    refuse(*found, key == owner ? fmt::format("cannot be combined with {}; remove one of them", way)
+                                : fmt::format("applies only to {}, but this request uses {}; remove it", owner, way));
   }
 }
 
@@ -76,8 +76,10 @@ Question question_of(const Section& section, std::string_view missing, std::stri
 void require_pattern(const Setting& setting, const std::string& pattern) {
   const re2::RE2 compiled(pattern, re2::RE2::Quiet);
   if (compiled.ok()) return;
-  refuse(setting, fmt::format("{} is no regular expression: {}; mend it, or escape its signs with a backslash",
-                              described(setting), quotable(compiled.error())));
+  refuse(setting,
+         fmt::format(
+             "invalid regular expression {}: {}; escape special characters with a backslash to match them literally",
+             described(setting), quotable(compiled.error())));
 }
 
 // A regular expression that may contain the node's variables.
@@ -104,22 +106,23 @@ SetupStep setup_step_of(const Setting& setting) {
   if (const auto when = section.find("when")) {
     using When = SetupStep::When;
     step.when = choice_of<When>(
-        *when, "moment",
+        *when, "setup phase",
         {{"before-start", When::before_start}, {"first-ready", When::first_ready}, {"all-ready", When::all_ready}});
   }
   const bool before_start = step.when == SetupStep::When::before_start;
   step.at_each = before_start;
-  step.question = question_of(section, "write a request (http), an exchange (tcp) or a command", "POST");
+  step.question = question_of(section, "specify the step with one of http, tcp or command", "POST");
   if (before_start && step.question.way != Question::Way::command) {
-    refuse(setting, "before-start takes a command, since no node answers yet; write one, or another moment");
+    refuse(setting,
+           "a before-start step must be a command, because no node is running yet; use command, or change when");
   }
   if (const auto at = section.find("at")) {
-    const bool at_each = one_of(*at, "choice of nodes", {"first", "each"}) == "each";
+    const bool at_each = one_of(*at, "node selection", {"first", "each"}) == "each";
     if (before_start && !at_each) {
-      refuse(*at, "first does not go with before-start, which every node has for itself; leave it out");
+      refuse(*at, "\"first\" cannot be combined with before-start, which runs for every node; remove it");
     }
     if (step.when == SetupStep::When::first_ready && at_each) {
-      refuse(*at, "each does not go with first-ready, when only the first node runs; leave it out");
+      refuse(*at, "\"each\" cannot be combined with first-ready, when only the first node is running; remove it");
     }
     step.at_each = at_each;
   }
@@ -134,11 +137,11 @@ std::string file_path_of(const Entry& entry, const std::string& path) {
   const YamlNode key{.kind = YamlNode::Kind::scalar, .place = entry.place, .text = entry.key, .quoted = true};
   const Setting setting{key, path};
   const std::string text = template_of(setting, of_node);
-  const bool inside = text.starts_with("${data}/") || text.starts_with("${folder}/") || text.front() != '/';
+  const bool inside = text.starts_with("${data}/") || text.starts_with("${node-dir}/") || text.front() != '/';
   const bool climbs = std::ranges::any_of(std::filesystem::path(text), [](const auto& part) { return part == ".."; });
   if (!inside || climbs || text.ends_with('/')) {
     refuse(entry.place, path,
-           fmt::format("\"{}\" is not inside the node's folder; write a path such as ${{data}}/zoo.cfg",
+           fmt::format("\"{}\" is not a file inside the node's directory; use a path such as ${{data}}/zoo.cfg",
                        quotable(entry.key)));
   }
   return text;
@@ -147,7 +150,7 @@ std::string file_path_of(const Entry& entry, const std::string& path) {
 }  // namespace
 
 Question question_about_member(const Section& section, std::string_view default_method) {
-  return question_of(section, "write the address to which it is sent, of the leader ${ip}, or ask by tcp or command",
+  return question_of(section, "specify the request's URL (${ip} is the leader's address), or use tcp or command",
                      default_method, of_node_and_member);
 }
 
@@ -165,7 +168,7 @@ std::string line_pattern_of(const Setting& setting) {
 std::string pattern_with_group_of(const Setting& setting) {
   std::string pattern = line_pattern_of(setting);
   if (re2::RE2(pattern, re2::RE2::Quiet).NumberOfCapturingGroups() < 1) {
-    refuse(setting, "has no group; put what is looked for into parentheses");
+    refuse(setting, "the pattern has no capture group; put parentheses around the value to extract");
   }
   return pattern;
 }
@@ -173,8 +176,7 @@ std::string pattern_with_group_of(const Setting& setting) {
 ReadySection ready_of(const Setting& setting) {
   const Section section(setting, with_question_keys({"status", "matches", "within"}));
   ReadySection ready;
-  ready.probe.question =
-      question_of(section, "write the address that answers when a node is ready, or ask by tcp or command", "GET");
+  ready.probe.question = question_of(section, "specify the URL of the readiness probe, or use tcp or command", "GET");
   ready.probe.status = status_of(section, 200);
   ready.probe.matches = matches_of(section);
   if (const auto within = section.find("within")) ready.within = duration_of(*within);
@@ -184,27 +186,28 @@ ReadySection ready_of(const Setting& setting) {
 LeaderProbe leader_of(const Setting& setting) {
   const Section section(setting, with_question_keys({"field", "equals", "equals-field", "term", "matches"}));
   LeaderProbe probe;
-  probe.question =
-      question_of(section, "write the address that says whether a node leads, or ask by tcp or command", "GET");
+  probe.question = question_of(section, "specify the URL of the leader probe, or use tcp or command", "GET");
   probe.matches = matches_of(section);
   if (!probe.matches.empty()) {
     for (const std::string_view key : {"field", "equals", "equals-field", "term"}) {
       if (const auto found = section.find(key)) {
-        refuse(*found, "stands beside matches, which says it all; leave one of them out");
+        refuse(*found, "cannot be combined with matches; remove one of them");
       }
     }
     return probe;
   }
   probe.field = text_of(section.require(
-      "field", "write the field of the answer that says it, such as role, or `matches` with a regular expression"));
+      "field",
+      "specify the response field that identifies the leader, such as role, or use matches with a regular expression"));
   if (const auto other = section.find("equals-field")) {
     probe.equals_field = text_of(*other);
     if (const auto equals = section.find("equals"))
-      refuse(*equals, "stands beside equals-field; leave one of them out");
+      refuse(*equals, "cannot be combined with equals-field; remove one of them");
   } else {
-    probe.equals = template_of(section.require("equals", "write what that field holds in a leader's answer"), of_node);
+    probe.equals =
+        template_of(section.require("equals", "specify the field's value in the leader's response"), of_node);
   }
-  probe.term_field = text_of(section.require("term", "write the field of the answer that holds the term"));
+  probe.term_field = text_of(section.require("term", "specify the response field that contains the term"));
   return probe;
 }
 
@@ -222,8 +225,8 @@ std::vector<NodeFile> files_of(const Setting& setting) {
     NodeFile file{.path = file_path_of(entry, value.path), .text = {}};
     if (entry.value.kind == YamlNode::Kind::map) {
       const Section section(value, {"text", "each-start"});
-      file.text = template_of(section.require("text", "write what the file holds"), of_node);
-      if (const auto each = section.find("each-start")) file.each_start = truth_of(*each, "answer");
+      file.text = template_of(section.require("text", "specify the file's contents"), of_node);
+      if (const auto each = section.find("each-start")) file.each_start = truth_of(*each);
     } else {
       file.text = template_of(value, of_node);
     }
@@ -235,19 +238,19 @@ std::vector<NodeFile> files_of(const Setting& setting) {
 VersionProbe version_of(const Setting& setting) {
   const Section section(setting, {"command", "pattern", "at-least"});
   VersionProbe version;
-  version.command = words_of(section.require("command", "write how it tells its version"), "[\"${binary}\", --version]",
-                             Allowed{.names = {"binary"}});
-  const Setting pattern = section.require("pattern", "write where in its answer the version is: \"version (\\\\S+)\"");
+  version.command = words_of(section.require("command", "specify the command that prints the version"),
+                             "[\"${binary}\", --version]", Allowed{.names = {"binary"}});
+  const Setting pattern =
+      section.require("pattern", "specify a regular expression that captures the version, such as 'version (\\S+)'");
   version.pattern = pattern_of(pattern);
   if (re2::RE2(version.pattern, re2::RE2::Quiet).NumberOfCapturingGroups() < 1) {
-    refuse(pattern, "has no group; put what is the version into parentheses");
+    refuse(pattern, "the pattern has no capture group; put parentheses around the version");
   }
-  const Setting least = section.require("at-least", "write the oldest version that is fit, such as 3.4");
+  const Setting least = section.require("at-least", "specify the minimum supported version, such as 3.4");
   version.at_least = text_of(least);
   const bool numbers = std::ranges::all_of(version.at_least, [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
   if (!numbers || version.at_least.front() == '.' || version.at_least.back() == '.') {
-    refuse(least,
-           fmt::format("{} is no version; write numbers with points between them, such as 3.4.1", described(least)));
+    refuse(least, fmt::format("invalid version {}; use numbers separated by dots, such as 3.4.1", described(least)));
   }
   return version;
 }

@@ -26,7 +26,7 @@ struct Setting {
 
 [[noreturn]] void refuse(const Setting& setting, const std::string& what);
 
-// Describes the value for a message: "a list", "nothing", "\"abc\"".
+// Describes the value for a message: "a list", "no value", "\"abc\"".
 std::string described(const Setting& setting);
 
 bool is_the_word(const Setting& setting, std::string_view word);
@@ -38,7 +38,7 @@ class Section {
   Section(Setting setting, const std::vector<std::string_view>& known);
 
   std::optional<Setting> find(std::string_view key) const;
-  // Throws if the key is missing: "is missing; " followed by `what`.
+  // Throws if the key is missing: "missing required key; " followed by `what`.
   Setting require(std::string_view key, std::string_view what) const;
 
  private:
@@ -56,7 +56,7 @@ double rate_of(const Setting& setting);                            // not negati
 std::chrono::nanoseconds duration_of(const Setting& setting);      // more than zero, at most a year
 nemesis::DurationRange duration_range_of(const Setting& setting);  // 1s..8s, or 3s for 3s..3s
 std::uint64_t size_of(const Setting& setting);                     // more than zero
-bool truth_of(const Setting& setting, std::string_view kind);      // also accepts yes and no, on and off
+bool truth_of(const Setting& setting);                             // also accepts yes and no, on and off
 
 // Accepts one of `known`; `kind` names them in messages: "read mode".
 std::string one_of(const Setting& setting, std::string_view kind, const std::vector<std::string_view>& known);

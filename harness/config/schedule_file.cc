@@ -22,8 +22,9 @@ class Line {
   Line(std::string_view text, std::string place) : place_(std::move(place)) {
     json::error_code error;
     const json::value value = json::parse(text, error);
-    if (error) throw ConfigError(fmt::format("{}: is no JSON: {}; write one object a line", place_, error.message()));
-    if (!value.is_object()) refuse("the line", "is no object; write {\"id\":1,...}");
+    if (error)
+      throw ConfigError(fmt::format("{}: invalid JSON: {}; expected one object per line", place_, error.message()));
+    if (!value.is_object()) refuse("invalid entry", "expected an object, such as {\"id\":1,...}");
     object_ = value.as_object();
   }
 
@@ -33,7 +34,7 @@ class Line {
 
   const json::value& field(std::string_view name) const {
     const json::value* value = object_.if_contains(name);
-    if (value == nullptr) refuse(name, "is missing; a schedule is written by ordeal run");
+    if (value == nullptr) refuse(name, "missing required field; use a schedule.jsonl written by `ordeal run`");
     known_.emplace(name);
     return *value;
   }
@@ -45,7 +46,7 @@ class Line {
     json::error_code error;
     const auto number = value.to_number<std::uint64_t>(error);
     if (error || value.is_double() || number > std::uint64_t{1} << 62) {
-      refuse(name, "is not a whole number that is not negative; write one");
+      refuse(name, "expected a non-negative integer");
     }
     return number;
   }
@@ -56,14 +57,14 @@ class Line {
 
   std::string text(std::string_view name) const { return text(name, field(name)); }
   std::string text(std::string_view name, const json::value& value) const {
-    if (!value.is_string()) refuse(name, "is not a text; write one in quotes");
+    if (!value.is_string()) refuse(name, "expected a string");
     return {value.as_string().data(), value.as_string().size()};
   }
 
   // The items of a list.
   std::vector<Line> objects(std::string_view name) const {
     const json::value& value = field(name);
-    if (!value.is_array()) refuse(name, "is no list; write [{...}]");
+    if (!value.is_array()) refuse(name, "expected a list of objects");
     std::vector<Line> items;
     for (const json::value& item : value.as_array()) {
       items.emplace_back(json::serialize(item), fmt::format("{}: {}", place_, name));
@@ -79,7 +80,7 @@ class Line {
   void refuse_others() const {
     for (const json::key_value_pair& field : object_) {
       const std::string_view name(field.key().data(), field.key().size());
-      if (!known_.contains(name)) refuse(name, "is no field of this; leave it out");
+      if (!known_.contains(name)) refuse(name, "unknown field; remove it");
     }
   }
 
@@ -95,8 +96,8 @@ std::int64_t whole_number_in(const Line& line, const About& about, const json::v
   json::error_code error;
   const auto number = value.to_number<std::int64_t>(error);
   if (error || value.is_double() || number > most || number < -most || (number < 0 && !about.negative)) {
-    line.refuse(about.in_schedule, about.negative ? "is no whole number of nanoseconds within a few decades; write one"
-                                                  : "is not a whole number that is not negative; write one");
+    line.refuse(about.in_schedule, about.negative ? "expected an integer number of nanoseconds between -2^60 and 2^60"
+                                                  : "expected a non-negative integer");
   }
   return number;
 }
@@ -105,9 +106,15 @@ template <nemesis::HasWords T>
 void read_field(const Line& line, const About& about, T& value) {
   const auto named = nemesis::value_named<T>(line.text(about.in_schedule));
   if (!named) {
-    line.refuse(about.in_schedule, fmt::format("is an unknown {}; `ordeal list faults` names them", about.noun));
+    line.refuse(about.in_schedule, fmt::format("unknown {}; see `ordeal list faults`", about.noun));
   }
   value = *named;
+}
+
+// A schedule stores the old name of `random`.
+void read_field(const Line& line, const About& about, nemesis::Torn& value) {
+  value = nemesis::Torn::draw;
+  if (line.text(about.in_schedule) != "draw") read_field<nemesis::Torn>(line, about, value);
 }
 
 void read_field(const Line& line, const About& about, nemesis::Selector& value) {
@@ -122,12 +129,12 @@ void read_field(const Line& line, const About& about, nemesis::Selector& value) 
 
 void read_field(const Line& line, const About& about, std::string& value) {
   value = line.text(about.in_schedule);
-  if (!nemesis::is_program_name(value)) line.refuse(about.in_schedule, "is no name; write letters and digits");
+  if (!nemesis::is_program_name(value)) line.refuse(about.in_schedule, "invalid name; use letters and digits");
 }
 
 void read_field(const Line& line, const About& about, bool& value) {
   const json::value& found = line.field(about.in_schedule);
-  if (!found.is_bool()) line.refuse(about.in_schedule, "is neither true nor false; write one of them");
+  if (!found.is_bool()) line.refuse(about.in_schedule, "expected true or false");
   value = found.as_bool();
 }
 
@@ -135,25 +142,26 @@ template <std::integral T>
 void read_field(const Line& line, const About& about, T& value) {
   const std::int64_t number = whole_number_in(line, about, line.field(about.in_schedule));
   if (number < about.least || number > about.most) {
-    line.refuse(about.in_schedule, fmt::format("is out of range; write one from {} to {}", about.least, about.most));
+    line.refuse(about.in_schedule, fmt::format("out of range; use a value from {} to {}", about.least, about.most));
   }
   value = static_cast<T>(number);
 }
 
 void read_field(const Line& line, const About& about, std::chrono::nanoseconds& value) {
   value = std::chrono::nanoseconds(whole_number_in(line, about, line.field(about.in_schedule)));
-  if (value.count() == 0 && about.least > 1) line.refuse(about.in_schedule, "is 0; write nanoseconds");
+  if (value.count() == 0 && about.least > 1)
+    line.refuse(about.in_schedule, "expected a positive number of nanoseconds");
 }
 
 void read_field(const Line& line, const About& about, nemesis::DurationRange& value) {
   const json::array* ends = line.field(about.in_schedule).if_array();
   if (ends == nullptr || ends->size() != 2) {
-    line.refuse(about.in_schedule, "is no range; write [least,most] in nanoseconds");
+    line.refuse(about.in_schedule, "expected a range [min,max] in nanoseconds");
   }
   value.least = std::chrono::nanoseconds(whole_number_in(line, about, ends->at(0)));
   value.most = std::chrono::nanoseconds(whole_number_in(line, about, ends->at(1)));
   if (value.least > value.most || value.least.count() == 0) {
-    line.refuse(about.in_schedule, "begins with 0, or ends before it begins; write [least,most]");
+    line.refuse(about.in_schedule, "invalid range; expected [min,max] with 0 < min <= max");
   }
 }
 
@@ -193,7 +201,7 @@ nemesis::Fault fault_of(const Line& line) {
   nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
     if (Spec::Fault::name == kind) fault = read_one<typename Spec::Fault>(line);
   });
-  if (!fault) line.refuse("f", "is an unknown kind of fault; `ordeal list faults` names them");
+  if (!fault) line.refuse("f", "unknown fault; see `ordeal list faults`");
   return *fault;
 }
 
@@ -201,7 +209,7 @@ nemesis::Event event_of(const Line& line) {
   nemesis::Event event;
   read_field(line, {.name = "event"}, event.kind);
   event.count = static_cast<std::int64_t>(line.number("count"));
-  if (event.count == 0) line.refuse("count", "is 0; write at least 1");
+  if (event.count == 0) line.refuse("count", "must be at least 1");
   event.text = line.text("text");
   const std::string at = line.text("at");
   event.at = nemesis::value_named<nemesis::Place>(at).value_or(nemesis::Place::named);
@@ -214,17 +222,17 @@ std::optional<nemesis::Trigger> trigger_of(const Line& line) {
   if (!line.has("when")) return std::nullopt;
   nemesis::Trigger trigger{.hold = line.time("hold"), .within = line.time("within")};
   for (const Line& event : line.objects("when")) trigger.events.push_back(event_of(event));
-  if (trigger.events.empty()) line.refuse("when", "is empty; leave it out, with hold and within");
+  if (trigger.events.empty()) line.refuse("when", "must not be empty; add an event, or remove when, hold and within");
   return trigger;
 }
 
 nemesis::Grudge rows_of(const Line& strikes, std::string_view name) {
   const json::object* rows = strikes.field(name).if_object();
-  if (rows == nullptr) strikes.refuse(name, "is no object; write {\"n1\":[\"n2\"]}");
+  if (rows == nullptr) strikes.refuse(name, "expected an object, such as {\"n1\":[\"n2\"]}");
   nemesis::Grudge grudge;
   for (const json::key_value_pair& row : *rows) {
     const json::array* senders = row.value().if_array();
-    if (senders == nullptr) strikes.refuse(name, "holds what is no list of nodes; write {\"n1\":[\"n2\"]}");
+    if (senders == nullptr) strikes.refuse(name, "expected lists of nodes, such as {\"n1\":[\"n2\"]}");
     for (const json::value& sender : *senders) grudge[std::string(row.key())].insert(strikes.text(name, sender));
   }
   return grudge;
@@ -241,11 +249,11 @@ std::optional<nemesis::Aim> aim_of(const Line& line, std::uint64_t draw) {
     aim.links = rows_of(strikes, "links");
   } else {
     const json::array* nodes = strikes.field("nodes").if_array();
-    if (nodes == nullptr) strikes.refuse("nodes", "is no list; write [\"n1\"]");
+    if (nodes == nullptr) strikes.refuse("nodes", "expected a list of nodes, such as [\"n1\"]");
     for (const json::value& node : *nodes) aim.nodes.insert(strikes.text("nodes", node));
   }
   strikes.refuse_others();
-  if (aim.empty()) line.refuse("strikes", "names nobody; leave it out");
+  if (aim.empty()) line.refuse("strikes", "contains no nodes or links; remove it");
   return aim;
 }
 
@@ -270,9 +278,10 @@ nemesis::Schedule schedule_from_json_lines(std::string_view text, const std::str
     const Line line(text.substr(0, end), fmt::format("{}:{}", file, number));
     text.remove_prefix(std::min(end + 1, text.size()));
     const nemesis::ScheduledFault fault = scheduled_fault(line);
-    if (fault.id != number) line.refuse("id", fmt::format("is {}; faults are numbered 1, 2, 3...", fault.id));
+    if (fault.id != number)
+      line.refuse("id", fmt::format("unexpected ID {}; faults must be numbered 1, 2, 3, ...", fault.id));
     if (!schedule.empty() && fault.at < schedule.back().at) {
-      line.refuse("at", "lies before the fault of the line above; order them by time");
+      line.refuse("at", "earlier than the previous fault; sort the faults by time");
     }
     schedule.push_back(fault);
   }

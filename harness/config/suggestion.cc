@@ -41,7 +41,7 @@ std::string suggestion(std::string_view word, const std::vector<std::string_view
     }
   }
   if (!best.empty()) return fmt::format("did you mean {}?", best);
-  return fmt::format("known {} {}", known.size() == 1 ? "is" : "are", fmt::join(known, ", "));
+  return fmt::format("{} {}", known.size() == 1 ? "the only choice is" : "choose from", fmt::join(known, ", "));
 }
 
 }  // namespace ordeal::harness

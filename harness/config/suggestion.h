@@ -11,7 +11,7 @@ namespace ordeal::harness {
 // The fewest insertions, deletions, replacements and swaps of neighbours that turn one word into the other.
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
-// Ends a message `unknown key; ...`: "did you mean nodes?" if one of `known` is similar, otherwise "known are ...".
+// Ends a message `unknown key; ...`: "did you mean nodes?" if one of `known` is similar, otherwise "choose from ...".
 std::string suggestion(std::string_view word, const std::vector<std::string_view>& known);
 
 }  // namespace ordeal::harness

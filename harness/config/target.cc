@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "harness/config/aliases.h"
 #include "harness/config/http_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
@@ -23,7 +24,7 @@ void read_alarms(const Setting& setting, Target& target) {
     if (item.node.kind == YamlNode::Kind::map) {
       const Section section(item, {"matches"});
       target.log_alarm_patterns.push_back(
-          line_pattern_of(section.require("matches", "write a regular expression, such as ^FATAL")));
+          line_pattern_of(section.require("matches", "specify a regular expression, such as ^FATAL")));
     } else {
       target.log_alarms.push_back(text_of(item));
     }
@@ -32,10 +33,11 @@ void read_alarms(const Setting& setting, Target& target) {
 
 std::map<std::string, std::string> read_environment(const Setting& setting) {
   std::map<std::string, std::string> environment;
-  for (const Entry& entry : entries_of(setting, "write names and values, such as GOMAXPROCS: \"2\"")) {
+  for (const Entry& entry : entries_of(setting, "specify names and values, such as GOMAXPROCS: \"2\"")) {
     if (entry.key.empty() || entry.key.find('=') != std::string::npos) {
-      refuse(entry.place, setting.path,
-             fmt::format("\"{}\" is no name of a variable; write one such as JAVA_HOME", quotable(entry.key)));
+      refuse(
+          entry.place, setting.path,
+          fmt::format("invalid environment variable name \"{}\"; use a name such as JAVA_HOME", quotable(entry.key)));
     }
     environment[entry.key] = template_of(setting_of(setting, entry), of_node);
   }
@@ -44,19 +46,19 @@ std::map<std::string, std::string> read_environment(const Setting& setting) {
 
 std::map<std::string, NodeProgram> programs_of(const Setting& setting) {
   constexpr std::string_view cure =
-      "write each program's name and how its processes are recognised, such as sentinel: {matches: ^redis-sentinel}";
+      "specify each program's name and a pattern for its command line, such as sentinel: {matches: ^redis-sentinel}";
   std::map<std::string, NodeProgram> programs;
   for (const Entry& entry : entries_of(setting, cure)) {
     if (!nemesis::is_program_name(entry.key) || entry.key == nemesis::any_program) {
       refuse(entry.place, setting.path,
-             fmt::format("\"{}\" is no name of a program; write letters and digits, but not {}", quotable(entry.key),
-                         nemesis::any_program));
+             fmt::format("invalid program name \"{}\"; use letters and digits (\"{}\" is reserved)",
+                         quotable(entry.key), nemesis::any_program));
     }
     const Section section(setting_of(setting, entry), {"matches", "supervised"});
     NodeProgram& program = programs[entry.key];
     program.matches = line_pattern_of(section.require(
-        "matches", "write a regular expression for the command lines of its processes, such as ^redis-sentinel"));
-    if (const auto supervised = section.find("supervised")) program.supervised = truth_of(*supervised, "choice");
+        "matches", "specify a regular expression that matches the program's command line, such as ^redis-sentinel"));
+    if (const auto supervised = section.find("supervised")) program.supervised = truth_of(*supervised);
   }
   return programs;
 }
@@ -74,7 +76,7 @@ int stop_signal_of(const Setting& setting) {
 std::string path_of(const Setting& setting) {
   std::string path = template_of(setting, of_no_node);
   if (!path.starts_with('/')) {
-    refuse(setting, fmt::format("{} is not a path below the endpoint; write one such as /status", described(setting)));
+    refuse(setting, fmt::format("{} must start with a slash; use a URL path such as /status", described(setting)));
   }
   return path;
 }
@@ -97,8 +99,8 @@ std::vector<std::string> adapter_command_of(const Setting& setting) {
     }
     const std::size_t other = word.find("${");
     if (other != std::string::npos) {
-      refuse(item, fmt::format("{} uses a variable other than ${{here}}; one adapter serves all nodes and is told "
-                               "the node with each call",
+      refuse(item, fmt::format("{} uses a variable other than ${{here}}; one adapter process serves all nodes, and "
+                               "each request names its node",
                                described(item)));
     }
     command.push_back(std::move(word));
@@ -112,7 +114,8 @@ std::vector<std::string> knob_words_of(const Setting& setting) {
 }
 
 Knobs knobs_of(const Setting& setting) {
-  constexpr std::string_view cure = "write choices and the words that each adds, such as often: [--snapshot=50]";
+  constexpr std::string_view cure =
+      "specify the choices and the arguments that each one adds, such as often: [--snapshot=50]";
   Knobs knobs;
   for (const Entry& knob : entries_of(setting, cure)) {
     const Setting choices = setting_of(setting, knob);
@@ -129,12 +132,12 @@ void read_election_timeouts(const Setting& setting, Target& target) {
   const auto add = [&](const std::string& choice, const Setting& value) {
     const std::chrono::nanoseconds timeout = duration_of(value);
     if (timeout < std::chrono::milliseconds(1) || timeout > std::chrono::minutes(1)) {
-      refuse(value, "is no election timeout; write one from 1ms to 1m");
+      refuse(value, "the election timeout is out of range; use a value from 1ms to 1m");
     }
     target.election_timeouts[choice] = timeout;
   };
   if (setting.node.kind != YamlNode::Kind::map) return add("", setting);
-  const auto& times = entries_of(setting, "write a time for choices of knobs.timing, such as fast: 60ms");
+  const auto& times = entries_of(setting, "specify a timeout for each choice of knobs.timing, such as fast: 60ms");
   const auto timing = target.knobs.find(std::string(timing_knob));
   if (timing == target.knobs.end()) return;
   for (const Entry& time : times) {
@@ -144,7 +147,7 @@ void read_election_timeouts(const Setting& setting, Target& target) {
     if (target.election_timeouts.contains(choice)) continue;
     for (const Entry& time : times) {
       if (timing->second.contains(time.key) || edit_distance(time.key, choice) > 1) continue;
-      refuse(setting_of(setting, time), fmt::format("is no choice of knobs.timing; did you mean {}?", choice));
+      refuse(setting_of(setting, time), fmt::format("not a choice of knobs.timing; did you mean {}?", choice));
     }
   }
 }
@@ -158,42 +161,45 @@ std::optional<std::uint16_t> port_in(const std::string& member) {
 }
 
 nemesis::CorruptibleFiles corruptible_of(const Setting& setting) {
-  const Section section(setting, {"files", "kinds", "spare-end"});
+  const Section section(setting, {"files", "kinds", "skip-tail"});
   nemesis::CorruptibleFiles files;
-  files.pattern = text_of(section.require("files", "write which files of the data folder, such as wal-*.log"));
+  files.pattern =
+      text_of(section.require("files", "specify a pattern for files in the data directory, such as wal-*.log"));
   std::vector<std::string_view> names = nemesis::names_of<nemesis::CorruptKind>();
   std::erase(names, nemesis::name_of(nemesis::CorruptKind::wipe));  // no target can be expected to notice a wipe
-  for (const Setting& item :
-       items_of(section.require("kinds", "write what the target must notice: [bit-flip]"), "[bit-flip]")) {
-    files.kinds.push_back(*nemesis::value_named<nemesis::CorruptKind>(one_of(item, "kind of damage", names)));
+  for (const Setting& item : items_of(
+           section.require("kinds", "specify the kinds of corruption that the target must detect, such as [bit-flip]"),
+           "[bit-flip]")) {
+    files.kinds.push_back(*nemesis::value_named<nemesis::CorruptKind>(one_of(item, "kind of corruption", names)));
   }
-  if (const auto spared = section.find("spare-end")) files.spared_at_end = size_of(*spared);
+  if (const auto spared = section.find("skip-tail")) files.spared_at_end = size_of(*spared);
   return files;
 }
 
 void read_disk(const Setting& setting, Target& target) {
-  const Section section(setting, {"corruptible", "refusals", "names"});
-  if (const auto names = section.find("names")) {
-    target.journaled_names = one_of(*names, "kind of names", {"strict", "journaled"}) == "journaled";
+  const Section section(setting, {"corruptible", "corruption-messages", "directory-sync"});
+  if (const auto names = section.find("directory-sync")) {
+    target.journaled_names = one_of(*names, "directory sync mode", {"strict", "journaled"}) == "journaled";
   }
   if (const auto corruptible = section.find("corruptible")) {
     for (const Setting& item : items_of(*corruptible, "[{files: wal-*.log, kinds: [bit-flip]}]")) {
       target.corruptible.push_back(corruptible_of(item));
     }
   }
-  if (const auto refusals = section.find("refusals")) {
+  if (const auto refusals = section.find("corruption-messages")) {
     for (const Setting& item : items_or_none_of(*refusals, example_of_alarms)) target.refusals.push_back(text_of(item));
   }
 }
 
 OtherVersion read_other_version(const Setting& setting) {
-  const Section section(setting, {"binary", "command", "words", "environment"});
+  const Section section(setting, {"binary", "command", "extra-args", "environment"});
   OtherVersion other;
   if (const auto binary = section.find("binary")) other.binary = template_of(*binary, of_no_node);
   if (const auto command = section.find("command")) other.command = words_of(*command, "[\"${binary}\", --new]");
-  if (const auto words = section.find("words")) other.words = words_of(*words, "[--new]");
+  if (const auto words = section.find("extra-args")) other.words = words_of(*words, "[--new]");
   if (const auto environment = section.find("environment")) other.environment = read_environment(*environment);
-  if (other == OtherVersion()) refuse(setting, "differs in nothing; write binary, command, words or environment");
+  if (other == OtherVersion())
+    refuse(setting, "the upgrade changes nothing; specify binary, command, extra-args or environment");
   return other;
 }
 
@@ -212,13 +218,13 @@ void read_status(const Setting& setting, Target& target) {
   if (const auto send = section.find("send")) {
     for (const char* key : {"path", "method", "body"}) {
       if (const auto found = section.find(key))
-        refuse(*found, "belongs to HTTP, and send asks by TCP; leave one of them out");
+        refuse(*found, "applies only to HTTP, but send selects TCP; remove one of them");
     }
     reading.by_tcp = true;
     target.status_path = text_of(*send);
   } else {
     target.status_path = path_of(section.require(
-        "path", "write where it is told below the endpoint, such as /status, or `send` and what is sent there by TCP"));
+        "path", "specify the URL path of the status page, such as /status, or use send for a TCP request"));
   }
   if (const auto method = section.find("method")) reading.method = one_of(*method, "method", {"GET", "POST"});
   if (const auto body = section.find("body")) reading.body = text_of(*body);
@@ -229,82 +235,88 @@ void read_status(const Setting& setting, Target& target) {
     if (place->node.kind == YamlNode::Kind::map) {
       const Section pattern(*place, {"matches"});
       field.matches = pattern_with_group_of(
-          pattern.require("matches", "write a regular expression, whose first group is what is told"));
+          pattern.require("matches", "specify a regular expression whose first group captures the value"));
     } else {
       field.field = text_of(*place);
     }
   }
   if (reading.fields.empty()) {
-    refuse(setting, "says only where to ask; write what stands there, such as term: raftTerm, or the path alone");
+    refuse(setting,
+           "no status fields are defined; add one, such as term: raftTerm, or use status: PATH if the response has "
+           "raftd's field names");
   }
   if (!reading.fields.contains("role")) reading.leader = target.leader;
 }
 
 // Reads what is special about starting a node, besides its command.
 void read_start(const Section& section, Target& target) {
-  if (const auto first = section.find("words_of_first")) target.words_of_first = words_of(*first, "[--bootstrap]");
-  if (const auto others = section.find("words_of_others")) {
+  if (const auto first = section.find("first-node-args")) target.words_of_first = words_of(*first, "[--bootstrap]");
+  if (const auto others = section.find("other-node-args")) {
     target.words_of_others = words_of(*others, "[\"--join=${first.ip}:80\"]");
   }
   if (const auto environment = section.find("environment")) target.environment = read_environment(*environment);
   if (const auto programs = section.find("programs")) target.programs = programs_of(*programs);
   if (const auto files = section.find("files")) target.files = files_of(*files);
   if (const auto setup = section.find("setup")) target.setup = setup_of(*setup);
-  if (const auto signal = section.find("stop_signal")) target.stop_signal = stop_signal_of(*signal);
+  if (const auto signal = section.find("stop-signal")) target.stop_signal = stop_signal_of(*signal);
 }
 
 Target read_target(const Setting& setting) {
   const Section section(
       setting,
-      {"name",        "binary",   "install",  "version",         "command",  "words_of_first", "words_of_others",
-       "environment", "files",    "setup",    "member",          "ready",    "leader",         "status",
-       "metrics",     "client",   "http",     "adapter",         "endpoint", "elects_within",  "peer_port",
-       "transfer",    "members",  "knobs",    "log_alarms",      "disk",     "stop_signal",    "words",
-       "upgrade",     "promises", "programs", "election_timeout"});
-  if (const auto words = section.find("words")) {
-    refuse(*words, "adds to the command of another target; write extends: with its name, or put them into command");
+      {"name",        "binary",      "install",  "version",         "command",  "first-node-args", "other-node-args",
+       "environment", "files",       "setup",    "member",          "ready",    "leader",          "status",
+       "metrics",     "client",      "http",     "adapter",         "endpoint", "elects-within",   "peer-port",
+       "transfer",    "members",     "knobs",    "log-alarms",      "disk",     "stop-signal",     "extra-args",
+       "upgrade",     "consistency", "programs", "election-timeout"});
+  if (const auto words = section.find("extra-args")) {
+    refuse(*words, "requires extends; name the base target with extends, or put the arguments in command");
   }
   Target target;
-  target.name = text_of(section.require("name", "write what reports shall call the system"));
-  target.binary = template_of(section.require("binary", "write the program that one node runs"), of_no_node);
+  target.name = text_of(section.require("name", "specify the system's name, which is shown in reports"));
+  target.binary = template_of(section.require("binary", "specify the program that each node runs"), of_no_node);
   if (const auto install = section.find("install")) target.install_hint = text_of(*install);
   if (const auto version = section.find("version")) target.version = version_of(*version);
-  const Setting command = section.require("command", "write how a node is started, such as [\"${binary}\", ...]");
+  const Setting command =
+      section.require("command", "specify the command that starts a node, such as [\"${binary}\", ...]");
   target.command = words_of(command, "[\"${binary}\", \"--id=${id}\"]");
   read_start(section, target);
   if (const auto member = section.find("member")) target.member = template_of(*member, of_member_template);
-  const ReadySection ready = ready_of(section.require("ready", "write how to ask a node whether it is ready"));
+  const ReadySection ready =
+      ready_of(section.require("ready", "specify a readiness probe, such as {http: \"http://${ip}:8100/status\"}"));
   target.ready = ready.probe;
   target.ready_within = ready.within;
   if (const auto leader = section.find("leader")) target.leader = leader_of(*leader);
   if (const auto status = section.find("status")) read_status(*status, target);
   if (const auto metrics = section.find("metrics")) target.metrics_path = path_of(*metrics);
-  target.client.kind = client_kind_of(section.require("client", "write how clients talk to it, such as raftd"));
+  target.client.kind =
+      client_kind_of(section.require("client", "specify the client type: http, adapter, etcd-v3 or raftd"));
   if (target.client.kind == ClientKind::http) {
-    target.client.http = http_templates_of(
-        section.require("http", "write the requests that read and write a key, as etcd-v2.yaml does"));
+    target.client.http = http_templates_of(section.require(
+        "http", "specify the requests that read and write a key; see configs/targets/etcd-v2.yaml for an example"));
   } else if (const auto http = section.find("http")) {
-    refuse(*http, "is used by no client; write client: http");
+    refuse(*http, "requires client: http; change the client, or remove this key");
   }
   if (target.client.kind == ClientKind::adapter) {
     target.client.adapter = adapter_command_of(
-        section.require("adapter", "write the adapter's command, such as [python3, \"${here}/adapters/redis.py\"]"));
+        section.require("adapter", "specify the adapter's command, such as [python3, \"${here}/adapters/redis.py\"]"));
   } else if (const auto adapter = section.find("adapter")) {
-    refuse(*adapter, "is used by no client; write client: adapter");
+    refuse(*adapter, "requires client: adapter; change the client, or remove this key");
   }
-  target.endpoint = template_of(section.require("endpoint", "write what clients talk to, such as ${ip}:8100"), of_node);
+  target.endpoint = template_of(
+      section.require("endpoint", "specify the address that clients connect to, such as ${ip}:8100"), of_node);
   target.peer_port = port_in(target.member);
-  if (const auto within = section.find("elects_within")) target.elects_within = duration_of(*within);
-  if (const auto port = section.find("peer_port")) {
+  if (const auto within = section.find("elects-within")) target.elects_within = duration_of(*within);
+  if (const auto port = section.find("peer-port")) {
     target.peer_port = static_cast<std::uint16_t>(whole_number_of(*port, 1, 65535));
   }
   if (const auto transfer = section.find("transfer")) target.transfer = change_request_of(*transfer);
   if (const auto members = section.find("members")) target.members = members_of(*members);
   if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade);
   if (const auto knobs = section.find("knobs")) target.knobs = knobs_of(*knobs);
-  if (const auto timeout = section.find("election_timeout")) read_election_timeouts(*timeout, target);
-  if (const auto promises = section.find("promises")) target.promises = promises_by_read_of(*promises);
-  if (const auto alarms = section.find("log_alarms")) read_alarms(*alarms, target);
+  if (const auto timeout = section.find("election-timeout")) read_election_timeouts(*timeout, target);
+  if (const auto promises = section.find("consistency")) target.promises = promises_by_read_of(*promises);
+  if (const auto alarms = section.find("log-alarms")) read_alarms(*alarms, target);
   if (const auto disk = section.find("disk")) read_disk(*disk, target);
   return target;
 }
@@ -312,15 +324,17 @@ Target read_target(const Setting& setting) {
 }  // namespace
 
 Target parse_target(std::string_view yaml, const std::string& file) {
-  return parse_target(parse_document(yaml, file));
+  return parse_target(with_current_names(parse_document(yaml, file), AliasScope::target));
 }
 
 Target parse_target(const YamlNode& root) {
   if (root.kind == YamlNode::Kind::null)
-    refuse(root.place, "", "is empty; copy configs/targets/raftd.yaml and change it");
+    refuse(root.place, "",
+           "the file is empty; create a target file with `ordeal init`, or copy configs/targets/raftd.yaml");
   const Setting setting{root, ""};
   if (root.kind != YamlNode::Kind::map) {
-    refuse(setting, fmt::format("{} is not a target; write keys and values, such as name: raftd", described(setting)));
+    refuse(setting,
+           fmt::format("expected a target, got {}; use keys and values, such as name: raftd", described(setting)));
   }
   Target target = read_target(setting);
   std::vector<std::string> words = target.command;
@@ -328,7 +342,7 @@ Target parse_target(const YamlNode& root) {
   for (const std::string& word : words) {
     if (word.find("${members}") == std::string::npos || !target.member.empty()) continue;
     refuse(root.place, "member",
-           "is missing, and the command uses ${members}; write one node's part of it, such as ${ip}:7100");
+           "required because the command uses ${members}; specify the format of one member, such as ${ip}:7100");
   }
   return target;
 }

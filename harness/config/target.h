@@ -135,15 +135,15 @@ struct Target {
 
 // These throw ConfigError. For a file that extends another, use load_target().
 Target parse_target(std::string_view yaml, const std::string& file);
-Target parse_target(const YamlNode& document);
+Target parse_target(const YamlNode& document);  // with current names (aliases.h)
 
 // `name` is a path if it contains a slash or ends in .yaml. Otherwise it is a file of configs/targets/, first in the
 // working directory, then beside the program's source or installation (`config_folder`).
 std::filesystem::path find_target(const std::string& name, const std::filesystem::path& config_folder);
 
 // With `extends: NAME` a file only says what is different from another one. Its maps are merged into those of the
-// other, key by key; a null removes a value; `words` are appended to the command; everything else replaces what was
-// there. `${here}` is replaced by the folder of the file that contains it.
+// other, key by key; a null removes a value; `extra-args` are appended to the command; everything else replaces what
+// was there. `${here}` is replaced by the folder of the file that contains it.
 struct TargetFile {
   Target target;
   std::string yaml;  // the complete text, which needs no other file

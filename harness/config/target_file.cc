@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/target.h"
 
@@ -65,7 +66,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   const Setting setting{base_name, "extends"};
   std::string name = text_of(setting);
   if (bases == most_bases)
-    refuse(setting, "goes round in a circle, or is far too deep; take it out of one of the files");
+    refuse(setting, "circular or too deeply nested inheritance; remove extends from one of the files");
   // The name may belong to a file in the same folder.
   const fs::path beside = file.parent_path() / (name + ".yaml");
   if (name.find('/') == std::string::npos && fs::is_regular_file(beside) && !fs::equivalent(beside, file)) {
@@ -75,11 +76,11 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   if (is_path && fs::path(name).is_relative()) name = (file.parent_path() / name).string();
   if (is_path && name.find('/') == std::string::npos) name = "./" + name;
   YamlNode base = read_document(name, config_folder, bases + 1).root;
-  const std::optional<YamlNode> words = taken(document.root, "words");
+  const std::optional<YamlNode> words = taken(document.root, "extra-args");
   merge(base, document.root);
   if (words) {
     const auto command = std::ranges::find(base.entries, "command", &Entry::key);
-    for (const Setting& word : items_of({*words, "words"}, "[--verbose]")) {
+    for (const Setting& word : items_of({*words, "extra-args"}, "[--verbose]")) {
       if (command != base.entries.end()) command->value.items.push_back(word.node);
     }
   }
@@ -90,7 +91,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
 Document read_document(const std::string& name, const fs::path& config_folder, int bases) {
   const fs::path file = find_target(name, config_folder);
   Document document{.root = {}, .text = read_input_file(file, "target")};
-  document.root = parse_document(document.text, file.string());
+  document.root = with_current_names(parse_document(document.text, file.string()), AliasScope::target);
   if (document.text.find(here) != std::string::npos) {
     replace_here(document.root, fs::absolute(file).lexically_normal().parent_path());
     document.composed = true;

@@ -106,12 +106,11 @@ TEST(Target, ThatIsNotThereSaysWhatWasLookedFor) {
       fmt::format("target rafd: no such target, looked for configs/targets/rafd.yaml and {}/targets/rafd.yaml; did "
                   "you mean raftd?",
                   configs.string()));
-  EXPECT_EQ(
-      message("etcd", "/nowhere"),
-      "target etcd: no such target, looked for configs/targets/etcd.yaml and /nowhere/targets/etcd.yaml; give the "
-      "path of a target file; ./install.sh installs those that come with ordeal");
+  EXPECT_EQ(message("etcd", "/nowhere"),
+            "target etcd: no such target, looked for configs/targets/etcd.yaml and /nowhere/targets/etcd.yaml; specify "
+            "the path of a target file, or run ./install.sh to install the bundled files");
   EXPECT_EQ(message("./rafd.yaml", "/nowhere").substr(0, 39), "./rafd.yaml: no such file; looked for /");
-  EXPECT_EQ(message(configs.string(), "/nowhere"), configs.string() + ": is a folder; give the path of a target in it");
+  EXPECT_EQ(message(configs.string(), "/nowhere"), configs.string() + ": is a directory; specify a target file");
 }
 
 TEST(Substitute, ReplacesEveryVariable) {
@@ -142,12 +141,12 @@ TEST(Substitute, WritesOutListsOfNodes) {
        "--all=n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,n3=http://10.0.0.3:2380"},
       {"${peers:{id}}", "1,9"},
       {"${nodes lines:server.{id}={ip}}\n", "server.1=10.0.0.1\nserver.2=10.0.0.2\nserver.9=10.0.0.3\n"},
-      {"a ${peers words:-j {ip}} b", "a -j 10.0.0.1 -j 10.0.0.3 b"},
+      {"a ${peers args:-j {ip}} b", "a -j 10.0.0.1 -j 10.0.0.3 b"},
       {"${peers:x}${node}", "x,xn2"},
-      {"${first.node} ${first.ip} ${folder}", "n1 10.0.0.1 /run/n2"},
+      {"${first.node} ${first.ip} ${node-dir}", "n1 10.0.0.1 /run/n2"},
   };
   for (const auto& [text, expected] : cases) EXPECT_EQ(substitute(text, n2), expected);
-  EXPECT_THAT(substitute({"${peers words:--join={ip}}", "${peers:{ip}}", "x${peers words:{id}}"}, n2),
+  EXPECT_THAT(substitute({"${peers args:--join={ip}}", "${peers:{ip}}", "x${peers args:{id}}"}, n2),
               ElementsAre("--join=10.0.0.1", "--join=10.0.0.3", "10.0.0.1,10.0.0.3", "x1 9"));
 }
 
@@ -212,25 +211,27 @@ TEST_F(TargetFiles, TellElectionTimeoutsForTheTimingsThatTheyHave) {
   const auto timeouts = [&](const std::string& line) {
     return load_target(write("mine.yaml", "extends: etcd\n" + line), ORDEAL_CONFIGS).election_timeouts;
   };
-  EXPECT_THAT(timeouts("election_timeout: 2s"), ElementsAre(Pair("", 2s)));
+  EXPECT_THAT(timeouts("election-timeout: 2s"), ElementsAre(Pair("", 2s)));
   EXPECT_THAT(timeouts("knobs: {timing: {slow: ~}}"), ElementsAre(Pair("fast", 200ms), Pair("usual", 1s)));
   EXPECT_THAT(timeouts("knobs: ~"), testing::IsEmpty());
-  EXPECT_THAT(refusal(write("long.yaml", "extends: etcd\nelection_timeout: {fast: 2h}")),
-              HasSubstr("long.yaml:2:26: election_timeout.fast: is no election timeout; write one from 1ms to 1m"));
-  EXPECT_THAT(refusal(write("typo.yaml", "extends: etcd\nelection_timeout: {fast: ~, fsat: 1s}")),
-              HasSubstr("election_timeout.fsat: is no choice of knobs.timing; did you mean fast?"));
+  EXPECT_THAT(
+      refusal(write("long.yaml", "extends: etcd\nelection-timeout: {fast: 2h}")),
+      HasSubstr(
+          "long.yaml:2:26: election-timeout.fast: the election timeout is out of range; use a value from 1ms to 1m"));
+  EXPECT_THAT(refusal(write("typo.yaml", "extends: etcd\nelection-timeout: {fast: ~, fsat: 1s}")),
+              HasSubstr("election-timeout.fsat: not a choice of knobs.timing; did you mean fast?"));
 }
 
 TEST_F(TargetFiles, AreRefusedWithThePlaceOfWhatIsWrong) {
   const std::string circle = write("circle.yaml", "extends: circle.yaml\n");
-  EXPECT_EQ(refusal(circle), circle +
-                                 ":1:10: extends: goes round in a circle, or is far too deep; take it out of one "
-                                 "of the files");
+  EXPECT_EQ(refusal(circle),
+            circle + ":1:10: extends: circular or too deeply nested inheritance; remove extends from one of the files");
   const std::string wrong = write("wrong.yaml", "extends: raftd\nname: x\nready: {status: 99}\n");
-  EXPECT_EQ(refusal(wrong), wrong + ":3:17: ready.status: 99 is out of range; write one from 100 to 599");
+  EXPECT_EQ(refusal(wrong), wrong + ":3:17: ready.status: 99 is out of range; use a value from 100 to 599");
   EXPECT_THAT(refusal(write("lost.yaml", "extends: rafd\n")), HasSubstr("did you mean raftd?"));
   const std::string words = write("words.yaml", "extends: raftd\nwords: --more\n");
-  EXPECT_EQ(refusal(words), words + ":2:8: words: \"--more\" is not a list; write one such as [--verbose]");
+  EXPECT_EQ(refusal(words),
+            words + ":2:13: extra-args: expected a list, got \"--more\"; use a list such as [--verbose]");
 }
 
 TEST(Substitute, DoesNotReplaceWhatAValueSays) {

@@ -7,16 +7,17 @@
 #include <filesystem>
 #include <optional>
 
+#include "harness/config/aliases.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/suggestion.h"
 
 namespace ordeal::harness {
 
-const Allowed of_node{{"node", "id", "ip", "host", "data", "folder", "members", "binary", "first.node", "first.ip",
+const Allowed of_node{{"node", "id", "ip", "host", "data", "node-dir", "members", "binary", "first.node", "first.ip",
                        "nodes:...", "peers:..."},
                       true};
 const Allowed of_no_node{{}, false};
-const Allowed of_node_and_member{{"node", "id", "ip", "host", "data", "folder", "members", "binary", "first.node",
+const Allowed of_node_and_member{{"node", "id", "ip", "host", "data", "node-dir", "members", "binary", "first.node",
                                   "first.ip", "member.node", "member.id", "member.ip", "nodes:...", "peers:..."},
                                  true};
 const Allowed of_member_template{{"node", "id", "ip", "host", "data", "binary"}, false};
@@ -42,7 +43,7 @@ std::optional<NodeList> node_list_in(std::string_view name) {
     if (head == who) return list;
     if (!head.starts_with(who)) continue;
     const std::string_view how = head.substr(who.size());
-    list.as_words = how == " words";
+    list.as_words = how == " args";
     list.separator = how == " lines" ? "\n" : " ";
     if (list.as_words || how == " lines") return list;
   }
@@ -83,7 +84,8 @@ void check_format(const Setting& setting, std::string_view format) {
   const std::vector<std::string_view> known{"node", "id", "ip", "host"};
   const auto check = [&](std::string_view name) {
     if (std::ranges::find(known, name) == known.end()) {
-      refuse(setting, fmt::format("unknown {{{}}} in a list of nodes; {}", quotable(name), suggestion(name, known)));
+      refuse(setting,
+             fmt::format("unknown placeholder {{{}}} in a node list; {}", quotable(name), suggestion(name, known)));
     }
     return "";
   };
@@ -118,20 +120,19 @@ std::string joined(const NodeList& list, const NodeVariables& variables) {
 }  // namespace
 
 std::string template_of(const Setting& setting, const Allowed& allowed) {
-  std::string text = text_of(setting);
+  std::string text = with_current_variables(text_of(setting));
   const auto check = [&](std::string_view name) {
     const std::optional<NodeList> list = allowed.lists ? node_list_in(name) : std::nullopt;
     if (list) check_format(setting, list->format);
     if (!list && std::ranges::find(allowed.names, name) == allowed.names.end()) {
-      const std::string cure =
-          allowed.names.empty() ? "write it out, it is the same for every node" : suggestion(name, allowed.names);
+      const std::string cure = allowed.names.empty() ? "this value is shared by all nodes and cannot use variables"
+                                                     : suggestion(name, allowed.names);
       refuse(setting, fmt::format("unknown variable ${{{}}}; {}", quotable(name), cure));
     }
     return "";
   };
   replace_variables(text, "${", check, [&] {
-    refuse(setting, fmt::format("{} opens a variable with ${{ and does not close it; write it as ${{node}}",
-                                described(setting)));
+    refuse(setting, fmt::format("unclosed variable in {}; add the closing brace, as in ${{node}}", described(setting)));
   });
   return text;
 }
@@ -148,7 +149,7 @@ std::string substitute(std::string_view text, const NodeVariables& variables, co
     if (name == "id") return std::to_string(variables.id);
     if (name == "ip") return variables.ip;
     if (name == "data") return variables.data;
-    if (name == "folder") return std::filesystem::path(variables.data).parent_path();
+    if (name == "node-dir") return std::filesystem::path(variables.data).parent_path();
     if (name == "members") return variables.members;
     if (name == "member.node") return member.node;
     if (name == "member.id") return member.id;

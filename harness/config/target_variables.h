@@ -2,14 +2,14 @@
 //
 //   ${node} n1, ${id} 1, ${ip} 10.77.0.1       the node's name, number and address
 //   ${host}                                    the node's name, if other nodes shall look it up to find the node
-//   ${data}, ${folder}                         its data folder, and the folder that holds it and its output
+//   ${data}, ${node-dir}                       its data folder, and the folder that holds it and its output
 //   ${binary}                                  the target's program
 //   ${first.node}, ${first.ip}                 those of the cluster's first node
 //   ${nodes:{node}=http://{ip}:2380}           for every node of the cluster {node}, {id}, {ip}, {host} filled in, with
 //                                              commas between
 //   ${peers:...}                               the same for every other node
-//   ${nodes lines:...}, ${peers words:...}     with line ends or blanks instead of commas; in a command, a word that
-//                                              consists only of a `words` variable becomes several words
+//   ${nodes lines:...}, ${peers args:...}      with line ends or blanks instead of commas; in a command, a word that
+//                                              consists only of an `args` variable becomes several words
 //   ${members}                                 ${nodes:...} with the target's `member` as its format
 //   ${member.node}, ${member.id}, ${member.ip} those of the member that a request is about; its number is the one that
 //                                              `members.list` reports, or a new one if it is being added
@@ -51,7 +51,7 @@ struct Allowed {
 };
 extern const Allowed of_node, of_no_node, of_node_and_member, of_member_template;
 
-// Checks that the text uses only allowed variables. Throws ConfigError.
+// Checks that the text uses only allowed variables, and gives them their current names. Throws ConfigError.
 std::string template_of(const Setting& setting, const Allowed& allowed);
 // The words of a command; `example` shows valid ones in messages.
 std::vector<std::string> words_of(const Setting& setting, std::string_view example, const Allowed& allowed = of_node);

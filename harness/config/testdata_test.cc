@@ -71,16 +71,15 @@ TEST(GoodConfiguration, IsAccepted) {
 // Texts that no editor writes. They are not in testdata/, since version control systems would not keep them intact.
 TEST(BadConfiguration, ThatIsNoTextIsRefusedWithItsPlace) {
   const std::vector<std::pair<std::string, std::string>> cases{
-      {"", "plan_x: is empty; a plan needs at least a line such as name: quickstart"},
-      {"\n\n  \n", "plan_x: is empty; a plan needs at least a line such as name: quickstart"},
-      {"# only a comment\n", "plan_x: is empty; a plan needs at least a line such as name: quickstart"},
-      {"~\n", "plan_x:1:1: is empty; a plan needs at least a line such as name: quickstart"},
-      {std::string("name: x\n\0\0", 10),
-       "plan_x:2:1: byte 0x00 is no text; this should be a YAML file, not a binary one"},
+      {"", "plan_x: the file is empty; a plan needs at least a name, such as name: quickstart"},
+      {"\n\n  \n", "plan_x: the file is empty; a plan needs at least a name, such as name: quickstart"},
+      {"# only a comment\n", "plan_x: the file is empty; a plan needs at least a name, such as name: quickstart"},
+      {"~\n", "plan_x:1:1: the file is empty; a plan needs at least a name, such as name: quickstart"},
+      {std::string("name: x\n\0\0", 10), "plan_x:2:1: unexpected control character 0x00; expected a YAML text file"},
       {"\x7f"
        "ELF",
-       "plan_x:1:1: byte 0x7f is no text; this should be a YAML file, not a binary one"},
-      {"name: \x1b[31m", "plan_x:1:7: byte 0x1b is no text; this should be a YAML file, not a binary one"},
+       "plan_x:1:1: unexpected control character 0x7f; expected a YAML text file"},
+      {"name: \x1b[31m", "plan_x:1:7: unexpected control character 0x1b; expected a YAML text file"},
       {"name: \xff\n", "plan_x:1:7: byte 0xff is not UTF-8; save the file as UTF-8 text"},
       {"# \xc3\xa9\nname: \xc3", "plan_x:2:7: byte 0xc3 is not UTF-8; save the file as UTF-8 text"},
       {"# \xc0\xaf\n", "plan_x:1:3: byte 0xc0 is not UTF-8; save the file as UTF-8 text"},      // overlong
@@ -90,17 +89,16 @@ TEST(BadConfiguration, ThatIsNoTextIsRefusedWithItsPlace) {
       {"\xef\xbb\xbfname: x", "accepted"},  // a byte order mark
       {"name: x\r\nnodes: 3\r\n", "accepted"},
       {"# a comment\rname: x\rnodes: 3\r", "accepted"},
-      {std::string("\xff\xfen\0a\0m\0e\0", 10),
-       "plan_x:1:1: is UTF-16, as some editors and PowerShell write it; save the file as UTF-8 text"},
+      {std::string("\xff\xfen\0a\0m\0e\0", 10), "plan_x:1:1: the file is encoded as UTF-16; save it as UTF-8"},
       {"```yaml\nname: x\n```\n",
-       "plan_x:1:1: begins with the ``` of a Markdown text; leave out the lines around the YAML"},
-      {"name: x\nnemesis:\n\tinterval: 5s\n",
-       "plan_x:3:1: is indented with a tab, which YAML does not allow; write spaces"},
+       "plan_x:1:1: the file starts with a Markdown code fence; remove the ``` lines around the YAML"},
+      {"name: x\nnemesis:\n\tinterval: 5s\n", "plan_x:3:1: YAML does not allow tabs for indentation; use spaces"},
       {"name: x\nnodes:\xc2\xa0"
        "3\nseed: 1\n",
-       "plan_x:2:7: holds a no-break space, as some editors and web pages write them; type a space instead"},
-      {"name: etcd\nbinary: etcd\n", "plan_x: is a target, not a plan; write a plan that names it, target: plan_x"},
-      {"name: figure-8\nsteps: []\n", "plan_x: is a scenario, not a plan; play it with: ordeal scenario plan_x"},
+       "plan_x:2:7: found a no-break space (U+00A0), probably pasted from a web page; replace it with a regular space"},
+      {"name: etcd\nbinary: etcd\n",
+       "plan_x: this is a target file, not a plan; refer to it from a plan with target: plan_x"},
+      {"name: figure-8\nsteps: []\n", "plan_x: this is a scenario, not a plan; run it with: ordeal scenario plan_x"},
       {"name: x", "accepted"},
   };
   for (const auto& [text, expected] : cases) EXPECT_EQ(verdict("plan_x", text), expected);

@@ -35,8 +35,8 @@ std::optional<std::string> impatience(const Plan& plan) {
   const nanoseconds pause = longest_pause(plan.nemesis);
   if (plan.timeout.most > pause) return std::nullopt;
   return fmt::format(
-      "timeout: {} is not longer than the pauses of this plan, up to {}: what a paused leader answers when it goes on "
-      "is heard by nobody; write timeout: {}, or pause for a shorter time",
+      "timeout: {} is not longer than the pauses of this plan, up to {}, so clients may miss stale responses from a "
+      "resumed leader; set timeout: {}, or shorten the pauses",
       plan_duration(plan.timeout.most), plan_duration(pause), plan_duration(pause + margin));
 }
 

@@ -13,7 +13,7 @@ using std::chrono::milliseconds;
 
 TEST(Plan, WaitsForAnAnswerLongerThanItsPausesUnlessItSaysSo) {
   const auto plan = [](const std::string& more) {
-    return parse_plan("{name: x, nemesis: {lasting: 1s..3s, faults: " + more + "}", "plan.yaml", {});
+    return parse_plan("{name: x, nemesis: {duration: 1s..3s, faults: " + more + "}", "plan.yaml", {});
   };
   const struct {
     std::string more;
@@ -23,8 +23,8 @@ TEST(Plan, WaitsForAnAnswerLongerThanItsPausesUnlessItSaysSo) {
       {"[kill]}", milliseconds(2000), ""},
       {"[kill]}, timeout: 10ms", milliseconds(10), ""},
       {"[kill, pause]}", milliseconds(3500), ""},
-      {"[{pause: {lasting: 100ms..1s}}]}", milliseconds(2000), ""},
-      {"[{pause: {lasting: 30s}}]}", milliseconds(10'000), "timeout: 10s is not longer than the pauses"},
+      {"[{pause: {duration: 100ms..1s}}]}", milliseconds(2000), ""},
+      {"[{pause: {duration: 30s}}]}", milliseconds(10'000), "timeout: 10s is not longer than the pauses"},
       {"[pause]}, timeout: 3s", milliseconds(3000), "timeout: 3s is not longer than the pauses of this plan, up to 3s"},
   };
   for (const auto& c : cases) {

@@ -111,10 +111,10 @@ TEST(EditDistance, CountsInsertionsDeletionsReplacementsAndSwaps) {
 
 TEST(Suggestion, NamesTheNearestOrAllThatAreKnown) {
   EXPECT_EQ(suggestion("nodse", {"name", "nodes"}), "did you mean nodes?");
-  EXPECT_EQ(suggestion("wibble", {"name", "nodes"}), "known are name, nodes");
-  EXPECT_EQ(suggestion("wibble", {"register"}), "known is register");
-  EXPECT_EQ(suggestion("", {"name", "nodes"}), "known are name, nodes");
-  EXPECT_EQ(suggestion(std::string(100'000, 'n'), {"name", "nodes"}), "known are name, nodes");
+  EXPECT_EQ(suggestion("wibble", {"name", "nodes"}), "choose from name, nodes");
+  EXPECT_EQ(suggestion("wibble", {"register"}), "the only choice is register");
+  EXPECT_EQ(suggestion("", {"name", "nodes"}), "choose from name, nodes");
+  EXPECT_EQ(suggestion(std::string(100'000, 'n'), {"name", "nodes"}), "choose from name, nodes");
 }
 
 }  // namespace

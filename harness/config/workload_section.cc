@@ -33,10 +33,10 @@ void read_mix(const Setting& setting, const Shares<Spec>& shares, Spec& spec) {
   for (const auto& one : shares) {
     if (!one.needed || spec.*one.share > 0) continue;
     refuse(setting,
-           fmt::format("the share of {} is 0, so that there would be nothing to read; give it a share", one.f));
+           fmt::format("the weight of {} is 0, so there would be nothing to read; use a positive weight", one.f));
   }
   if (std::ranges::all_of(shares, [&](const auto& one) { return spec.*one.share == 0; })) {
-    refuse(setting, "every share is 0, so that clients would do nothing; give one of them a share");
+    refuse(setting, "all weights are 0, so clients would do nothing; give at least one operation a positive weight");
   }
 }
 
@@ -70,12 +70,12 @@ struct OptionWriter {
   }
   void read_mode(auto value) {
     add("read", std::invoke(value, spec),
-        "how linearizable reads are asked to be; any: by the clients of a node in different ways");
+        "Read mode: linearizable, lease, follower or local; any mixes the linearizable modes across clients");
   }
   void mix(const Shares<Spec>& shares) {
     std::string text;
     for (const auto& one : shares) text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", one.f, spec.*one.share);
-    add("mix", "{" + text + "}", "how often each operation is drawn, compared with the others");
+    add("mix", "{" + text + "}", "Relative weight of each operation");
   }
 
  private:

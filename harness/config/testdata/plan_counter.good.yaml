@@ -1,2 +1,2 @@
 name: counter
-workload: {name: counter, keys: 2, operations-per-session: 7, again-percent: 0, mix: {read: 0}}
+workload: {name: counter, keys: 2, operations-per-session: 7, resend-percent: 0, mix: {read: 0}}

@@ -3,4 +3,4 @@ name: x
 duration: 30s
 nemesis:
   faults:
-    - kill: {at: 31s, lasting: 1s}
+    - kill: {at: 31s, duration: 1s}

@@ -18,12 +18,12 @@ workload:
   readers: 2
 nemesis:
   interval: 10s
-  lasting: 2s
-  at-once: 7
+  duration: 2s
+  max-concurrent: 7
   faults:
-    - kill: {targets: [one, minority, majority, minority-third, leader, followers, all, [n7, n1]], lasting: 1s..2s}
+    - kill: {targets: [one, minority, majority, minority-third, leader, followers, all, [n7, n1]], duration: 1s..2s}
     - stop: {targets: [[n2]]}
-    - pause: {lasting: 200ms..5s}
+    - pause: {duration: 200ms..5s}
     - partition:
         kinds: [isolate-one, isolate-leader, halves, minority-third, majorities-ring, bridge, one-way, random-graph]
         scope: clients
@@ -40,9 +40,9 @@ nemesis:
     - transfer
     - membership:
         kinds: [add, remove-follower, remove-leader, remove-two, replace, promote]
-        least-voters: 5
+        min-voters: 5
     - membership
-    - power-failure: {targets: [all, [n1]], torn: true, lasting: 300ms}
+    - power-failure: {targets: [all, [n1]], torn: true, duration: 300ms}
     - power-failure
     - io-error: {targets: [leader], calls: [fsync, rename], errors: [ENOSPC]}
     - slow-disk: {targets: [minority], delay: 5ms..900ms}
@@ -59,7 +59,7 @@ nemesis:
         correlation: 10
         kbit: 500
         period: 250ms
-        lasting: 1s..3s
+        duration: 1s..3s
     - packets
     - clock:
         kinds: [strobe, drift]
@@ -68,9 +68,9 @@ nemesis:
         by: 4ms..262s
         rate: 0.01..1.25
         period: 2ms
-        lasting: 3s
+        duration: 3s
     - clock
-    - upgrade: {targets: [all, [n2]], keep: true, lasting: 1s}
+    - upgrade: {targets: [all, [n2]], keep: true, duration: 1s}
     - upgrade
     - corrupt-file: {targets: [minority], kinds: [truncate], beyond-minority: true}
     - crash-loop: {targets: [one], times: 3, alive: 1ms..80ms, down: 5ms}

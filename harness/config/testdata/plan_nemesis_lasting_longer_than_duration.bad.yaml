@@ -1,6 +1,6 @@
-# error: plan_nemesis_lasting_longer_than_duration.bad.yaml:5:12: nemesis.lasting: 40s..50s does not fit into a duration of 30s; let faults last less, or the run longer
+# error: plan_nemesis_lasting_longer_than_duration.bad.yaml:5:12: nemesis.duration: 40s..50s does not fit into a duration of 30s; let faults last less, or the run longer
 name: x
 duration: 30s
 nemesis:
-  lasting: 40s..50s
+  duration: 40s..50s
   faults: [kill]

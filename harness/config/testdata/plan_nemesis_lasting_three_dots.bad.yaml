@@ -1,3 +1,3 @@
-# error: plan_nemesis_lasting_three_dots.bad.yaml:3:20: nemesis.lasting: ".8s" is not a duration; write one such as 200ms, 60s or 1m30s
+# error: plan_nemesis_lasting_three_dots.bad.yaml:3:20: nemesis.duration: ".8s" is not a duration; write one such as 200ms, 60s or 1m30s
 name: x
-nemesis: {lasting: 1s...8s}
+nemesis: {duration: 1s...8s}

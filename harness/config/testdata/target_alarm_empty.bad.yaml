@@ -5,4 +5,4 @@ command: ["${binary}"]
 ready: {http: "http://${ip}:2379/health"}
 client: raftd
 endpoint: ${ip}:2379
-log_alarms: [panic, ""]
+log-alarms: [panic, ""]

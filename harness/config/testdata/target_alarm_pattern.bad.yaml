@@ -5,4 +5,4 @@ command: ["${binary}"]
 client: raftd
 endpoint: ${ip}:80
 ready: {http: "http://${ip}:80/"}
-log_alarms: [panic, {matches: "a**"}]
+log-alarms: [panic, {matches: "a**"}]

@@ -1,8 +1,8 @@
-# error: target_disk_names.bad.yaml:8:15: disk.names: unknown kind of names "safe"; known are strict, journaled
+# error: target_disk_names.bad.yaml:8:15: disk.directory-sync: unknown kind of names "safe"; known are strict, journaled
 name: t
 binary: t
 command: ["${binary}"]
 ready: {http: "http://${ip}:80/"}
 client: raftd
 endpoint: ${ip}:80
-disk: {names: safe}
+disk: {directory-sync: safe}

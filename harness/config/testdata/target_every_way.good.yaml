@@ -1,9 +1,9 @@
 name: every-way
 binary: server
 version: {command: ["${binary}", --version], pattern: 'server (\d\S*)', at-least: 3.4.1}
-command: ["${binary}", "--all=${nodes:{node}=http://{ip}:2380}", "${peers words:--peer={id}@{ip}}"]
-words_of_first: [--bootstrap]
-words_of_others: ["--join=${first.ip}:80"]
+command: ["${binary}", "--all=${nodes:{node}=http://{ip}:2380}", "${peers args:--peer={id}@{ip}}"]
+first-node-args: [--bootstrap]
+other-node-args: ["--join=${first.ip}:80"]
 environment: {NODE: "${node}", THREADS: 2}
 files:
   "${data}/myid": "${id}"
@@ -16,5 +16,5 @@ ready: {tcp: "${ip}:80", send: ruok, matches: imok}
 leader: {http: "http://${ip}:80/status", method: POST, body: "{}", field: /leader, equals-field: /header/member_id, term: /header/raft_term}
 client: raftd
 endpoint: ${ip}:80
-stop_signal: SIGINT
-log_alarms: ["panic:", {matches: '^\S+ FATAL '}]
+stop-signal: SIGINT
+log-alarms: ["panic:", {matches: '^\S+ FATAL '}]

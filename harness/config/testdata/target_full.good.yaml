@@ -9,8 +9,8 @@ leader: {http: "http://${ip}:80/status", field: leader, equals: "${node}", term:
 client: raftd
 endpoint: ${ip}:80
 knobs: {pace: {usual: [], fast: ["--tick=1ms", "--of=${node}"]}, size: {small: [--size=1]}}
-upgrade: {binary: full-2, command: ["${binary}", "--all=${members}"], words: ["--new=${id}"], environment: {PACE: "2"}}
-log_alarms: ["panic:", "fatal error"]
+upgrade: {binary: full-2, command: ["${binary}", "--all=${members}"], extra-args: ["--new=${id}"], environment: {PACE: "2"}}
+log-alarms: ["panic:", "fatal error"]
 disk:
-  corruptible: [{files: "wal/*.wal", kinds: [bit-flip, truncate], spare-end: 64KiB}, {files: db, kinds: [truncate]}]
-  refusals: ["bad crc"]
+  corruptible: [{files: "wal/*.wal", kinds: [bit-flip, truncate], skip-tail: 64KiB}, {files: db, kinds: [truncate]}]
+  corruption-messages: ["bad crc"]

@@ -8,4 +8,4 @@ endpoint: ${ip}:80
 http:
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}
-  cas: {url: "/${key}?was=${expected}", body: "${value}", answers: [{is: mismatch, status: 412}]}
+  cas: {url: "/${key}?was=${expected}", body: "${value}", responses: [{is: mismatch, status: 412}]}

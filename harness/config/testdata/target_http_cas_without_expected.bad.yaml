@@ -8,5 +8,5 @@ endpoint: ${ip}:80
 http:
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}
-  cas: {url: "/${key}", body: "${value}", answers: [{is: mismatch, status: 412}]}
-  cas-absent: {url: "/${key}", body: "${value}", answers: [{is: mismatch, status: 412}]}
+  cas: {url: "/${key}", body: "${value}", responses: [{is: mismatch, status: 412}]}
+  cas-absent: {url: "/${key}", body: "${value}", responses: [{is: mismatch, status: 412}]}

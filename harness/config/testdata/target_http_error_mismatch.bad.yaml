@@ -6,6 +6,6 @@ ready: {http: "http://${ip}:80/"}
 client: http
 endpoint: ${ip}:80
 http:
-  answers: [{is: fail, status: 409, error: mismatch}]
+  responses: [{is: fail, status: 409, error: mismatch}]
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}

@@ -6,6 +6,6 @@ ready: {http: "http://${ip}:80/"}
 client: http
 endpoint: ${ip}:80
 http:
-  answers: [{is: ok, status: 204, error: fine}]
+  responses: [{is: ok, status: 204, error: fine}]
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}

@@ -1,4 +1,4 @@
-# error: target_http_pattern_field_alone.bad.yaml:9:31: http.answers[0].field: needs either equals: what it holds, or there: true or false
+# error: target_http_pattern_field_alone.bad.yaml:9:31: http.answers[0].field: needs either equals: what it holds, or exists: true or false
 name: t
 binary: t
 command: ["${binary}"]
@@ -6,6 +6,6 @@ ready: {http: "http://${ip}:80/"}
 client: http
 endpoint: ${ip}:80
 http:
-  answers: [{is: fail, field: /code}]
+  responses: [{is: fail, field: /code}]
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}

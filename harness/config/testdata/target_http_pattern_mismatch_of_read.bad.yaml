@@ -6,5 +6,5 @@ ready: {http: "http://${ip}:80/"}
 client: http
 endpoint: ${ip}:80
 http:
-  read: {url: "/${key}", value: /v, answers: [{is: mismatch, status: 412}]}
+  read: {url: "/${key}", value: /v, responses: [{is: mismatch, status: 412}]}
   write: {method: PUT, url: "/${key}", body: "${value}"}

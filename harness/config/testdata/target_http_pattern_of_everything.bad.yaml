@@ -6,6 +6,6 @@ ready: {http: "http://${ip}:80/"}
 client: http
 endpoint: ${ip}:80
 http:
-  answers: [{is: fail}]
+  responses: [{is: fail}]
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}

@@ -6,6 +6,6 @@ ready: {http: "http://${ip}:80/"}
 client: http
 endpoint: ${ip}:80
 http:
-  answers: [{is: fail, status: 4xx}]
+  responses: [{is: fail, status: 4xx}]
   read: {url: "/${key}", value: /v}
   write: {method: PUT, url: "/${key}", body: "${value}"}

@@ -5,4 +5,4 @@ command: ["${binary}"]
 client: raftd
 endpoint: ${ip}:80
 ready: {http: "http://${ip}:80/"}
-words_of_first: ["--all=${nodes commas:{ip}}"]
+first-node-args: ["--all=${nodes commas:{ip}}"]

@@ -5,4 +5,4 @@ command: ["${binary}"]
 ready: {http: "http://${ip}:80/"}
 client: raftd
 endpoint: ${ip}:80
-upgrade: {words: ["--x=${nonsense}"]}
+upgrade: {extra-args: ["--x=${nonsense}"]}

@@ -1,8 +1,8 @@
-# error: target_words_without_extends.bad.yaml:8:8: words: adds to the command of another target; write extends: with its name, or put them into command
+# error: target_words_without_extends.bad.yaml:8:8: extra-args: adds to the command of another target; write extends: with its name, or put them into command
 name: x
 binary: x
 command: ["${binary}"]
 client: raftd
 endpoint: ${ip}:80
 ready: {http: "http://${ip}:80/"}
-words: [--more]
+extra-args: [--more]
