@@ -30,13 +30,14 @@ struct SettingRows {
 
   void choice(const About& about, auto list, auto) { add(about, std::invoke(list, defaults)); }
   void drawn(const About& about, auto range, auto) {
-    add_setting(about, value_text(std::invoke(range, defaults)) + ", drawn per fault");
+    add_setting(about, value_text(std::invoke(range, defaults)) + ", chosen for each fault");
   }
   void same(const About& about, auto value, auto) { add(about, std::invoke(value, defaults)); }
   void plan_only(const About& about, auto) {
-    add_setting({.name = about.name, .help = "how often it comes, one after the other, while one would last"}, "1");
-    add_setting({.name = "down, up", .help = "of a fault that repeats: how long it lasts, and how long it does not"},
-                fmt::format("{}, {}", value_text(defaults.repeat.down), value_text(defaults.repeat.up)));
+    add_setting({.name = about.name, .help = "Replace one long fault with up to this many short faults in a row"}, "1");
+    add_setting(
+        {.name = "down, up", .help = "With `repeat`: duration of each short fault, and the gap before the next"},
+        fmt::format("{}, {}", value_text(defaults.repeat.down), value_text(defaults.repeat.up)));
   }
 
  private:
@@ -52,23 +53,25 @@ struct SettingRows {
   }
 
   static std::string group_of(const About& about) {
-    if (about.noun.find(' ') != std::string_view::npos) return std::string(about.noun);  // "kind of partition"
-    return fmt::format("{} of {}", about.in_schedule, Spec::Fault::name);
+    return fmt::format("values of `{}.{}`", Spec::Fault::name, about.name);
   }
   void add_setting(const About& about, const std::string& usual) {
-    settings.push_back({fmt::format("setting of {}", Spec::Fault::name), std::string(about.name),
-                        fmt::format("{}{}({})", about.help, about.help.empty() ? "" : " ", usual)});
+    settings.push_back({fmt::format("{} settings", Spec::Fault::name), std::string(about.name),
+                        fmt::format("{}{}(default: {})", about.help, about.help.empty() ? "" : " ", usual)});
   }
 };
 
 // The events for which any fault may wait instead of a time.
 void add_events(Rows& rows) {
-  add_words<nemesis::EventKind>(rows, "event that a fault waits for (when)");
-  add_words<nemesis::Place>(rows, "at of an event");
-  const std::string group = "setting of a fault that waits";
-  rows.push_back({group, "when", "an event, or a list of events that come one after the other"});
-  rows.push_back({group, "within", fmt::format("longer is not waited ({})", plan_duration(nemesis::Trigger().within))});
-  rows.push_back({group, "hold", "how long after the event it strikes; what is held waits as long (0)"});
+  add_words<nemesis::EventKind>(rows, "events for `when`");
+  add_words<nemesis::Place>(rows, "values of `at` in an event");
+  const std::string group = "settings of event-triggered faults";
+  rows.push_back({group, "when", "Inject the fault after this event, or after a list of events in order"});
+  rows.push_back(
+      {group, "within",
+       fmt::format("Maximum time to wait for the event (default: {})", plan_duration(nemesis::Trigger().within))});
+  rows.push_back({group, "hold",
+                  "Delay between the event and the injection; a blocked sync or packet stays blocked (default: 0s)"});
 }
 
 }  // namespace
@@ -83,7 +86,7 @@ Rows fault_rows() {
     Spec::describe(of_kind);
     rows.insert(rows.end(), of_kind.settings.begin(), of_kind.settings.end());
   });
-  add_words<nemesis::NodeChoice>(rows, "target of a fault that strikes nodes");
+  add_words<nemesis::NodeChoice>(rows, "values of `targets`");
   add_events(rows);
   return rows;
 }

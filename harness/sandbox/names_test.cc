@@ -67,21 +67,21 @@ void strike_names() {
 
   const nemesis::Evidence injected = injector->inject(1, DnsFailure{}, {.nodes = {"n1"}});
   EXPECT_FALSE(injected.effect) << "nobody has looked a name up yet";
-  EXPECT_EQ(injected.note, "n1 finds n2 at no address");
+  EXPECT_EQ(injected.note, "n1 resolves n2 to no address");
   EXPECT_EQ(n1("n2"), "unknown");
   EXPECT_EQ(n1("n1"), "10.77.0.1") << "it knows itself";
   EXPECT_EQ(n2("n3"), "10.77.0.3") << "and is the only one that is struck";
 
   const DnsFailure wrong{.selector = {}, .kind = DnsFailureKind::wrong_node};
-  EXPECT_THAT(injector->inject(2, wrong, {.nodes = {"n1", "n2"}}).note, HasSubstr("n1 finds n2 at 10.77.0.3"));
+  EXPECT_THAT(injector->inject(2, wrong, {.nodes = {"n1", "n2"}}).note, HasSubstr("n1 resolves n2 to 10.77.0.3"));
   EXPECT_EQ(n1("n2"), "10.77.0.3");
   const nemesis::Evidence first = injector->heal(1);
   EXPECT_TRUE(first.effect);
-  EXPECT_THAT(first.note, HasSubstr("n1 looked names up 3 times"));
+  EXPECT_THAT(first.note, HasSubstr("n1 made 3 name lookups"));
   EXPECT_EQ(n1("n3"), "10.77.0.1") << "the other fault lasts";
   const nemesis::Evidence second = injector->heal(2);
-  EXPECT_THAT(second.note, HasSubstr("n1 looked names up 2 times"));
-  EXPECT_THAT(second.note, HasSubstr("n2 looked names up 0 times"));
+  EXPECT_THAT(second.note, HasSubstr("n1 made 2 name lookups"));
+  EXPECT_THAT(second.note, HasSubstr("n2 made 0 name lookups"));
   EXPECT_EQ(n1("n2"), "10.77.0.2");
 }
 

@@ -22,8 +22,8 @@ namespace {
 [[noreturn]] void refuse_request(const std::string& what, int error) {
   const bool no_such_kind = error == EOPNOTSUPP || error == ENODEV;
   throw SandboxError(fmt::format("network: cannot {}: {}", what, std::strerror(error)),
-                     no_such_kind ? "load the kernel's modules: sudo modprobe -a bridge veth"
-                                  : "`ordeal doctor` tries each part by itself");
+                     no_such_kind ? "load the kernel modules: sudo modprobe -a bridge veth"
+                                  : "run `ordeal doctor` to test each requirement separately");
 }
 
 }  // namespace
@@ -112,11 +112,11 @@ void Netlink::change_flags(std::string what, int index, const int* bridge_index)
 }
 
 void Netlink::set_up(int index) {
-  change_flags(fmt::format("set up link {}", index), index, nullptr);
+  change_flags(fmt::format("bring up link {}", index), index, nullptr);
 }
 
 void Netlink::plug_into(int index, int bridge_index) {
-  change_flags(fmt::format("plug link {} into the bridge", index), index, &bridge_index);
+  change_flags(fmt::format("attach link {} to the bridge", index), index, &bridge_index);
 }
 
 void Netlink::add_address(int index, const std::string& address, std::uint8_t prefix_length) {
@@ -140,7 +140,7 @@ void Netlink::commit() {
   for (std::size_t awaited = asked_.size(); awaited > 0;) {
     const ssize_t received = recv(socket_.get(), buffer.data(), buffer.size(), 0);
     if (received < 0 && errno == EINTR) continue;
-    if (received < 0) refuse_request("read the kernel's answers", errno);
+    if (received < 0) refuse_request("read the netlink response", errno);
     for (std::size_t at = 0; at + NLMSG_HDRLEN <= static_cast<std::size_t>(received);) {
       nlmsghdr header;
       std::memcpy(&header, buffer.data() + at, sizeof header);

@@ -40,7 +40,7 @@ int open_own_namespace() {
   const int own = open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
   if (own < 0)
     throw SandboxError(fmt::format("network: cannot open the network namespace: {}", std::strerror(errno)),
-                       "raise the limit of open files: ulimit -n 4096");
+                       "raise the open file limit: ulimit -n 4096");
   return own;
 }
 
@@ -67,7 +67,7 @@ class InNewNamespace {
 void write_names(const std::vector<SandboxNode>& nodes) {
   std::ofstream hosts("/run/hosts", std::ios::app);
   for (const SandboxNode& node : nodes) hosts << node.address << ' ' << node.name << '\n';
-  if (!hosts.flush()) throw SandboxError("network: cannot write /run/hosts", "free some memory: it is a tmpfs");
+  if (!hosts.flush()) throw SandboxError("network: cannot write /run/hosts", "free some memory (/run is a tmpfs)");
   for (const SandboxNode& node : nodes) std::filesystem::copy_file("/run/hosts", node.hosts);
 }
 

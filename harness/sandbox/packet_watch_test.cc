@@ -98,7 +98,7 @@ TEST(PacketWatch, WithoutThePortOfThePeersItSaysWhatIsMissing) {
     const std::unique_ptr<nemesis::PacketWatch> watch = watch_packets_here(world.links);
     EXPECT_THAT([&] { watch->begin(1, 3, [] {}); },
                 ::testing::ThrowsMessage<std::runtime_error>(
-                    "watching packets: the port of the peers is not known; write peer_port into the target's file"));
+                    "cannot monitor packets: the peer port is unknown; set peer-port in the target file"));
   });
 }
 

@@ -178,7 +178,7 @@ TEST_F(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
     const Evidence evidence = world.injector->heal(1);
     EXPECT_FALSE(evidence.effect);
     EXPECT_EQ(testing::count_of(evidence, "links"), 3);
-    EXPECT_EQ(evidence.note, "no packet came over these links");
+    EXPECT_EQ(evidence.note, "no packets were sent over the selected links");
   });
 }
 
@@ -282,7 +282,7 @@ TEST_F(PacketInjector, WithoutThePortOfThePeersThatScopeIsRefused) {
     Packets fault = fault_of(PacketKind::loss, 100);
     fault.scope = Scope::peers;
     EXPECT_THAT([&] { world.strike(1, fault); },
-                ::testing::ThrowsMessage<std::runtime_error>(::testing::HasSubstr("peer_port")));
+                ::testing::ThrowsMessage<std::runtime_error>(::testing::HasSubstr("peer-port")));
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
     world.links.port = 7000;

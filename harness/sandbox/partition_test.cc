@@ -107,9 +107,9 @@ TEST_F(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
     world.cut(1, {{"n1", {"n2"}}});
     const Evidence evidence = world.injector->heal(1);
     EXPECT_FALSE(evidence.effect);
-    EXPECT_EQ(evidence.note, "no packet met the partition");
+    EXPECT_EQ(evidence.note, "no packets were sent over the cut links");
     EXPECT_FALSE(world.cut(2, {}).effect);
-    EXPECT_EQ(world.injector->heal(2).note, "nobody was to be cut off from anybody");
+    EXPECT_EQ(world.injector->heal(2).note, "no link was selected");
   });
 }
 
@@ -118,7 +118,7 @@ TEST_F(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
     world.warm_up(all_of_three);
     world.cut(1, {{"n1", {"n2", "n3"}}});
     testing::send_udp(world.sockets[1], world.network.nodes()[0]);
-    EXPECT_EQ(world.injector->heal(1).note, "dropped nothing: n1 from n3");
+    EXPECT_EQ(world.injector->heal(1).note, "cut links without traffic: n3>n1");
   });
 }
 
@@ -158,7 +158,7 @@ TEST_F(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
         [&] {
           world.cut(5, {{"n1", {"n2"}}, {"n2", {"n1", "nonsense"}}});
         },
-        ::testing::ThrowsMessage<std::runtime_error>(HasSubstr("partition 5: n2: ")));
+        ::testing::ThrowsMessage<std::runtime_error>(HasSubstr("cannot inject partition #5: n2: ")));
     EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
     world.cut(5, {{"n1", {"n2"}}});  // the number 5 is free again
     EXPECT_EQ(world.heard(), "n2<n1");

@@ -59,7 +59,7 @@ class ProbeResultPipe {
     } catch (const std::exception& error) {  // the messages of the nemesis end with "; " and the cure
       const std::string said = error.what();
       const std::size_t end = std::min(said.rfind("; "), said.size());
-      say(false, said.substr(0, end), end == said.size() ? "see the kernel's log: dmesg" : said.substr(end + 2));
+      say(false, said.substr(0, end), end == said.size() ? "check the kernel log: dmesg" : said.substr(end + 2));
     }
   }
   Probe hear(pid_t child) {
@@ -70,8 +70,8 @@ class ProbeResultPipe {
     std::array<char, 4096> buffer;
     const ssize_t length = pipe_.read_end.read_some(buffer);
     if (length <= 0) {
-      return {what_, false, fmt::format("the probe ended with exit code {} and no result", exit_code_of(status)),
-              "see the kernel's log (dmesg); if that shows no cause, report this as a bug in ordeal", /*crashed=*/true};
+      return {what_, false, fmt::format("the probe exited with code {} and no result", exit_code_of(status)),
+              "check the kernel log (dmesg); if it shows no cause, report this as a bug in ordeal", /*crashed=*/true};
     }
     const std::string said(buffer.data(), static_cast<std::size_t>(length));
     const std::size_t end = said.find('\n');
@@ -140,7 +140,7 @@ int socket_in(const SandboxNode& node) {
   sockaddr_in address = address_of(node);
   if (made < 0 || bind(made, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
     throw SandboxError(fmt::format("cannot open a socket in {}: {}", node.name, std::strerror(errno)),
-                       "see the kernel's log: dmesg");
+                       "check the kernel log: dmesg");
   return made;
 }
 
@@ -158,8 +158,9 @@ bool arrives(int at, int within_ms) {
 void require_packet(int from, const SandboxNode& to, int at) {
   send_packet(from, to);
   if (!arrives(at, patience_ms))
-    throw SandboxError("a packet from node to node did not arrive",
-                       "look for a firewall on bridges: sudo sysctl -w net.bridge.bridge-nf-call-iptables=0");
+    throw SandboxError(
+        "a test packet between two nodes did not arrive",
+        "a firewall may be filtering bridged traffic: sudo sysctl -w net.bridge.bridge-nf-call-iptables=0");
 }
 
 std::string try_network() {
@@ -172,7 +173,7 @@ std::string try_network() {
   freeaddrinfo(found);
   const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
   require_packet(at_n1, n2, at_n2);
-  return "a packet went from n1 to n2 over a bridge and two veth pairs";
+  return "sent a packet from n1 to n2 over a bridge and two veth pairs";
 }
 
 std::string try_iptables() {
@@ -187,19 +188,21 @@ std::string try_iptables() {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
   while (nemesis::packets_dropped(1, iptables.save({in_n1}).front())[n2.address] == 0)
     if (std::chrono::steady_clock::now() > deadline)
-      throw SandboxError("iptables counted no packet", "load the kernel's module: sudo modprobe nft_counter");
-  if (arrives(at_n1, 0)) throw SandboxError("a packet passed a rule that drops it", "see the kernel's log: dmesg");
+      throw SandboxError("iptables did not count the dropped test packet",
+                         "load the kernel module: sudo modprobe nft_counter");
+  if (arrives(at_n1, 0))
+    throw SandboxError("a test packet got past an iptables DROP rule", "check the kernel log: dmesg");
   return fmt::format("{} dropped and counted a packet", iptables.restore_program(in_n1));
 }
 
 std::string try_clocks() {
   if (const std::string why = nemesis::why_no_clock_control(); !why.empty()) throw std::runtime_error(why);
-  return "`date` told the time of another week, and the machine's clock was not touched";
+  return "skewed the clock of `date` by a week without changing the system clock";
 }
 
 std::string try_disk_filter() {
   if (const std::string why = nemesis::why_no_disk_filter(); !why.empty()) throw std::runtime_error(why);
-  return "a node's system calls can be watched and made to fail (seccomp's user notification)";
+  return "system calls can be intercepted and made to fail (seccomp user notification)";
 }
 
 // Stops and resumes a child process, and reads how much processor time it used.
@@ -219,8 +222,8 @@ std::string try_starvation() {
   kill(process, SIGKILL);
   waitpid(process, nullptr, 0);
   if (!stopped || !resumed || !reported)
-    throw SandboxError("a process could not be stopped, resumed and asked for its processor time", "mount /proc");
-  return "by SIGSTOP and SIGCONT in turn, with root and without; no cgroup is used, since it would outlive the harness";
+    throw SandboxError("cannot pause and resume a process and read its CPU time", "mount /proc");
+  return "paused and resumed a process with SIGSTOP and SIGCONT (needs neither root nor cgroups)";
 }
 
 // Delays every packet from n1 to n2. That tests the queue, its rule and the verdict.
@@ -238,9 +241,8 @@ std::string try_queue() {
   require_packet(at_n1, n2, at_n2);
   const auto counts = delays.counts(1);
   if (counts.at({n1.name, n2.name}).delayed != 1)
-    throw SandboxError("a packet passed the queue", "load the kernel's modules: sudo modprobe xt_NFQUEUE");
-  return "NFQUEUE held a packet back and let it go: delay, loss, duplicates, reordering, corruption, rate; netem is "
-         "not used, also where the kernel has it, since it does not tell which packet it struck";
+    throw SandboxError("a test packet bypassed NFQUEUE", "load the kernel module: sudo modprobe xt_NFQUEUE");
+  return "NFQUEUE held and released a packet, so packet faults work (netem is not needed)";
 }
 
 }  // namespace
@@ -255,7 +257,7 @@ std::vector<Probe> probe_machine() {
   if (user_namespace)
     probes.push_back(in_child("user namespace", [] { return try_namespaces(0, true); }));
   else
-    probes.push_back({"user namespace", true, "not needed: this user may create the others without", ""});
+    probes.push_back({"user namespace", true, "not needed: this user can create the other namespaces directly", ""});
   struct Kind {
     const char* what;
     int flag;
@@ -264,7 +266,7 @@ std::vector<Probe> probe_machine() {
                           Kind{"network namespace", CLONE_NEWNET}, Kind{"UTS namespace", CLONE_NEWUTS},
                           Kind{"IPC namespace", CLONE_NEWIPC}})
     probes.push_back(in_child(kind.what, [&] { return try_namespaces(kind.flag, user_namespace); }));
-  probes.push_back(in_sandbox("sandbox", [] { return std::string("it starts and ends"); }));
+  probes.push_back(in_sandbox("sandbox", [] { return std::string("starts and exits cleanly"); }));
   probes.push_back(in_sandbox("network of nodes", try_network));
   probes.push_back(in_sandbox("iptables in a node", try_iptables));
   probes.push_back(in_child("starvation of a node", try_starvation));

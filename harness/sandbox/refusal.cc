@@ -33,7 +33,7 @@ std::string name_of(const Refusal& refusal) {
     case SandboxStep::raise_loopback:
       return "bring up the loopback interface";
     case SandboxStep::start_harness:
-      return "start the harness inside";
+      return "start the harness process";
   }
   return "?";
 }
@@ -54,7 +54,8 @@ std::string cure_of(const Refusal& refusal, const SysctlReader& sysctl) {
   if (refusal.error == ENOSPC && refusal.step == SandboxStep::create_namespaces) {
     const auto limit = forbidding_limit(sysctl, user);
     if (limit) return fmt::format("sudo sysctl -w {}=15000{}", *limit, or_sudo);
-    return fmt::format("too many namespaces exist or nest: raise the sysctls user.max_*_namespaces{}", or_sudo);
+    return fmt::format(
+        "too many namespaces exist, or they are nested too deeply: raise the sysctls user.max_*_namespaces{}", or_sudo);
   }
   if (refusal.error == EPERM || refusal.error == EACCES) {
     if (user && sysctl("kernel.unprivileged_userns_clone") == "0")
@@ -62,14 +63,14 @@ std::string cure_of(const Refusal& refusal, const SysctlReader& sysctl) {
     const auto apparmor = sysctl("kernel.apparmor_restrict_unprivileged_userns");
     if (user && apparmor && *apparmor != "0")
       return "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run with sudo";
-    return fmt::format("in a container, start it with --privileged{}", user ? "; elsewhere run with sudo" : "");
+    return fmt::format("if this is a container, start it with --privileged{}", user ? "; otherwise run with sudo" : "");
   }
   if (refusal.error == EINVAL && refusal.step == SandboxStep::make_mounts_private)
-    return "/ is no mount point, as in a chroot; make its folder one: mount --bind DIR DIR && chroot DIR";
+    return "/ is not a mount point; in a chroot, bind-mount the directory first: mount --bind DIR DIR && chroot DIR";
   if (refusal.error == EINVAL || refusal.error == ENOSYS)
-    return "this kernel lacks a kind of namespace (CONFIG_USER_NS, CONFIG_PID_NS, CONFIG_NET_NS, CONFIG_UTS_NS, "
-           "CONFIG_IPC_NS): use a distribution's kernel";
-  return fmt::format("`ordeal doctor` tries each part by itself{}", or_sudo);
+    return "the kernel lacks a required namespace type (CONFIG_USER_NS, CONFIG_PID_NS, CONFIG_NET_NS, CONFIG_UTS_NS, "
+           "CONFIG_IPC_NS): use a standard distribution kernel";
+  return fmt::format("run `ordeal doctor` to test each requirement separately{}", or_sudo);
 }
 
 }  // namespace

@@ -296,8 +296,8 @@ TEST_F(Sandbox, WhereASetUpStepIsRefusedTheErrorNamesItAndTheInsideDoesNotRun) {
               if (mount("tmpfs", "/proc/fs", "tmpfs", 0, nullptr) != 0) throw std::runtime_error("no mount");
               testing::drop_capabilities();
             }),
-            "sandbox: cannot mount /proc: Operation not permitted; in a container, start it with --privileged; "
-            "elsewhere run with sudo");
+            "sandbox: cannot mount /proc: Operation not permitted; if this is a container, start it with --privileged; "
+            "otherwise run with sudo");
 }
 
 }  // namespace

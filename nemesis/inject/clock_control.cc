@@ -73,7 +73,7 @@ ClockSeen operator+(const ClockSeen& one, const ClockSeen& other) {
 }
 
 void Cluster::set_clocks(const Node& node, const ClockSetting&) {
-  throw std::runtime_error(node + ": its clocks are not under control; start it with clock faults in the plan");
+  throw std::runtime_error(node + ": the node was started without clock control; add a clock fault to the plan");
 }
 
 ClockReport Cluster::read_clocks(const Node&) const {

@@ -69,7 +69,7 @@ class Readings {
   }
   void add(const Node& node, const char* clock, const ClockSeen& seen, std::int64_t before) {
     if (seen.reads == 0) {
-      findings.note(fmt::format("{} has not read its {} clock", node, clock));
+      findings.note(fmt::format("{} did not read its {} clock", node, clock));
       return;
     }
     reads_ += static_cast<std::int64_t>(seen.reads);
@@ -77,8 +77,8 @@ class Readings {
     if (changed) ++nodes_;
     for (const std::int64_t offset : {seen.least, seen.most})
       if (std::abs(offset - before) > std::abs(furthest_)) furthest_ = offset - before;
-    findings.note(fmt::format("{} read its {} clock {} times, off by {} to {}", node, clock, seen.reads,
-                              seconds(seen.least), seconds(seen.most)));
+    findings.note(fmt::format("{} read its {} clock {}, off by {} to {}", node, clock,
+                              quantity(seen.reads, "time", "times"), seconds(seen.least), seconds(seen.most)));
   }
   Evidence evidence() const {
     return {.effect = nodes_ > 0,
@@ -113,10 +113,8 @@ Evidence ClockInjector::inject(std::uint64_t id, const Fault& fault, const Aim& 
     if (change.strikes_wall()) readings.add(node, "wall", report.wall, struck.wall_before);
     if (change.strikes_monotonic()) readings.add(node, "monotonic", report.monotonic, struck.monotonic_before);
     if (report.beyond > 0)
-      readings.findings.note(
-          fmt::format("{} processes of {} execute another program than the one that was started and are told "
-                      "the right time",
-                      report.beyond, node));
+      readings.findings.note(fmt::format("{} of {} executed another program and saw the correct time",
+                                         quantity(report.beyond, "process", "processes"), node));
   }
   return readings.evidence();
 }
@@ -167,17 +165,17 @@ void ClockInjector::await_reads(const Nodes& nodes, const ClockChange& change) c
 // Checks that what was read since the fault healed agrees with the faults that are still active, if any.
 void ClockInjector::verify(const Node& node, Findings& findings) const {
   if (!faults_.at(node).empty()) {
-    findings.note(fmt::format("the clocks of {} are still changed by {}", node, faults_.at(node).begin()->first));
+    findings.note(fmt::format("the clocks of {} are still skewed by fault #{}", node, faults_.at(node).begin()->first));
     return;
   }
   const ClockReport report = cluster_.read_clocks(node);
   const std::int64_t kept = settings_.at(node).monotonic.offset;
   if (report.wall.reads > 0 && (report.wall.least != 0 || report.wall.most != 0))
-    throw std::runtime_error(fmt::format("{}: its wall clock is still off by {} after healing; this is a bug of ordeal",
+    throw std::runtime_error(fmt::format("{}: the wall clock is still off by {} after healing; this is a bug in ordeal",
                                          node, seconds(report.wall.last)));
   if (report.monotonic.reads > 0 && report.monotonic.least < kept)
     throw std::runtime_error(
-        fmt::format("{}: its monotonic clock went back by {} when it healed; this is a bug of ordeal", node,
+        fmt::format("{}: the monotonic clock went back by {} during healing; this is a bug in ordeal", node,
                     seconds(kept - report.monotonic.least)));
   if (kept != 0) findings.note(fmt::format("the monotonic clock of {} stays off by {}", node, seconds(kept)));
 }

@@ -26,14 +26,14 @@ namespace ordeal::nemesis {
 namespace {
 
 [[noreturn]] void refuse(const std::string& what, const std::string& cure) {
-  throw std::runtime_error(fmt::format("its clocks cannot be controlled: {}; {}", what, cure));
+  throw std::runtime_error(fmt::format("cannot control the clocks of the process: {}; {}", what, cure));
 }
 
 #if defined(__x86_64__)
 
 constexpr std::uint16_t syscall_instruction = 0x050f;
 constexpr std::size_t both_pages = 2 * page_distance;
-constexpr const char* tracing_cure = "allow tracing of children: sudo sysctl -w kernel.yama.ptrace_scope=1";
+constexpr const char* tracing_cure = "allow tracing of child processes: sudo sysctl -w kernel.yama.ptrace_scope=1";
 
 // A child that is stopped under ptrace: its registers, its memory, and system calls that are made in its name.
 class Tracee {
@@ -70,8 +70,8 @@ class Tracee {
     set_registers(at_start_);
     write_word(at_start_.rip, original);
     if (result < 0 && result > -4096)
-      refuse(fmt::format("{} in it: {}", name, std::strerror(static_cast<int>(-result))),
-             "let this program map memory that can be executed (SELinux: execmem), or leave clock faults out");
+      refuse(fmt::format("{} failed in the process: {}", name, std::strerror(static_cast<int>(-result))),
+             "allow the program to map executable memory (SELinux: execmem), or remove clock faults from the plan");
     return static_cast<std::uint64_t>(result);
   }
 
@@ -88,10 +88,10 @@ class Tracee {
     if (ptrace(PTRACE_SETREGS, pid_, nullptr, &wanted) != 0) refuse_ptrace("set its registers");
   }
   void step() {
-    if (ptrace(PTRACE_SINGLESTEP, pid_, nullptr, nullptr) != 0) refuse_ptrace("step it");
+    if (ptrace(PTRACE_SINGLESTEP, pid_, nullptr, nullptr) != 0) refuse_ptrace("single-step it");
     int status = 0;
     while (waitpid(pid_, &status, __WALL) < 0) assert(errno == EINTR);
-    if (!WIFSTOPPED(status)) refuse("it ended meanwhile", "start it by hand to see why");
+    if (!WIFSTOPPED(status)) refuse("it exited during setup", "start the program manually to see why");
   }
 
   pid_t pid_;
@@ -103,7 +103,7 @@ std::uint64_t vdso_address(pid_t pid) {
   Elf64_auxv_t entry{};
   while (file.read(reinterpret_cast<char*>(&entry), sizeof entry))
     if (entry.a_type == AT_SYSINFO_EHDR) return entry.a_un.a_val;
-  refuse("it has no vDSO", "boot a kernel that has one (no vdso=0 on its command line)");
+  refuse("it has no vDSO", "boot the kernel without vdso=0");
 }
 
 // Reads as much as is mapped there; a vDSO has a few pages.
@@ -157,10 +157,10 @@ std::uintptr_t control_clocks(pid_t stopped, const ClockSetting& setting) {
     }
   }
   if (page.clock_gettime == 0 || page.gettimeofday == 0)
-    refuse("its vDSO has no clock_gettime or no gettimeofday", "boot a kernel that has them");
+    refuse("its vDSO lacks clock_gettime or gettimeofday", "use a kernel whose vDSO provides both");
   if (!memory.write(code, std::as_bytes(std::span(routine.code))) ||
       !memory.write(code + page_distance, std::as_bytes(std::span(&page, 1))))
-    refuse(fmt::format("/proc/PID/mem takes no writes: {}", std::strerror(errno)), tracing_cure);
+    refuse(fmt::format("cannot write to /proc/PID/mem: {}", std::strerror(errno)), tracing_cure);
   tracee.call("mprotect", SYS_mprotect, {code, page_distance, PROT_READ | PROT_EXEC, 0, 0, 0});
   return code + page_distance;
 }
@@ -168,7 +168,7 @@ std::uintptr_t control_clocks(pid_t stopped, const ClockSetting& setting) {
 #else
 
 std::uintptr_t control_clocks(pid_t, const ClockSetting&) {
-  refuse("that is not supported on this kind of processor", "use x86-64, or leave clock faults out of the plan");
+  refuse("this CPU architecture is not supported", "use x86-64, or remove clock faults from the plan");
 }
 
 #endif

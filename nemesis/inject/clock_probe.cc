@@ -31,11 +31,11 @@ constexpr std::int64_t a_week = 7 * 24 * 3600 * one_second;
 // What `date` prints when its clock is a week late. Its output is read from `read_end`.
 std::string printed_by_date(pid_t date, int read_end) {
   int status = 0;
-  if (date < 0) throw std::runtime_error("no process can be started; raise ulimit -u");
+  if (date < 0) throw std::runtime_error("cannot start a process; raise ulimit -u");
   if (waitpid(date, &status, 0) != date || !WIFSTOPPED(status))
     throw std::runtime_error(
-        "`date` could not be traced; install coreutils, and allow tracing of children: "
-        "sudo sysctl -w kernel.yama.ptrace_scope=1");
+        "cannot trace `date`; install coreutils, and allow tracing of child processes: sudo sysctl -w "
+        "kernel.yama.ptrace_scope=1");
   ClockSetting late;
   late.wall.offset = -a_week;
   control_clocks(date, late);
@@ -51,7 +51,8 @@ std::string printed_by_date(pid_t date, int read_end) {
 
 std::string why_no_clock_control() {
   std::array<int, 2> ends{};
-  if (pipe2(ends.data(), O_CLOEXEC) != 0) return fmt::format("no pipe: {}; close files", std::strerror(errno));
+  if (pipe2(ends.data(), O_CLOEXEC) != 0)
+    return fmt::format("cannot create a pipe: {}; raise ulimit -n", std::strerror(errno));
   const pid_t date = fork();
   if (date == 0) become_date(ends[1]);
   close(ends[1]);
@@ -59,7 +60,7 @@ std::string why_no_clock_control() {
   try {
     const std::int64_t off = std::atoll(printed_by_date(date, ends[0]).c_str()) * one_second - real_time().wall;
     if (std::abs(off + a_week) > 3600 * one_second)
-      why = "a program whose clock was changed did not notice; look for what else changes its vDSO";
+      why = "a test program did not see the skewed clock; check whether another tool modifies or bypasses the vDSO";
   } catch (const std::exception& error) {
     why = error.what();
   }

@@ -65,7 +65,8 @@ class CrashLoopInjector final : public Injector {
 };
 
 std::string reported(const Loop& loop) {
-  std::string text = fmt::format("{} was killed after a start {} times", loop.node, loop.struck.size());
+  std::string text =
+      fmt::format("{} was killed {} after restarting", loop.node, quantity(loop.struck.size(), "time", "times"));
   for (std::size_t i = 0; i < std::min(loop.struck.size(), most_told); ++i)
     text += (i == 0 ? ": " : ", ") + loop.struck[i];
   return text + (loop.struck.size() > most_told ? ", ..." : "");
@@ -83,7 +84,7 @@ Evidence CrashLoopInjector::inject(std::uint64_t id, const Fault& fault, const A
                             .draw = Draw(draw.next_seed()),
                             .left = active.fault.times});
   }
-  if (aim.nodes.empty()) active.findings.note("no node was to be struck");
+  if (aim.nodes.empty()) active.findings.note("no node was selected");
   for (Loop& loop : active.loops) take_down(active, loop);
   return active.findings.evidence();
 }
@@ -133,8 +134,10 @@ steady_clock::time_point CrashLoopInjector::act() {
 void CrashLoopInjector::leave_running(Active& active, Loop& loop) {
   if (loop.down) bring_up(active, loop);
   if (!loop.struck.empty()) active.findings.note(reported(loop));
-  if (loop.left > 0) active.findings.note(fmt::format("{} kills of {} were left when it healed", loop.left, loop.node));
-  if (cluster_.processes(loop.node).empty()) active.findings.note(loop.node + " does not run now");
+  if (loop.left > 0)
+    active.findings.note(fmt::format("skipped {} of {} because the fault healed first",
+                                     quantity(loop.left, "kill", "kills"), loop.node));
+  if (cluster_.processes(loop.node).empty()) active.findings.note(loop.node + " is not running");
 }
 
 Evidence CrashLoopInjector::heal(std::uint64_t id) {
@@ -147,7 +150,7 @@ Evidence CrashLoopInjector::heal(std::uint64_t id) {
       failures += fmt::format("{}{}", failures.empty() ? "" : "; ", error.what());
     }
   }
-  if (!failures.empty()) throw std::runtime_error(fmt::format("healing fault {}: {}", id, failures));
+  if (!failures.empty()) throw std::runtime_error(fmt::format("cannot heal fault #{}: {}", id, failures));
   return active.findings.evidence();
 }
 

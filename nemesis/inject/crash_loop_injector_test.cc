@@ -59,7 +59,7 @@ TEST_F(CrashLoops, ANodeIsKilledAfterEachOfSoManyStartsAndThenLeftRunning) {
   EXPECT_TRUE(healed.effect);
   EXPECT_THAT(healed.counts, Contains(Pair("killed_before_ready", 3)));
   EXPECT_THAT(healed.counts, Contains(Pair("nodes_started", 4)));
-  EXPECT_THAT(healed.note, HasSubstr("n1 was killed after a start 3 times: "));
+  EXPECT_THAT(healed.note, HasSubstr("n1 was killed 3 times after restarting: "));
   EXPECT_EQ(cluster_.processes("n1"), left_running);
   EXPECT_EQ(cluster_.expected, std::vector<Node>(4, "n1")) << "none of its ends was its own doing";
 }
@@ -80,7 +80,7 @@ TEST_F(CrashLoops, HealsAtAnyMomentToANodeThatRuns) {
   const Evidence while_down = injector_->heal(1);
   EXPECT_EQ(cluster_.state("n1"), "runs");
   EXPECT_TRUE(while_down.effect);
-  EXPECT_THAT(while_down.note, HasSubstr("3 kills of n1 were left when it healed"));
+  EXPECT_THAT(while_down.note, HasSubstr("skipped 3 kills of n1 because the fault healed first"));
 
   injector_->inject(2, loop(3, std::chrono::hours(1)), at({"n1"}));
   while (starts_of("n1") < 2) {
@@ -100,7 +100,7 @@ TEST_F(CrashLoops, ANodeThatAnotherFaultHoldsDownStaysDown) {
   const Evidence healed = injector_->heal(1);
   EXPECT_FALSE(healed.effect);
   EXPECT_THAT(healed.counts, Not(Contains(Key("killed_before_ready"))));
-  EXPECT_THAT(healed.note, HasSubstr("n1 does not run now"));
+  EXPECT_THAT(healed.note, HasSubstr("n1 is not running"));
   EXPECT_THAT(injector_->heal(2).counts, Contains(Pair("nodes_started", 1)));
   EXPECT_EQ(cluster_.state("n1"), "runs");
 }
@@ -108,8 +108,9 @@ TEST_F(CrashLoops, ANodeThatAnotherFaultHoldsDownStaysDown) {
 TEST_F(CrashLoops, ANodeThatCannotBeStartedDoesNotKeepTheOthersFromIt) {
   injector_->inject(4, loop(1, std::chrono::hours(1)), at({"n1", "n2"}));
   cluster_.refuse_to_start = "n1";
-  EXPECT_THAT([&] { injector_->heal(4); }, ::testing::ThrowsMessage<std::runtime_error>(AllOf(
-                                               HasSubstr("healing fault 4: "), HasSubstr("n1: cannot be started"))))
+  EXPECT_THAT([&] { injector_->heal(4); },
+              ::testing::ThrowsMessage<std::runtime_error>(
+                  AllOf(HasSubstr("cannot heal fault #4: "), HasSubstr("n1: cannot be started"))))
       << "4 is the number that the schedule knows";
   EXPECT_EQ(cluster_.state("n2"), "runs");
 }

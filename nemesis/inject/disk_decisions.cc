@@ -76,7 +76,7 @@ CallOutcome NodeDisk::State::decide(pid_t thread, const seccomp_data& call) {
       return {};
     case CallKind::foreign:
       blind = true;
-      note_trouble("nothing can be taken back: it runs a 32-bit program, whose system calls are not understood");
+      note_trouble("unsynced writes cannot be discarded: the system calls of 32-bit programs are not supported");
       return {};
     case CallKind::refused:
       return refuse(call);
@@ -88,7 +88,7 @@ CallOutcome NodeDisk::State::decide(pid_t thread, const seccomp_data& call) {
 
 CallOutcome NodeDisk::State::refuse(const seccomp_data& call) {
   const WatchedCall& refused = *rule_of(call);
-  note_trouble(fmt::format("it is refused {} ({})", refused.why, strerrorname_np(refused.error)));
+  note_trouble(fmt::format("ordeal blocked the use of {} ({})", refused.why, strerrorname_np(refused.error)));
   return {.error = refused.error};
 }
 
@@ -102,7 +102,7 @@ std::optional<UndoLog::Inode> NodeDisk::State::track(const fs::path& path) {
   if (!real) return std::nullopt;
   const int descriptor = open_for_undo(path);
   if (descriptor < 0) {
-    note_trouble(fmt::format("{} keeps all that is written to it: it cannot be opened: {}",
+    note_trouble(fmt::format("unsynced writes to {} cannot be discarded: cannot open the file: {}",
                              real->lexically_relative(log.folder()).native(), std::strerror(errno)));
     return std::nullopt;
   }
@@ -195,7 +195,7 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const fs::path& path, UndoLog::
   // Read access is enough for a sync.
   if (file.get() < 0) file = Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.get() < 0) {
-    note_trouble(fmt::format("{} cannot be opened: {}", path.native(), std::strerror(errno)));
+    note_trouble(fmt::format("cannot open {}: {}", path.native(), std::strerror(errno)));
     return std::nullopt;
   }
   return DiskStep{.kind = S_ISDIR(status.st_mode) ? DiskStep::Kind::names : DiskStep::Kind::file,
@@ -255,7 +255,7 @@ void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
   std::error_code error;
   const fs::path file = fs::read_symlink(proc_descriptor(thread, descriptor_of(call)), error);
   if (error || !is_within(file, log.folder())) return;
-  note_trouble(fmt::format("what it writes through a mapping of {} is not seen, and never lost",
+  note_trouble(fmt::format("memory-mapped writes to {} are not tracked and are never discarded",
                            file.lexically_relative(log.folder()).native()));
 }
 

@@ -155,9 +155,9 @@ std::string why_no_disk_filter() {
   }
   const int error = child < 0 ? EAGAIN : WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
   return fmt::format(
-      "seccomp's user notification is refused: {}{}; it needs Linux 5.5 or later, and a container whose "
-      "own profile lets seccomp be used: --security-opt seccomp=unconfined",
-      std::strerror(error), error == EBUSY ? " (this process is watched in that way itself)" : "");
+      "seccomp user notification is unavailable: {}{}; use Linux 5.5 or later, and start a container with "
+      "--security-opt seccomp=unconfined",
+      std::strerror(error), error == EBUSY ? " (this process already runs under a seccomp supervisor)" : "");
 }
 
 }  // namespace ordeal::nemesis

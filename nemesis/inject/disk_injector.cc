@@ -142,10 +142,10 @@ Nodes DiskInjector::may_be_damaged(const CorruptFile& fault, const Nodes& aimed,
       if (!cluster_.processes(node).empty()) {
         chosen.insert(node);
       } else {
-        findings.note(node + " holds a damaged file already");
+        findings.note(node + " already has a corrupted file");
       }
     } else if (!fault.beyond_minority && room == 0) {
-      findings.note(node + " is spared: no more nodes may hold damaged files, or no majority may be left");
+      findings.note(node + " was skipped: corrupting another node could leave no intact majority");
     } else {
       chosen.insert(node);
       if (room > 0) --room;
@@ -173,26 +173,26 @@ Nodes DiskInjector::corrupt_files(std::uint64_t id, const CorruptFile& fault, co
 
 void DiskInjector::wipe(const Node& node, Findings& findings) {
   const std::uintmax_t removed = cluster_.empty_data(node);
-  if (removed == 0) return findings.note(node + " had nothing in its data folder");
+  if (removed == 0) return findings.note(node + " had an empty data directory");
   disk(node).damage();
   findings.saw_effect();
   findings.count("folders_wiped", 1);
-  findings.note(fmt::format("{}: its data folder was emptied of {} files and folders", node, removed));
+  findings.note(fmt::format("{}: wiped the data directory ({})", node, quantity(removed, "entry", "entries")));
 }
 
 void DiskInjector::damage(const Node& node, CorruptKind kind, std::uint64_t draw, Findings& findings) {
   if (kind == CorruptKind::wipe) return wipe(node, findings);
   const std::optional<Damage> done = corrupt(cluster_.data_folder(node), corruptible_, kind, draw);
-  if (!done) return findings.note(node + " has no such file that is long enough yet");
+  if (!done) return findings.note(node + " has no corruptible file that is large enough yet");
   disk(node).damage();
   findings.saw_effect();
   const std::string file = done->file.native();
   if (kind == CorruptKind::bit_flip) {
     findings.count("bits_flipped", 1);
-    findings.note(fmt::format("{}: bit {} of byte {} of {} flipped", node, done->bit, done->offset, file));
+    findings.note(fmt::format("{}: flipped bit {} of byte {} in {}", node, done->bit, done->offset, file));
   } else {
     findings.count("files_truncated", 1);
-    findings.note(fmt::format("{}: {} cut from {} to {} bytes", node, file, done->length, done->offset));
+    findings.note(fmt::format("{}: truncated {} from {} to {} bytes", node, file, done->length, done->offset));
   }
 }
 
@@ -207,7 +207,7 @@ void DiskInjector::lose(const Node& node, bool torn, std::uint64_t draw, Finding
     findings.saw_effect();
     std::vector<Loss> lost = without_scratch_files(losses.what);
     for (Loss& one : lost) one.node = node;
-    findings.note(lost.empty() ? node + " lost only files that it had removed" : words_of(lost));
+    findings.note(lost.empty() ? node + " lost only files that it had already deleted" : words_of(lost));
     std::ranges::stable_sort(lost, std::greater(), &Loss::age);
     if (lost.size() > most_losses) lost.resize(most_losses);
     findings.lost(lost);
@@ -254,8 +254,8 @@ void DiskInjector::start_if_it_ended(std::uint64_t id, const Node& node, Finding
   std::optional<std::string> end = cluster_.await_exit(node, end_bound);
   // A program beside it that goes on, such as Redis' Sentinel, hides the end of the node.
   if (!end) end = cluster_.end_of(node);
-  if (!end) return findings.note(node + " goes on after the error");
-  findings.note(fmt::format("{} ended after the error: {}", node, *end));
+  if (!end) return findings.note(node + " kept running after the error");
+  findings.note(fmt::format("{} exited after the error: {}", node, *end));
   processes_.inject(part_of(id, 0), Kill{}, Aim{.nodes = {node}});
   findings.count_starts(processes_.heal(part_of(id, 0)));
 }

@@ -35,7 +35,7 @@ class Openings {
   explicit Openings(const std::filesystem::path& file) : queue_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
     // The kernel merges equal events that follow each other. Watching the closings as well separates them.
     if (::inotify_add_watch(queue_.get(), file.c_str(), IN_OPEN | IN_CLOSE) >= 0) return;
-    throw std::runtime_error(fmt::format("{}: cannot be watched: {}; allow more: sysctl fs.inotify.max_user_instances",
+    throw std::runtime_error(fmt::format("cannot watch {}: {}; raise the sysctl fs.inotify.max_user_instances",
                                          file.native(), std::strerror(errno)));
   }
 
@@ -110,7 +110,8 @@ DnsInjector::Names& DnsInjector::names_of(const Node& node) {
   if (const auto known = names_.find(node); known != names_.end()) return known->second;
   const std::filesystem::path file = cluster_.hosts_file(node);
   std::ifstream in(file);
-  if (!in) throw std::runtime_error(fmt::format("{} has no hosts file of its own; it must run in a sandbox", node));
+  if (!in)
+    throw std::runtime_error(fmt::format("{} has no private hosts file; dns-failure works only in the sandbox", node));
   return names_.try_emplace(node, file, std::string(std::istreambuf_iterator<char>(in), {})).first->second;
 }
 
@@ -141,17 +142,17 @@ void DnsInjector::write(const Node& node, Names& names, Findings& findings) cons
   const bool well = names.faults.empty();
   std::ofstream out(names.file);  // in place, since the file is mounted over /etc/hosts, and a new file would not be
   out << (well ? names.healthy : text_under(names.faults.rbegin()->second.kind, node, names.healthy));
-  if (!out.flush()) throw std::runtime_error(fmt::format("{}: cannot be written", names.file.native()));
+  if (!out.flush()) throw std::runtime_error(fmt::format("cannot write {}", names.file.native()));
   out.close();
   const std::vector<Node> nodes = cluster_.nodes();
   const auto other = std::ranges::find_if(nodes, [&](const Node& one) { return one != node; });
   const std::vector<pid_t> processes = cluster_.processes(node);
   if (other != nodes.end() && !processes.empty()) {
     const std::optional<std::string> found = address_found_by(processes.front(), *other);
-    if (found && !well) findings.note(fmt::format("{} finds {} at {}", node, *other, *found));
+    if (found && !well) findings.note(fmt::format("{} resolves {} to {}", node, *other, *found));
     if (found && well && *found != cluster_.address(*other))
       throw std::runtime_error(
-          fmt::format("{} finds {} at {} after healing; this is a bug of ordeal", node, *other, *found));
+          fmt::format("{} still resolves {} to {} after healing; this is a bug in ordeal", node, *other, *found));
   }
   names.openings.since_last_asked();  // discards those that we have caused
 }
@@ -175,7 +176,7 @@ Evidence DnsInjector::heal(std::uint64_t id) {
     credit(names);
     const Struck struck = names.faults.extract(id).mapped();
     findings.count("lookups", struck.lookups);
-    findings.note(fmt::format("{} looked names up {} times", node, struck.lookups));
+    findings.note(fmt::format("{} made {}", node, quantity(struck.lookups, "name lookup", "name lookups")));
     if (struck.lookups > 0) findings.saw_effect();
     write(node, names, findings);
     if (names.faults.empty()) names_.erase(node);

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <concepts>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,6 +10,11 @@
 #include "nemesis/inject/injector.h"
 
 namespace ordeal::nemesis {
+
+// For notes: "1 process", "2 processes".
+inline std::string quantity(std::integral auto count, const char* one, const char* many) {
+  return std::to_string(count) + ' ' + (count == 1 ? one : many);
+}
 
 class Findings {
  public:

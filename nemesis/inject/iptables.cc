@@ -27,7 +27,7 @@ class MemoryFile {
   explicit MemoryFile(const std::string& content = "") : file_(memfd_create("ordeal-iptables", MFD_CLOEXEC)) {
     const auto size = static_cast<ssize_t>(content.size());
     if (descriptor() < 0 || pwrite(descriptor(), content.data(), content.size(), 0) != size)
-      throw std::runtime_error(fmt::format("iptables: cannot make a file in memory: {}", std::strerror(errno)));
+      throw std::runtime_error(fmt::format("iptables: cannot create an in-memory file: {}", std::strerror(errno)));
   }
   int descriptor() const { return file_.get(); }
   std::string content() const { return read_bytes(descriptor(), 0, size_of_descriptor(descriptor())); }
@@ -102,7 +102,8 @@ std::optional<std::string> find_program(const std::string& name) {
 std::string cure_of(const std::string& said) {
   if (said.find("Permission denied") != std::string::npos || said.find("Operation not permitted") != std::string::npos)
     return "the node's namespace must belong to the sandbox; try `ordeal doctor`";
-  return "load the kernel's modules: sudo modprobe -a nf_tables nft_compat nft_counter, or ip_tables iptable_filter";
+  return "load the kernel modules: sudo modprobe -a nf_tables nft_compat nft_counter (legacy iptables: ip_tables "
+         "iptable_filter)";
 }
 
 std::string trimmed(std::string text) {
@@ -146,7 +147,9 @@ const Iptables::Programs& Iptables::programs(const InNode& first) {
     }
   }
   if (complaints.empty())
-    throw std::runtime_error("partitions need iptables-restore, which is not installed; sudo apt-get install iptables");
+    throw std::runtime_error(
+        "partitions need iptables-restore, which is not installed; install iptables (Debian: sudo apt-get install "
+        "iptables)");
   throw std::runtime_error(complaints);
 }
 

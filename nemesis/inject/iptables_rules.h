@@ -12,9 +12,10 @@
 //
 // Packets are dropped by the receiver. If OUTPUT refused them, the sender could notice, as on no real network.
 //
-// On a host that has rules of its own (docs/HOSTS.md) all of this happens in the chain ordeal-in, in front of those
-// rules, since they may accept packets. What the clients are not to receive is dropped in ordeal-out, where it leaves
-// the host: the clients' machine is never changed. Programs that talk over TCP do not notice the difference.
+// On a host that has rules of its own (docs/guides/remote-hosts.md) all of this happens in the chain ordeal-in, in
+// front of those rules, since they may accept packets. What the clients are not to receive is dropped in ordeal-out,
+// where it leaves the host: the clients' machine is never changed. Programs that talk over TCP do not notice the
+// difference.
 
 #pragma once
 

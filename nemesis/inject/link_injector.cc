@@ -44,7 +44,7 @@ Evidence LinkInjector::inject(std::uint64_t id, const Fault& fault, const Aim& a
   const Grudge grudge = without_empty(aim.grudge);
   const bool is_new = active_.emplace(id, grudge).second;
   assert(is_new);
-  if (grudge.empty()) return {.note = "nobody was to be cut off from anybody"};
+  if (grudge.empty()) return {.note = "no link was selected"};
   try {
     const std::optional<std::uint16_t> port = rules_.port_of(std::get<Partition>(fault).scope);
     rules_.add(rules_.receivers(grudge, [&](const Node& receiver) {
@@ -53,10 +53,10 @@ Evidence LinkInjector::inject(std::uint64_t id, const Fault& fault, const Aim& a
   } catch (const std::runtime_error& error) {
     rules_.take_back(grudge, mending(id));
     active_.erase(id);
-    throw std::runtime_error(fmt::format("partition {}: {}", id, error.what()));
+    throw std::runtime_error(fmt::format("cannot inject partition #{}: {}", id, error.what()));
   }
   return {.counts = {{"links_cut", static_cast<std::int64_t>(count_links(grudge))}, {"dropped_packets", 0}},
-          .note = "packets are counted until it heals"};
+          .note = "packet counts follow when the fault heals"};
 }
 
 Evidence LinkInjector::count(std::uint64_t id, const Grudge& grudge, const std::vector<std::string>& saved) const {
@@ -71,16 +71,16 @@ Evidence LinkInjector::count(std::uint64_t id, const Grudge& grudge, const std::
       dropped += on_link;
       if (on_link > 0) continue;
       ++silent_links;
-      silent += fmt::format("{}{} from {}", silent.empty() ? "" : ", ", receiver, sender);
+      silent += fmt::format("{}{}>{}", silent.empty() ? "" : ", ", sender, receiver);
     }
   }
   Evidence evidence{.effect = dropped > 0};
   const auto links = static_cast<std::int64_t>(count_links(grudge));
   evidence.counts = {{"links_cut", links}, {"links_that_dropped", links - silent_links}, {"dropped_packets", dropped}};
   if (dropped == 0)
-    evidence.note = "no packet met the partition";
+    evidence.note = "no packets were sent over the cut links";
   else if (silent_links > 0)
-    evidence.note = "dropped nothing: " + silent;
+    evidence.note = "cut links without traffic: " + silent;
   return evidence;
 }
 
@@ -90,7 +90,7 @@ Evidence LinkInjector::heal(std::uint64_t id) {
   const Grudge grudge = active->second;
   if (grudge.empty()) {
     active_.erase(active);
-    return {.note = "nobody was to be cut off from anybody"};
+    return {.note = "no link was selected"};
   }
   try {
     const Evidence evidence = count(id, grudge, rules_.saved(grudge));
@@ -98,7 +98,7 @@ Evidence LinkInjector::heal(std::uint64_t id) {
     active_.erase(active);
     return evidence;
   } catch (const std::runtime_error& error) {
-    throw std::runtime_error(fmt::format("healing partition {}: {}", id, error.what()));
+    throw std::runtime_error(fmt::format("cannot heal partition #{}: {}", id, error.what()));
   }
 }
 

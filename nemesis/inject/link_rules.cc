@@ -27,7 +27,7 @@ std::vector<std::string> LinkRules::addresses(const Nodes& nodes) const {
 std::optional<std::uint16_t> LinkRules::port_of(Scope scope) const {
   if (scope != Scope::peers) return std::nullopt;
   const std::optional<std::uint16_t> port = cluster_.peer_port();
-  if (!port) throw std::runtime_error("the port of the peers is not known; write peer_port into the target's file");
+  if (!port) throw std::runtime_error("the peer port is unknown; set peer-port in the target file");
   return port;
 }
 
@@ -35,7 +35,8 @@ void LinkRules::remove(std::uint64_t fault, const Grudge& links, const RulesFor&
   const std::vector<InNode> in_nodes = receivers(links, removal);
   iptables_.restore(in_nodes);
   for (const std::string& text : iptables_.save(in_nodes, table)) {
-    if (mentions(fault, text)) throw std::runtime_error("rules are still there after iptables-restore took them away");
+    if (mentions(fault, text))
+      throw std::runtime_error("iptables-restore succeeded but did not remove the fault's rules");
   }
 }
 

@@ -123,12 +123,12 @@ MembershipView MembershipInjector::view_of(const Members& members, const std::op
 
 std::optional<Members> MembershipInjector::read(const std::optional<Node>& leader, std::string& why_not) {
   if (!leader) {
-    why_not = "nobody was known to lead";
+    why_not = "no leader was known";
     return std::nullopt;
   }
   std::optional<Members> members = control_.members(*leader, list_within);
   if (!members || members->empty()) {
-    why_not = *leader + " did not say who the members are";
+    why_not = *leader + " did not return the member list";
     return std::nullopt;
   }
   if (home_) return members;
@@ -150,7 +150,7 @@ Aim MembershipInjector::aim(const ScheduledFault& fault, const ClusterView& /*vi
   if (next_change(wanted(), servers_, *members)) {
     Progress progress;
     change_until(steady_clock::now() + leftover_bound, progress);
-    if (!progress.done) return {.why_none = "an earlier change is not done yet: " + progress.said};
+    if (!progress.done) return {.why_none = "an earlier membership change is still pending: " + progress.said};
     members = progress.members;
   }
   const Struck struck = choose(membership.kind, view_of(*members, leader), fault.draw);
@@ -177,7 +177,7 @@ Evidence MembershipInjector::inject(std::uint64_t id, const Fault& fault, const 
                      {"servers_promoted", progress.promoted},
                      {"servers_removed", progress.removed}};
   evidence.note = described(progress.members);
-  if (!progress.done) evidence.note += "; not done: " + progress.said;
+  if (!progress.done) evidence.note += "; change incomplete: " + progress.said;
   evidence.voters = voters_in(progress.members, progress.done);
   return evidence;
 }
@@ -191,8 +191,8 @@ Evidence MembershipInjector::heal(std::uint64_t id) {
   change_until(steady_clock::now() + step_bound, progress);
   // What was not done in time but has been done since counts as an effect as well.
   evidence.effect = evidence.effect || progress.changed();
-  evidence.note += "; then " + described(progress.members);
-  if (!progress.done) evidence.note += "; not back yet: " + progress.said;
+  evidence.note += "; after healing: " + described(progress.members);
+  if (!progress.done) evidence.note += "; not restored yet: " + progress.said;
   evidence.voters = voters_in(progress.members, progress.done);
   return evidence;
 }
@@ -209,7 +209,7 @@ std::optional<std::string> MembershipInjector::settle(milliseconds within) {
     change_until(deadline, progress);
   }
   if (progress.done) return std::nullopt;
-  return fmt::format("the membership is NOT as before: {}; {}", described(progress.members), progress.said);
+  return fmt::format("the original membership was not restored: {}; {}", described(progress.members), progress.said);
 }
 
 // Approaches the wanted members step by step, and reads the present members before each step.
@@ -234,14 +234,14 @@ void MembershipInjector::make_change(const MemberChange& step, const Node& leade
   const MembershipView view = view_of(members, leader);
   if (step.what == MemberChange::What::promote) {
     if (!may_promote(step.member.node, view)) {
-      progress.said = step.member.node + " does not run, and cannot vote";
+      progress.said = step.member.node + " cannot be promoted because it is not running";
       return;
     }
     if (accepted(control_.promote(leader, step.member, answer_within), progress)) ++progress.promoted;
     return;
   }
   if (step.member.voter && !may_remove(step.member.node, view)) {
-    progress.said = fmt::format("{} must stay: too few voters, or too few that run, would be left", step.member.node);
+    progress.said = fmt::format("removing {} would leave too few voters, or too few running voters", step.member.node);
     return;
   }
   if (accepted(control_.remove(leader, step.member, answer_within), progress)) ++progress.removed;
@@ -268,7 +268,7 @@ void MembershipInjector::add(const Node& leader, const Node& node, const Members
     ++progress.added;
     return;
   }
-  progress.said = fmt::format("{} took {} and does not list it", leader, node);
+  progress.said = fmt::format("{} accepted the request to add {} but does not list it as a member", leader, node);
 }
 
 void MembershipInjector::remove_at_once(const std::vector<Node>& nodes, const Node& leader, Progress& progress) {

@@ -96,7 +96,7 @@ TEST_F(MembershipInjectorTest, ARemovalThatIsDoneLongAfterItsAnswerWasLostIsUndo
   const Aim aimed = aim(removal);
   ASSERT_EQ(aimed.nodes.size(), 1U) << aimed.why_none;
   control.loses_answers = true;
-  EXPECT_THAT(injector->inject(1, removal, aimed).note, HasSubstr("not done: no answer"));
+  EXPECT_THAT(injector->inject(1, removal, aimed).note, HasSubstr("change incomplete: no answer"));
   injector->heal(1);
   control.loses_answers = false;
   control.late = steady_clock::now() + milliseconds(200);
@@ -122,14 +122,14 @@ TEST_F(MembershipInjectorTest, FilesAreDamagedInAMinorityOfThoseThatVote) {
   const CorruptFile damage{};
   const Evidence evidence = injector->inject(1, damage, {.nodes = {"n3"}});
   EXPECT_FALSE(evidence.effect);
-  EXPECT_THAT(evidence.note, HasSubstr("n3 is spared"));
+  EXPECT_THAT(evidence.note, HasSubstr("n3 was skipped"));
 }
 
 TEST_F(MembershipInjectorTest, NoFileIsDamagedWhileNobodySaysWhoVotes) {
   cluster.leads.reset();
   const Evidence evidence = injector->inject(1, CorruptFile{}, {.nodes = {"n3"}});
   EXPECT_FALSE(evidence.effect);
-  EXPECT_THAT(evidence.note, HasSubstr("n3 is spared"));
+  EXPECT_THAT(evidence.note, HasSubstr("n3 was skipped"));
 }
 
 }  // namespace

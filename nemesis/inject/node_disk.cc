@@ -38,7 +38,8 @@ int NodeDisk::begin_life() {
   state_->end_life();
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-    throw std::runtime_error(fmt::format("cannot watch a node's disk: {}; raise ulimit -n", std::strerror(errno)));
+    throw std::runtime_error(
+        fmt::format("cannot intercept a node's disk I/O: {}; raise ulimit -n", std::strerror(errno)));
   auto life = std::make_shared<NodeLife>();
   life->socket = Descriptor(ends[0]);
   {
@@ -93,7 +94,7 @@ void NodeDisk::State::handle(const std::shared_ptr<NodeLife>& of, const seccomp_
   try {
     outcome = decide(static_cast<pid_t>(call.pid), call.data);
   } catch (const std::exception& error) {
-    note_trouble(fmt::format("nothing can be taken back any more: {}", error.what()));
+    note_trouble(fmt::format("unsynced writes can no longer be discarded: {}", error.what()));
     blind = true;
   }
   if (outcome.job) {
@@ -114,7 +115,7 @@ void NodeDisk::State::answer(const NodeLife& of, std::uint64_t id, int error, bo
   response.flags = let_through ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
   // ENOENT: the caller has died, or a signal has interrupted the call.
   if (ioctl(of.listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &response) != 0 && errno != ENOENT)
-    note_trouble(fmt::format("a call could not be answered: {}", std::strerror(errno)));
+    note_trouble(fmt::format("cannot respond to an intercepted system call: {}", std::strerror(errno)));
 }
 
 void NodeDisk::State::note_trouble(const std::string& what) {

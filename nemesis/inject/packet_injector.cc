@@ -86,7 +86,7 @@ Evidence evidence_of(const Packets& fault, const PacketDelays::Counts& counts) {
     if (count > 0) evidence.counts.emplace_back(name, count);
   }
   if (all.delayed > 0) evidence.counts.emplace_back("mean_delay_us", all.held.count() / all.delayed / 1000);
-  evidence.note = all.seen == 0 ? "no packet came over these links" : by_link;
+  evidence.note = all.seen == 0 ? "no packets were sent over the selected links" : by_link;
   return evidence;
 }
 
@@ -113,10 +113,10 @@ Evidence PacketInjector::inject(std::uint64_t id, const Fault& fault, const Aim&
     delays_.stop(id);
     rules_.take_back(active.links, removal(id));
     active_.erase(id);
-    throw std::runtime_error(fmt::format("packets {}: {}", id, error.what()));
+    throw std::runtime_error(fmt::format("cannot inject packet fault #{}: {}", id, error.what()));
   }
   const auto links = static_cast<std::int64_t>(count_links(aim.links));
-  return {.counts = {{"links", links}}, .note = "packets are counted until it heals"};
+  return {.counts = {{"links", links}}, .note = "packet counts follow when the fault heals"};
 }
 
 Evidence PacketInjector::heal(std::uint64_t id) {
@@ -126,7 +126,7 @@ Evidence PacketInjector::heal(std::uint64_t id) {
   try {
     rules_.remove(id, active.links, removal(id), "mangle");
   } catch (const std::runtime_error& error) {
-    throw std::runtime_error(fmt::format("healing packets {}: {}", id, error.what()));
+    throw std::runtime_error(fmt::format("cannot heal packet fault #{}: {}", id, error.what()));
   }
   const Evidence evidence = evidence_of(active.fault, delays_.counts(id));
   delays_.stop(id);

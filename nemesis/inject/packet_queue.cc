@@ -30,8 +30,8 @@ constexpr std::size_t request_bytes = 4096;
 
 [[noreturn]] void refuse_queue(const std::string& node, const char* what, int error) {
   throw std::runtime_error(
-      fmt::format("{}: cannot {}: {}; load the kernel's modules: sudo modprobe -a nfnetlink_queue xt_NFQUEUE", node,
-                  what, std::strerror(error)));
+      fmt::format("{}: cannot {}: {}; load the kernel modules: sudo modprobe -a nfnetlink_queue xt_NFQUEUE", node, what,
+                  std::strerror(error)));
 }
 
 }  // namespace
@@ -40,11 +40,10 @@ PacketQueue::PacketQueue(int network_namespace, const std::string& node, std::ui
     : node_(node), queue_(queue), socket_(nullptr, mnl_socket_close), buffer_(message_bytes) {
   const NamespaceVisit visit(network_namespace, node);
   socket_.reset(mnl_socket_open2(NETLINK_NETFILTER, SOCK_CLOEXEC));
-  if (socket_ == nullptr) refuse_queue(node, "open a socket of netfilter", errno);
+  if (socket_ == nullptr) refuse_queue(node, "open a netfilter socket", errno);
   raw_ = Descriptor(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW));
   if (raw_.get() < 0) refuse_queue(node, "open a raw socket", errno);
-  if (mnl_socket_bind(socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0)
-    refuse_queue(node, "bind a socket of netfilter", errno);
+  if (mnl_socket_bind(socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0) refuse_queue(node, "bind a netfilter socket", errno);
   configure();
 }
 
@@ -62,13 +61,13 @@ void PacketQueue::configure() {
   std::vector<char> message(request_bytes);
   nlmsghdr* header = nfq_nlmsg_put(message.data(), NFQNL_MSG_CONFIG, queue_);
   nfq_nlmsg_cfg_put_cmd(header, AF_INET, NFQNL_CFG_CMD_BIND);
-  ask(message, "bind a queue of packets");
+  ask(message, "bind a packet queue (NFQUEUE)");
   header = nfq_nlmsg_put(message.data(), NFQNL_MSG_CONFIG, queue_);
   nfq_nlmsg_cfg_put_params(header, NFQNL_COPY_PACKET, whole_packet);
   nfq_nlmsg_cfg_put_qmaxlen(header, longest_queue);
   mnl_attr_put_u32(header, NFQA_CFG_FLAGS, htonl(NFQA_CFG_F_FAIL_OPEN));
   mnl_attr_put_u32(header, NFQA_CFG_MASK, htonl(NFQA_CFG_F_FAIL_OPEN));
-  ask(message, "configure a queue of packets");
+  ask(message, "configure a packet queue (NFQUEUE)");
 }
 
 // No rule leads to the queue yet, so the next message is the answer.

@@ -36,7 +36,7 @@ class PacketWatchHere final : public PacketWatch {
       if (!thread_.joinable()) open();
     } catch (const std::runtime_error& error) {
       join();
-      throw std::runtime_error(fmt::format("watching packets: {}", error.what()));
+      throw std::runtime_error(fmt::format("cannot monitor packets: {}", error.what()));
     }
     const std::lock_guard lock(mutex_);
     watches_[id] = {.count = count, .on_seen = std::move(on_seen)};
@@ -130,7 +130,7 @@ class PacketWatchHere final : public PacketWatch {
   // First opens the queues, since packets pass as long as nobody listens to them.
   void open() {
     const auto port = cluster_.peer_port();
-    if (!port) throw std::runtime_error("the port of the peers is not known; write peer_port into the target's file");
+    if (!port) throw std::runtime_error("the peer port is unknown; set peer-port in the target file");
     for (const InNode& one : in_nodes("")) {
       receivers_.push_back(std::make_unique<Receiver>(one.node, one.network_namespace));
     }

@@ -22,24 +22,26 @@ constexpr milliseconds new_state_bound{5000};  // from SIGSTOP or SIGCONT on; a 
 constexpr milliseconds look_again_after{1};
 
 std::string named(const Node& node, const Pauses::Program& program) {
-  return program ? fmt::format("{} of {}", *program, node) : node;
+  return program ? fmt::format("{} on {}", *program, node) : node;
 }
 
 }  // namespace
 
 void Pauses::begin(std::uint64_t id, const Node& node, const Program& program, Findings& findings) {
   if (processes_of(node, program).empty()) {
-    findings.note(named(node, program) + " does not run");
+    findings.note(named(node, program) + " is not running");
     return;
   }
   if (const auto other = holder_of(node, program))
-    findings.note(fmt::format("{} was already paused by {}", named(node, program), whole_of(*other)));
+    findings.note(fmt::format("{} was already paused by fault #{}", named(node, program), whole_of(*other)));
   if (!any(node)) starver_.spare(node);
   held_by_[node].emplace(id, program);
   const auto [stopped, running] = stop(node, program);
   if (stopped > 0) findings.saw_effect();
-  if (stopped > 0 && program) findings.note(named(node, program) + " stood still");
-  if (running > 0) findings.note(fmt::format("{} processes of {} did not stop", running, named(node, program)));
+  if (stopped > 0 && program) findings.note(named(node, program) + " was paused");
+  if (running > 0)
+    findings.note(
+        fmt::format("{} of {} did not stop", quantity(running, "process", "processes"), named(node, program)));
   findings.count("processes_stopped", static_cast<std::int64_t>(stopped));
 }
 
@@ -48,14 +50,14 @@ void Pauses::end(std::uint64_t id, const Node& node, Findings& findings) {
   if (ended.empty()) return;  // it did not run, or was killed or stopped meanwhile
   const Program& program = ended.mapped();
   if (const auto other = holder_of(node, program)) {
-    findings.note(fmt::format("{} is still paused by {}", named(node, program), whole_of(*other)));
+    findings.note(fmt::format("{} is still paused by fault #{}", named(node, program), whole_of(*other)));
     return;
   }
   const std::int64_t resumed = std::ranges::count(free_processes_of(node, program), ProcessState::stopped, state_of);
   resume(node, program);
   if (!any(node)) starver_.release(node);
   findings.count("processes_resumed", resumed);
-  if (resumed == 0) findings.note(named(node, program) + " was no longer stopped when it was to be resumed");
+  if (resumed == 0) findings.note(named(node, program) + " was no longer paused when the fault healed");
 }
 
 bool Pauses::any(const Node& node) const {
@@ -122,7 +124,8 @@ void Pauses::resume(const Node& node, const Program& program) const {
     const auto stopped = std::ranges::count(processes, ProcessState::stopped, state_of);
     if (stopped == 0) break;
     if (std::chrono::steady_clock::now() > deadline)
-      throw std::runtime_error(fmt::format("{}: {} processes are still stopped after SIGCONT", node, stopped));
+      throw std::runtime_error(
+          fmt::format("{}: {} did not resume after SIGCONT", node, quantity(stopped, "process", "processes")));
     std::this_thread::sleep_for(look_again_after);
   }
 }

@@ -105,17 +105,17 @@ Evidence ProcessInjector::inject(std::uint64_t id, const Fault& fault, const Aim
   const auto [active, is_new] = active_.emplace(id, Active{kind, aim.nodes, program_in(fault), {}});
   assert(is_new);
   Findings findings;
-  if (aim.nodes.empty()) findings.note("no node was to be struck");
+  if (aim.nodes.empty()) findings.note("no node was selected");
   if (kind == Kind::pause) {
     for (const Node& node : aim.nodes) pauses_.begin(id, node, active->second.program, findings);
   } else if (const auto* starve = std::get_if<Starve>(&fault)) {
     for (const Node& node : aim.nodes) starver_.begin(id, node, {starve->share_percent, starve->period});
-    findings.note(fmt::format("{} % of every {:g} ms", starve->share_percent,
+    findings.note(fmt::format("allowed to run for {}% of every {:g} ms", starve->share_percent,
                               std::chrono::duration<double, std::milli>(starve->period).count()));
   } else if (const auto& program = active->second.program) {
     for (const Node& node : aim.nodes) {
       const bool ended = end_program(node, *program, findings);
-      findings.note(fmt::format("{} of {} {}", *program, node, ended ? "was killed" : "did not run"));
+      findings.note(fmt::format("{} on {} {}", *program, node, ended ? "was killed" : "was not running"));
     }
   } else
     take_down(id, kind, aim.nodes, findings);
@@ -157,17 +157,17 @@ bool ProcessInjector::await_end(const Node& node, Kind kind, Findings& findings)
   if (kind == Kind::stop) {
     end = cluster_.await_exit(node, exit_bound);
     if (!end)
-      findings.note(fmt::format("{} did not end within {} s of SIG{} and was killed", node, exit_bound.count() / 1000,
+      findings.note(fmt::format("{} did not exit within {} s of SIG{} and was killed", node, exit_bound.count() / 1000,
                                 ::sigabbrev_np(cluster_.stop_signal())));
   }
   if (!end) end = end_by_force(node);
   if (!end) {
-    findings.note(fmt::format("{} did not end within {} s of SIGKILL", node, exit_bound.count() / 1000));
+    findings.note(fmt::format("{} did not exit within {} s of SIGKILL", node, exit_bound.count() / 1000));
     return false;
   }
   findings.saw_effect();
   findings.count("nodes_down", 1);
-  findings.note(fmt::format("{} ended: {}", node, *end));
+  findings.note(fmt::format("{} exited: {}", node, *end));
   return true;
 }
 
@@ -200,7 +200,7 @@ Evidence ProcessInjector::heal(std::uint64_t id) {
       failures += fmt::format("{}{}", failures.empty() ? "" : "; ", error.what());
     }
   }
-  if (!failures.empty()) throw std::runtime_error(fmt::format("healing fault {}: {}", id, failures));
+  if (!failures.empty()) throw std::runtime_error(fmt::format("cannot heal fault #{}: {}", id, failures));
   return findings.evidence();
 }
 
@@ -208,21 +208,21 @@ void ProcessInjector::bring_up(std::uint64_t id, const Node& node, Findings& fin
   std::set<std::uint64_t>& holders = down_by_[node];
   holders.erase(id);
   if (!holders.empty()) {
-    findings.note(fmt::format("{} is still held down by {}", node, whole_of(*holders.begin())));
+    findings.note(fmt::format("{} is still held down by fault #{}", node, whole_of(*holders.begin())));
     return;
   }
   if (!cluster_.processes(node).empty() && !survived_.contains(node)) {
-    findings.note(node + " runs already, as a new server that was added meanwhile");
+    findings.note(node + " is already running because it rejoined as a new server");
     return;
   }
   survived_.erase(node);
   if (!cluster_.processes(node).empty()) {
     if (!end_by_force(node))
-      throw std::runtime_error(node + ": processes that were killed are still there; a disk that hangs keeps them");
-    findings.note(node + " was still there and was killed again");
+      throw std::runtime_error(node + ": processes are still alive after SIGKILL; check for a hung disk");
+    findings.note(node + " was still alive and was killed again");
   }
   cluster_.start(node);
-  if (cluster_.processes(node).empty()) findings.note(node + " ended again as soon as it was started");
+  if (cluster_.processes(node).empty()) findings.note(node + " exited immediately after the restart");
   findings.count("nodes_started", 1);
 }
 
@@ -260,7 +260,7 @@ steady_clock::time_point ProcessInjector::act() {
 void ProcessInjector::bring_back(std::uint64_t id, const Node& node, const std::string& name, Findings& findings) {
   const auto other = std::ranges::find_if(active_, [&](const auto& one) { return one.second.keeps_down(node, name); });
   if (other != active_.end()) {
-    findings.note(fmt::format("{} of {} is still held down by {}", name, node, whole_of(other->first)));
+    findings.note(fmt::format("{} on {} is still held down by fault #{}", name, node, whole_of(other->first)));
   } else if (cluster_.program(node, name).supervised && !cluster_.processes(node).empty() && !cluster_.end_of(node)) {
     awaited_.emplace(node, name);
   } else {
@@ -276,7 +276,7 @@ std::optional<std::string> ProcessInjector::settle(milliseconds within) {
     const auto runs = [&, &node = node, &name = name] { return !cluster_.program(node, name).processes.empty(); };
     while (!runs() && !cluster_.processes(node).empty() && steady_clock::now() < deadline)
       std::this_thread::sleep_for(look_interval);
-    if (!runs()) missing += fmt::format("{}{} of {} was not started again", missing.empty() ? "" : "; ", name, node);
+    if (!runs()) missing += fmt::format("{}{} on {} was not restarted", missing.empty() ? "" : "; ", name, node);
   }
   return missing.empty() ? std::nullopt : std::optional(missing);
 }
@@ -287,10 +287,10 @@ void ProcessInjector::end_starvation(std::uint64_t id, const Node& node, Finding
   findings.count("cpu_permille_before", std::lround(use.processors_before * 1000));
   findings.count("cpu_permille", std::lround(use.processors * 1000));
   if (use.stops == 0) {
-    findings.note(node + " was never seen to stand still");
+    findings.note(node + " was never observed to be paused");
   } else {
     findings.saw_effect();
-    findings.note(fmt::format("{} had {:.1f} % of a processor, {:.1f} % before", node, use.processors * 100,
+    findings.note(fmt::format("{} used {:.1f}% of a CPU ({:.1f}% before the fault)", node, use.processors * 100,
                               use.processors_before * 100));
   }
   if (!starver_.starves(node) && !pauses_.any(node)) pauses_.resume(node);

@@ -24,7 +24,7 @@ TEST_F(ProcessInjectorTest, LeavesANodeAloneThatWasStartedAnewMeanwhile) {
   cluster.start("n1");  // a change of membership has started it as a new server
   const auto processes = cluster.processes("n1");
   const Evidence healed = injector->heal(1);
-  EXPECT_THAT(healed.note, HasSubstr("n1 runs already, as a new server that was added meanwhile"));
+  EXPECT_THAT(healed.note, HasSubstr("n1 is already running because it rejoined as a new server"));
   EXPECT_EQ(cluster.processes("n1"), processes);
 }
 
@@ -34,7 +34,7 @@ TEST_F(ProcessInjectorTest, KillEndsEveryProcessOfTheNodeAndHealStartsIt) {
   EXPECT_TRUE(evidence.effect);
   EXPECT_THAT(evidence.counts, Contains(Pair("processes_ended", 2)));
   EXPECT_THAT(evidence.counts, Contains(Pair("nodes_down", 1)));
-  EXPECT_EQ(evidence.note, "n1 ended: signal 9");
+  EXPECT_EQ(evidence.note, "n1 exited: signal 9");
   EXPECT_EQ(cluster.expected, std::vector<Node>{"n1"});
   EXPECT_EQ(cluster.state("n1"), "down");
   EXPECT_EQ(cluster.state("n2"), "runs");
@@ -47,7 +47,7 @@ TEST_F(ProcessInjectorTest, KillEndsEveryProcessOfTheNodeAndHealStartsIt) {
 TEST_F(ProcessInjectorTest, StopLetsTheNodeEndByItself) {
   const Evidence evidence = injector->inject(1, Stop{}, at({"n1", "n2"}));
   EXPECT_TRUE(evidence.effect);
-  EXPECT_EQ(evidence.note, "n1 ended: exit status 0; n2 ended: exit status 0");
+  EXPECT_EQ(evidence.note, "n1 exited: exit status 0; n2 exited: exit status 0");
   EXPECT_THAT(evidence.counts, Contains(Pair("nodes_down", 2)));
 }
 
@@ -56,7 +56,7 @@ TEST(ProcessInjector, StopOfANodeThatDoesNotEndKillsItAndSaysSo) {
   const auto injector = make_injector(cluster);
   const Evidence evidence = injector->inject(1, Stop{}, at({"n1"}));
   EXPECT_TRUE(evidence.effect);
-  EXPECT_EQ(evidence.note, "n1 did not end within 5 s of SIGTERM and was killed; n1 ended: signal 9");
+  EXPECT_EQ(evidence.note, "n1 did not exit within 5 s of SIGTERM and was killed; n1 exited: signal 9");
 }
 
 TEST_F(ProcessInjectorTest, PauseStopsEveryProcessOfTheNodeUntilItHeals) {
@@ -87,7 +87,7 @@ TEST_F(ProcessInjectorTest, AFaultThatStrikesNobodyHasNoEffect) {
   for (const Fault& fault : faults) {
     const Evidence evidence = injector->inject(1, fault, {});
     EXPECT_FALSE(evidence.effect);
-    EXPECT_EQ(evidence.note, "no node was to be struck");
+    EXPECT_EQ(evidence.note, "no node was selected");
     EXPECT_FALSE(injector->heal(1).effect);
   }
 }
@@ -110,16 +110,16 @@ const std::vector<Overlap> overlaps = {
     {"two kills: started when the last one heals",
      {{"+1 kill", "down", true, "ended: signal 9"},
       {"+2 kill", "down", false, "n1 was already down"},
-      {"-1", "down", true, "n1 is still held down by 2"},
+      {"-1", "down", true, "n1 is still held down by fault #2"},
       {"-2", "runs", false, "n1 was already down"}}},
     {"a stop inside a kill",
      {{"+1 kill", "down", true, "ended: signal 9"},
       {"+2 stop", "down", false, "n1 was already down"},
-      {"-2", "down", false, "n1 is still held down by 1"},
+      {"-2", "down", false, "n1 is still held down by fault #1"},
       {"-1", "runs", true, "ended: signal 9"}}},
     {"a kill of a paused node, resumed first",
      {{"+1 pause", "paused", true, ""},
-      {"+2 kill", "down", true, "ended the pause of n1; n1 ended: signal 9"},
+      {"+2 kill", "down", true, "ended the pause of n1; n1 exited: signal 9"},
       {"-1", "down", true, ""},
       {"-2", "runs", true, ""}}},
     {"a kill of a paused node, started first: the new node is not paused",
@@ -136,25 +136,25 @@ const std::vector<Overlap> overlaps = {
       {"-3", "runs", true, ""}}},
     {"a stop of a paused node",
      {{"+1 pause", "paused", true, ""},
-      {"+2 stop", "down", true, "ended the pause of n1; n1 ended: exit status 0"},
+      {"+2 stop", "down", true, "ended the pause of n1; n1 exited: exit status 0"},
       {"-2", "runs", true, ""},
       {"-1", "runs", true, ""}}},
     {"a pause of a killed node",
      {{"+1 kill", "down", true, ""},
-      {"+2 pause", "down", false, "n1 does not run"},
+      {"+2 pause", "down", false, "n1 is not running"},
       {"-1", "runs", true, ""},
-      {"-2", "runs", false, "n1 does not run"}}},
+      {"-2", "runs", false, "n1 is not running"}}},
     {"two pauses: resumed when the last one heals",
      {{"+1 pause", "paused", true, ""},
-      {"+2 pause", "paused", true, "n1 was already paused by 1"},
-      {"-1", "paused", true, "n1 is still paused by 2"},
+      {"+2 pause", "paused", true, "n1 was already paused by fault #1"},
+      {"-1", "paused", true, "n1 is still paused by fault #2"},
       {"-2", "runs", true, ""}}},
     {"a node that crashed by itself is started by the kill that found it so",
      {{"crash", "down", false, ""}, {"+1 kill", "down", false, "n1 was already down"}, {"-1", "runs", false, ""}}},
     {"a node that crashed while it was held paused",
      {{"+1 pause", "paused", true, ""},
       {"crash", "down", false, ""},
-      {"-1", "down", true, "n1 was no longer stopped when it was to be resumed"}}},
+      {"-1", "down", true, "n1 was no longer paused when the fault healed"}}},
 };
 
 Evidence take(ShellCluster& cluster, Injector& injector, const std::string& what) {
@@ -183,7 +183,7 @@ TEST_F(ProcessInjectorTest, ANodeThatCannotBeStartedDoesNotKeepTheOthersFromIt) 
   injector->inject(4, Kill{}, at({"n1", "n2"}));
   cluster.refuse_to_start = "n1";
   EXPECT_THAT([&] { injector->heal(4); },
-              ::testing::ThrowsMessage<std::runtime_error>("healing fault 4: n1: cannot be started"));
+              ::testing::ThrowsMessage<std::runtime_error>("cannot heal fault #4: n1: cannot be started"));
   EXPECT_EQ(cluster.state("n2"), "runs");
 }
 

@@ -13,10 +13,9 @@ namespace ordeal::nemesis {
 ProcessMemory::ProcessMemory(pid_t process)
     : file_(open(fmt::format("/proc/{}/mem", process).c_str(), O_RDWR | O_CLOEXEC)) {
   if (file_.get() >= 0 || errno == ENOENT || errno == ESRCH) return;
-  throw std::runtime_error(
-      fmt::format("/proc/{}/mem cannot be opened: {}; allow tracing of children: sudo sysctl -w "
-                  "kernel.yama.ptrace_scope=1",
-                  process, std::strerror(errno)));
+  throw std::runtime_error(fmt::format(
+      "cannot open /proc/{}/mem: {}; allow tracing of child processes: sudo sysctl -w kernel.yama.ptrace_scope=1",
+      process, std::strerror(errno)));
 }
 
 bool ProcessMemory::read(std::uint64_t address, std::span<std::byte> into) const {

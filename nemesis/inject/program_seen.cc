@@ -60,7 +60,7 @@ std::string difference(const ProgramSeen& before, const ProgramSeen& now) {
   add(text, "without", only_in(before.words, now.words));
   add(text, "with", only_in(now.settings, before.settings));
   add(text, "without", only_in(before.settings, now.settings));
-  if (text.empty() && now != before) text = "its words in another order";
+  if (text.empty() && now != before) text = "the same arguments in a different order";
   return text;
 }
 

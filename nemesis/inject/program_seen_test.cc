@@ -27,7 +27,7 @@ TEST(ProgramSeen, SaysInWhatTwoDiffer) {
       {{"/bin/a", {"a", "--new", "x", "x"}, {"HOME=/", "PACE=slow"}}, "with --new, without --old"},
       {{"/bin/a", {"a", "--old", "x"}, {"HOME=/", "PACE=slow"}}, "without x"},
       {{"/bin/a", {"a", "--old", "x", "x", "--y", "z"}, {"HOME=/"}}, "with --y z, without PACE=slow"},
-      {{"/bin/a", {"a", "x", "x", "--old"}, {"HOME=/", "PACE=slow"}}, "its words in another order"},
+      {{"/bin/a", {"a", "x", "x", "--old"}, {"HOME=/", "PACE=slow"}}, "the same arguments in a different order"},
   };
   for (const auto& [now, expected] : cases) EXPECT_EQ(difference(before, now), expected);
 }

@@ -74,7 +74,7 @@ TEST_F(StarvationTest, ANodeThatDoesNotRunIsNotStarved) {
   injector->inject(1, starve(5), at({"n1"}));
   const Evidence healed = injector->heal(1);
   EXPECT_FALSE(healed.effect);
-  EXPECT_THAT(healed.note, HasSubstr("n1 was never seen to stand still"));
+  EXPECT_THAT(healed.note, HasSubstr("n1 was never observed to be paused"));
   injector->heal(2);
 }
 
@@ -117,7 +117,7 @@ TEST_F(StarvationTest, AKillOfAPausedNodeLeavesItsNextLifeStarving) {
 TEST_F(StarvationTest, AStopIsHeardByANodeThatStarves) {
   injector->inject(1, starve(1, milliseconds(20'000)), at({"n1"}));
   wait_for([&] { return cluster.state("n1") == "paused"; });
-  EXPECT_THAT(injector->inject(2, Stop{}, at({"n1"})).note, HasSubstr("n1 ended: exit status 0"));
+  EXPECT_THAT(injector->inject(2, Stop{}, at({"n1"})).note, HasSubstr("n1 exited: exit status 0"));
   injector->heal(2);
   injector->heal(1);
   EXPECT_EQ(cluster.state("n1"), "runs");

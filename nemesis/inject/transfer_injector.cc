@@ -31,7 +31,7 @@ class TransferInjector final : public Injector {
     assert(std::holds_alternative<Transfer>(fault) && aim.nodes.size() == 1);
     Asked asked{.from = cluster_.leader().value_or(""), .to = *aim.nodes.begin(), .reply = {}, .evidence = {}};
     if (asked.from.empty() || asked.from == asked.to) {
-      asked.evidence.note = asked.from.empty() ? "nobody was known to lead" : asked.to + " leads already";
+      asked.evidence.note = asked.from.empty() ? "no leader was known" : asked.to + " is already the leader";
     } else {
       asked.reply = control_.transfer(asked.from, asked.to, transfer_answer_within);
       const auto deadline = steady_clock::now() + (asked.reply.accepted ? seen_within : milliseconds(0));
@@ -59,8 +59,9 @@ class TransferInjector final : public Injector {
     const bool moved = leader && *leader != asked.from;
     asked.evidence.effect = moved && (*leader == asked.to || asked.reply.accepted);
     asked.evidence.counts = {{"leaders_changed", asked.evidence.effect ? 1 : 0}};
-    asked.evidence.note = fmt::format("{} was asked to hand over to {} and said {}; {}", asked.from, asked.to,
-                                      asked.reply.said, leader ? *leader + " leads" : "nobody is known to lead");
+    asked.evidence.note =
+        fmt::format("requested a leadership transfer from {} to {} (response: {}); {}", asked.from, asked.to,
+                    asked.reply.said, leader ? *leader + " is the leader" : "no leader is known");
     return asked.evidence.effect;
   }
 

@@ -25,10 +25,9 @@ constexpr std::uint64_t no_end = std::numeric_limits<std::uint64_t>::max();
 constexpr std::ptrdiff_t most_idle_files = 32;  // files that are kept open although they are fully synced
 
 [[noreturn]] void fail(std::string_view what, const fs::path& path) {
-  throw std::runtime_error(
-      fmt::format("power failure: cannot {} {}: {}; the run folder must be on a file system "
-                  "with hard links and have space",
-                  what, path.native(), std::strerror(errno)));
+  throw std::runtime_error(fmt::format(
+      "power failure: cannot {} {}: {}; the run directory needs free space and a file system that supports hard links",
+      what, path.native(), std::strerror(errno)));
 }
 
 UndoLog::Inode inode_of(const fs::path& path) {
@@ -126,7 +125,7 @@ fs::path UndoLog::keep(const fs::path& path) {
   fs::create_directories(stash_);
   fs::path kept = stash_ / std::to_string(++stashed_);
   if (linkat(AT_FDCWD, path.c_str(), AT_FDCWD, kept.c_str(), 0) == 0) return kept;
-  if (errno != ENOENT) fail("keep a link to", path);
+  if (errno != ENOENT) fail("create a hard link to", path);
   return {};  // another thread of the node has just removed it
 }
 
@@ -241,9 +240,9 @@ void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_a
     const std::string_view bytes = piece.bytes.substr(0, end - piece.offset);
     if (!write_bytes(file.descriptor.get(), bytes, piece.offset) ||
         !write_zeros(file.descriptor.get(), piece.offset + bytes.size(), end))
-      fail("write back a file of", folder_);
+      fail("restore a file in", folder_);
   }
-  if (ftruncate(file.descriptor.get(), static_cast<off_t>(undone.size)) != 0) fail("cut back a file of", folder_);
+  if (ftruncate(file.descriptor.get(), static_cast<off_t>(undone.size)) != 0) fail("truncate a file in", folder_);
   losses.writes += undone.writes;
   losses.torn += undone.torn;
   losses.bytes += undone.bytes;

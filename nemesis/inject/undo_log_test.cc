@@ -129,7 +129,7 @@ TEST_F(UndoLogTest, ANameIsGoneUntilItsFolderWasSyncedThoughTheFileWas) {
   create("a");
   write("a", 0, "bytes");
   sync("a");
-  EXPECT_EQ(words_of(log_->lose(false, 0).what), " lost that a was created");
+  EXPECT_EQ(words_of(log_->lose(false, 0).what), " lost the creation of a");
   EXPECT_EQ(contents(), "");
 }
 

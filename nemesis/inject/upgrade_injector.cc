@@ -91,8 +91,9 @@ std::optional<ProgramSeen> UpgradeInjector::program(const Node& node) const {
     if (processes.empty()) return std::nullopt;
     if (std::optional<ProgramSeen> seen = program_of(processes.front())) return seen;
     if (std::chrono::steady_clock::now() > deadline) {
-      throw std::runtime_error(fmt::format(
-          "{}: /proc does not tell what process {} runs; a node must not change its user", node, processes.front()));
+      throw std::runtime_error(
+          fmt::format("{}: cannot read the executable of process {} from /proc; a node must not change its user", node,
+                      processes.front()));
     }
     std::this_thread::sleep_for(milliseconds(1));
   }
@@ -101,10 +102,10 @@ std::optional<ProgramSeen> UpgradeInjector::program(const Node& node) const {
 UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node, Findings& findings) {
   const bool other = is_other(node);
   cluster_.set_version(node, other);
-  const std::string_view version = other ? "the other version" : "its own version";
+  const std::string_view version = other ? "the alternate version" : "the original version";
   const std::optional<ProgramSeen> before = program(node);
   if (!before) {
-    findings.note(fmt::format("{} is down, and is {} when it starts", node, version));
+    findings.note(fmt::format("{} is down and will restart with {}", node, version));
     return {};
   }
   const Evidence stopped = processes_.inject(id | roll_bit, Stop{}, Aim{.nodes = {node}});
@@ -122,7 +123,7 @@ UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node
     findings.count(other ? "nodes_turned" : "nodes_turned_back", 1);
     findings.note(fmt::format("{} runs {}: {}", node, version, difference(*before, *after)));
   } else {
-    findings.note(node + (after ? " runs the same as before" : " does not run"));
+    findings.note(node + (after ? " restarted with the same binary, arguments and environment" : " is not running"));
   }
   return rolled;
 }
@@ -145,7 +146,7 @@ Evidence UpgradeInjector::inject(std::uint64_t id, const Fault& fault, const Aim
     }
     if (rolled.ready) continue;
     if (active.nodes.size() < order.size())
-      findings.note(fmt::format("the roll ended there, at {} of {} nodes", active.nodes.size(), order.size()));
+      findings.note(fmt::format("the rolling upgrade stopped after {} of {} nodes", active.nodes.size(), order.size()));
     break;
   }
   active.evidence = findings.evidence();
@@ -168,8 +169,7 @@ Evidence UpgradeInjector::heal(std::uint64_t id) {
     if (rolled.ran && !rolled.changed && active.changed.contains(node)) stuck += " " + node;
   }
   if (!stuck.empty()) {
-    throw std::runtime_error(
-        fmt::format("healing upgrade {}: still the version to which it had been turned:{}", id, stuck));
+    throw std::runtime_error(fmt::format("cannot heal upgrade #{}: these nodes were not rolled back:{}", id, stuck));
   }
   return findings.evidence();
 }
@@ -177,7 +177,7 @@ Evidence UpgradeInjector::heal(std::uint64_t id) {
 }  // namespace
 
 void Cluster::set_version(const Node& node, bool /*other*/) {
-  throw std::runtime_error(node + ": its cluster knows no other version");
+  throw std::runtime_error(node + ": the target defines no alternate version; set upgrade in the target file");
 }
 
 Injector& injector_of(KindTag<Upgrade>, Injectors& all) {

@@ -104,13 +104,13 @@ TEST_F(UpgradeInjectorTest, TurnsItsNodesAndNoOthersAndTurnsThemBack) {
   const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = {"n1", "n3"}});
   EXPECT_TRUE(injected.effect);
   EXPECT_THAT(injected.counts, Contains(Pair("nodes_turned", 2)));
-  EXPECT_THAT(injected.note, HasSubstr("n3 runs the other version: with 2000, without 1000"));
+  EXPECT_THAT(injected.note, HasSubstr("n3 runs the alternate version: with 2000, without 1000"));
   EXPECT_THAT(cluster.versions(), ElementsAre("2000", "1000", "2000"));
   const Evidence healed = injector->heal(1);
   EXPECT_TRUE(healed.effect);
   EXPECT_THAT(healed.counts, Contains(Pair("nodes_turned_back", 2)));
   EXPECT_THAT(healed.counts, Contains(Pair("nodes_restarted", 4)));
-  EXPECT_THAT(healed.note, HasSubstr("n3 runs its own version: with 1000, without 2000"));
+  EXPECT_THAT(healed.note, HasSubstr("n3 runs the original version: with 1000, without 2000"));
   EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
 }
 
@@ -142,7 +142,8 @@ TEST_F(UpgradeInjectorTest, EndsTheRollWhereANodeIsNotReadyAndStillTurnsAllBack)
     shortest = std::min(shortest, turned);
     EXPECT_EQ(cluster.version("n2"), "2000");
     EXPECT_THAT(injected.note, HasSubstr("n2 was not ready within 5 s: it says 503"));
-    const std::string end = turned == 3 ? "" : "the roll ended there, at " + std::to_string(turned) + " of 3 nodes";
+    const std::string end =
+        turned == 3 ? "" : "the rolling upgrade stopped after " + std::to_string(turned) + " of 3 nodes";
     EXPECT_THAT(injected.note, HasSubstr(end));
     injector->heal(draw);
     EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
@@ -177,7 +178,7 @@ TEST_F(UpgradeInjectorTest, ANodeThatIsHeldDownStartsAsWhatItIsThen) {
   injector->inject(7, Kill{}, {.nodes = {"n1"}});
   const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
   EXPECT_FALSE(injected.effect);
-  EXPECT_THAT(injected.note, HasSubstr("n1 is down, and is the other version when it starts"));
+  EXPECT_THAT(injected.note, HasSubstr("n1 is down and will restart with the alternate version"));
   EXPECT_EQ(cluster.version("n1"), "");
   injector->heal(7);
   EXPECT_EQ(cluster.version("n1"), "2000");
@@ -190,7 +191,7 @@ TEST_F(UpgradeInjectorTest, AVersionThatRunsTheSameHasNoEffect) {
   const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = {"n1"}});
   EXPECT_FALSE(injected.effect);
   EXPECT_THAT(injected.counts, Not(Contains(Pair("nodes_turned", ::testing::_))));
-  EXPECT_THAT(injected.note, HasSubstr("n1 runs the same as before"));
+  EXPECT_THAT(injected.note, HasSubstr("n1 restarted with the same binary, arguments and environment"));
   EXPECT_FALSE(injector->heal(1).effect);
 }
 

@@ -22,7 +22,7 @@ class Image {
   template <typename T>
   T read(std::uint64_t at) const {
     T value;
-    if (at > bytes_.size() || bytes_.size() - at < sizeof value) refuse_vdso("ends early");
+    if (at > bytes_.size() || bytes_.size() - at < sizeof value) refuse_vdso("is truncated");
     std::memcpy(&value, bytes_.data() + at, sizeof value);
     return value;
   }
@@ -65,13 +65,13 @@ std::optional<Tables> find_tables(const Image& image) {
 std::vector<VdsoSymbol> vdso_symbols(std::span<const std::byte> bytes) {
   const Image image(bytes);
   const auto header = image.read<Elf64_Ehdr>(0);
-  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) refuse_vdso("is no ELF image");
-  if (header.e_ident[EI_CLASS] != ELFCLASS64) refuse_vdso("is none of 64 bits");
+  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) refuse_vdso("is not an ELF image");
+  if (header.e_ident[EI_CLASS] != ELFCLASS64) refuse_vdso("is not a 64-bit image");
   const std::optional<Tables> tables = find_tables(image);
   // The names directly follow the symbols, because of the kernel's linker script. Nothing else tells how many symbols
   // there are.
   if (!tables || tables->symbols == 0 || tables->names <= tables->symbols)
-    refuse_vdso("lists its symbols in an unknown way");
+    refuse_vdso("has an unsupported symbol table layout");
   std::vector<VdsoSymbol> found;
   for (std::uint64_t at = tables->symbols; at + sizeof(Elf64_Sym) <= tables->names; at += sizeof(Elf64_Sym)) {
     const auto symbol = image.read<Elf64_Sym>(at);

@@ -100,21 +100,25 @@ inline constexpr std::array watched_calls = {
     WatchedCall{__NR_syncfs, CallKind::sync_all},
     WatchedCall{__NR_msync, CallKind::sync_mapping, 0, "", {2, false, MS_SYNC}},
     WatchedCall{__NR_mmap, CallKind::map, 0, "", {3, false, MAP_SHARED}, {2, false, PROT_WRITE}},
-    WatchedCall{__NR_io_uring_setup, CallKind::refused, ENOSYS, "io_uring: nobody can look into the ring"},
-    WatchedCall{__NR_openat2, CallKind::refused, ENOSYS, "openat2: it can do what openat does"},
+    WatchedCall{__NR_io_uring_setup, CallKind::refused, ENOSYS, "io_uring"},  // the ring cannot be inspected
+    WatchedCall{__NR_openat2, CallKind::refused, ENOSYS, "openat2"},          // programs fall back to openat
     WatchedCall{
         __NR_open_by_handle_at, CallKind::refused, EPERM, "open_by_handle_at with O_TRUNC", {2, false, O_TRUNC}},
     WatchedCall{__NR_ioctl, CallKind::refused, EOPNOTSUPP, "reflinks", {1, true, FICLONE}},
     WatchedCall{__NR_ioctl, CallKind::refused, EOPNOTSUPP, "reflinks", {1, true, FICLONERANGE}},
-    WatchedCall{__NR_ioctl, CallKind::refused, EOPNOTSUPP, "the fallocate of old XFS", {1, true, xfs_punch}},
-    WatchedCall{__NR_ioctl, CallKind::refused, EOPNOTSUPP, "the fallocate of old XFS", {1, true, xfs_zeros}},
+    WatchedCall{__NR_ioctl, CallKind::refused, EOPNOTSUPP, "legacy XFS allocation ioctls", {1, true, xfs_punch}},
+    WatchedCall{__NR_ioctl, CallKind::refused, EOPNOTSUPP, "legacy XFS allocation ioctls", {1, true, xfs_zeros}},
     WatchedCall{__NR_fcntl, CallKind::harmless, 0, "descriptors and their flags are looked up at each write"},
-    WatchedCall{__NR_sync_file_range, CallKind::harmless, 0, "promises nothing: neither length nor place of the bytes"},
+    WatchedCall{__NR_sync_file_range, CallKind::harmless, 0,
+                "guarantees no durability: it syncs neither the file size nor block allocation"},
     WatchedCall{__NR_name_to_handle_at, CallKind::harmless, 0, "only reads"},
-    WatchedCall{__NR_io_getevents, CallKind::harmless, 0, "what it tells of was synced before io_submit went on"},
-    WatchedCall{__NR_setxattr, CallKind::harmless, 0, "attributes survive: nobody is accused for them"},
-    WatchedCall{__NR_utimensat, CallKind::harmless, 0, "owners, rights and times survive"},
-    WatchedCall{__NR_mprotect, CallKind::harmless, 0, "a mapping made writable later survives, and is not told of"},
+    WatchedCall{__NR_io_getevents, CallKind::harmless, 0,
+                "the writes that it reports were synced before io_submit continued"},
+    WatchedCall{__NR_setxattr, CallKind::harmless, 0,
+                "extended attributes always survive, so they cannot cause a false alarm"},
+    WatchedCall{__NR_utimensat, CallKind::harmless, 0, "ownership, permissions and timestamps always survive"},
+    WatchedCall{__NR_mprotect, CallKind::harmless, 0,
+                "writes to a mapping that is made writable later survive and are not reported"},
 };
 
 }  // namespace ordeal::nemesis

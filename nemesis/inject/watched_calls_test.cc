@@ -84,7 +84,7 @@ struct Row {
 };
 
 const std::string is_lost = "a=new -> a=old", stays = "a=new -> a=new";
-const std::string and_said = "; what it writes through a mapping of a is not seen, and never lost";
+const std::string and_said = "; memory-mapped writes to a are not tracked and are never discarded";
 
 const std::vector<Row> writes = {
     {"write", {__NR_write}, is_lost, [] { return call(__NR_write, a(), "new", 3); }},
@@ -233,31 +233,31 @@ const std::vector<Row> syncs = {
 const std::vector<Row> refused = {
     {"io_uring",
      {__NR_io_uring_setup},
-     "ENOSYS: it is refused io_uring: nobody can look into the ring (ENOSYS)",
+     "ENOSYS: ordeal blocked the use of io_uring (ENOSYS)",
      [] { return call(__NR_io_uring_setup, 1, room().data()); }},
     {"openat2",
      {__NR_openat2},
-     "ENOSYS: it is refused openat2: it can do what openat does (ENOSYS)",
+     "ENOSYS: ordeal blocked the use of openat2 (ENOSYS)",
      [] { return call(__NR_openat2, AT_FDCWD, "a", room().data(), 24); }},
     {"open_by_handle_at",
      {__NR_open_by_handle_at},
-     "EPERM: it is refused open_by_handle_at with O_TRUNC (EPERM)",
+     "EPERM: ordeal blocked the use of open_by_handle_at with O_TRUNC (EPERM)",
      [] { return call(__NR_open_by_handle_at, AT_FDCWD, 0, O_RDWR | O_TRUNC); }},
     {"FICLONE",
      {__NR_ioctl},
-     "EOPNOTSUPP: it is refused reflinks (EOPNOTSUPP)",
+     "EOPNOTSUPP: ordeal blocked the use of reflinks (EOPNOTSUPP)",
      [] { return call(__NR_ioctl, a(), FICLONE, source()); }},
     {"FICLONERANGE",
      {},
-     "EOPNOTSUPP: it is refused reflinks (EOPNOTSUPP)",
+     "EOPNOTSUPP: ordeal blocked the use of reflinks (EOPNOTSUPP)",
      [] { return call(__NR_ioctl, a(), FICLONERANGE, room().data()); }},
     {"XFS_IOC_ZERO_RANGE",
      {},
-     "EOPNOTSUPP: it is refused the fallocate of old XFS (EOPNOTSUPP)",
+     "EOPNOTSUPP: ordeal blocked the use of legacy XFS allocation ioctls (EOPNOTSUPP)",
      [] { return call(__NR_ioctl, a(), xfs_zeros, room().data()); }},
     {"XFS_IOC_UNRESVSP64",
      {},
-     "EOPNOTSUPP: it is refused the fallocate of old XFS (EOPNOTSUPP)",
+     "EOPNOTSUPP: ordeal blocked the use of legacy XFS allocation ioctls (EOPNOTSUPP)",
      [] { return call(__NR_ioctl, a(), xfs_punch, room().data()); }},
 };
 

@@ -65,8 +65,8 @@ struct About {
   std::string_view in_schedule = name;  // in schedule.jsonl: "target"
   std::string_view noun = name;         // for messages: what one value is called, "kind of partition"
   std::string_view example = {};        // for messages about a list: "[halves, isolate-leader]"
-  std::string_view help = {};           // half a sentence, for `ordeal list faults`
-  // Limits for numbers; for durations in nanoseconds. In messages the reasons follow "is longer than 900ms, ".
+  std::string_view help = {};           // one line, for `ordeal list faults`
+  // Limits for numbers; for durations in nanoseconds. Messages show the reasons in parentheses.
   std::int64_t least = 1, most = std::numeric_limits<std::int64_t>::max();
   std::string_view why_least = {}, why_most = {};
   bool by_doublings = false;  // every doubling is equally likely, so 20 ms come as often as 2 s
@@ -94,7 +94,7 @@ struct RunSize {
 struct Mistake {
   std::string_view setting = {};         // empty: the whole entry
   std::optional<std::size_t> item = {};  // an element of the setting, if that is a list
-  std::string what;                      // "is of the kind graph; leave it out"
+  std::string what;                      // "applies only to partitions of the kind graph; remove this field"
 };
 
 // What the machine must offer for a fault.

@@ -6,22 +6,22 @@ namespace ordeal::nemesis {
 
 const Words<EventKind>& words(EventKind) {
   static const Words<EventKind> table{
-      {EventKind::elected, "elected", "another node leads than before"},
-      {EventKind::acknowledged, "acknowledged", "a write was answered ok"},
-      {EventKind::line, "line", "a node writes a line with that text in it"},
-      {EventKind::behind, "behind", "a node has applied so many entries fewer than are committed"},
-      {EventKind::fsync, "fsync", "a node is about to sync; the call waits until the fault has struck"},
-      {EventKind::synced, "synced", "a sync is over; its answer waits until the fault has struck"},
-      {EventKind::append, "append", "a packet of the leader came to a peer; it waits until the fault has struck"},
+      {EventKind::elected, "elected", "A different node becomes the leader"},
+      {EventKind::acknowledged, "acknowledged", "A write is acknowledged to a client"},
+      {EventKind::line, "line", "A node logs a line that contains the given text"},
+      {EventKind::behind, "behind", "A node's applied index lags the commit index by the given number of entries"},
+      {EventKind::fsync, "fsync", "A node is about to sync; the call blocks until the fault is injected"},
+      {EventKind::synced, "synced", "A sync has completed; the call does not return until the fault is injected"},
+      {EventKind::append, "append", "A packet from the leader reaches a peer; it is held until the fault is injected"},
   };
   return table;
 }
 
 const Words<Place>& words(Place) {
   static const Words<Place> table{
-      {Place::any, "any", "any node; of syncs, each is counted for itself"},
-      {Place::leader, "leader", "the node that leads"},
-      {Place::follower, "follower", "any node but the leader"},
+      {Place::any, "any", "Any node; syncs are counted separately for each node"},
+      {Place::leader, "leader", "The current leader"},
+      {Place::follower, "follower", "Any node except the leader"},
   };
   return table;
 }

@@ -10,10 +10,10 @@ std::size_t count_links(const Grudge& links) {
 
 const Words<Scope>& words(Scope) {
   static const Words<Scope> table{
-      {Scope::nodes, "nodes", "all that nodes send to nodes"},
-      {Scope::peers, "peers", "between nodes, from or to the target's peer port only"},
-      {Scope::clients, "clients", "between clients and nodes; nodes hear each other"},
-      {Scope::all, "all", "nodes and clients"},
+      {Scope::nodes, "nodes", "All traffic between nodes"},
+      {Scope::peers, "peers", "Only traffic between nodes that is to or from the target's peer port"},
+      {Scope::clients, "clients", "Only traffic between clients and nodes"},
+      {Scope::all, "all", "Traffic between nodes, and between clients and nodes"},
   };
   return table;
 }

@@ -12,14 +12,14 @@ namespace ordeal::nemesis {
 std::string to_string(const Loss& loss) {
   switch (loss.what) {
     case Loss::What::bytes:
-      if (loss.bytes == 0) return "the new length of " + loss.file;
+      if (loss.bytes == 0) return "the size change of " + loss.file;
       return fmt::format("{} bytes of {}", loss.bytes, loss.file);
     case Loss::What::created:
-      return fmt::format("that {} was created", loss.file);
+      return fmt::format("the creation of {}", loss.file);
     case Loss::What::removed:
-      return fmt::format("that {} was removed", loss.file);
+      return fmt::format("the deletion of {}", loss.file);
     case Loss::What::renamed:
-      return fmt::format("that {} became {}", loss.former, loss.file);
+      return fmt::format("the rename of {} to {}", loss.former, loss.file);
   }
   return loss.file;
 }

@@ -28,7 +28,7 @@ struct Loss {
   bool operator==(const Loss&) const = default;
 };
 
-std::string to_string(const Loss& loss);  // "12 bytes of raft.db", "that raft.db was created"
+std::string to_string(const Loss& loss);  // "12 bytes of raft.db", "the creation of raft.db"
 
 // Without the losses that no server can notice, since they are of files that it had made and removed again.
 std::vector<Loss> without_scratch_files(const std::vector<Loss>& losses);
@@ -37,7 +37,7 @@ std::vector<Loss> without_scratch_files(const std::vector<Loss>& losses);
 // tells only the part of `path` below its mount point: /data/wal for /home/data/wal.
 std::string name_below(std::string_view folder, std::string_view path);
 
-// "n1 lost 12 bytes of raft.db, that raft.db was created and 3 more"; all must be of one node, and at least one.
+// "n1 lost 12 bytes of raft.db, the creation of raft.db and 3 more"; all must be of one node, and at least one.
 std::string words_of(const std::vector<Loss>& losses);
 
 }  // namespace ordeal::nemesis

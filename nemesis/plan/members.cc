@@ -43,7 +43,7 @@ std::vector<Node> shuffled(const Nodes& nodes, Draw& draw) {
   return all;
 }
 
-constexpr const char* too_few = "without it too few voters, or too few that run, would be left";
+constexpr const char* too_few = "the removal would leave too few voters, or too few running voters";
 
 // Both at the same moment: the target may remove one, both or none, so removing either alone must be allowed, too.
 Struck choose_two(const std::vector<Node>& followers, const MembershipView& view) {
@@ -71,15 +71,15 @@ bool may_promote(const Node& node, const MembershipView& view) {
 
 Struck choose(MembershipKind kind, const MembershipView& view, std::uint64_t draw) {
   Draw dice(draw);
-  if (!view.leader) return {.why_none = "nobody was known to lead"};
+  if (!view.leader) return {.why_none = "no leader was known"};
   switch (kind) {
     case MembershipKind::add:
-      return first_of(shuffled(view.spares, dice), "every node is a member");
+      return first_of(shuffled(view.spares, dice), "no spare node is left to add");
     case MembershipKind::remove_follower:
     case MembershipKind::replace:
       return first_of(removable_followers(view, dice), too_few);
     case MembershipKind::remove_leader:
-      if (!is_voter(*view.leader, view.members)) return {.why_none = "the leader is no voter"};
+      if (!is_voter(*view.leader, view.members)) return {.why_none = "the leader is not a voter"};
       return first_of(may_remove(*view.leader, view) ? std::vector{*view.leader} : std::vector<Node>(), too_few);
     case MembershipKind::remove_two:
       return choose_two(removable_followers(view, dice), view);
@@ -88,7 +88,8 @@ Struck choose(MembershipKind kind, const MembershipView& view, std::uint64_t dra
       for (const Member& member : view.members) {
         if (!member.voter) learners.insert(member.node);
       }
-      return first_of(shuffled(learners.empty() ? view.spares : learners, dice), "nobody is a learner or spare");
+      return first_of(shuffled(learners.empty() ? view.spares : learners, dice),
+                      "there is no learner or spare node to promote");
     }
   }
   assert(false && "every kind is handled");

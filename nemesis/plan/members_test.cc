@@ -73,17 +73,17 @@ TEST(Choose, StrikesWhomTheKindNames) {
 
 TEST(Choose, SaysWhyNobodyIsStruck) {
   const auto why = [](MembershipKind kind, const MembershipView& view) { return choose(kind, view, 1).why_none; };
-  const std::string too_few = "without it too few voters, or too few that run, would be left";
+  const std::string too_few = "the removal would leave too few voters, or too few running voters";
   MembershipView three = five();
   three.members = members("n1=1 n2=2 n3=3");
   for (const auto kind : {MembershipKind::remove_follower, MembershipKind::remove_leader, MembershipKind::remove_two,
                           MembershipKind::replace}) {
     EXPECT_EQ(why(kind, three), too_few) << name_of(kind);
   }
-  EXPECT_EQ(why(MembershipKind::add, three), "every node is a member");
-  EXPECT_EQ(why(MembershipKind::promote, three), "nobody is a learner or spare");
+  EXPECT_EQ(why(MembershipKind::add, three), "no spare node is left to add");
+  EXPECT_EQ(why(MembershipKind::promote, three), "there is no learner or spare node to promote");
   three.leader = std::nullopt;
-  for (const MembershipKind kind : values_of<MembershipKind>()) EXPECT_EQ(why(kind, three), "nobody was known to lead");
+  for (const MembershipKind kind : values_of<MembershipKind>()) EXPECT_EQ(why(kind, three), "no leader was known");
 }
 
 TEST(After, HealingAFaultIsForgettingIt) {

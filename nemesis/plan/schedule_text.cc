@@ -29,6 +29,10 @@ std::string json_of(const Selector& selector) {
 std::string json_of(HasWords auto value) {
   return in_quotes(name_of(value));
 }
+// The stored format keeps the former name of `random`.
+std::string json_of(Torn torn) {
+  return in_quotes(torn == Torn::draw ? "draw" : name_of(torn));
+}
 std::string json_of(const std::string& text) {
   return in_quotes(text);
 }

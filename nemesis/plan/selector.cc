@@ -7,14 +7,14 @@ namespace ordeal::nemesis {
 
 const Words<NodeChoice>& words(NodeChoice) {
   static const Words<NodeChoice> table{
-      {NodeChoice::one, "one", "one node"},
-      {NodeChoice::minority, "minority", "one node less than a majority"},
-      {NodeChoice::majority, "majority", "the smallest majority"},
-      {NodeChoice::minority_third, "minority-third", "the largest number below a third"},
-      {NodeChoice::leader, "leader", "the node that leads"},
-      {NodeChoice::followers, "followers", "every node but the leader"},
-      {NodeChoice::all, "all", "every node"},
-      {NodeChoice::event, "event", "of a fault that waits for an event: the node at which it was seen"},
+      {NodeChoice::one, "one", "One random node"},
+      {NodeChoice::minority, "minority", "One node fewer than a majority"},
+      {NodeChoice::majority, "majority", "The smallest majority"},
+      {NodeChoice::minority_third, "minority-third", "The largest number of nodes below one third"},
+      {NodeChoice::leader, "leader", "The current leader"},
+      {NodeChoice::followers, "followers", "All nodes except the leader"},
+      {NodeChoice::all, "all", "All nodes"},
+      {NodeChoice::event, "event", "The node at which the `when` event was observed"},
   };
   return table;
 }

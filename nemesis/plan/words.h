@@ -22,7 +22,7 @@ template <typename T>
 struct Word {
   T value;
   std::string_view name;         // "majorities-ring"
-  std::string_view description;  // half a sentence, for `ordeal list faults`
+  std::string_view description;  // one line, for `ordeal list faults`
 };
 
 template <typename T>

@@ -13,19 +13,21 @@ std::string seconds_text(std::chrono::nanoseconds time) {
 
 const Words<ClockKind>& words(ClockKind) {
   static const Words<ClockKind> table{
-      {ClockKind::jump, "jump", "forward or back by 11ms..288s (by:), the monotonic clock only forward"},
-      {ClockKind::drift, "drift", "runs at 0.5..2 times the right rate (rate:)"},
-      {ClockKind::strobe, "strobe", "the wall clock goes there and back by 11ms..288s every 1ms..1s (by:, period:)"},
-      {ClockKind::freeze, "freeze", "stands still"},
+      {ClockKind::jump, "jump", "Jump forward or backward by the amount `by`; the monotonic clock only jumps forward"},
+      {ClockKind::drift, "drift", "Run at `rate` times the normal speed"},
+      {ClockKind::strobe, "strobe", "Flip the wall clock back and forth by the amount `by`, once every `period`"},
+      {ClockKind::freeze, "freeze", "Stop the clock"},
   };
   return table;
 }
 
 const Words<AffectedClock>& words(AffectedClock) {
   static const Words<AffectedClock> table{
-      {AffectedClock::wall, "wall", "CLOCK_REALTIME, gettimeofday, time; right again when it heals"},
-      {AffectedClock::monotonic, "monotonic", "CLOCK_MONOTONIC, _BOOTTIME; never goes back, also when it heals"},
-      {AffectedClock::both, "both", "both of them, in the same way"},
+      {AffectedClock::wall, "wall",
+       "CLOCK_REALTIME, gettimeofday and time; reset to the correct time when the fault heals"},
+      {AffectedClock::monotonic, "monotonic",
+       "CLOCK_MONOTONIC and CLOCK_BOOTTIME; never goes backward, even when the fault heals"},
+      {AffectedClock::both, "both", "Apply the same change to the wall clock and the monotonic clock"},
   };
   return table;
 }
@@ -39,7 +41,7 @@ std::string amount_of(const ClockChange& change) {
     case ClockKind::jump:
       return fmt::format("by {}{}", change.by.count() < 0 ? "" : "+", seconds_text(change.by));
     case ClockKind::drift:
-      return fmt::format("at {:g} times the rate", static_cast<double>(change.rate_ppm) / 1e6);
+      return fmt::format("at {:g} times normal speed", static_cast<double>(change.rate_ppm) / 1e6);
     case ClockKind::strobe:
       return fmt::format("by {} every {}", seconds_text(change.by), seconds_text(change.period));
     case ClockKind::freeze:
@@ -51,10 +53,11 @@ std::string amount_of(const ClockChange& change) {
 std::optional<Mistake> ClockChange::mistake() const {
   if (strikes_monotonic() && (kind == ClockKind::strobe || by.count() < 0)) {
     return Mistake{.setting = "clock",
-                   .what = "never goes back; strobe only the wall clock, and let the others only jump forward"};
+                   .what = "the monotonic clock cannot go backward; use the wall clock for strobes and backward jumps"};
   }
   if (kind == ClockKind::strobe && period.count() == 0) {
-    return Mistake{.setting = "period", .what = "is no time; write the nanoseconds between two changes of a strobe"};
+    return Mistake{.setting = "period",
+                   .what = "must be greater than 0 for a strobe; specify the time between two flips in nanoseconds"};
   }
   return std::nullopt;
 }
@@ -85,8 +88,9 @@ void ClockSpec::draw_amounts(ClockChange& change, Draw& draw) const {
 
 std::optional<Mistake> ClockSpec::mistake(const RunSize&) const {
   if (!choices().empty()) return std::nullopt;
-  return Mistake{
-      .what = "only the wall clock can be strobed, since others never go back; write clocks: [wall], or more kinds"};
+  return Mistake{.what =
+                     "only the wall clock can be strobed, because the monotonic clock cannot go backward; set clocks: "
+                     "[wall] or add another kind"};
 }
 
 }  // namespace ordeal::nemesis

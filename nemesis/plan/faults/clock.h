@@ -25,7 +25,7 @@ const Words<AffectedClock>& words(AffectedClock);
 struct ClockChange {
   using Spec = struct ClockSpec;
   static constexpr std::string_view name = "clock";
-  static constexpr std::string_view description = "the programs of a node are told another time";
+  static constexpr std::string_view description = "Skew a node's clocks: jump, drift, strobe or freeze";
   static constexpr std::string_view colour = "teal";
   static constexpr Mechanism needs = Mechanism::clocks;
 
@@ -42,7 +42,7 @@ struct ClockChange {
   std::string text() const;
   std::optional<Mistake> mistake() const;
 };
-std::string amount_of(const ClockChange& change);  // "by -60 s", "at 1.5 times the rate"; empty for a freeze
+std::string amount_of(const ClockChange& change);  // "by -60 s", "at 1.5 times normal speed"; empty for a freeze
 
 // How fast a clock runs, in millionths of the right rate; in a plan this is a factor like 0.5.
 struct ClockRate {
@@ -63,26 +63,30 @@ struct ClockSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &ClockSpec::targets, &ClockChange::selector);
-    settings.choice(
-        {.name = "kinds", .in_schedule = "kind", .noun = "kind of clock change", .example = "[jump, drift]"},
-        &ClockSpec::kinds, &ClockChange::kind);
+    settings.choice({.name = "kinds",
+                     .in_schedule = "kind",
+                     .noun = "kind of clock change",
+                     .example = "[jump, drift]",
+                     .help = "Kinds of clock change to choose from"},
+                    &ClockSpec::kinds, &ClockChange::kind);
     settings.choice({.name = "clocks",
                      .in_schedule = "clock",
                      .noun = "clock",
                      .example = "[wall, monotonic]",
+                     .help = "Clocks to choose from",
                      .thinned_out = false},
                     &ClockSpec::clocks, &ClockChange::clock);
-    settings.drawn({.name = "by", .help = "of jumps and strobes", .by_doublings = true, .negative = true},
+    settings.drawn({.name = "by", .help = "Size of a jump or strobe", .by_doublings = true, .negative = true},
                    &ClockSpec::by, &ClockChange::by);
     settings.drawn({.name = "rate",
                     .in_schedule = "rate-ppm",
-                    .help = "of drifts",
+                    .help = "Speed of a drifting clock, relative to real time",
                     .least = 0,
                     .most = 100'000'000,
                     .by_doublings = true},
                    &ClockSpec::rate, &ClockChange::rate_ppm);
-    settings.drawn({.name = "period", .help = "of strobes", .least = 0, .by_doublings = true}, &ClockSpec::period,
-                   &ClockChange::period);
+    settings.drawn({.name = "period", .help = "Time between two flips of a strobe", .least = 0, .by_doublings = true},
+                   &ClockSpec::period, &ClockChange::period);
   }
   // Every kind with every clock that it may affect, at every target.
   std::vector<ClockChange> choices() const;

@@ -65,7 +65,7 @@ TEST(DrawClockChange, OneAmountIsThatAmount) {
   for (const ClockChange& change : many(spec)) texts.insert(to_string(Fault(change)) + " " + amount_of(change));
   EXPECT_TRUE(texts.contains("clock jump wall one by -60 s"));
   EXPECT_TRUE(texts.contains("clock jump wall leader by +60 s"));
-  EXPECT_TRUE(texts.contains("clock drift wall minority at 1.5 times the rate"));
+  EXPECT_TRUE(texts.contains("clock drift wall minority at 1.5 times normal speed"));
   EXPECT_TRUE(texts.contains("clock strobe wall one by -60 s every 0.007 s"));
   EXPECT_EQ(texts.size(), 15U) << "three targets of two jumps, a drift and two strobes";
 }

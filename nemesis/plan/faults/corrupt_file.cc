@@ -6,9 +6,9 @@ namespace ordeal::nemesis {
 
 const Words<CorruptKind>& words(CorruptKind) {
   static const Words<CorruptKind> table{
-      {CorruptKind::bit_flip, "bit-flip", "one bit of a file is another"},
-      {CorruptKind::truncate, "truncate", "a file ends too early"},
-      {CorruptKind::wipe, "wipe", "the data folder is emptied; from then on the loss of data is permitted"},
+      {CorruptKind::bit_flip, "bit-flip", "Flip one bit of a file"},
+      {CorruptKind::truncate, "truncate", "Truncate a file"},
+      {CorruptKind::wipe, "wipe", "Empty the data directory; data loss is permitted for the rest of the run"},
   };
   return table;
 }

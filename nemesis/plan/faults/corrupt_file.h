@@ -19,7 +19,7 @@ const Words<CorruptKind>& words(CorruptKind);
 struct CorruptFile {
   using Spec = struct CorruptFileSpec;
   static constexpr std::string_view name = "corrupt-file";
-  static constexpr std::string_view description = "SIGKILL, and a file is damaged meanwhile; later started again";
+  static constexpr std::string_view description = "Kill a node and corrupt one of its files, then restart the node";
   static constexpr std::string_view colour = "red";
   static constexpr Mechanism needs = Mechanism::disks;
   static constexpr Hurts hurts = Hurts::afterwards_too;
@@ -40,9 +40,13 @@ struct CorruptFileSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &CorruptFileSpec::targets, &CorruptFile::selector);
-    settings.choice({.name = "kinds", .in_schedule = "kind", .noun = "kind of damage", .example = "[bit-flip]"},
+    settings.choice({.name = "kinds",
+                     .in_schedule = "kind",
+                     .noun = "kind of corruption",
+                     .example = "[bit-flip]",
+                     .help = "Kinds of corruption to choose from"},
                     &CorruptFileSpec::kinds, &CorruptFile::kind);
-    settings.same({.name = "beyond-minority", .help = "true: more nodes than a minority may hold damaged files"},
+    settings.same({.name = "beyond-minority", .help = "Allow corrupted files on more than a minority of the voters"},
                   &CorruptFileSpec::beyond_minority, &CorruptFile::beyond_minority);
   }
   std::vector<Demand> demands() const;

@@ -12,8 +12,7 @@ inline constexpr int most_crashes = 100;  // in one loop
 struct CrashLoop {
   using Spec = struct CrashLoopSpec;
   static constexpr std::string_view name = "crash-loop";
-  static constexpr std::string_view description =
-      "SIGKILL, and again soon after each of the next starts; then left running";
+  static constexpr std::string_view description = "Kill a node repeatedly, each time shortly after it restarts";
   static constexpr std::string_view colour = "red";
 
   Selector selector;
@@ -33,12 +32,15 @@ struct CrashLoopSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &CrashLoopSpec::targets, &CrashLoop::selector);
-    settings.drawn({.name = "times", .noun = "number of kills", .help = "kills after a start", .most = most_crashes},
+    settings.drawn({.name = "times",
+                    .noun = "number of kills",
+                    .help = "Number of kills after the initial kill",
+                    .most = most_crashes},
                    &CrashLoopSpec::times, &CrashLoop::times);
-    settings.same({.name = "alive", .help = "from a start to the next kill; drawn per kill"}, &CrashLoopSpec::alive,
-                  &CrashLoop::alive);
-    settings.same({.name = "down", .help = "from a kill to the next start; drawn per kill"}, &CrashLoopSpec::down,
-                  &CrashLoop::down);
+    settings.same({.name = "alive", .help = "Time from a restart to the next kill, chosen for each kill"},
+                  &CrashLoopSpec::alive, &CrashLoop::alive);
+    settings.same({.name = "down", .help = "Time from a kill to the next restart, chosen for each kill"},
+                  &CrashLoopSpec::down, &CrashLoop::down);
   }
   static CrashLoopSpec widest(const RunSize&) { return {.targets = every_selector()}; }
 };

@@ -9,7 +9,7 @@ namespace ordeal::nemesis {
 struct DiskFull {
   using Spec = struct DiskFullSpec;
   static constexpr std::string_view name = "disk-full";
-  static constexpr std::string_view description = "no file of a node grows, and none is created: ENOSPC";
+  static constexpr std::string_view description = "Fail every attempt to create or grow a file with ENOSPC";
   static constexpr std::string_view colour = "amber";
   static constexpr Mechanism needs = Mechanism::disks;
 

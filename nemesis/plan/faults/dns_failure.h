@@ -9,8 +9,8 @@ namespace ordeal::nemesis {
 enum class DnsFailureKind : std::uint8_t { unresolved, wrong_node };
 inline const Words<DnsFailureKind>& words(DnsFailureKind) {
   static const Words<DnsFailureKind> table{
-      {DnsFailureKind::unresolved, "unresolved", "the names of the other nodes are not found"},
-      {DnsFailureKind::wrong_node, "wrong-node", "each of these names leads to another node than it should"},
+      {DnsFailureKind::unresolved, "unresolved", "The host names of the other nodes do not resolve"},
+      {DnsFailureKind::wrong_node, "wrong-node", "The host name of each other node resolves to the wrong node"},
   };
   return table;
 }
@@ -19,8 +19,7 @@ inline const Words<DnsFailureKind>& words(DnsFailureKind) {
 struct DnsFailure {
   using Spec = struct DnsFailureSpec;
   static constexpr std::string_view name = "dns-failure";
-  static constexpr std::string_view description =
-      "a node does not find the others by name, or finds the wrong ones; for targets that use ${host}";
+  static constexpr std::string_view description = "Break name resolution on a node (for targets that use ${host})";
   static constexpr std::string_view colour = "blue";
 
   Selector selector;
@@ -37,7 +36,11 @@ struct DnsFailureSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &DnsFailureSpec::targets, &DnsFailure::selector);
-    settings.choice({.name = "kinds", .in_schedule = "kind", .noun = "kind of DNS failure", .example = "[wrong-node]"},
+    settings.choice({.name = "kinds",
+                     .in_schedule = "kind",
+                     .noun = "kind of DNS failure",
+                     .example = "[wrong-node]",
+                     .help = "Kinds of DNS failure to choose from"},
                     &DnsFailureSpec::kinds, &DnsFailure::kind);
   }
   std::vector<Demand> demands() const { return {{Ability::names, "dns-failure"}}; }

@@ -4,17 +4,17 @@ namespace ordeal::nemesis {
 
 const Words<DiskCall>& words(DiskCall) {
   static const Words<DiskCall> table{
-      {DiskCall::write, "write", "writing, cutting and lengthening files"},
-      {DiskCall::fsync, "fsync", "syncing files and folders"},
-      {DiskCall::rename, "rename", "renaming files"},
+      {DiskCall::write, "write", "Calls that write, truncate or extend a file"},
+      {DiskCall::fsync, "fsync", "Calls that sync a file or directory"},
+      {DiskCall::rename, "rename", "Calls that rename a file"},
   };
   return table;
 }
 
 const Words<DiskError>& words(DiskError) {
   static const Words<DiskError> table{
-      {DiskError::eio, "EIO", "input/output error"},
-      {DiskError::enospc, "ENOSPC", "no space left on device"},
+      {DiskError::eio, "EIO", "Input/output error"},
+      {DiskError::enospc, "ENOSPC", "No space left on device"},
   };
   return table;
 }

@@ -16,7 +16,7 @@ const Words<DiskError>& words(DiskError);
 struct IoError {
   using Spec = struct IoErrorSpec;
   static constexpr std::string_view name = "io-error";
-  static constexpr std::string_view description = "a node's writes, syncs or renames fail with EIO or ENOSPC";
+  static constexpr std::string_view description = "Fail a node's writes, syncs or renames with EIO or ENOSPC";
   static constexpr std::string_view colour = "amber";
   static constexpr Mechanism needs = Mechanism::disks;
 
@@ -36,10 +36,15 @@ struct IoErrorSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &IoErrorSpec::targets, &IoError::selector);
-    settings.choice({.name = "calls", .in_schedule = "call", .noun = "kind of call", .example = "[write]"},
+    settings.choice({.name = "calls",
+                     .in_schedule = "call",
+                     .noun = "kind of call",
+                     .example = "[write]",
+                     .help = "System calls to fail"},
                     &IoErrorSpec::calls, &IoError::call);
-    settings.choice({.name = "errors", .in_schedule = "error", .noun = "error", .example = "[EIO]"},
-                    &IoErrorSpec::errors, &IoError::error);
+    settings.choice(
+        {.name = "errors", .in_schedule = "error", .noun = "error", .example = "[EIO]", .help = "Errors to return"},
+        &IoErrorSpec::errors, &IoError::error);
   }
 };
 

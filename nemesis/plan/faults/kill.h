@@ -9,7 +9,7 @@ namespace ordeal::nemesis {
 struct Kill {
   using Spec = struct KillSpec;
   static constexpr std::string_view name = "kill";
-  static constexpr std::string_view description = "SIGKILL to every process of a node, which is later started again";
+  static constexpr std::string_view description = "Kill all processes of a node with SIGKILL, then restart the node";
   static constexpr std::string_view colour = "red";
   static constexpr bool strikes_frozen = true;
 

@@ -27,12 +27,16 @@ int voters_missing(MembershipKind kind) {
 
 const Words<MembershipKind>& words(MembershipKind) {
   static const Words<MembershipKind> table{
-      {MembershipKind::add, "add", "a spare node joins, catches up and votes, and is removed later"},
-      {MembershipKind::remove_follower, "remove-follower", "a removed voter runs on, and joins anew later"},
-      {MembershipKind::remove_leader, "remove-leader", "the same with the leader"},
-      {MembershipKind::remove_two, "remove-two", "two followers are removed at the same moment, and join anew later"},
-      {MembershipKind::replace, "replace", "a follower is removed, loses its data and joins as a new server"},
-      {MembershipKind::promote, "promote", "a learner, or a spare that joins as one, becomes a voter"},
+      {MembershipKind::add, "add", "Add a spare node as a voter, and remove it when the fault heals"},
+      {MembershipKind::remove_follower, "remove-follower",
+       "Remove a follower but leave it running; it rejoins as a new server when the fault heals"},
+      {MembershipKind::remove_leader, "remove-leader",
+       "Remove the leader but leave it running; it rejoins as a new server when the fault heals"},
+      {MembershipKind::remove_two, "remove-two",
+       "Remove two followers concurrently; they rejoin as new servers when the fault heals"},
+      {MembershipKind::replace, "replace", "Remove a follower, wipe its data and add it back as a new server"},
+      {MembershipKind::promote, "promote",
+       "Promote a learner to voter; if there is no learner, add a spare node as a learner first"},
   };
   return table;
 }
@@ -40,17 +44,20 @@ const Words<MembershipKind>& words(MembershipKind) {
 // Refuses a change for which the plan has too few nodes. Whether there are learners depends on the target.
 std::optional<Mistake> MembershipSpec::mistake(const RunSize& size) const {
   if (least_voters > size.nodes) {
-    return Mistake{.setting = "least-voters",
-                   .what = fmt::format("{} is out of range: the plan has {} node{}; write one from 1 to {}",
+    return Mistake{.setting = "min-voters",
+                   .what = fmt::format("{} is out of range (the plan has {} node{}); use a value from 1 to {}",
                                        least_voters, size.nodes, size.nodes == 1 ? "" : "s", size.nodes)};
   }
   for (const MembershipKind kind : kinds) {
     if (kind == MembershipKind::add && size.spares == 0) {
-      return Mistake{.what = "add needs a node that is no member yet; write spares: 1 beside nodes, or leave it out"};
+      return Mistake{
+          .what =
+              "the kind add needs a spare node; set spares: 1 at the top level of the plan, or remove add from kinds"};
     }
     if (const int left = size.nodes - voters_missing(kind); left < least_voters) {
-      return Mistake{.what = fmt::format("{} leaves {} of {} voters, and least-voters is {}; write more nodes, or less",
-                                         name_of(kind), left, size.nodes, least_voters)};
+      return Mistake{.what = fmt::format(
+                         "{} would leave {} of {} voters, but min-voters is {}; increase nodes or lower min-voters",
+                         name_of(kind), left, size.nodes, least_voters)};
     }
   }
   return std::nullopt;

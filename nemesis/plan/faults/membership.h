@@ -23,7 +23,8 @@ const Words<MembershipKind>& words(MembershipKind);
 struct Membership {
   using Spec = struct MembershipSpec;
   static constexpr std::string_view name = "membership";
-  static constexpr std::string_view description = "servers are added, removed, replaced, promoted; later as before";
+  static constexpr std::string_view description =
+      "Add, remove, replace or promote a member, then restore the membership";
   static constexpr std::string_view colour = "green";
   static constexpr Hurts hurts = Hurts::nobody;  // its evidence says who votes
   static constexpr bool heals_last = true;       // while other faults last, the target may be unable to undo the change
@@ -45,9 +46,13 @@ struct MembershipSpec {
     settings.choice({.name = "kinds",
                      .in_schedule = "kind",
                      .noun = "kind of membership change",
-                     .example = "[replace, remove-leader]"},
+                     .example = "[replace, remove-leader]",
+                     .help = "Kinds of membership change to choose from"},
                     &MembershipSpec::kinds, &Membership::kind);
-    settings.same({.name = "least-voters", .help = "no change leaves fewer", .most = 250},
+    settings.same({.name = "min-voters",
+                   .in_schedule = "least-voters",
+                   .help = "Minimum number of voters that a change must leave",
+                   .most = 250},
                   &MembershipSpec::least_voters, &Membership::least_voters);
   }
   std::optional<Mistake> mistake(const RunSize& size) const;

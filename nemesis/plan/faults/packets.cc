@@ -8,39 +8,42 @@ namespace ordeal::nemesis {
 
 const Words<PacketKind>& words(PacketKind) {
   static const Words<PacketKind> table{
-      {PacketKind::delay, "delay", "each packet comes later by delay, more or less by jitter"},
-      {PacketKind::loss, "loss", "percent of the packets never come"},
-      {PacketKind::duplicate, "duplicate", "percent of the packets come twice"},
-      {PacketKind::reorder, "reorder", "percent of the packets overtake the others, which come later by delay"},
-      {PacketKind::corrupt, "corrupt", "percent of the packets have a bit flipped; the receiving kernel drops them"},
+      {PacketKind::delay, "delay", "Delay every packet by `delay`, varied by `jitter`"},
+      {PacketKind::loss, "loss", "Drop a share (`percent`) of the packets"},
+      {PacketKind::duplicate, "duplicate", "Deliver a share (`percent`) of the packets twice"},
+      {PacketKind::reorder, "reorder",
+       "Let a share (`percent`) of the packets overtake the rest, which are held for `delay`"},
+      {PacketKind::corrupt, "corrupt",
+       "Flip a bit in a share (`percent`) of the packets; the receiving kernel drops them"},
       {PacketKind::corrupt_payload, "corrupt-payload",
-       "the same with mended checksums, so that programs get them; between nodes only"},
-      {PacketKind::rate, "rate", "no more than kbit a second pass; a queue of 1000 packets waits"},
-      {PacketKind::reset, "reset", "connections older than period, and all at first, are reset at both ends"},
+       "Flip a payload bit and fix the checksum, so the application receives bad data (between nodes only)"},
+      {PacketKind::rate, "rate", "Limit the bandwidth to `kbit`, with a queue of 1000 packets"},
+      {PacketKind::reset, "reset",
+       "Reset all existing connections, then every connection that gets older than `period`"},
       {PacketKind::late, "late",
-       "what a connection carries is held up for period and its sender reset, so that its next one overtakes it"},
+       "Hold a connection's data for `period` and reset the sender, so that its next connection overtakes the data"},
   };
   return table;
 }
 
 const Words<LinkChoice>& words(LinkChoice) {
   static const Words<LinkChoice> table{
-      {LinkChoice::all, "all", "every link"},
-      {LinkChoice::one_link, "one-link", "one link, one way"},
-      {LinkChoice::one_node, "one-node", "what one node sends and gets"},
-      {LinkChoice::leader, "leader", "what the leader sends and gets"},
-      {LinkChoice::from_leader, "from-leader", "what the leader sends"},
-      {LinkChoice::to_leader, "to-leader", "what the leader gets"},
-      {LinkChoice::random, "random", "each directed link with a probability of one half"},
+      {LinkChoice::all, "all", "All links"},
+      {LinkChoice::one_link, "one-link", "One random link, in one direction"},
+      {LinkChoice::one_node, "one-node", "All links to and from one random node"},
+      {LinkChoice::leader, "leader", "All links to and from the leader"},
+      {LinkChoice::from_leader, "from-leader", "All links from the leader"},
+      {LinkChoice::to_leader, "to-leader", "All links to the leader"},
+      {LinkChoice::random, "random", "Each directed link with probability 0.5"},
   };
   return table;
 }
 
 const Words<Distribution>& words(Distribution) {
   static const Words<Distribution> table{
-      {Distribution::normal, "normal", "jitter is the standard deviation"},
-      {Distribution::uniform, "uniform", "within jitter, before and after"},
-      {Distribution::pareto, "pareto", "jitter is the standard deviation; a few come very late"},
+      {Distribution::normal, "normal", "Normal distribution with standard deviation `jitter`"},
+      {Distribution::uniform, "uniform", "Uniform distribution within `delay` plus or minus `jitter`"},
+      {Distribution::pareto, "pareto", "Long-tailed distribution with standard deviation `jitter`"},
   };
   return table;
 }

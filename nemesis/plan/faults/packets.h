@@ -51,7 +51,7 @@ struct Packets {
   using Spec = struct PacketsSpec;
   static constexpr std::string_view name = "packets";
   static constexpr std::string_view description =
-      "packets of some links come late, twice, broken, in another order, or never";
+      "Delay, drop, duplicate, reorder, corrupt or throttle packets, or reset connections";
   static constexpr std::string_view colour = "blue";
   static constexpr bool strikes_frozen = true;
   static constexpr Mechanism needs = Mechanism::packets;
@@ -76,12 +76,15 @@ struct PacketsSpec {  // every kind is equally likely with every choice of links
   bool operator==(const PacketsSpec&) const = default;
 
   static void describe(auto& settings) {
-    settings.choice(
-        {.name = "kinds", .in_schedule = "kind", .noun = "kind of packet fault", .example = "[delay, loss]"},
-        &PacketsSpec::kinds, &Packets::kind);
-    settings.choice({.name = "links", .noun = "choice of links", .example = "[all, leader]"}, &PacketsSpec::links,
-                    &Packets::links);
-    settings.same({.name = "scope"}, &PacketsSpec::scope, &Packets::scope);
+    settings.choice({.name = "kinds",
+                     .in_schedule = "kind",
+                     .noun = "kind of packet fault",
+                     .example = "[delay, loss]",
+                     .help = "Kinds of packet fault to choose from"},
+                    &PacketsSpec::kinds, &Packets::kind);
+    settings.choice({.name = "links", .noun = "link selector", .example = "[all, leader]", .help = "Links to affect"},
+                    &PacketsSpec::links, &Packets::links);
+    settings.same({.name = "scope", .help = "Traffic to affect"}, &PacketsSpec::scope, &Packets::scope);
     // Entry and fault have the same settings.
     const auto same = [&](const About& about, auto setting) {
       const auto of = [setting](auto& one) -> auto& {
@@ -89,23 +92,28 @@ struct PacketsSpec {  // every kind is equally likely with every choice of links
       };
       settings.same(about, of, of);
     };
-    same({.name = "delay", .help = "of delay and reorder"}, &PacketSettings::delay);
-    same({.name = "jitter", .help = "of delay"}, &PacketSettings::jitter);
-    same({.name = "distribution"}, &PacketSettings::distribution);
+    same({.name = "delay", .help = "Added latency, for the kinds delay and reorder"}, &PacketSettings::delay);
+    same({.name = "jitter", .help = "Variation of the latency, for the kind delay"}, &PacketSettings::jitter);
+    same({.name = "distribution", .help = "Distribution of the latency, for the kind delay"},
+         &PacketSettings::distribution);
     same({.name = "delay-correlation",
-          .help = "percent: how much a delay resembles the one before it",
+          .help = "Correlation between the delays of consecutive packets, in percent",
           .least = 0,
           .most = 99},
          &PacketSettings::delay_correlation);
-    same({.name = "percent", .help = "of the packets are lost, duplicated, ...", .most = 100},
+    same({.name = "percent",
+          .help = "Percentage of packets that are dropped, duplicated, reordered or corrupted",
+          .most = 100},
          &PacketSettings::percent);
     same({.name = "correlation",
-          .help = "percent: how often a packet shares the fate of the one before it",
+          .help = "Probability that a packet is treated like the previous packet, in percent",
           .least = 0,
           .most = 99},
          &PacketSettings::correlation);
-    same({.name = "kbit", .help = "a second, of rate", .most = 100'000'000}, &PacketSettings::kbit);  // 100 Gbit/s
-    same({.name = "period", .help = "of reset and late"}, &PacketSettings::period);
+    same({.name = "kbit", .help = "Bandwidth in kbit/s, for the kind rate", .most = 100'000'000},
+         &PacketSettings::kbit);  // 100 Gbit/s
+    same({.name = "period", .help = "Maximum connection age for the kind reset; hold time for the kind late"},
+         &PacketSettings::period);
   }
   std::vector<Packets> choices() const;
   bool fit(const ClusterView& view);

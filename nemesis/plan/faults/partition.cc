@@ -10,18 +10,22 @@ namespace ordeal::nemesis {
 
 const Words<PartitionKind>& words(PartitionKind) {
   static const Words<PartitionKind> table{
-      {PartitionKind::isolate_one, "isolate-one", "one node hears and is heard by nobody"},
-      {PartitionKind::isolate_leader, "isolate-leader", "the leader hears and is heard by nobody"},
-      {PartitionKind::halves, "halves", "two halves, one larger by one when the number is odd"},
-      {PartitionKind::minority_third, "minority-third", "less than a third cut off from the rest"},
-      {PartitionKind::majorities_ring, "majorities-ring", "every node sees a majority, no two the same one"},
-      {PartitionKind::bridge, "bridge", "two halves, and one node that sees both"},
-      {PartitionKind::one_way, "one-way", "one node is deaf but heard, or mute but hears"},
-      {PartitionKind::random_graph, "random-graph", "each directed link is cut with a probability of one half"},
-      {PartitionKind::partial, "partial", "a random graph in which all reach each other, but not all directly"},
-      {PartitionKind::leader_bridge, "leader-bridge", "two halves, and the leader alone sees both"},
-      {PartitionKind::leader_edge, "leader-edge", "the leader sees only one node, which sees all"},
-      {PartitionKind::graph, "graph", "the directed graphs that `graphs` names"},
+      {PartitionKind::isolate_one, "isolate-one", "Isolate one random node from all other nodes"},
+      {PartitionKind::isolate_leader, "isolate-leader", "Isolate the leader from all other nodes"},
+      {PartitionKind::halves, "halves",
+       "Split the cluster into two halves (a majority and a minority if the node count is odd)"},
+      {PartitionKind::minority_third, "minority-third", "Cut off less than a third of the nodes from the rest"},
+      {PartitionKind::majorities_ring, "majorities-ring",
+       "Let every node reach a majority, but no two nodes the same majority"},
+      {PartitionKind::bridge, "bridge", "Split the cluster into two halves, with one node connected to both"},
+      {PartitionKind::one_way, "one-way", "Drop either all incoming or all outgoing packets of one node"},
+      {PartitionKind::random_graph, "random-graph", "Cut each directed link with probability 0.5"},
+      {PartitionKind::partial, "partial", "Cut random links, but keep all nodes connected at least indirectly"},
+      {PartitionKind::leader_bridge, "leader-bridge",
+       "Split the cluster into two halves, with only the leader connected to both"},
+      {PartitionKind::leader_edge, "leader-edge",
+       "Leave the leader connected to only one node, which reaches all other nodes"},
+      {PartitionKind::graph, "graph", "Cut exactly the links that a number in `graphs` encodes"},
   };
   return table;
 }
@@ -38,7 +42,7 @@ Aim Partition::aim(const ClusterView& view, std::uint64_t draw) const {
 
 std::optional<Mistake> Partition::mistake() const {
   if (!graph || kind == PartitionKind::graph) return std::nullopt;
-  return Mistake{.setting = "graph", .what = "is of the kind graph; leave it out"};
+  return Mistake{.setting = "graph", .what = "applies only to partitions of the kind graph; remove this field"};
 }
 
 // The kind `graph` stands for as many choices as there are graphs.
@@ -68,29 +72,29 @@ std::optional<Mistake> PartitionSpec::mistake(const RunSize& size) const {
   const auto nodes = static_cast<std::size_t>(size.nodes);
   const bool asked = std::ranges::find(kinds, PartitionKind::graph) != kinds.end();
   if (!graphs.empty() && !asked) {
-    return Mistake{.setting = "graphs", .what = "is of the kind graph; write kinds: [graph] as well, or leave it out"};
+    return Mistake{.setting = "graphs",
+                   .what = "applies only to partitions of the kind graph; add graph to kinds, or remove this key"};
   }
   if (asked && graphs.empty() && nodes > most_nodes_of_every_graph) {
     return Mistake{.setting = "kinds",
-                   .what = fmt::format("every graph of {} nodes is more than a run has time for; write graphs: [1], "
-                                       "partial or random-graph, or at most {} nodes",
+                   .what = fmt::format("{} nodes have too many graphs to try in one run; list some (graphs: [1]), use "
+                                       "the kind partial or random-graph, or use at most {} nodes",
                                        nodes, most_nodes_of_every_graph)};
   }
   if (graphs.empty()) return std::nullopt;
   if (nodes > most_nodes_of_graphs) {
     return Mistake{.setting = "graphs",
-                   .what = fmt::format("graphs have numbers for at most {} nodes; write partial or random-graph, or "
-                                       "fewer",
-                                       most_nodes_of_graphs)};
+                   .what = fmt::format(
+                       "numbered graphs support at most {} nodes; use the kind partial or random-graph, or fewer nodes",
+                       most_nodes_of_graphs)};
   }
   const std::uint64_t most = graphs_of(nodes);
   for (std::size_t i = 0; i < graphs.size(); ++i) {
     if (graphs[i] <= most) continue;
     return Mistake{.setting = "graphs",
                    .item = i,
-                   .what = fmt::format("{} is out of range: {} nodes have as many graphs that cut a link; write one "
-                                       "from 1 to {}",
-                                       graphs[i], nodes, most)};
+                   .what = fmt::format("{} is out of range for {} nodes; use a graph number from 1 to {}", graphs[i],
+                                       nodes, most)};
   }
   return std::nullopt;
 }

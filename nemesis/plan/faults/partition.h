@@ -30,7 +30,7 @@ const Words<PartitionKind>& words(PartitionKind);
 struct Partition {
   using Spec = struct PartitionSpec;
   static constexpr std::string_view name = "partition";
-  static constexpr std::string_view description = "nodes drop the packets of others";
+  static constexpr std::string_view description = "Partition the network by dropping all packets on some links";
   static constexpr std::string_view colour = "blue";
   static constexpr bool strikes_frozen = true;
 
@@ -55,17 +55,22 @@ struct PartitionSpec {
   bool operator==(const PartitionSpec&) const = default;
 
   static void describe(auto& settings) {
+    settings.choice({.name = "kinds",
+                     .in_schedule = "kind",
+                     .noun = "kind of partition",
+                     .example = "[halves, isolate-leader]",
+                     .help = "Kinds of partition to choose from"},
+                    &PartitionSpec::kinds, &Partition::kind);
     settings.choice(
-        {.name = "kinds", .in_schedule = "kind", .noun = "kind of partition", .example = "[halves, isolate-leader]"},
-        &PartitionSpec::kinds, &Partition::kind);
-    settings.choice({.name = "graphs",
-                     .in_schedule = "graph",
-                     .example = "[5, 12]",
-                     .help = "numbers of directed graphs, a bit for each link; without, every graph of 2 to 4 nodes",
-                     .most = (std::int64_t{1} << 42) - 1,  // the graphs of seven nodes
-                     .thinned_out = false},
-                    &PartitionSpec::graphs, &Partition::graph);
-    settings.same({.name = "scope", .often_unsaid = true}, &PartitionSpec::scope, &Partition::scope);
+        {.name = "graphs",
+         .in_schedule = "graph",
+         .example = "[5, 12]",
+         .help = "Bit masks of the directed links to cut; if omitted, all graphs are used (2 to 4 nodes only)",
+         .most = (std::int64_t{1} << 42) - 1,  // the graphs of seven nodes
+         .thinned_out = false},
+        &PartitionSpec::graphs, &Partition::graph);
+    settings.same({.name = "scope", .help = "Traffic to drop", .often_unsaid = true}, &PartitionSpec::scope,
+                  &Partition::scope);
   }
   std::vector<Partition> choices() const;
   bool fit(const ClusterView& view);

@@ -11,7 +11,8 @@ namespace ordeal::nemesis {
 struct Pause {
   using Spec = struct PauseSpec;
   static constexpr std::string_view name = "pause";
-  static constexpr std::string_view description = "SIGSTOP to every process of a node, later SIGCONT";
+  static constexpr std::string_view description =
+      "Pause all processes of a node with SIGSTOP, then resume them with SIGCONT";
   static constexpr std::string_view colour = "purple";
   static constexpr bool strikes_frozen = true;
 

@@ -6,9 +6,9 @@ namespace ordeal::nemesis {
 
 const Words<Torn>& words(Torn) {
   static const Words<Torn> table{
-      {Torn::no, "false", "all that was not synced is gone"},
-      {Torn::yes, "true", "of what was not synced some is there, the last write of it in part"},
-      {Torn::draw, "draw", "one or the other, by the draw of the fault"},
+      {Torn::no, "false", "Discard all unsynced writes"},
+      {Torn::yes, "true", "Keep a prefix of the unsynced writes; the last surviving write may be partial"},
+      {Torn::draw, "random", "Choose true or false at random for each fault"},
   };
   return table;
 }

@@ -13,7 +13,7 @@ const Words<Torn>& words(Torn);
 struct PowerFailure {
   using Spec = struct PowerFailureSpec;
   static constexpr std::string_view name = "power-failure";
-  static constexpr std::string_view description = "SIGKILL, and all that was not synced is gone; later started again";
+  static constexpr std::string_view description = "Kill a node and discard its unsynced writes, then restart the node";
   static constexpr std::string_view colour = "red";
   static constexpr bool strikes_frozen = true;
   static constexpr Mechanism needs = Mechanism::disks;
@@ -34,7 +34,8 @@ struct PowerFailureSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &PowerFailureSpec::targets, &PowerFailure::selector);
-    settings.same({.name = "torn", .noun = "choice"}, &PowerFailureSpec::torn, &PowerFailure::torn);
+    settings.same({.name = "torn", .noun = "value", .help = "Whether to leave torn writes"}, &PowerFailureSpec::torn,
+                  &PowerFailure::torn);
   }
   static PowerFailureSpec widest(const RunSize&) { return {.targets = every_selector()}; }
 };

@@ -9,7 +9,7 @@ namespace ordeal::nemesis {
 struct SlowDisk {
   using Spec = struct SlowDiskSpec;
   static constexpr std::string_view name = "slow-disk";
-  static constexpr std::string_view description = "every sync of a node takes longer";
+  static constexpr std::string_view description = "Delay every disk sync of a node";
   static constexpr std::string_view colour = "amber";
   static constexpr Mechanism needs = Mechanism::disks;
 
@@ -28,11 +28,12 @@ struct SlowDiskSpec {
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &SlowDiskSpec::targets, &SlowDisk::selector);
     // A new term may have to wait for two syncs, but counts as durable after 2 s (checker/status/status_check.cc).
-    settings.drawn({.name = "delay",
-                    .help = "of each sync",
-                    .most = 900'000'000,
-                    .why_most = "after which the check status takes a term for durable"},
-                   &SlowDiskSpec::delay, &SlowDisk::delay);
+    settings.drawn(
+        {.name = "delay",
+         .help = "Latency added to each sync",
+         .most = 900'000'000,
+         .why_most = "the status check assumes that a new term, which may need two syncs, is durable after 2s"},
+        &SlowDiskSpec::delay, &SlowDisk::delay);
   }
 };
 

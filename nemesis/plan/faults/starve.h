@@ -12,8 +12,7 @@ namespace ordeal::nemesis {
 struct Starve {
   using Spec = struct StarveSpec;
   static constexpr std::string_view name = "starve";
-  static constexpr std::string_view description =
-      "SIGSTOP and SIGCONT in turn: a node has the processor for a small share of the time";
+  static constexpr std::string_view description = "Starve a node of CPU time by alternating SIGSTOP and SIGCONT";
   static constexpr std::string_view colour = "purple";
 
   Selector selector;
@@ -33,14 +32,14 @@ struct StarveSpec {
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &StarveSpec::targets, &Starve::selector);
     settings.same({.name = "share",
-                   .help = "percent of the time that a node runs",
+                   .help = "Percentage of each period in which the node runs",
                    .most = 90,
-                   .why_most = "a node that has more than that does not starve"},
+                   .why_most = "a node with a larger share is not starved"},
                   &StarveSpec::share_percent, &Starve::share_percent);
     settings.drawn({.name = "period",
-                    .help = "of one stop and one run together",
+                    .help = "Length of one cycle of pausing and running",
                     .least = 10'000'000,
-                    .why_least = "within which processes cannot be stopped and resumed",
+                    .why_least = "processes cannot be paused and resumed any faster",
                     .by_doublings = true},
                    &StarveSpec::period, &Starve::period);
   }

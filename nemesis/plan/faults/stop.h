@@ -9,7 +9,8 @@ namespace ordeal::nemesis {
 struct Stop {
   using Spec = struct StopSpec;
   static constexpr std::string_view name = "stop";
-  static constexpr std::string_view description = "SIGTERM to every process of a node, which is later started again";
+  static constexpr std::string_view description =
+      "Shut a node down with the target's stop signal (SIGTERM by default), then restart the node";
   static constexpr std::string_view colour = "orange";
 
   Selector selector;

@@ -15,15 +15,19 @@
 
 namespace ordeal::nemesis {
 
-inline constexpr About struck_nodes{
-    .name = "targets", .in_schedule = "target", .noun = "target", .example = "[one, leader, [n1, n3]]"};
+inline constexpr About struck_nodes{.name = "targets",
+                                    .in_schedule = "target",
+                                    .noun = "target",
+                                    .example = "[one, leader, [n1, n3]]",
+                                    .help = "Nodes to affect"};
 
 // For faults that may strike one program of a node instead of all its processes. The target's file names the programs.
-inline constexpr About struck_programs{.name = "programs",
-                                       .in_schedule = "program",
-                                       .noun = "program",
-                                       .example = "[server, sentinel]",
-                                       .help = "of a node, as the target names them, or [any]: only one is struck"};
+inline constexpr About struck_programs{
+    .name = "programs",
+    .in_schedule = "program",
+    .noun = "program",
+    .example = "[server, sentinel]",
+    .help = "Affect one of these programs instead of the whole node: names from the target file, or [any]"};
 inline constexpr std::string_view any_program = "any";  // in a plan: each of those that the target names
 
 // So that a name needs no quotes in any file.

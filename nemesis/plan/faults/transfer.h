@@ -13,7 +13,7 @@ namespace ordeal::nemesis {
 struct Transfer {
   using Spec = struct TransferSpec;
   static constexpr std::string_view name = "transfer";
-  static constexpr std::string_view description = "the leader is asked to hand the leadership to another node";
+  static constexpr std::string_view description = "Request a leadership transfer to another node";
   static constexpr std::string_view colour = "amber";
   static constexpr Hurts hurts = Hurts::nobody;
 

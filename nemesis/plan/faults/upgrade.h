@@ -12,7 +12,7 @@ struct Upgrade {
   using Spec = struct UpgradeSpec;
   static constexpr std::string_view name = "upgrade";
   static constexpr std::string_view description =
-      "nodes restart one by one as the target's other version, and later back";
+      "Do a rolling upgrade to the target's alternate version, then roll back";
   static constexpr std::string_view colour = "green";
   static constexpr Hurts hurts = Hurts::nobody;  // the history records when its nodes have restarted
 
@@ -32,8 +32,9 @@ struct UpgradeSpec {
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &UpgradeSpec::targets, &Upgrade::selector);
-    settings.same({.name = "keep", .help = "true: they stay so until the next upgrade strikes them"},
-                  &UpgradeSpec::keep, &Upgrade::keep);
+    settings.same(
+        {.name = "keep", .help = "Skip the rollback; a node keeps its version until the next upgrade selects it"},
+        &UpgradeSpec::keep, &Upgrade::keep);
   }
   std::vector<Demand> demands() const { return {{Ability::other_version, "upgrade"}}; }
 };
