@@ -74,7 +74,7 @@ std::filesystem::path find_program(const std::string& name, const std::string& c
   for (const auto& place : places) {
     if (::access(place.c_str(), X_OK) == 0) return place;
   }
-  throw std::runtime_error(fmt::format("there is no program {}; {}", name, cure));
+  throw std::runtime_error(fmt::format("cannot find the program {}; {}", name, cure));
 }
 
 Child::Child(const std::vector<std::string>& command, const std::filesystem::path& log) {

@@ -117,8 +117,8 @@ std::size_t Cluster::wait_for_leader() {
     return found && all_know;
   });
   if (settled) return *found;
-  throw std::runtime_error(fmt::format("{} has no leader after {} s; its first server said:\n{}", to_string(system()),
-                                       patience.count(), end_of(log_of(0))));
+  throw std::runtime_error(fmt::format("{} has no leader after {} s; last log lines of its first server:\n{}",
+                                       to_string(system()), patience.count(), end_of(log_of(0))));
 }
 
 void Cluster::wait_until_caught_up(std::size_t server, std::size_t other) {
@@ -130,7 +130,7 @@ void Cluster::wait_until_caught_up(std::size_t server, std::size_t other) {
     return goal && status && status->knows_leader && status->applied_index >= goal->applied_index;
   });
   if (done) return;
-  throw std::runtime_error(fmt::format("server {} of {} does not catch up; it said:\n{}", server + 1,
+  throw std::runtime_error(fmt::format("server {} of {} did not catch up; last log lines:\n{}", server + 1,
                                        to_string(system()), end_of(log_of(server))));
 }
 
@@ -143,8 +143,8 @@ std::chrono::microseconds Cluster::cpu() const {
 void Cluster::check_all_run() {
   for (std::size_t i = 0; i < size(); ++i) {
     if (!servers_[i].child->ended()) continue;
-    throw std::runtime_error(
-        fmt::format("server {} of {} ended by itself; it said:\n{}", i + 1, to_string(system()), end_of(log_of(i))));
+    throw std::runtime_error(fmt::format("server {} of {} exited unexpectedly; last log lines:\n{}", i + 1,
+                                         to_string(system()), end_of(log_of(i))));
   }
 }
 

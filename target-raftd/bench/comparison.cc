@@ -40,8 +40,8 @@ void fill(Cluster& cluster, const Requests& requests) {
   for (const Exchange& exchange : requests.writes) {
     const auto answer = ask(cluster.client_port(leader), exchange.request, std::chrono::seconds(10));
     if (answer && judge(exchange, {.status = answer->status, .body = answer->body}).right) continue;
-    throw std::runtime_error(fmt::format("{} did not take a first write: {}", to_string(cluster.system()),
-                                         answer ? answer->body : "no answer"));
+    throw std::runtime_error(fmt::format("the initial write to {} failed: {}", to_string(cluster.system()),
+                                         answer ? answer->body : "no response"));
   }
 }
 

@@ -7,15 +7,15 @@ namespace raftd::bench {
 namespace {
 
 constexpr const char* footer = R"(
-What is compared: three servers of each system on this machine, data folders side by side, both with their defaults and
-with fdatasync before every acknowledgement. The same clients, one keep-alive HTTP connection and one request under way
-each, drive one system at a time, in short alternating rounds; every figure is a median over the rounds.
-etcd answers through its JSON gateway. It is not needed to build; to install it: apt-get install etcd-server
+Starts three servers of each system on this machine, with default settings and data directories on the same disk. Both
+systems call fdatasync before they acknowledge a write. Each client has one keep-alive HTTP connection and one request
+in flight. The systems are measured in short alternating rounds, and every figure is the median over the rounds.
+etcd is accessed through its JSON gateway. To install it on Debian: apt-get install etcd-server
 
 Examples:
-  raftd-bench                                     the whole table
+  raftd-bench                                     Run the full comparison
   raftd-bench --systems raftd --clients 16 --seconds 10 --rounds 1
-  raftd-bench --failover 50                       how long a killed leader is missed
+  raftd-bench --failover 50                       Measure failover time
 )";
 
 std::chrono::milliseconds seconds(double count) {
@@ -28,42 +28,48 @@ std::variant<Flags, ExitNow> parse_flags(int count, const char* const* arguments
   Flags flags;
   double duration = 2;
   double warm_up = 0.5;
-  CLI::App app("Measures raftd against etcd on this machine.", "raftd-bench");
+  CLI::App app("Benchmark raftd against etcd on this machine.", "raftd-bench");
   app.footer(footer);
   const std::map<std::string, System> systems = {{"raftd", System::raftd}, {"etcd", System::etcd}};
   const std::map<std::string, Operation> operations = {{"write", Operation::write}, {"read", Operation::read}};
   const std::map<std::string, Mode> modes = {{"leader", Mode::leader}, {"spread", Mode::spread}};
-  app.add_option("--systems", flags.systems, "raftd, etcd or both")
+  app.add_option("--systems", flags.systems, "Systems to measure (default: both)")
       ->delimiter(',')
       ->transform(CLI::CheckedTransformer(systems).description("{raftd,etcd}"));
-  app.add_option("--clients", flags.clients, "numbers of clients [1,16,256]")
+  app.add_option("--clients", flags.clients, "Client counts to measure (default: 1,16,256)")
       ->delimiter(',')
       ->check(CLI::Range(1, 10'000));
-  app.add_option("--operations", flags.operations, "write, read or both; reads are linearizable")
+  app.add_option("--operations", flags.operations, "Operations to measure; reads are linearizable (default: both)")
       ->delimiter(',')
       ->transform(CLI::CheckedTransformer(operations).description("{write,read}"));
-  app.add_option("--seconds", duration, "of one round [2]")->check(CLI::Range(0.01, 3600.0));
-  app.add_option("--warm-up", warm_up, "seconds before each round [0.5]")->check(CLI::Range(0.0, 3600.0));
-  app.add_option("--rounds", flags.rounds, "per system, operation and number of clients [5]")
+  app.add_option("--seconds", duration, "Duration of one round in seconds (default: 2)")
+      ->check(CLI::Range(0.01, 3600.0));
+  app.add_option("--warm-up", warm_up, "Warm-up before each round in seconds (default: 0.5)")
+      ->check(CLI::Range(0.0, 3600.0));
+  app.add_option("--rounds", flags.rounds, "Rounds per system, operation and client count (default: 5)")
       ->check(CLI::Range(1, 10'000));
-  app.add_option("--value-bytes", flags.value_bytes, "size of a value [128]")->check(CLI::Range(1, 100'000));
-  app.add_option("--keys", flags.keys, "how many different keys [1000]")->check(CLI::Range(1, 1'000'000));
-  app.add_option("--mode", flags.mode, "clients connect to the leader, or spread over all servers [leader]")
+  app.add_option("--value-bytes", flags.value_bytes, "Value size in bytes (default: 128)")
+      ->check(CLI::Range(1, 100'000));
+  app.add_option("--keys", flags.keys, "Number of distinct keys (default: 1000)")->check(CLI::Range(1, 1'000'000));
+  app.add_option("--mode", flags.mode,
+                 "Connect clients to the leader, or spread them over all servers (default: leader)")
       ->transform(CLI::CheckedTransformer(modes).description("{leader,spread}"));
   app.add_option("--failover", flags.failovers,
-                 "kill the leader that often and measure until the next acknowledged write")
+                 "Kill the leader this many times and measure the time until the next acknowledged write")
       ->check(CLI::Range(1, 10'000));
-  app.add_flag("--json", flags.json, "print one JSON object instead of a table");
-  app.add_option("--dir", flags.folder, "where data folders go; kept afterwards [a temporary folder, removed]");
-  app.add_option("--raftd", flags.raftd, "the program [beside this one]");
-  app.add_option("--etcd", flags.etcd, "the program [etcd]");
-  app.add_option("--raftd-flag", flags.raftd_flags, "one more word for the command line of every raftd; repeatable");
+  app.add_flag("--json", flags.json, "Print one JSON object instead of a table");
+  app.add_option("--dir", flags.folder, "Keep the servers' data in this directory (default: a temporary directory)");
+  app.add_option("--raftd", flags.raftd, "Path of the raftd binary (default: next to raftd-bench)");
+  app.add_option("--etcd", flags.etcd, "Path of the etcd binary (default: etcd on PATH)");
+  app.add_option("--raftd-flag", flags.raftd_flags, "Extra argument for every raftd server (repeatable)");
   try {
     app.parse(count, arguments);
   } catch (const CLI::CallForHelp&) {
     return ExitNow{.code = 0, .text = app.help()};
   } catch (const CLI::ParseError& error) {
-    return ExitNow{.code = 2, .text = std::string("raftd-bench: ") + error.what() + "\nraftd-bench --help says more\n"};
+    return ExitNow{
+        .code = 2,
+        .text = std::string("raftd-bench: ") + error.what() + "\nRun raftd-bench --help for a list of flags.\n"};
   }
   flags.duration = seconds(duration);
   flags.warm_up = seconds(warm_up);

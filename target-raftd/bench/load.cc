@@ -34,7 +34,7 @@ struct Client {
 class Round {
  public:
   explicit Round(const Load& load) : load_(load), random_(load.seed), clients_(load.ports.size()) {
-    if (epoll_ < 0) throw std::runtime_error("cannot make an epoll instance; raise the limit of open files");
+    if (epoll_ < 0) throw std::runtime_error("cannot create an epoll instance; raise ulimit -n");
     latencies_.reserve(1 << 20);
   }
   ~Round() { ::close(epoll_); }
@@ -66,7 +66,7 @@ void Round::connect(Client& client) {
   client.reader.clear();
   client.exchange = nullptr;
   if (!client.connection.open(client.port)) {
-    throw std::runtime_error(fmt::format("no server accepts connections on port {} any more", client.port));
+    throw std::runtime_error(fmt::format("cannot connect to the server on port {}", client.port));
   }
   epoll_event event{.events = EPOLLIN, .data = {.ptr = &client}};
   ::epoll_ctl(epoll_, EPOLL_CTL_ADD, client.connection.descriptor(), &event);
@@ -86,7 +86,7 @@ void Round::receive(Client& client) {
   if (received == Connection::Received::closed) return fail(client, "the server closed the connection");
   const auto answer = client.reader.next();
   if (answer && client.exchange != nullptr) return take(client, *answer, now);
-  if (answer || client.reader.broken()) fail(client, "an answer that is no answer");
+  if (answer || client.reader.broken()) fail(client, "malformed or unexpected response");
 }
 
 void Round::take(Client& client, const HttpAnswer& answer, Clock::time_point now) {
@@ -138,7 +138,7 @@ Measured Round::run() {
   sending_ = false;
   const auto give_up = Clock::now() + patience;
   while (under_way_ > 0 && Clock::now() < give_up) turn();
-  if (under_way_ > 0) measured_.errors["no answer"] += under_way_;
+  if (under_way_ > 0) measured_.errors["no response"] += under_way_;
 
   measured_.right = latencies_.size();
   measured_.p50 = std::chrono::duration<double, std::micro>(quantile(latencies_, 0.50));

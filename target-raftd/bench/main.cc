@@ -50,7 +50,7 @@ class Place {
   fs::path for_system(System system) const {
     const fs::path folder = folder_ / to_string(system);
     if (fs::exists(folder) && !fs::is_empty(folder)) {
-      throw std::runtime_error(fmt::format("{} is not empty; remove it, or name another --dir", folder.string()));
+      throw std::runtime_error(fmt::format("{} is not empty; remove it or choose another --dir", folder.string()));
     }
     fs::create_directories(folder);
     return folder;

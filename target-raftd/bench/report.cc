@@ -37,10 +37,10 @@ std::string line(const Report& report, const Row& row) {
 std::string speed_table(const Report& report) {
   const Flags& flags = report.flags;
   std::string text = fmt::format(
-      "Clients connect to {}; {} keys, {}-byte values; medians of {} rounds of {} ms, after {} ms each.\n"
-      "CPU: microseconds per operation. Idle: cores that the other system used meanwhile. Ceiling: share of the "
-      "client's.\n"
-      "The last three columns: how many times better raftd is than etcd.\n\n",
+      "Clients connect to {}; {} keys, {}-byte values; medians of {} rounds of {} ms, each after a {} ms warm-up.\n"
+      "CPU: microseconds per operation. Idle: cores used by the system that was not being measured.\n"
+      "Ceiling: throughput as a share of the load generator's maximum.\n"
+      "The last three columns show how many times better raftd is than etcd.\n\n",
       flags.mode == Mode::leader ? "the leader" : "all servers evenly", flags.keys, flags.value_bytes, flags.rounds,
       flags.duration.count(), flags.warm_up.count());
   text += fmt::format("{:6} {:>7} {:6} {:>9} {:>15} {:>8} {:>8} {:>11} {:>10} {:>5} {:>7} | {:>6} {:>6} {:>6}\n", "",
@@ -48,8 +48,8 @@ std::string speed_table(const Report& report) {
                       "idle", "ceiling", "per s", "p50", "p99");
   for (const Row& row : report.rows) text += line(report, row);
   for (const auto& [clients, rate] : report.ceilings) {
-    text += fmt::format("Ceiling of the client, against a server that does nothing, with {} clients: {:.0f}/s\n",
-                        clients, rate);
+    text +=
+        fmt::format("Ceiling of the load generator against a no-op server, with {} clients: {:.0f}/s\n", clients, rate);
   }
   for (const Row& row : report.rows) {
     for (const auto& [what, count] : row.errors) {

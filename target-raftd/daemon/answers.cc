@@ -55,7 +55,7 @@ HttpResponse refuse(unsigned status, std::string_view code, std::string_view mes
 }
 
 HttpResponse answer(const ReadCall& call, const std::optional<kv::Value>& value) {
-  if (!value) return error(404, "not_found", true, "the key is absent", {{"key", call.key}});
+  if (!value) return error(404, "not_found", true, "key not found", {{"key", call.key}});
   const json::object body{{"key", call.key},           {"value", value->value},       {"index", value->modified},
                           {"created", value->created}, {"modified", value->modified}, {"version", value->version}};
   return {.body = json::serialize(body)};
@@ -69,76 +69,79 @@ HttpResponse answer(const kv::Result& result) {
       return error(409, "mismatch", true, "the key did not hold the expected value",
                    {{"actual", or_null(result.actual)}, {"index", result.index}});
     case kv::Code::not_a_number:
-      return error(409, "not_a_number", true, "the key holds no decimal 64-bit integer, or the sum would be none",
+      return error(409, "not_a_number", true, "the value is not a decimal 64-bit integer, or the sum would overflow",
                    {{"actual", or_null(result.actual)}, {"index", result.index}});
     case kv::Code::stale_serial:
       // It was not applied now, but the same serial may have been applied when it was sent before.
-      return error(409, "stale_serial", false, "a later serial of this session was applied already");
+      return error(409, "stale_serial", false, "a later serial of this session has already been applied");
     case kv::Code::unknown_session:
-      return error(409, "unknown_session", false,
-                   "this session is not known (any more); begin a new one with serial 1");
+      return error(409, "unknown_session", false, "unknown or expired session; start a new session with serial 1");
     case kv::Code::forgotten_session:
       return error(409, "forgotten_session", false,
-                   "this session is forgotten, and its first write may have happened when it was sent before; read to "
-                   "find out, and begin a session of another name");
+                   "the session has expired, and an earlier attempt of its first write may have been applied; read the "
+                   "key to find out, and start a session with a new name");
   }
-  return refuse(500, "bug", "an unknown result");
+  return refuse(500, "bug", "internal error: unknown result");
 }
 
 HttpResponse answer_compacted(std::uint64_t compacted) {
-  return error(
-      410, "compacted", true,
-      "the changes up to this revision are gone here; read the keys, and go on from there, or ask another server",
-      {{"compacted", compacted}});
+  return error(410, "compacted", true,
+               "the requested revision has been compacted on this server; read the keys and watch from their revision, "
+               "or try another server",
+               {{"compacted", compacted}});
 }
 
 HttpResponse answer(Failure failure) {
   switch (failure) {
     case Failure::no_leader:
-      return error(503, "no_leader", true, "no leader can be reached now; try again soon, or another server");
+      return error(503, "no_leader", true, "no leader is reachable; retry shortly or try another server");
     case Failure::handing_over:
-      return error(503, "handing_over", true, "the leadership is being transferred; try again soon");
+      return error(503, "handing_over", true, "a leadership transfer is in progress; retry shortly");
     case Failure::superseded:
       return error(503, "superseded", true, "another leader took over before this write was committed; try again");
     case Failure::overloaded:
-      return error(503, "overloaded", true, "too many requests are under way; try again later");
+      return error(503, "overloaded", true, "too many requests are in progress; retry later");
     case Failure::removed:
-      return error(503, "removed", true, "this server was removed from the cluster; ask another one");
+      return error(503, "removed", true, "this server was removed from the cluster; use another server");
     case Failure::read_timeout:
       return error(504, "timeout", true, "no majority confirmed this read in time; try again");
     case Failure::read_behind:
-      return error(504, "timeout", true, "this server is still catching up with its leader; try again, or another one");
+      return error(504, "timeout", true,
+                   "this server is still catching up with the leader; retry or try another server");
     case Failure::write_timeout:
-      return error(504, "timeout", false, "nobody knows whether this write happened, or will; read to find out");
+      return error(504, "timeout", false,
+                   "the outcome is indeterminate: the write may have been applied, or may be applied later; read the "
+                   "key to find out");
   }
-  return refuse(500, "bug", "an unknown failure");
+  return refuse(500, "bug", "internal error: unknown failure");
 }
 
 HttpResponse answer(raft::ChangeRefusal refusal, std::optional<raft::NodeId> leader) {
   using enum raft::ChangeRefusal;
   switch (refusal) {
     case not_leader:
-      return error(503, "not_leader", true, "this server does not lead; ask the leader", {{"leader", or_null(leader)}});
+      return error(503, "not_leader", true, "this server is not the leader; send the request to the leader",
+                   {{"leader", or_null(leader)}});
     case handing_over:
       return answer(Failure::handing_over);
     case change_pending:
-      return error(409, "change_pending", true, "one server at a time: an earlier change is not committed yet");
+      return error(409, "change_pending", true, "an earlier membership change is not committed yet; retry shortly");
     case term_not_begun:
-      return error(503, "term_not_begun", true, "this leader has committed nothing of its own yet; try again soon");
+      return error(503, "term_not_begun", true, "the leader has not yet committed an entry in its term; retry shortly");
     case already_member:
-      return error(409, "already_member", true, "that server is a member already");
+      return error(409, "already_member", true, "the server is already a member");
     case retired:
-      return error(409, "retired", true, "that number was removed before; give the new server a new one");
+      return error(409, "retired", true, "this ID belonged to a removed member; give the new server an unused ID");
     case unknown_member:
-      return error(404, "unknown_member", true, "no member has that number");
+      return error(404, "unknown_member", true, "no member has this ID");
     case not_a_learner:
-      return error(409, "not_a_learner", true, "that server votes already");
+      return error(409, "not_a_learner", true, "the server is already a voter");
     case learner_behind:
-      return error(409, "learner_behind", true, "that learner must catch up before it may vote; try again later");
+      return error(409, "learner_behind", true, "the learner must catch up before it can be promoted; retry later");
     case last_voter:
-      return error(409, "last_voter", true, "without this server nobody could vote");
+      return error(409, "last_voter", true, "cannot remove the last voter");
   }
-  return refuse(500, "bug", "an unknown refusal");
+  return refuse(500, "bug", "internal error: unknown rejection");
 }
 
 HttpResponse answer(raft::TransferRefusal refusal, std::optional<raft::NodeId> leader) {
@@ -147,21 +150,21 @@ HttpResponse answer(raft::TransferRefusal refusal, std::optional<raft::NodeId> l
     case not_leader:
       return answer(raft::ChangeRefusal::not_leader, leader);
     case pending:
-      return error(409, "transfer_pending", true, "another transfer is under way; try again soon");
+      return error(409, "transfer_pending", true, "another leadership transfer is in progress; retry shortly");
     case unknown_member:
       return answer(raft::ChangeRefusal::unknown_member, leader);
     case not_a_voter:
-      return error(409, "not_a_voter", true, "that server is a learner; promote it first");
+      return error(409, "not_a_voter", true, "the requested server is a learner; promote it first");
     case leads_already:
-      return error(409, "leads_already", true, "that server leads already");
+      return error(409, "leads_already", true, "the requested server is already the leader");
   }
-  return refuse(500, "bug", "an unknown refusal");
+  return refuse(500, "bug", "internal error: unknown rejection");
 }
 
 HttpResponse answer_transfer(raft::NodeId to, std::optional<raft::NodeId> leader, raft::Term term) {
   if (leader == to) return {.body = fmt::format(R"({{"leader":{},"term":{}}})", to, term)};
   // The request to begin an election may still be on its way to that server.
-  return error(504, "transfer_failed", false, "that server did not take over in time",
+  return error(504, "transfer_failed", false, "the requested server did not become leader in time",
                {{"leader", or_null(leader)}, {"term", term}});
 }
 

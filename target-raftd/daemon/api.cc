@@ -48,13 +48,14 @@ std::optional<std::uint64_t> positive_number(std::string_view digits) {
 std::optional<kv::SessionSerial> parse_session(const HttpRequest& request) {
   if (!request.session && !request.serial) return std::nullopt;
   if (!request.session || !request.serial) {
-    throw Refused{refuse(400, "bad_session", "the headers Session and Serial go together")};
+    throw Refused{refuse(400, "bad_session", "the Session and Serial headers must be sent together")};
   }
   const std::optional<std::uint64_t> serial = positive_number(*request.serial);
-  if (!serial) throw Refused{refuse(400, "bad_session", "Serial is a whole number from 1")};
+  if (!serial) throw Refused{refuse(400, "bad_session", "the Serial header must be a positive integer")};
   const std::string& session = *request.session;
   if (session.empty() || session.size() > max_session_bytes || !is_utf8(session)) {
-    throw Refused{refuse(400, "bad_session", fmt::format("Session is a name of 1 to {} bytes", max_session_bytes))};
+    throw Refused{refuse(400, "bad_session",
+                         fmt::format("the Session header must be 1 to {} bytes of UTF-8", max_session_bytes))};
   }
   return kv::SessionSerial{.session = session, .serial = *serial};
 }
@@ -88,10 +89,11 @@ Call parse_read(std::string key, std::string_view query) {
   } else if (query == "read=local") {
     level = ReadLevel::local;
   } else if (!query.empty() && query != "read=linearizable") {
-    return refuse(400, "unsupported",
-                  fmt::format("\"{}\" is not supported; read=linearizable (the default), read=lease, read=follower and "
-                              "read=local are",
-                              query));
+    return refuse(
+        400, "unsupported",
+        fmt::format(
+            "\"{}\" is not supported; use read=linearizable (the default), read=lease, read=follower or read=local",
+            query));
   }
   return ReadCall{.key = std::move(key), .level = level};
 }
@@ -103,11 +105,12 @@ Call parse_watch(std::string_view query) {
   const auto from = query.starts_with(name) ? positive_number(query.substr(name.size())) : std::nullopt;
   if (from) return WatchCall{.from = from};
   return refuse(400, "unsupported",
-                fmt::format("\"{}\" is not supported; from=REVISION is, a whole number from 0", query));
+                fmt::format("\"{}\" is not supported; use from=REVISION with a non-negative integer", query));
 }
 
 [[noreturn]] void wrong_method(std::string_view method, std::string_view allowed) {
-  throw Refused{refuse(405, "wrong_method", fmt::format("{} does not go here; {} does", method, allowed))};
+  throw Refused{
+      refuse(405, "wrong_method", fmt::format("method {} is not allowed for this path; use {}", method, allowed))};
 }
 
 void require_method(const HttpRequest& request, std::string_view allowed) {
@@ -147,9 +150,9 @@ Call parse_addition(const HttpRequest& request) {
   const json::object body = parse_object(request.body, {"id", "address"}, example);
   const raft::NodeId id = take_number(body, "id", example);
   const std::string address = take_text(body, "address", example);
-  if (id == 0) refuse_body("\"id\" must be a whole number from 1", example);
+  if (id == 0) refuse_body("\"id\" must be a positive integer", example);
   if (address.size() > max_address_bytes || !net::parse_address(address)) {
-    refuse_body("\"address\" must be HOST:PORT, where the other servers reach it", example);
+    refuse_body("\"address\" must be the new server's peer address, as HOST:PORT", example);
   }
   return ChangeCall{raft::AddLearner{.server = id, .address = address}};
 }
@@ -160,7 +163,7 @@ Call parse_member(const HttpRequest& request, std::string_view rest) {
   const std::optional<std::uint64_t> id = positive_number(rest.substr(0, slash));
   const std::string_view behind = rest.substr(slash);
   if (!id || (!behind.empty() && behind != "/promote")) {
-    return refuse(404, "unknown_path", "the paths are /members, /members/ID and /members/ID/promote");
+    return refuse(404, "unknown_path", "unknown path; use /members, /members/ID or /members/ID/promote");
   }
   if (behind.empty()) {
     require_method(request, "DELETE");
@@ -207,8 +210,8 @@ Call parse(const HttpRequest& request) {
     return parse_transfer(request);
   }
   return refuse(404, "unknown_path",
-                "the paths are /kv/KEY, /kv/KEY/cas, /kv/KEY/add, /txn, /watch, /status, /metrics, /members, "
-                "/members/ID, /members/ID/promote and /leader");
+                "unknown path; use /kv/KEY, /kv/KEY/cas, /kv/KEY/add, /txn, /watch, /status, /metrics, /members, "
+                "/members/ID, /members/ID/promote or /leader");
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ milliseconds parse_duration(const std::string& flag, const std::string& text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
   if (error != std::errc{} || number == 0 || number > 3'600'000 || (unit != "ms" && unit != "s")) {
-    throw BadFlag{fmt::format("{}: \"{}\" is not a duration; write 50ms or 5s", flag, text)};
+    throw BadFlag{fmt::format("{}: \"{}\" is not a duration; use a value such as 50ms or 5s", flag, text)};
   }
   return unit == "s" ? milliseconds(std::chrono::seconds(number)) : milliseconds(number);
 }
@@ -39,14 +39,14 @@ std::uint64_t parse_size(const std::string& flag, const std::string& text) {
   const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
   const int shift = unit == "KiB" ? 10 : unit == "MiB" ? 20 : unit == "GiB" ? 30 : -1;
   if (error != std::errc{} || number == 0 || shift < 0) {
-    throw BadFlag{fmt::format("{}: \"{}\" is not a size; write 512KiB, 64MiB or 1GiB", flag, text)};
+    throw BadFlag{fmt::format("{}: \"{}\" is not a size; use a value such as 512KiB, 64MiB or 1GiB", flag, text)};
   }
   return std::uint64_t{number} << shift;
 }
 
 net::Address parse_address(const std::string& flag, const std::string& text) {
   const auto address = net::parse_address(text);
-  if (!address) throw BadFlag{fmt::format("{}: \"{}\" is not an address; write HOST:PORT", flag, text)};
+  if (!address) throw BadFlag{fmt::format("{}: \"{}\" is not an address; use HOST:PORT", flag, text)};
   return *address;
 }
 
@@ -61,10 +61,11 @@ std::map<raft::NodeId, net::Address> parse_cluster(const std::string& text) {
     const auto [stop, error] = std::from_chars(member.data(), member.data() + member.size(), id);
     const auto at = static_cast<std::size_t>(stop - member.data());
     if (error != std::errc{} || id == 0 || at >= member.size() || member[at] != '=') {
-      throw BadFlag{fmt::format("--cluster: \"{}\" is not a server; write ID=HOST:PORT with an ID from 1", member)};
+      throw BadFlag{
+          fmt::format("--cluster: invalid member \"{}\"; use ID=HOST:PORT with a positive integer ID", member)};
     }
     if (!cluster.emplace(id, parse_address("--cluster", member.substr(at + 1))).second) {
-      throw BadFlag{fmt::format("--cluster: server {} stands there twice; give every server its own id", id)};
+      throw BadFlag{fmt::format("--cluster: server {} is listed twice; give every server a unique ID", id)};
     }
   }
   return cluster;
@@ -75,8 +76,9 @@ void check_addresses(const Flags& flags) {
     const auto other = std::find_if(std::next(one), flags.cluster.end(),
                                     [&](const auto& later) { return later.second == one->second; });
     if (other != flags.cluster.end()) {
-      throw BadFlag{fmt::format("--cluster: servers {} and {} have the same address, {}; give every server its own",
-                                one->first, other->first, net::to_string(one->second))};
+      throw BadFlag{
+          fmt::format("--cluster: servers {} and {} have the same address, {}; give every server a unique address",
+                      one->first, other->first, net::to_string(one->second))};
     }
   }
 }
@@ -85,22 +87,24 @@ void check(const Flags& flags) {
   // The member list of a running cluster may still name a server that was replaced.
   if (!flags.join) check_addresses(flags);
   if (!flags.cluster.contains(flags.id)) {
-    throw BadFlag{fmt::format("--id: server {} is not in --cluster; add it there, or correct the id", flags.id)};
+    throw BadFlag{fmt::format("--id: server {} is not in --cluster; add it to --cluster or correct the ID", flags.id)};
   }
   const auto outside =
       std::ranges::find_if(flags.learners, [&](raft::NodeId id) { return !flags.cluster.contains(id); });
   if (outside != flags.learners.end()) {
-    throw BadFlag{fmt::format("--learners: server {} is not in --cluster; add it there, or leave it out", *outside)};
+    throw BadFlag{fmt::format(
+        "--learners: server {} is not in --cluster; add it to --cluster or remove it from --learners", *outside)};
   }
   if (flags.learners.size() == flags.cluster.size()) {
-    throw BadFlag{"--learners: nobody is left to vote; leave one server out"};
+    throw BadFlag{"--learners: the cluster would have no voter; remove at least one server from --learners"};
   }
   if (flags.election_timeout < 2 * flags.heartbeat) {
-    throw BadFlag{fmt::format("--election-timeout: {} ms is less than two heartbeats of {} ms; make it longer",
-                              flags.election_timeout.count(), flags.heartbeat.count())};
+    throw BadFlag{
+        fmt::format("--election-timeout: {} ms is less than two heartbeats of {} ms; increase it or lower --heartbeat",
+                    flags.election_timeout.count(), flags.heartbeat.count())};
   }
   if (flags.cluster_name.empty() || flags.cluster_name.size() > 128) {
-    throw BadFlag{"--cluster-name: a name has 1 to 128 bytes"};
+    throw BadFlag{"--cluster-name: the name must be 1 to 128 bytes long"};
   }
 }
 
@@ -115,43 +119,47 @@ struct Texts {
 };
 
 void add_server_options(CLI::App& app, Flags& flags, Texts& texts) {
-  app.add_option("--id", flags.id, "number of this server, as in --cluster")->required();
-  app.add_option("--cluster", texts.cluster, "all servers: ID=HOST:PORT,... ; the same list everywhere")->required();
-  app.add_flag(
-      "--join", flags.join,
-      "begin nothing with an empty folder: wait to be added; --cluster lists servers to talk to, this one too");
+  app.add_option("--id", flags.id, "ID of this server, as listed in --cluster")->required();
+  app.add_option("--cluster", texts.cluster,
+                 "Peer addresses of all servers, as ID=HOST:PORT,... (use the same list on every server)")
+      ->required();
+  app.add_flag("--join", flags.join,
+               "Wait to be added to an existing cluster instead of bootstrapping; --cluster must list its servers and "
+               "this server");
   app.add_flag("--force-rejoin", flags.force_rejoin,
-               "take part although the data folder of this server was lost; what only that one held is gone");
-  app.add_option("--learners", flags.learners, "servers of a new cluster that get everything and do not vote: ID,...")
+               "Rejoin under the same ID after the data directory was lost (unsafe: acknowledged writes can be lost)");
+  app.add_option("--learners", flags.learners, "IDs of the non-voting members of a new cluster, as ID,...")
       ->delimiter(',');
-  app.add_option("--cluster-name", flags.cluster_name, "servers of another name are refused")->capture_default_str();
-  app.add_option("--client-address", texts.client_address, "HOST:PORT where clients speak HTTP")->required();
-  app.add_option("--data", flags.data, "folder of this server's log; created when missing")->required();
-  app.add_option("--log-level", flags.log_level, "how much is logged to standard error")
+  app.add_option("--cluster-name", flags.cluster_name, "Cluster name; peers with a different name are rejected")
+      ->capture_default_str();
+  app.add_option("--client-address", texts.client_address, "Listen address of the HTTP client API, as HOST:PORT")
+      ->required();
+  app.add_option("--data", flags.data, "Data directory (created if missing)")->required();
+  app.add_option("--log-level", flags.log_level, "Minimum level of messages logged to standard error")
       ->check(CLI::IsMember({"trace", "debug", "info", "warning", "error"}))
       ->capture_default_str();
 }
 
 void add_protocol_options(CLI::App& app, Flags& flags, Texts& texts) {
-  app.add_option("--heartbeat", texts.heartbeat, "a leader speaks up at least this often")->capture_default_str();
+  app.add_option("--heartbeat", texts.heartbeat, "Heartbeat interval of the leader")->capture_default_str();
   app.add_option("--election-timeout", texts.election_timeout,
-                 "silence of the leader, once to twice as long, starts an election")
+                 "Minimum election timeout; the actual timeout is random, up to twice this value")
       ->capture_default_str();
-  app.add_option("--deadline", texts.deadline, "a client's request is answered within this time")
-      ->capture_default_str();
+  app.add_option("--deadline", texts.deadline, "Timeout for client requests")->capture_default_str();
   app.add_option("--lease-drift", flags.lease_drift,
-                 "percent of the election timeout that clocks may gain on each other while a lease lasts")
+                 "Clock drift that leases tolerate, as a percentage of the election timeout")
       ->check(CLI::Range(0, 90))
       ->capture_default_str();
-  app.add_flag("!--no-lease", flags.lease, "read=lease asks a majority, like read=linearizable");
-  app.add_flag("!--no-pre-vote", flags.pre_vote, "campaign without asking first whether that could succeed");
+  app.add_flag("!--no-lease", flags.lease, "Disable leases: read=lease behaves like read=linearizable");
+  app.add_flag("!--no-pre-vote", flags.pre_vote, "Disable the pre-vote phase of elections");
   app.add_flag("!--no-check-quorum", flags.check_quorum,
-               "a leader that hears from no majority goes on; implies --no-lease");
-  app.add_option("--snapshot-entries", flags.snapshot_entries, "a snapshot after so many applied entries")
+               "Do not step down as leader after losing contact with the majority (implies --no-lease)");
+  app.add_option("--snapshot-entries", flags.snapshot_entries, "Take a snapshot after this many applied entries")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 40))
       ->capture_default_str();
-  app.add_option("--snapshot-bytes", texts.snapshot_bytes, "or after so many bytes of them")->capture_default_str();
-  app.add_option("--log-tail", flags.log_tail, "entries before a snapshot that stay for slow followers")
+  app.add_option("--snapshot-bytes", texts.snapshot_bytes, "Take a snapshot after this many bytes of applied entries")
+      ->capture_default_str();
+  app.add_option("--log-tail", flags.log_tail, "Number of entries to keep before a snapshot, for slow followers")
       ->capture_default_str();
 }
 
@@ -160,7 +168,7 @@ void add_protocol_options(CLI::App& app, Flags& flags, Texts& texts) {
 std::variant<Flags, ExitNow> parse_flags(int count, const char* const* arguments) {
   Flags flags;
   Texts texts;
-  CLI::App app("raftd: a replicated key-value store. Every server runs one of these.", "raftd");
+  CLI::App app("raftd: a replicated key-value store based on Raft. Run one process per server.", "raftd");
   app.set_version_flag("--version", "raftd " RAFTD_VERSION);
   app.footer(footer);
   add_server_options(app, flags, texts);
@@ -180,9 +188,9 @@ std::variant<Flags, ExitNow> parse_flags(int count, const char* const* arguments
   } catch (const CLI::CallForVersion& version) {
     return ExitNow{.code = 0, .text = std::string(version.what()) + "\n"};
   } catch (const CLI::ParseError& error) {
-    return ExitNow{.code = 2, .text = fmt::format("raftd: {}\nraftd --help shows every flag.\n", error.what())};
+    return ExitNow{.code = 2, .text = fmt::format("raftd: {}\nRun raftd --help for a list of flags.\n", error.what())};
   } catch (const BadFlag& error) {
-    return ExitNow{.code = 2, .text = fmt::format("raftd: {}\nraftd --help shows every flag.\n", error.message)};
+    return ExitNow{.code = 2, .text = fmt::format("raftd: {}\nRun raftd --help for a list of flags.\n", error.message)};
   }
   return flags;
 }

@@ -26,7 +26,7 @@ void expect_refused(const std::vector<const char*>& arguments, const std::string
   const auto parsed = parse(arguments);
   ASSERT_TRUE(std::holds_alternative<ExitNow>(parsed));
   EXPECT_EQ(std::get<ExitNow>(parsed).code, 2);
-  EXPECT_EQ(std::get<ExitNow>(parsed).text, message + "raftd --help shows every flag.\n");
+  EXPECT_EQ(std::get<ExitNow>(parsed).text, message + "Run raftd --help for a list of flags.\n");
 }
 
 TEST(Flags, BecomeTypedValuesWithDefaults) {
@@ -77,15 +77,18 @@ TEST(Flags, BadOnesSayWhatWouldBeRight) {
     std::string message;
   };
   const std::vector<Case> cases = {
-      {{"--heartbeat", "50"}, "raftd: --heartbeat: \"50\" is not a duration; write 50ms or 5s\n"},
-      {{"--heartbeat", "-5ms"}, "raftd: --heartbeat: \"-5ms\" is not a duration; write 50ms or 5s\n"},
-      {{"--deadline", "0s"}, "raftd: --deadline: \"0s\" is not a duration; write 50ms or 5s\n"},
+      {{"--heartbeat", "50"}, "raftd: --heartbeat: \"50\" is not a duration; use a value such as 50ms or 5s\n"},
+      {{"--heartbeat", "-5ms"}, "raftd: --heartbeat: \"-5ms\" is not a duration; use a value such as 50ms or 5s\n"},
+      {{"--deadline", "0s"}, "raftd: --deadline: \"0s\" is not a duration; use a value such as 50ms or 5s\n"},
       {{"--election-timeout", "60ms"},
-       "raftd: --election-timeout: 60 ms is less than two heartbeats of 50 ms; make it longer\n"},
-      {{"--snapshot-bytes", "64"}, "raftd: --snapshot-bytes: \"64\" is not a size; write 512KiB, 64MiB or 1GiB\n"},
-      {{"--cluster-name", ""}, "raftd: --cluster-name: a name has 1 to 128 bytes\n"},
-      {{"--learners", "2,9"}, "raftd: --learners: server 9 is not in --cluster; add it there, or leave it out\n"},
-      {{"--learners", "1,2"}, "raftd: --learners: nobody is left to vote; leave one server out\n"},
+       "raftd: --election-timeout: 60 ms is less than two heartbeats of 50 ms; increase it or lower --heartbeat\n"},
+      {{"--snapshot-bytes", "64"},
+       "raftd: --snapshot-bytes: \"64\" is not a size; use a value such as 512KiB, 64MiB or 1GiB\n"},
+      {{"--cluster-name", ""}, "raftd: --cluster-name: the name must be 1 to 128 bytes long\n"},
+      {{"--learners", "2,9"},
+       "raftd: --learners: server 9 is not in --cluster; add it to --cluster or remove it from --learners\n"},
+      {{"--learners", "1,2"},
+       "raftd: --learners: the cluster would have no voter; remove at least one server from --learners\n"},
       {{"--nonsense"}, "raftd: The following argument was not expected: --nonsense\n"},
   };
   for (const Case& one : cases) expect_refused(good(one.more), one.message);
@@ -98,14 +101,14 @@ TEST(Flags, BadClustersSayWhatWouldBeRight) {
     std::string message;
   };
   const std::vector<Case> cases = {
-      {"1", "1=a", "raftd: --cluster: \"a\" is not an address; write HOST:PORT\n"},
-      {"1", "a:1", "raftd: --cluster: \"a:1\" is not a server; write ID=HOST:PORT with an ID from 1\n"},
-      {"1", "0=a:1", "raftd: --cluster: \"0=a:1\" is not a server; write ID=HOST:PORT with an ID from 1\n"},
-      {"1", "1=a:1,", "raftd: --cluster: \"\" is not a server; write ID=HOST:PORT with an ID from 1\n"},
-      {"1", "1=a:1,1=b:2", "raftd: --cluster: server 1 stands there twice; give every server its own id\n"},
+      {"1", "1=a", "raftd: --cluster: \"a\" is not an address; use HOST:PORT\n"},
+      {"1", "a:1", "raftd: --cluster: invalid member \"a:1\"; use ID=HOST:PORT with a positive integer ID\n"},
+      {"1", "0=a:1", "raftd: --cluster: invalid member \"0=a:1\"; use ID=HOST:PORT with a positive integer ID\n"},
+      {"1", "1=a:1,", "raftd: --cluster: invalid member \"\"; use ID=HOST:PORT with a positive integer ID\n"},
+      {"1", "1=a:1,1=b:2", "raftd: --cluster: server 1 is listed twice; give every server a unique ID\n"},
       {"1", "1=a:1,2=b:2,3=b:2",
-       "raftd: --cluster: servers 2 and 3 have the same address, b:2; give every server its own\n"},
-      {"3", "1=a:1,2=b:2", "raftd: --id: server 3 is not in --cluster; add it there, or correct the id\n"},
+       "raftd: --cluster: servers 2 and 3 have the same address, b:2; give every server a unique address\n"},
+      {"3", "1=a:1,2=b:2", "raftd: --id: server 3 is not in --cluster; add it to --cluster or correct the ID\n"},
   };
   for (const Case& one : cases) {
     expect_refused({"--id", one.id, "--cluster", one.cluster, "--client-address", "c:3", "--data", "/d"}, one.message);

@@ -97,12 +97,12 @@ struct HttpReader::State {
 
   HttpResponse refusal(const Error& error) const {
     if (error == http::error::body_limit) {
-      return refuse(413, "too_large", fmt::format("a body has at most {} bytes", body_bytes));
+      return refuse(413, "too_large", fmt::format("the request body exceeds the limit of {} bytes", body_bytes));
     }
     if (error == http::error::header_limit) {
-      return refuse(431, "too_large", fmt::format("a header has at most {} bytes", header_bytes));
+      return refuse(431, "too_large", fmt::format("the request header exceeds the limit of {} bytes", header_bytes));
     }
-    return refuse(400, "bad_request", fmt::format("this is not HTTP/1.1: {}", error.message()));
+    return refuse(400, "bad_request", fmt::format("malformed HTTP/1.1 request: {}", error.message()));
   }
 
   std::size_t header_bytes;

@@ -168,7 +168,7 @@ class HttpServer::Connection : public std::enable_shared_from_this<HttpServer::C
 
   void refuse_crowded() {
     ++state_->refused;
-    refuse_and_leave(refuse(503, "overloaded", "too many connections are in use; close some, or ask another server"));
+    refuse_and_leave(refuse(503, "overloaded", "too many connections are in use; close some, or try another server"));
   }
 
   void refuse_and_leave(const HttpResponse& refusal) {

@@ -9,7 +9,7 @@ namespace raftd::daemon {
 namespace json = boost::json;
 
 void refuse_body(std::string_view what, std::string_view example) {
-  throw Refused{refuse(400, "bad_body", fmt::format("{}; write {}", what, example))};
+  throw Refused{refuse(400, "bad_body", fmt::format("{}; example: {}", what, example))};
 }
 
 bool is_utf8(std::string_view text) {
@@ -46,7 +46,7 @@ json::object parse_object(const std::string& body, std::initializer_list<std::st
 void check_names(const json::object& object, std::initializer_list<std::string_view> names, std::string_view example) {
   for (const auto& member : object) {
     if (std::find(names.begin(), names.end(), std::string_view(member.key())) == names.end()) {
-      refuse_body(fmt::format("unknown member \"{}\"", std::string_view(member.key())), example);
+      refuse_body(fmt::format("unknown field \"{}\"", std::string_view(member.key())), example);
     }
   }
 }
@@ -59,7 +59,7 @@ std::optional<std::string> take_text_or_null(const json::object& object, std::st
     refuse_body(fmt::format("\"{}\" must be a string or null", name), example);
   }
   if (value->get_string().size() > max_value_bytes) {
-    throw Refused{refuse(413, "too_large", fmt::format("\"{}\" has at most {} bytes", name, max_value_bytes))};
+    throw Refused{refuse(413, "too_large", fmt::format("\"{}\" exceeds the limit of {} bytes", name, max_value_bytes))};
   }
   return std::string(value->get_string());
 }
@@ -73,7 +73,7 @@ std::string take_text(const json::object& object, std::string_view name, std::st
 std::int64_t take_integer(const json::object& object, std::string_view name, std::string_view example) {
   const json::value* value = object.if_contains(name);
   if (value == nullptr || !value->is_int64()) {
-    refuse_body(fmt::format("\"{}\" must be a whole number of 64 bits", name), example);
+    refuse_body(fmt::format("\"{}\" must be a 64-bit integer", name), example);
   }
   return value->get_int64();
 }
@@ -82,7 +82,7 @@ std::uint64_t take_number(const json::object& object, std::string_view name, std
   const json::value* value = object.if_contains(name);
   if (value != nullptr && value->is_uint64()) return value->get_uint64();
   if (value == nullptr || !value->is_int64() || value->get_int64() < 0) {
-    refuse_body(fmt::format("\"{}\" must be a whole number from 0", name), example);
+    refuse_body(fmt::format("\"{}\" must be a non-negative integer", name), example);
   }
   return static_cast<std::uint64_t>(value->get_int64());
 }
@@ -95,10 +95,10 @@ std::string take_key(const json::object& object, std::string_view example) {
 
 void check_key(std::string_view key) {
   if (key.empty() || !is_utf8(key)) {
-    throw Refused{refuse(400, "bad_key", "a key is percent-encoded UTF-8 and not empty")};
+    throw Refused{refuse(400, "bad_key", "the key must be non-empty, percent-encoded UTF-8")};
   }
   if (key.size() > max_key_bytes) {
-    throw Refused{refuse(400, "bad_key", fmt::format("a key has at most {} bytes", max_key_bytes))};
+    throw Refused{refuse(400, "bad_key", fmt::format("the key exceeds the limit of {} bytes", max_key_bytes))};
   }
 }
 

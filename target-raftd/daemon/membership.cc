@@ -13,7 +13,7 @@ std::optional<std::string> Membership::update(const raft::Configuration& configu
   }
   std::string line = fmt::format("configuration of entry {}: {}", index, describe(configuration));
   if (configuration.retired.contains(self_) && !configuration_.retired.contains(self_)) {
-    line += "; this server was removed: it campaigns no more, and may be stopped";
+    line += "; this server was removed: it no longer starts elections and can be stopped";
   }
   configuration_ = configuration;
   index_ = index;
@@ -27,7 +27,7 @@ std::string describe(const raft::Configuration& configuration) {
     std::string& list = member.voter ? voters : learners;
     fmt::format_to(std::back_inserter(list), "{}{}", list.empty() ? "" : ", ", server);
   }
-  if (voters.empty() && learners.empty()) return "no members; waits to be added";
+  if (voters.empty() && learners.empty()) return "no members; waiting to be added";
   return fmt::format("voters {}{}{}", voters, learners.empty() ? "" : "; learners ", learners);
 }
 

@@ -45,52 +45,52 @@ void write_protocol(Page& page, const MetricsReport& report) {
   const StatusReport& status = report.status;
   const raft::Status& raft = status.raft;
   page.one("raftd_term", "gauge", "Current term.", raft.term);
-  page.describe("raftd_role", "gauge", "1 for the role that this server has.");
+  page.describe("raftd_role", "gauge", "1 for the current role of this server, otherwise 0.");
   for (const raft::Role role :
        {raft::Role::follower, raft::Role::pre_candidate, raft::Role::candidate, raft::Role::leader}) {
     page.sample("raftd_role", fmt::format("role=\"{}\"", to_string(role)), raft.role == role ? 1 : 0);
   }
-  page.one("raftd_leader", "gauge", "Number of the server that leads; 0: none known.", raft.leader.value_or(0));
-  page.one("raftd_voter", "gauge", "1: this server votes.", raft.voter ? 1 : 0);
-  page.one("raftd_elections_total", "counter", "Elections that this server began.", raft.elections);
-  page.one("raftd_pre_votes_total", "counter", "Pre-votes that this server began.", raft.pre_votes);
-  page.one("raftd_leader_changes_total", "counter", "Times that this server learned of another leader.",
-           report.leader_changes);
+  page.one("raftd_leader", "gauge", "ID of the current leader, or 0 if unknown.", raft.leader.value_or(0));
+  page.one("raftd_voter", "gauge", "1 if this server is a voter.", raft.voter ? 1 : 0);
+  page.one("raftd_elections_total", "counter", "Elections started by this server.", raft.elections);
+  page.one("raftd_pre_votes_total", "counter", "Pre-votes started by this server.", raft.pre_votes);
+  page.one("raftd_leader_changes_total", "counter", "Leader changes seen by this server.", report.leader_changes);
   page.one("raftd_log_last_index", "gauge", "Last entry of the log.", raft.last_log.index);
   page.one("raftd_log_base_index", "gauge", "Last entry that was compacted away.", raft.log_base.index);
   page.one("raftd_commit_index", "gauge", "Last committed entry.", raft.commit_index);
   page.one("raftd_applied_index", "gauge", "Last applied entry.", status.applied_index);
   page.one("raftd_snapshot_index", "gauge", "Last entry that the newest snapshot covers.", raft.snapshot.index);
-  page.one("raftd_configuration_index", "gauge", "Entry of the configuration in force.", status.configuration_index);
-  page.one("raftd_members", "gauge", "Members of the configuration in force.", status.members.size());
+  page.one("raftd_configuration_index", "gauge", "Log index of the current configuration.", status.configuration_index);
+  page.one("raftd_members", "gauge", "Members in the current configuration.", status.members.size());
   page.one("raftd_log_losses_total", "counter", "Times that a follower had lost entries which it had acknowledged.",
            raft.log_losses);
   page.one("raftd_snapshots_made_total", "counter", "Snapshots made.", report.snapshots_made);
   page.one("raftd_snapshots_sent_total", "counter", "Snapshots sent to followers.", raft.snapshots_sent);
-  page.one("raftd_snapshots_installed_total", "counter", "Snapshots of a leader installed.", raft.snapshots_installed);
+  page.one("raftd_snapshots_installed_total", "counter", "Snapshots installed from a leader.",
+           raft.snapshots_installed);
 }
 
 void write_server(Page& page, const MetricsReport& report, const RequestMetrics& requests) {
   page.one("raftd_store_keys", "gauge", "Keys in the store.", report.status.keys);
   page.one("raftd_sessions", "gauge", "Sessions in the store.", report.status.sessions);
   const ClientConnections& clients = report.connections;
-  page.one("raftd_connections", "gauge", "Connections of clients.", clients.open);
-  page.one("raftd_connections_limit", "gauge", "Connections of clients that may be in use at once.", clients.most);
-  page.one("raftd_connections_refused_total", "counter", "Connections refused because all were in use.",
+  page.one("raftd_connections", "gauge", "Open client connections.", clients.open);
+  page.one("raftd_connections_limit", "gauge", "Maximum number of concurrent client connections.", clients.most);
+  page.one("raftd_connections_refused_total", "counter", "Connections rejected at the connection limit.",
            clients.refused);
   page.one("raftd_connections_closed_idle_total", "counter", "Idle connections closed to make room for another.",
            clients.closed_idle);
-  page.one("raftd_requests_waiting", "gauge", "Requests of clients that wait.", report.requests_waiting);
+  page.one("raftd_requests_waiting", "gauge", "Pending client requests.", report.requests_waiting);
   page.one("raftd_proposals", "gauge", "Proposals in flight.", report.proposals);
   page.one("raftd_proposed_bytes", "gauge", "Bytes of proposals in flight.", report.proposed_bytes);
-  page.describe("raftd_fsync_seconds", "histogram", "Time of one write and fdatasync of the log.");
+  page.describe("raftd_fsync_seconds", "histogram", "Latency of one log write and its fdatasync.");
   page.histogram("raftd_fsync_seconds", "", report.fsync);
-  page.describe("raftd_request_seconds", "histogram", "Time from a request of a client to its answer.");
+  page.describe("raftd_request_seconds", "histogram", "Latency of client requests.");
   for (const auto& [key, histogram] : requests.latency()) {
     page.histogram("raftd_request_seconds", fmt::format("route=\"{}\",status=\"{}xx\"", key.first, key.second),
                    histogram);
   }
-  page.describe("raftd_refused_total", "counter", "Answers that were errors, by code.");
+  page.describe("raftd_refused_total", "counter", "Error responses, by code.");
   for (const auto& [code, count] : requests.refused()) {
     page.sample("raftd_refused_total", fmt::format("code=\"{}\"", code), count);
   }
@@ -102,12 +102,12 @@ void write_peers(Page& page, const std::vector<MetricsReport::Peer>& peers) {
     page.describe(name, type, help);
     for (const Peer& peer : peers) page.sample(name, fmt::format("peer=\"{}\"", peer.id), std::uint64_t{peer.*member});
   };
-  family("raftd_peer_connected", "gauge", "1: the connection to that server stands.", &Peer::connected);
+  family("raftd_peer_connected", "gauge", "1 if the peer is connected.", &Peer::connected);
   family("raftd_peer_messages_received_total", "counter", "Messages received.", &Peer::messages_in);
   family("raftd_peer_messages_sent_total", "counter", "Messages sent.", &Peer::messages_out);
   family("raftd_peer_bytes_received_total", "counter", "Bytes received.", &Peer::bytes_in);
   family("raftd_peer_bytes_sent_total", "counter", "Bytes sent.", &Peer::bytes_out);
-  family("raftd_peer_reconnects_total", "counter", "Times that the connection was made again.", &Peer::reconnects);
+  family("raftd_peer_reconnects_total", "counter", "Reconnections to the peer.", &Peer::reconnects);
   family("raftd_peer_dropped_total", "counter", "Messages not sent: no connection or a full queue.", &Peer::dropped);
 }
 

@@ -316,8 +316,8 @@ void Node::note_changes() {
   }
   if (now.log_losses != before.log_losses) {
     spdlog::warn(
-        "server {} has lost entries that it had acknowledged: it has {} of {}, and gets the others again; was "
-        "its data folder put back from a copy?",
+        "server {} has lost entries that it had acknowledged: it has {} of {}; resending the rest (was its data "
+        "directory restored from a backup?)",
         now.log_loss.server, now.log_loss.left, now.log_loss.acknowledged);
   }
   if (now.leader && now.leader != before.leader) ++leader_changes_;

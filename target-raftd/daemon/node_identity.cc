@@ -52,7 +52,7 @@ void Node::on_lost_folder(raft::NodeId by, std::uint64_t incarnation) {
   const std::string what = fmt::format("server {} has met this one, server {}, with another data folder, and {} is new",
                                        by, flags_.id, flags_.data.string());
   if (flags_.force_rejoin) {
-    spdlog::warn("{}; --force-rejoin gives it a say all the same: writes that only the lost folder held are gone",
+    spdlog::warn("{}; rejoining anyway because of --force-rejoin: writes stored only in the lost directory are gone",
                  what);
     return learn_incarnation(incarnation);
   }

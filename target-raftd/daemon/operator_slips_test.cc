@@ -55,7 +55,7 @@ TEST(EmptyFolder, ItsServerNeitherVotesNorAcknowledgesSoThatNoAcknowledgedWriteI
   cluster.start(three.lost);
   EXPECT_EQ(cluster.process(three.lost).wait(), 1);
   EXPECT_THAT(cluster.process(three.lost).last_line(), HasSubstr("it has no say. Check --data."));
-  EXPECT_TRUE(says(cluster, three.other, "comes back with an empty data folder"));
+  EXPECT_TRUE(says(cluster, three.other, "came back with an empty data directory"));
   EXPECT_EQ(summary(put(cluster.port(three.other), "k", "new")), "503 no_leader true");
 
   cluster.start(three.leader);
@@ -82,7 +82,7 @@ TEST(EmptyFolder, ItsServerMayBeReplacedOrForcedToRejoin) {
   ASSERT_EQ(put_until_done(cluster.port(three.leader), "k", "v").status, 200U);
   three.empty_folder(three.lost);
   cluster.start(three.lost, {}, {"--force-rejoin"});
-  EXPECT_TRUE(says(cluster, three.lost, "--force-rejoin gives it a say all the same"));
+  EXPECT_TRUE(says(cluster, three.lost, "rejoining anyway because of --force-rejoin"));
   EXPECT_TRUE(eventually([&] { return get(cluster.port(three.lost), "k")["value"] == "v"; }));
   cluster.kill(three.other);
   EXPECT_EQ(put_until_done(cluster.port(three.lost), "k", "w").status, 200U) << "it counts";

@@ -27,17 +27,17 @@ const json::array& list_of(const json::object& body, std::string_view name) {
   static const json::array none;
   const json::value* value = body.if_contains(name);
   if (value == nullptr) return none;
-  if (!value->is_array()) refuse_body(fmt::format("\"{}\" must be a list", name), example);
+  if (!value->is_array()) refuse_body(fmt::format("\"{}\" must be an array", name), example);
   if (value->get_array().size() > max_txn_parts) {
-    refuse_body(fmt::format("\"{}\" has at most {} members", name, max_txn_parts), example);
+    refuse_body(fmt::format("\"{}\" must have at most {} elements", name, max_txn_parts), example);
   }
   return value->get_array();
 }
 
 kv::Compare compare_of(const json::value& value) {
-  const json::object& object = object_of(value, "a compare", compare_example);
+  const json::object& object = object_of(value, "a comparison", compare_example);
   check_names(object, {"key", "value", "absent", "modified", "version"}, compare_example);
-  if (object.size() != 2) refuse_body("a compare holds a key and one condition", compare_example);
+  if (object.size() != 2) refuse_body("a comparison must have a key and exactly one condition", compare_example);
   kv::Compare compare{.key = take_key(object, compare_example), .to = kv::Compare::Absent{}};
   if (object.contains("value")) {
     compare.to = kv::Compare::Holds{take_text(object, "value", compare_example)};
@@ -54,7 +54,7 @@ kv::Compare compare_of(const json::value& value) {
 kv::Txn::Operation operation_of(const json::value& value) {
   const json::object& object = object_of(value, "an operation", operation_example);
   check_names(object, {"put", "delete", "get"}, operation_example);
-  if (object.size() != 1) refuse_body("an operation is an object with one member", operation_example);
+  if (object.size() != 1) refuse_body("an operation must have exactly one field", operation_example);
   const std::string_view name = object.begin()->key();
   const json::object& arguments = object_of(object.begin()->value(), name, operation_example);
   if (name == "put") {

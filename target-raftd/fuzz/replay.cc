@@ -56,7 +56,7 @@ std::vector<std::string> read_seeds(const std::vector<fs::path>& paths) {
   for (const fs::path& file : files) {
     std::ifstream in(file, std::ios::binary);
     if (!in) {
-      std::fprintf(stderr, "cannot read %s; name a file or folder of seeds\n", file.c_str());
+      std::fprintf(stderr, "cannot read %s; specify a seed file or a directory of seeds\n", file.c_str());
       std::exit(2);
     }
     seeds.emplace_back(std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>());
@@ -161,7 +161,7 @@ class LastInput {
   void is(std::string_view input) {
     const auto size = static_cast<ssize_t>(input.size());
     if (::pwrite(file_, input.data(), input.size(), 0) == size && ::ftruncate(file_, size) == 0) return;
-    std::fprintf(stderr, "cannot write %s; run in a folder that may be written\n", path_.c_str());
+    std::fprintf(stderr, "cannot write %s; run in a writable directory\n", path_.c_str());
     std::exit(2);
   }
 
@@ -185,12 +185,12 @@ int main(int argc, char** argv) {
                       std::from_chars(arguments[0].data(), arguments[0].data() + arguments[0].size(), mutations).ptr ==
                           arguments[0].data() + arguments[0].size();
   if (!number || arguments.size() < 2) {
-    std::fprintf(stderr, "usage: %s MUTATIONS FILE-OR-FOLDER...\n", name.c_str());
+    std::fprintf(stderr, "usage: %s MUTATIONS FILE-OR-DIRECTORY...\n", name.c_str());
     return 2;
   }
   const std::vector<std::string> seeds = read_seeds({arguments.begin() + 1, arguments.end()});
   if (seeds.empty()) {
-    std::fprintf(stderr, "no seeds in %s; make_corpus writes them\n", arguments[1].c_str());
+    std::fprintf(stderr, "no seeds in %s; generate them with make_corpus\n", arguments[1].c_str());
     return 2;
   }
   LastInput last(name + ".last_input");

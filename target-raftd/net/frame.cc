@@ -129,7 +129,7 @@ std::optional<Frame> FrameReader::next() {
   const auto* header = reinterpret_cast<const unsigned char*>(rest.data());
   const std::uint32_t length = boost::endian::load_little_u32(header);
   if (length > max_body_size) {
-    broken_ = fmt::format("a frame of {} bytes, the bound is {}", length, max_body_size);
+    broken_ = fmt::format("a frame of {} bytes exceeds the limit of {}", length, max_body_size);
     return {};
   }
   if (rest.size() - frame_header_size < length) return {};
@@ -139,7 +139,7 @@ std::optional<Frame> FrameReader::next() {
     return {};
   }
   std::optional<Frame> frame = decode_body(body);
-  if (!frame) broken_ = "a frame that makes no sense";
+  if (!frame) broken_ = "a malformed frame";
   start_ += frame_header_size + length;
   return frame;
 }

@@ -133,9 +133,9 @@ TEST(Frame, BrokenStreamsSayWhy) {
   std::string wrong_checksum = encoded(Ping{});
   wrong_checksum.back() = static_cast<char>(wrong_checksum.back() + 1);
   const std::vector<Case> cases = {
-      {"GET / HTTP/1.1\r\n\r\n", "a frame of 542393671 bytes, the bound is 16777216"},
+      {"GET / HTTP/1.1\r\n\r\n", "a frame of 542393671 bytes exceeds the limit of 16777216"},
       {wrong_checksum, "a frame with a wrong checksum"},
-      {std::string(8, '\0'), "a frame that makes no sense"},
+      {std::string(8, '\0'), "a malformed frame"},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.reason);

@@ -55,8 +55,8 @@ std::string objection(const Hello& theirs, const Hello& ours) {
 
 std::string lost_folder(raft::NodeId server) {
   return fmt::format(
-      "server {0} has taken part in this cluster, and comes back with an empty data folder: it has no say; check its "
-      "--data, or replace it: remove server {0}, and add one with a new number",
+      "server {0} was a member of this cluster but came back with an empty data directory, so it may not take part; "
+      "check its --data, or remove server {0} and add a server with a new ID",
       server);
 }
 

@@ -95,12 +95,12 @@ asio::awaitable<void> Incoming::serve(std::shared_ptr<Link> link) {
 // Checks the first frame. Returns what is wrong with it; empty: nothing, and from now on the link belongs to a server.
 std::string Incoming::greet(const std::shared_ptr<Link>& link, const Frame& first) {
   const auto* hello = std::get_if<Hello>(&first);
-  if (hello == nullptr) return "it did not begin with Hello";
+  if (hello == nullptr) return "the peer's first frame was not Hello";
   const bool lost = local_->acquaintances.lost_its_folder(hello->from, hello->incarnation);
   if (!lost) link->send(local_->hello_to(hello->from));  // also when refused: so the other side can say why
   if (std::string wrong = local_->objection_to(*hello, hello->from); !wrong.empty()) return wrong;
   if (hello->from == 0 || hello->from == local_->config.id) {
-    return fmt::format("it calls itself server {}, this is server {}", hello->from, local_->config.id);
+    return fmt::format("the peer claims the invalid ID {} (this is server {})", hello->from, local_->config.id);
   }
   if (std::string wrong = local_->meet(*hello, *link); !wrong.empty()) return wrong;
   links_[link] = hello->from;
@@ -117,7 +117,7 @@ std::string Incoming::serve_frame(const std::shared_ptr<Link>& link, raft::NodeI
   if (const auto* hello = std::get_if<Hello>(&frame)) {
     std::string wrong = local_->objection_to(*hello, from);
     if (!wrong.empty()) return wrong;
-    return hello->from == from ? local_->meet(*hello, *link) : "it changed its number";
+    return hello->from == from ? local_->meet(*hello, *link) : "the peer changed its ID";
   }
   if (auto* message = std::get_if<raft::Message>(&frame)) {
     local_->handlers.on_message({.peer = from, .message = std::move(*message)});

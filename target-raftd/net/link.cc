@@ -86,7 +86,7 @@ asio::awaitable<std::optional<Frame>> Link::receive() {
     const auto [error, size] =
         co_await socket_.async_read_some(asio::buffer(received_), asio::as_tuple(asio::use_awaitable));
     if (error) {
-      close(error == asio::error::eof ? "closed by the other side" : error.message());
+      close(error == asio::error::eof ? "closed by the peer" : error.message());
       break;
     }
     last_received_ = Clock::now();
@@ -97,7 +97,7 @@ asio::awaitable<std::optional<Frame>> Link::receive() {
 }
 
 void Link::check_silence(Clock::time_point now) {
-  if (now - last_received_ >= silence_) close(fmt::format("silent for {} ms", silence_.count()));
+  if (now - last_received_ >= silence_) close(fmt::format("nothing received for {} ms", silence_.count()));
 }
 
 void Link::reject(std::string reason) {

@@ -101,8 +101,8 @@ asio::awaitable<void> Outgoing::dial_forever() {
 asio::awaitable<std::string> Outgoing::dial_once() {
   boost::system::error_code error;
   tcp::socket socket = co_await connect(error);
-  if (error) co_return error == asio::error::operation_aborted ? "connecting took too long" : error.message();
-  if (local_->stopped || gone_) co_return "no longer wanted";
+  if (error) co_return error == asio::error::operation_aborted ? "the connection attempt timed out" : error.message();
+  if (local_->stopped || gone_) co_return "the connection is no longer needed";
   const auto link = std::make_shared<Link>(std::move(socket), local_->config.max_queue_bytes, local_->config.silence);
   link_ = link;
   link->count(counters_);
@@ -155,7 +155,7 @@ std::string Outgoing::take(Frame frame) {
 std::string Outgoing::greet(const Hello& hello) {
   std::string wrong = local_->objection_to(hello, peer_);
   if (hello.version == protocol_version && hello.from != peer_) {
-    wrong = fmt::format("server {} answers there", hello.from);
+    wrong = fmt::format("the address belongs to server {}", hello.from);
   }
   if (wrong.empty()) wrong = local_->meet(hello, *link_);
   const bool again = std::exchange(greeted_, wrong.empty());

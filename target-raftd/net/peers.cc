@@ -68,7 +68,7 @@ void Peers::State::set_addresses(const std::map<raft::NodeId, Address>& addresse
   }
   for (const auto& [id, to] : before) {
     const auto now = outgoing.find(id);
-    if (now == outgoing.end() || now->second != to) to->close("this server is no longer to be reached there");
+    if (now == outgoing.end() || now->second != to) to->close("the peer was removed or its address changed");
   }
 }
 

@@ -80,9 +80,9 @@ TEST(Peers, StrangersAreClosedWithAReasonAndHarmNothing) {
     std::string logged;
   };
   const std::vector<Case> cases = {
-      {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "a frame of 542393671 bytes, the bound is 16777216"},
+      {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "a frame of 542393671 bytes exceeds the limit of 16777216"},
       {std::string("\x01\0\0\0\0\0\0\0\x02", 9), "a frame with a wrong checksum"},
-      {framed({message}), "it did not begin with Hello"},
+      {framed({message}), "the peer's first frame was not Hello"},
       {framed({other_version, message}),
        fmt::format("it speaks protocol version {}, this server {}; run the same raftd everywhere",
                    other_version.version, protocol_version)},
@@ -90,12 +90,12 @@ TEST(Peers, StrangersAreClosedWithAReasonAndHarmNothing) {
        "it belongs to a cluster of another name: \"prod\", not \"test\""},
       {framed({make_hello("test", 8, 2, 1), message}), "it belongs to incarnation 8 of the cluster, this server to 7"},
       {framed({make_hello("test", 7, 2, 3), message}), "it wants to reach server 3, this is server 1"},
-      {framed({itself, message}), "it calls itself server 1, this is server 1"},
-      {framed({good}) + "GET / HTTP/1.1\r\n\r\n", "a frame of 542393671 bytes, the bound is 16777216"},
-      {framed({good, make_hello("test", 7, 3, 1), message}), "it changed its number"},
+      {framed({itself, message}), "the peer claims the invalid ID 1 (this is server 1)"},
+      {framed({good}) + "GET / HTTP/1.1\r\n\r\n", "a frame of 542393671 bytes exceeds the limit of 16777216"},
+      {framed({good, make_hello("test", 7, 3, 1), message}), "the peer changed its ID"},
       {framed({good, Pong{}, message}), "an unexpected frame"},
       {framed({good, ForwardReply{.id = 1, .outcome = Refusal::timeout}}), "an unexpected frame"},
-      {"", "silent for 1500 ms"},
+      {"", "nothing received for 1500 ms"},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.logged);

@@ -171,7 +171,7 @@ void Cluster::heal_and_require_progress() {
   for (const Client& client : clients_) {
     before.push_back(client.completed());
   }
-  require_within_bound([&] { return clients_got_on(before); }, "all is healed, but a client is not served");
+  require_within_bound([&] { return clients_got_on(before); }, "all faults are healed, but a client is not served");
 }
 
 // The leader that every member in service follows; nullptr: there is none.
@@ -197,7 +197,7 @@ void Cluster::require_calm_rejoining() {
   run_for_election_timeouts(1);
   Machine* leader = nullptr;
   require_within_bound([&] { return (leader = undisputed_leader()) != nullptr; },
-                       "all is healed, but nobody leads all");
+                       "all faults are healed, but the servers do not agree on a leader");
   const raft::Term term = leader->status().term;
   std::vector<Machine*> others = machines_.in_service();
   std::erase(others, leader);
@@ -237,7 +237,7 @@ void Cluster::require_agreement() {
   for (Client& client : clients_) {
     client.stop();
   }
-  require_within_bound([this] { return all_agree(); }, "all is healed, but a server does not catch up");
+  require_within_bound([this] { return all_agree(); }, "all faults are healed, but a server does not catch up");
 }
 
 }  // namespace raftd::simulation

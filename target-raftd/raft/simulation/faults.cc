@@ -202,7 +202,7 @@ void Faults::usurp() {
   const bool by_transfer = world_.dice.chance(500);
   Time until_cut = 0;
   if (by_transfer) {
-    note(fmt::format("{} is to hand over to {}", leader.id(), successor.id()));
+    note(fmt::format("{} is asked to transfer leadership to {}", leader.id(), successor.id()));
     leader.after(0, [&leader, to = successor.id()] { leader.transfer(to); });
     until_cut = world_.dice.between(1, 3 * tick_length);
   } else {

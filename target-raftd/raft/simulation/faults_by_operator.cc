@@ -20,11 +20,11 @@ void Faults::mistype_folder() {
     return;
   }
   ++world_.statistics.mistyped;
-  note(fmt::format("{} is started with an empty folder", machine.id()));
+  note(fmt::format("{} is started with an empty data directory", machine.id()));
   machine.mistype_folder();
   world_.timeline.after(some_election_timeouts(), [this, &machine] {
     if (machine.mistyped()) {
-      note(fmt::format("{} is started with its own folder", machine.id()));
+      note(fmt::format("{} is started with its own data directory", machine.id()));
       machine.correct_folder();
     }
   });
@@ -57,7 +57,7 @@ void Faults::restore_copy() {
   });
   if (held && machine.restore_copy(up_to)) {
     ++world_.statistics.old_copies;
-    note(fmt::format("the log of {} is put back from a copy", machine.id()));
+    note(fmt::format("the log of {} is restored from a backup", machine.id()));
   }
 }
 

@@ -51,7 +51,7 @@ void check_step(const Configuration& before, const Configuration& after) {
 void Invariants::check_change(NodeId id, const raft::Status& status, const raft::Entry& entry) const {
   const Server& server = servers_.at(id);
   const auto after = raft::decode_configuration(entry.command);
-  require(after.has_value(), "Effects Tell All", "server {} stores a configuration that nobody can read", id);
+  require(after.has_value(), "Effects Tell All", "server {} stores a configuration that cannot be decoded", id);
   if (!server.configuration().members.empty()) {  // a new server gets its first configuration with this entry
     check_step(server.configuration(), *after);
   }

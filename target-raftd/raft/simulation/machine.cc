@@ -99,7 +99,7 @@ void Machine::give_up() {
     crash();
     ++world_.statistics.gave_up;
     if (world_.trace) {
-      world_.trace(fmt::format("{} is told that it lost its folder, and ends", id_));
+      world_.trace(fmt::format("{} learns that it lost its data directory, and exits", id_));
     }
   }
 }
@@ -236,7 +236,8 @@ void Machine::trace_effects(const raft::Effects& effects) {
   }
   for (const raft::Entry& entry : effects.entries) {
     if (entry.kind == raft::EntryKind::configuration) {
-      world_.trace(fmt::format("{} obeys {}", id_, raft::describe(raft::decode_configuration(entry.command).value())));
+      world_.trace(fmt::format("{} uses the configuration {}", id_,
+                               raft::describe(raft::decode_configuration(entry.command).value())));
     }
   }
   if (!effects.committed.empty()) {

@@ -136,7 +136,8 @@ void Operator::transfer() {
     const bool began = !asked->transfer(to);
     world_.statistics.transfers += began ? 1 : 0;
     if (world_.trace) {
-      world_.trace(fmt::format("operator asks {}: hand over to {}: {}", asked->id(), to, began ? "begun" : "refused"));
+      world_.trace(
+          fmt::format("operator asks {}: transfer leadership to {}: {}", asked->id(), to, began ? "begun" : "refused"));
     }
   });
 }

@@ -91,8 +91,8 @@ std::string describe(const Options& o) {
                     "delay {}, lost {}, late {}, repeated {}, kept {}; disk {}, joined inputs {}, apply {}, after disk "
                     "{}; every: crash {}, partition {}, pause {}, usurp {}, disk fault {}, disk loss {}, change {}, "
                     "transfer {}; "
-                    "mistyped folder {}, old copy {}; late starts {}; "
-                    "aimed at the leader {}, quiet topology {}; reads {}, by lease {}, answers lost {}",
+                    "mistyped directory {}, old copy {}; late starts {}; "
+                    "aimed at the leader {}, quiet topology {}; reads {}, by lease {}, responses lost {}",
                     o.delay, o.lost, o.late, o.repeated, o.kept, o.disk, o.joined_inputs, o.apply, o.after_disk,
                     o.crash_every, o.partition_every, o.pause_every, o.usurp_every, o.disk_fault_every,
                     o.disk_loss_every, o.change_every, o.transfer_every, o.mistype_every, o.old_copy_every,

@@ -16,10 +16,10 @@ using namespace raftd::simulation;
 
 constexpr const char* usage =
     "usage: raftd-sim [--seed N | --from N] [--seeds COUNT] [--stop] [--trace]\n"
-    "  --seed N, --from N  the first seed (default 1)\n"
-    "  --seeds COUNT       how many, one after the other (default 1)\n"
-    "  --stop              after the first seed that fails\n"
-    "  --trace             print everything that happens\n"
+    "  --seed N, --from N  First seed (default: 1)\n"
+    "  --seeds COUNT       Number of consecutive seeds to run (default: 1)\n"
+    "  --stop              Stop after the first seed that fails\n"
+    "  --trace             Print every simulated event\n"
     "example: raftd-sim --seeds 5000 --from 1\n";
 
 struct Arguments {
@@ -66,8 +66,8 @@ bool run(std::uint64_t seed, bool trace, Statistics& total) {
       simulate(options, trace ? [](const std::string& line) { fmt::print("{}\n", line); } : Trace());
   total += outcome.statistics;
   if (outcome.violation) {
-    fmt::print("seed {}: {}\n  {}\n  again: raftd-sim --seed {} --trace\n", seed, *outcome.violation, describe(options),
-               seed);
+    fmt::print("seed {}: {}\n  {}\n  reproduce: raftd-sim --seed {} --trace\n", seed, *outcome.violation,
+               describe(options), seed);
   }
   return !outcome.violation;
 }

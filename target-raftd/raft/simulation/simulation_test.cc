@@ -47,7 +47,7 @@ constexpr Floor floors[] = {
     {"reads", &Statistics::reads, 29'000},
     {"forwarded reads", &Statistics::forwarded_reads, 13'000},
     {"lease reads", &Statistics::lease_reads, 16'000},
-    {"refused reads", &Statistics::refused_reads, 12'000},
+    {"rejected reads", &Statistics::refused_reads, 12'000},
     {"lost", &Statistics::lost, 16'000},
     {"late", &Statistics::late, 27'000},
     {"repeated", &Statistics::repeated, 27'000},
@@ -61,14 +61,14 @@ constexpr Floor floors[] = {
     {"disk faults", &Statistics::disk_faults, 280},
     {"lost disks", &Statistics::lost_disks, 80},
     {"late starts", &Statistics::late_starts, 60},
-    {"mistyped folders", &Statistics::mistyped, 110},
+    {"mistyped data directories", &Statistics::mistyped, 110},
     {"gave up", &Statistics::gave_up, 90},
     {"old copies", &Statistics::old_copies, 300},
     {"log losses", &Statistics::log_losses, 20},
     {"snapshots", &Statistics::snapshots, 7'400},
     {"installs", &Statistics::installs, 320},
     {"changes", &Statistics::changes, 700},
-    {"refused changes", &Statistics::refused_changes, 1'500},
+    {"rejected changes", &Statistics::refused_changes, 1'500},
     {"transfers", &Statistics::transfers, 190},
     {"quiet topologies", &Statistics::quiet_topologies, 60},
     {"rejoins", &Statistics::rejoins, 110},
@@ -81,7 +81,7 @@ TEST_P(Seeds, EveryInvariantHoldsAndTheHealedClusterMakesProgress) {
     const Options options = draw_options(seed);
     const Outcome outcome = simulate(options);
     ASSERT_FALSE(outcome.violation) << *outcome.violation << "\n  " << describe(options)
-                                    << "\n  again: raftd-sim --seed " << seed << " --trace";
+                                    << "\n  reproduce: raftd-sim --seed " << seed << " --trace";
     total += outcome.statistics;
   }
   for (const Floor& floor : floors) {

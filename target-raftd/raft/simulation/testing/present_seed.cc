@@ -22,7 +22,7 @@ void on_abort(int) {
   const std::string_view seed(digits + first, sizeof(digits) - first);
   print("seed ");
   print(seed);
-  print(": Assertion: the core ended the program, see above\n  again: raftd-sim --seed ");
+  print(": Assertion: the core ended the program, see above\n  reproduce: raftd-sim --seed ");
   print(seed);
   print(" --trace\n");
 }
