@@ -18,14 +18,14 @@ class Availability : public OrdealRunsOnClusters {
                   (folder_ / "shared").string() + ", \"3\", \"" + asleep_until +
                   "\"]\n"
                   "ready: {http: \"http://${ip}:8100/ready\"}\nendpoint: ${ip}:8100\nclient: http\nhttp:\n"
-                  "  answers: [{is: fail, status: 503, error: asleep}]\n"
-                  "  read: {url: \"/${key}\", value: /value, answers: [{is: absent, status: 404}]}\n"
+                  "  responses: [{is: fail, status: 503, error: asleep}]\n"
+                  "  read: {url: \"/${key}\", value: /value, responses: [{is: absent, status: 404}]}\n"
                   "  write: {method: PUT, url: \"/${key}\", body: \"${value}\"}\n");
     write_all(folder_ / "dense.yaml",
               "name: dense\ntarget: " + (folder_ / "sleepy.yaml").string() +
                   "\nnodes: 3\nduration: 24s\nclients: 6\nrate: 200\ntimeout: 500ms\n"
                   "workload: {mix: {read: 5, write: 5, cas: 0}}\n"
-                  "nemesis: {interval: 2900ms, lasting: 2500ms..2800ms, faults: [{pause: {targets: [one]}}]}\n"
+                  "nemesis: {interval: 2900ms, duration: 2500ms..2800ms, faults: [{pause: {targets: [one]}}]}\n"
                   "availability: {within: 4s}\n");
     return ordeal({"run", "dense.yaml", "--seed", "5"});
   }

@@ -28,12 +28,12 @@ TEST_F(AnInterruption, MakesARunUnknownInEveryReport) {
     const Finished run = interrupted({"run", "short.yaml", "--seed", "4", "--set", "duration=10m"}, "injected", signal);
     EXPECT_EQ(run.exit_code, 2) << run.out << run.err;
     EXPECT_TRUE(contains(run.out, "UNKNOWN")) << run.out;
-    EXPECT_TRUE(contains(run.out, "the run was cut short by a signal after")) << run.out;
+    EXPECT_TRUE(contains(run.out, "the run was interrupted by a signal after")) << run.out;
     const fs::path folder = folder_ / "store/latest";
     for (const char* again : {"report", "check"}) {
       EXPECT_TRUE(contains(read_all(folder / "results.json"), "\"verdict\": \"unknown\"")) << again;
       EXPECT_TRUE(contains(read_all(folder / "junit.xml"), "type=\"unknown\"")) << again;
-      EXPECT_TRUE(contains(read_all(folder / "report.html"), "cut short by a signal")) << again;
+      EXPECT_TRUE(contains(read_all(folder / "report.html"), "interrupted by a signal")) << again;
       const Finished reported = ordeal({again, "store/latest"});
       EXPECT_EQ(reported.exit_code, 2) << reported.out;
       EXPECT_TRUE(contains(reported.out, "UNKNOWN")) << reported.out;
@@ -53,7 +53,7 @@ TEST_F(AnInterruption, LeavesAViolationThatWasFound) {
 TEST_F(AnInterruption, EndsAllScenarios) {
   const Finished all = interrupted({"scenario", "all"}, "passed", SIGTERM);
   EXPECT_EQ(all.exit_code, 2) << all.out << all.err;
-  EXPECT_TRUE(contains(all.out, "were not played")) << all.out;
+  EXPECT_TRUE(contains(all.out, "were not run")) << all.out;
   EXPECT_TRUE(contains(all.out, " passed, ")) << all.out;
 }
 

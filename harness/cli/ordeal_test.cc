@@ -39,7 +39,7 @@ TEST_F(OrdealRunsOnClusters, FindACorrectClusterValidWhileFaultsHaveEffect) {
       << "\n";
   const Finished disagreeing = ordeal({"check", "store/latest"});
   EXPECT_EQ(disagreeing.exit_code, 255) << disagreeing.out << disagreeing.err;
-  EXPECT_TRUE(contains(disagreeing.err, "bug of ordeal")) << disagreeing.err;
+  EXPECT_TRUE(contains(disagreeing.err, "bug in ordeal")) << disagreeing.err;
   EXPECT_TRUE(contains(disagreeing.err, "a lie")) << disagreeing.err;
 }
 
@@ -60,7 +60,7 @@ TEST_F(OrdealRunsOnClusters, FindStaleReadsOfAnIsolatedLeader) {
     EXPECT_TRUE(contains(read_all(frozen / "status.json"), "\"term\":")) << read_all(frozen / "status.json");
   }
   int serving = 0;
-  for (const std::string node : {"n1", "n2", "n3"}) serving += contains(run.err, node + " serves again") ? 1 : 0;
+  for (const std::string node : {"n1", "n2", "n3"}) serving += contains(run.err, node + " recovered after") ? 1 : 0;
   EXPECT_GE(serving, 2) << "after a violation only a majority is waited for\n" << run.err;
   EXPECT_EQ(processes_below(folder_), std::set<std::string>());
 }
@@ -75,7 +75,7 @@ TEST_F(OrdealRunsOnClusters, GoOnAfterAViolationWhenAskedTo) {
 
 TEST_F(OrdealRunsOnClusters, LeaveNoNodeBehindThatIsBeingStoppedOrStarted) {
   for (const std::string faults :
-       {"[{starve: {targets: [all], lasting: 1m}}]", "[{crash-loop: {targets: [all], times: 100, lasting: 1m}}]"}) {
+       {"[{starve: {targets: [all], duration: 1m}}]", "[{crash-loop: {targets: [all], times: 100, duration: 1m}}]"}) {
     SCOPED_TRACE(faults);
     Ordeal run(folder_, {"run", "short.yaml", "--seed", "3", "--set", "duration=10m", "--set", "nemesis.interval=1s",
                          "--set", "nemesis.faults=" + faults});
@@ -99,14 +99,14 @@ TEST_F(OrdealRunsOnClusters, LeaveNothingBehindWhenTheHarnessIsKilledAmidFaults)
   EXPECT_EQ(read_all("/proc/self/mounts"), mounts);
   const Finished check = ordeal({"check", "store/latest"});
   EXPECT_EQ(check.exit_code, 2) << check.out << check.err;
-  EXPECT_TRUE(contains(check.out, "cut short before recovery")) << check.out;
+  EXPECT_TRUE(contains(check.out, "ended before recovery")) << check.out;
 }
 
 TEST_F(OrdealRunsOnClusters, FailWhenANodeCrashesDuringSetupButNotWhenItRejectsItsCommandLine) {
   write_all(folder_ / "crashes.yaml", "extends: raftd\ncommand: [sh, -c, 'ulimit -c 0; kill -SEGV $$']\n");
   write_all(folder_ / "rejects.yaml", "extends: raftd\nwords: [--no-such-flag]\n");
   for (const Words& command : {Words{"run", "short.yaml"}, Words{"scenario", "split-brain"}}) {
-    const Finished crashed = ordeal(with(command, {"--target", "./crashes.yaml", "--folder", command[0]}));
+    const Finished crashed = ordeal(with(command, {"--target", "./crashes.yaml", "--run-dir", command[0]}));
     EXPECT_EQ(crashed.exit_code, 1) << crashed.out << crashed.err;
     const std::string results = read_all(folder_ / command[0] / "results.json");
     EXPECT_TRUE(has_parts(results, {R"("verdict": "unavailable")", R"("exits/signal/no-fault")", "signal 11"}))
@@ -167,7 +167,8 @@ TEST_F(OrdealRuns, RefuseBadInputWithPlaceAndCure) {
   write_all(folder_ / "type.yaml", "name: x\nnodes: many\n");
   write_all(folder_ / "negative.yaml", "name: x\nduration: -5s\n");
   write_all(folder_ / "zero.yaml", "name: x\nnodes: 0\n");
-  write_all(folder_ / "crowded.yaml", "name: x\nnodes: 3\nnemesis: {at-once: 9, faults: [kill: {targets: [one]}]}\n");
+  write_all(folder_ / "crowded.yaml",
+            "name: x\nnodes: 3\nnemesis: {max-concurrent: 9, faults: [kill: {targets: [one]}]}\n");
   const std::string binary("\177ELF\0\x01\x02\xff", 8);
   write_all(folder_ / "binary.yaml", binary);
   write_all(folder_ / "missing.yaml", "name: x\ntarget: ./absent-target.yaml\n");
@@ -187,7 +188,7 @@ TEST_F(OrdealRuns, RefuseBadInputWithPlaceAndCure) {
       {"a wrong type", {"run", "type.yaml"}, 254, {"type.yaml:2:8", "nodes"}},
       {"a negative duration", {"run", "negative.yaml"}, 254, {"negative.yaml:2:11", "duration"}},
       {"zero nodes", {"run", "zero.yaml"}, 254, {"zero.yaml:2:8", "nodes"}},
-      {"more faults than nodes", {"run", "crowded.yaml"}, 254, {"crowded.yaml:3", "at-once"}},
+      {"more faults than nodes", {"run", "crowded.yaml"}, 254, {"crowded.yaml:3", "max-concurrent"}},
       {"a binary file as plan", {"run", "binary.yaml"}, 254, {"binary.yaml"}},
       {"an override that is wrong", {"run", "short.yaml", "--set", "nodes=0"}, 254, {"--set nodes=0"}},
       {"a binary that is missing", {"run", "missing.yaml"}, 254, {"no-such-daemon", "apt-get install no-such-daemon"}},
@@ -203,7 +204,7 @@ TEST_F(OrdealRuns, RefuseBadInputWithPlaceAndCure) {
       {"a broken line in the middle", {"check", "broken.jsonl"}, 254, {"broken.jsonl:2:"}},
       {"a time limit that is no time", {"check", "--time-limit", "-3", "broken.jsonl"}, 254, {"-3", "seconds above 0"}},
       {"a memory limit with a unit", {"check", "--memory-limit", "1MB", "broken.jsonl"}, 254, {"1MB", "MiB above 0"}},
-      {"a folder that is no run", {"check", "empty"}, 254, {"no run folder"}},
+      {"a folder that is no run", {"check", "empty"}, 254, {"not a run directory"}},
       {"a report of no run", {"report", "empty"}, 254, {"ordeal check"}},
       {"a report around a moment that is none", {"report", "empty", "--at", "soon"}, 254, {"--at soon", "4.2s"}},
       {"a store that is a file", {"run", "short.yaml", "--store", "short.yaml"}, 255, {"short.yaml"}},

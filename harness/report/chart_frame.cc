@@ -41,7 +41,7 @@ void ChartFrame::draw_time_axis(Svg& svg, double top, double bottom) const {
     svg.line(x(time), top, x(time), bottom + 5, "guide");
     svg.text(x(time), bottom + 18, "axis", time.count() == 0 ? "0" : duration_text(time), Svg::Anchor::middle);
   }
-  svg.text((left + right_edge) / 2, bottom + 36, "axis", "time since the run began", Svg::Anchor::middle);
+  svg.text((left + right_edge) / 2, bottom + 36, "axis", "time since the start of the run", Svg::Anchor::middle);
 }
 
 void ChartFrame::draw_panel(Svg& svg, const char* name, double y, double height) const {

@@ -60,7 +60,7 @@ std::string stall_table(const std::vector<ComparedRun>& runs) {
   }
   if (faults.empty()) return "";
   const std::vector<std::string> targets = targets_of(runs);
-  std::string text = fmt::format("\n{:<34}", "longest without an answer, under");
+  std::string text = fmt::format("\n{:<34}", "max stall by fault");
   for (const std::string& target : targets) text += fmt::format(" {:>14}", target);
   text += '\n';
   for (const std::string& fault : faults) {
@@ -89,7 +89,7 @@ Stalls longest_stalls(const std::vector<nanoseconds>& ok, const std::vector<Faul
 
 std::string to_table(const std::vector<ComparedRun>& runs) {
   std::string text = fmt::format("{:<16} {:>20}  {:<15} {:>10} {:>9} {:>9} {:>9} {:>12}\n", "target", "seed", "verdict",
-                                 "ok/s", "p50", "p99", "max", "no progress");
+                                 "ok/s", "p50", "p99", "max", "max stall");
   for (const ComparedRun& run : runs) {
     text += fmt::format("{:<16} {:>20}  {:<15} {:>10.0f} {:>9} {:>9} {:>9} {:>12}\n", run.target, run.seed, run.verdict,
                         run.ok_per_second, duration_text(run.latencies.p50), duration_text(run.latencies.p99),

@@ -13,15 +13,14 @@ std::string coverage_words(const Results& results) {
   if (coverage.situations.empty()) return "";
   const auto came = std::ranges::count_if(coverage.situations, [](const auto& one) { return one.times > 0; });
   const auto hidden = std::ranges::count_if(coverage.situations, [](const auto& one) { return !one.visible; });
-  std::string text = fmt::format("{} of {} situations came up, {} a minute", came, coverage.situations.size(),
-                                 grouped(coverage.a_minute));
-  if (hidden > 0) text += fmt::format("; {} cannot be seen", hidden);
+  std::string text = fmt::format("{} of {} coverage points reached, {} per minute", came, coverage.situations.size(),
+                                 counted(coverage.a_minute, "hit"));
+  if (hidden > 0) text += fmt::format("; {} not observable", hidden);
   const SituationSeen& first = coverage.situations.front();
   // A violation is one, however short the run, and a scenario proves what its steps say.
   const bool proves = results.verdict == checker::Verdict::invalid ||
                       std::ranges::count(results.findings, "steps", &checker::Finding::check) > 0;
-  if (first.times == 0 && first.visible && !proves)
-    return "this run proves little, since no leader was elected under load; " + text;
+  if (first.times == 0 && first.visible && !proves) return "weak coverage: no leader was elected under load; " + text;
   return text;
 }
 

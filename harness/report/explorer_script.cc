@@ -53,11 +53,11 @@ const std::string_view explorer_script = R"js(
     to = from + length;
   };
   const move = length => { from += length; to += length; };
-  button("+", "closer", () => zoom(0.5, (from + to) / 2));
-  button("−", "farther", () => zoom(2, (from + to) / 2));
-  button("◀", "earlier", () => move((from - to) / 2));
-  button("▶", "later", () => move((to - from) / 2));
-  button("whole", "all that is here", () => { from = first; to = last; });
+  button("+", "Zoom in", () => zoom(0.5, (from + to) / 2));
+  button("−", "Zoom out", () => zoom(2, (from + to) / 2));
+  button("◀", "Earlier", () => move((from - to) / 2));
+  button("▶", "Later", () => move((to - from) / 2));
+  button("Fit", "Show the whole time range", () => { from = first; to = last; });
 
   const seconds = time => (time / 1e6).toFixed(6) + " s";
   const clock = time => data.zero ? " (" + new Date(data.zero + time / 1e3).toISOString().slice(11, 23) + " UTC)" : "";
@@ -66,8 +66,8 @@ const std::string_view explorer_script = R"js(
     const where = data.nodes[one.node] ? " at " + data.nodes[one.node] : "";
     const key = data.keys[one.key] ? ", key " + data.keys[one.key] : "";
     told.textContent = "process " + one.process + where + key + ": " + one.asked + " → " + one.answer +
-      (one.impossible ? " ✗ impossible" : "") + ". Called at " + seconds(one.from) + clock(one.from) + ", event " +
-      one.call + (one.to === null ? "; it never returned." : "; returned at " + seconds(one.to) + clock(one.to) +
+      (one.impossible ? " ✗ impossible" : "") + ". Invoked at " + seconds(one.from) + clock(one.from) + ", event " +
+      one.call + (one.to === null ? "; never completed." : "; completed at " + seconds(one.to) + clock(one.to) +
       ", event " + one.back + ".");
   };
 
@@ -119,7 +119,7 @@ const std::string_view explorer_script = R"js(
     pen.restore();
     pen.fillStyle = colour("ink");
     lanes.forEach((process, row) => pen.fillText("process " + process, 0, top + row * lane + 12));
-    if (lanes.length === 0) pen.fillText("nothing here: move, or choose more", left + 8, top + 14);
+    if (lanes.length === 0) pen.fillText("No operations here. Pan or change the filters.", left + 8, top + 14);
   };
 
   const under = event => {
@@ -165,7 +165,7 @@ const std::string_view explorer_script = R"js(
     const number = Number((/^#event-(\d+)$/.exec(location.hash) || [])[1]);
     if (!location.hash.startsWith("#event-")) return;
     const one = all.find(it => it.call === number || it.back === number);
-    if (!one) { told.textContent = "Event " + number + " is not among these operations."; box.scrollIntoView(); return; }
+    if (!one) { told.textContent = "Event " + number + " is outside the range shown here."; box.scrollIntoView(); return; }
     for (const name of Object.keys(lists)) lists[name].value = chosen[name] = name === "key" ? one.key : -1;
     const end = one.to || one.from, around = Math.max((end - one.from) * 4, 5000);
     show(one.from - around, end + around / 4);
@@ -186,6 +186,6 @@ const std::string_view explorer_script = R"js(
 })();
 )js";
 
-const std::string_view explorer_script_sha256 = "4g6jDePfshtRlRQ45x+ASMQYMInSHGa2dz4Z/xKIzfI=";
+const std::string_view explorer_script_sha256 = "exAST3cqbedQZBgP8xKwOnsXeJwEuFw1bArsi6jb60w=";
 
 }  // namespace ordeal::harness

@@ -33,8 +33,8 @@ std::string label_of(const FaultSpan& span, bool narrow) {
 std::string tooltip_of(const FaultSpan& span, std::chrono::nanoseconds end) {
   const std::string healed = span.healed.has_value() ? "healed at " + duration_text(*span.healed) : "never healed";
   std::string words = fmt::format(
-      "{} {}\ninjected at {}, {}, lasting {}\n{}", span.fault, span.struck, duration_text(span.injected), healed,
-      duration_text(span.healed.value_or(end) - span.injected), span.effect ? "with effect" : "no effect was observed");
+      "{} {}\ninjected at {}, {}, duration {}\n{}", span.fault, span.struck, duration_text(span.injected), healed,
+      duration_text(span.healed.value_or(end) - span.injected), span.effect ? "effect observed" : "no effect observed");
   if (!span.evidence.empty()) words += "\n" + span.evidence;
   if (!span.note.empty()) words += "\n" + span.note;
   return elided(words, 600);
@@ -114,9 +114,9 @@ void FaultLanes::group(const std::vector<FaultSpan>& spans) {
     bar.lane = lane;
     bar.height = bar_height * static_cast<double>(count.injected) / static_cast<double>(most);
     bar.style = style_of(lane_names_[lane]) + " many" + (count.with_effect == 0 ? " without-effect" : "");
-    bar.tooltip = fmt::format("{}, {} of them with effect, injected between {} and {}",
-                              counted(count.injected, lane_names_[lane]), grouped(count.with_effect),
-                              duration_text(width * slice), duration_text(width * (slice + 1)));
+    bar.tooltip =
+        fmt::format("{} ({} with effect) injected between {} and {}", counted(count.injected, lane_names_[lane]),
+                    grouped(count.with_effect), duration_text(width * slice), duration_text(width * (slice + 1)));
     bars_.push_back(bar);
   }
 }

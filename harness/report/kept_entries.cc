@@ -31,9 +31,9 @@ void KeptEntriesFinder::observe(const checker::Event& event) {
 
 std::string words_of(const KeptEntries& kept) {
   return fmt::format(
-      "{0} had entries up to {1} at {2}, and {3}, which it followed, only up to {4}, though {0} had taken the last one "
-      "of these. It looks as if entries that conflict with the leader's stay in a log. To confirm it, compare the two "
-      "logs from entry {4} on.",
+      "At {2}, the log of {0} ended at index {1}, although {0} had accepted the last entry of its leader {3}, at index "
+      "{4}. Likely cause: followers do not truncate entries that conflict with the leader's log. To confirm, compare "
+      "the two logs from index {4}.",
       kept.node, kept.end, moment_text(kept.time), kept.leader, kept.leader_end);
 }
 

@@ -32,8 +32,8 @@ TEST(KeptEntries, AreThoseBehindTheLastOneThatTheLeaderAppended) {
   const Told n1_before{"n1", "follower", 2, 4, 4}, n1{"n1", "leader", 3, 5, 5};
   const auto kept = kept_in({n1_before, {"n2", "follower", 3, 5, 7}, n1});
   ASSERT_TRUE(kept);
-  EXPECT_THAT(words_of(*kept), testing::StartsWith("n2 had entries up to 7 at 0.000000 s, and n1, which it followed, "
-                                                   "only up to 5"));
+  EXPECT_THAT(words_of(*kept), testing::StartsWith("At 0.000000 s, the log of n2 ended at index 7, although n2 had "
+                                                   "accepted the last entry of its leader n1, at index 5"));
   const struct {
     const char* why_not;
     std::vector<Told> answers;

@@ -47,14 +47,14 @@ std::vector<std::string> ended_in(const TimeInQuestion& time, const std::vector<
   return {nodes.begin(), nodes.end()};
 }
 
-// `what`: "a vote was answered".
+// `what`: "an entry was acknowledged".
 std::string unsynced(const FaultSpan& fault, std::string_view what) {
   const bool bytes = std::ranges::any_of(fault.losses, [](const Loss& one) { return one.what == Loss::What::bytes; });
   return fmt::format(
-      "It looks as if {} before {} synced. To confirm it, play the same plan with `kill` in the place of "
-      "`power-failure`: it should find nothing{}.",
-      what, bytes ? "it was" : "the folder of a new or renamed file was",
-      bytes ? "" : ", and neither should power failures once the target's file says `disk: {names: journaled}`");
+      "Likely cause: {} before {} synced to disk. To confirm, rerun the plan with `kill` instead of `power-failure`: "
+      "it should pass{}.",
+      what, bytes ? "it was" : "the directory of a new or renamed file was",
+      bytes ? "" : ", as should `power-failure` with `disk: {directory-sync: journaled}` in the target file");
 }
 
 const Leadership* elected_in(const TimeInQuestion& time, const std::vector<Leadership>& leaders) {
@@ -65,30 +65,32 @@ const Leadership* elected_in(const TimeInQuestion& time, const std::vector<Leade
 
 // A write that somebody had read, so that it was committed, and that is gone.
 std::string lost_committed_write(const TimeInQuestion& time, const Surroundings& around) {
-  const std::string twice = "the older write took effect again, by a request that was sent twice";
+  const std::string twice = "a duplicate request applied the older write a second time";
   if (const Leadership* elected = elected_in(time, around.leaders)) {
     return fmt::format(
-        "The newer value had been read, and is gone for good. It looks as if {} was elected without it: a node voted "
-        "for a log that is behind its own, or entries of an older term were counted as committed. Or {}.",
+        "Lost write: the newer value had been read, but never appeared again. Likely cause: {} was elected without it, "
+        "because a node voted for a candidate with an outdated log or entries from an earlier term were counted as "
+        "committed. Alternatively, {}.",
         elected->node, twice);
   }
   const auto snapshot = std::ranges::find_if(around.snapshots, [&](const auto& one) { return time.holds(one.time); });
   if (snapshot == around.snapshots.end()) {
-    return fmt::format("The newer value had been read, and is gone for good. It looks as if {}.", twice);
+    return fmt::format("Lost write: the newer value had been read, but never appeared again. Likely cause: {}.", twice);
   }
   return fmt::format(
-      "The newer value had been read, and is gone for good, and {} {}. It looks as if the snapshot lacks some of them. "
-      "To confirm it, play the same plan without snapshots. Or {}.",
+      "Lost write: the newer value had been read, but never appeared again, and {} {}. Likely cause: the snapshot is "
+      "missing entries. To confirm, rerun the plan without snapshots. Alternatively, {}.",
       snapshot->node, words_of(*snapshot), twice);
 }
 
 std::string lost_write(const TimeInQuestion& time, const Surroundings& around) {
-  std::string text = "The write is gone for good. It looks as if it was acknowledged when only a minority had it";
+  std::string text =
+      "Lost write: no later read returned it. Likely cause: it was acknowledged before it reached a majority";
   if (const Leadership* elected = elected_in(time, around.leaders)) {
-    text += fmt::format(", or as if {}, which was elected in between, lacked what a majority had", elected->node);
+    text += fmt::format(", or the new leader {} was missing committed entries", elected->node);
   }
-  if (!ended_in(time, around.exits).empty()) text += ", or as if whoever had it lost it in a restart";
-  return text + ". To confirm the first, let a leader answer only when a majority has the entry.";
+  if (!ended_in(time, around.exits).empty()) text += ", or the nodes that stored it lost it in a restart";
+  return text + ". Check that the leader responds only after a majority has stored the entry.";
 }
 
 // An element that a list or a set holds more often than it was added.
@@ -101,8 +103,8 @@ std::string applied_twice(const checker::Witness& witness) {
     });
     if (added != 1 || std::ranges::count(*list, element) < 2) continue;
     return fmt::format(
-        "{} was added once, and is there twice. It looks as if a request that was sent again took effect again. To "
-        "confirm it, look for two entries with it in the nodes' logs.",
+        "Duplicate write: {} was added once but appears twice. Likely cause: a retried request was applied again. To "
+        "confirm, look for two entries with this value in the Raft logs.",
         value_text(element));
   }
   return "";
@@ -111,9 +113,9 @@ std::string applied_twice(const checker::Witness& witness) {
 std::string conflict_words(const StatusConflict& conflict) {
   const std::string& one = conflict.before.node;
   const std::string& other = conflict.now.node;
-  if (conflict.kind == StatusConflict::Kind::fell) return one + " took back what it had told";
-  if (one == other) return one + " held two different states after the same entries";
-  return fmt::format("{} and {} hold different states after the same entries", one, other);
+  if (conflict.kind == StatusConflict::Kind::fell) return one + " reported a lower term or index than before";
+  if (one == other) return one + " reported two different states after applying the same entries";
+  return fmt::format("{} and {} have different states after applying the same entries", one, other);
 }
 
 // Who was elected since the two nodes agreed; nullptr: nobody.
@@ -135,44 +137,47 @@ std::string replaced_entries(const StatusConflict& conflict, const TimeInQuestio
   const std::vector<std::string> ended = ended_in(time, around.exits);
   const auto restarted = std::ranges::find_if(ended, is_of_it);
   const std::string read_something_else =
-      "did not read from its disk what it had applied: a snapshot lacks entries, or some of the log were left out";
+      "did not recover all applied entries from disk (its snapshot is incomplete, or it skipped part of its log)";
   if (const Leadership* elected = elected_since(conflict, time, around.leaders)) {
     return fmt::format(
-        "{0}, and {1} was elected in between. It looks as if {1} lacked entries that had been committed: a node voted "
-        "for a log that is behind its own, or entries of an older term were counted as committed. Or a node kept "
-        "entries that {1} does not have.{2} To tell them apart, compare the nodes' logs since the election.",
+        "{0}, and {1} was elected in between. Likely cause: {1} was missing committed entries, because a node voted "
+        "for a candidate with an outdated log or entries from an earlier term were counted as committed. "
+        "Alternatively, a node kept entries that {1} does not have.{2} To find out which, compare the Raft logs since "
+        "the election.",
         conflict_words(conflict), elected->node,
-        restarted == ended.end() ? "" : fmt::format(" Or {}, which restarted, {}.", *restarted, read_something_else));
+        restarted == ended.end()
+            ? ""
+            : fmt::format(" It is also possible that {} restarted and {}.", *restarted, read_something_else));
   }
   if (restarted != ended.end()) {
     return fmt::format(
-        "{}, and {} restarted in between. It looks as if it {}. To confirm it, play the same plan without snapshots.",
+        "{}, and {} restarted in between. Likely cause: it {}. To confirm, rerun the plan without snapshots.",
         conflict_words(conflict), *restarted, read_something_else);
   }
   const auto snapshot = std::ranges::find_if(
       around.snapshots, [&](const SnapshotSeen& one) { return time.holds(one.time) && is_of_it(one.node); });
   if (snapshot == around.snapshots.end()) return "";
   return fmt::format(
-      "{}, and {} {} in between. It looks as if the snapshot lacks some of them. To confirm it, play the same plan "
-      "without snapshots.",
+      "{}, and {} {} in between. Likely cause: the snapshot is missing entries. To confirm, rerun the plan without "
+      "snapshots.",
       conflict_words(conflict), snapshot->node, words_of(*snapshot));
 }
 
 std::string acknowledged_alone(const checker::Event& change) {
   return fmt::format(
-      "{} acknowledged the newer value at {}, when it was cut off from a majority. It looks as if a leader answers "
-      "before a majority has the entry. To confirm it, play the same plan with partitions of the kind "
-      "`isolate-leader` alone.",
+      "{} acknowledged the newer value at {}, while it was partitioned from the majority. Likely cause: the leader "
+      "responds before a majority has stored the entry. To confirm, rerun the plan with only `isolate-leader` "
+      "partitions.",
       change.node, moment_text(change.time));
 }
 
 }  // namespace
 
 std::string words_of(const SnapshotSeen& snapshot) {
-  const char* did = snapshot.how == SnapshotSeen::How::installed      ? "replaced its log by a snapshot of"
-                    : snapshot.how == SnapshotSeen::How::started_from ? "started again from a snapshot of"
-                                                                      : "made a snapshot, beyond its commit index, of";
-  return fmt::format("{} the entries up to {}", did, snapshot.upto);
+  const char* did = snapshot.how == SnapshotSeen::How::installed      ? "installed a snapshot"
+                    : snapshot.how == SnapshotSeen::How::started_from ? "restarted from a snapshot"
+                                                                      : "took a snapshot past its commit index,";
+  return fmt::format("{} up to index {}", did, snapshot.upto);
 }
 
 bool can_have_taken(const FaultSpan& fault, nanoseconds written) {
@@ -192,7 +197,7 @@ std::string known_bug(const checker::Witness& witness, const TimeInQuestion& tim
   if (std::string twice = applied_twice(witness); !twice.empty()) return twice;
   if (clues.shows_later != true) {  // something may be lost
     if (const FaultSpan* power = last_that_took(time, around, acknowledged(witness))) {
-      return unsynced(*power, "something was acknowledged");
+      return unsynced(*power, "a write was acknowledged");
     }
   }
   if (witness.call.f != "read") return "";
@@ -206,10 +211,9 @@ std::string known_bug(const checker::Witness& witness, const TimeInQuestion& tim
   const std::string by_roles = explain(read, clues);
   if (!by_roles.empty() || !clues.restarted) return by_roles;
   return fmt::format(
-      "{} had started again since the newer value was acknowledged. It looks as if it answered from what it had "
-      "applied by then, as a follower or as soon as it was elected. To confirm it, let every read wait for an entry of "
-      "the "
-      "leader's own term.",
+      "{} restarted after the newer value was acknowledged. Likely cause: it served the read before catching up, as a "
+      "follower or as a new leader. To confirm, make every read wait until the leader has committed an entry in its "
+      "own term.",
       read.asked);
 }
 
@@ -219,33 +223,32 @@ std::string known_bug(const StatusConflict& conflict, const TimeInQuestion& time
   switch (conflict.kind) {
     case StatusConflict::Kind::term_forgotten:
       if (const FaultSpan* power = last_that_took_from(node, time, around)) {
-        return unsynced(*power, fmt::format("{} answered a vote, or told others of a term,", node));
+        return unsynced(*power, fmt::format("{} sent its vote or term to a peer", node));
       }
       return fmt::format(
-          "It looks as if {} does not save its term and its vote before it tells others, or does not read them again: "
-          "what a process wrote survives its end, synced or not. To confirm it, play the same plan with `kill` alone.",
+          "Likely cause: {} does not persist its term and vote before sending them, or does not reload them on "
+          "restart. A missing fsync cannot explain this, because unsynced writes survive a process crash. To confirm, "
+          "rerun the plan with only `kill`.",
           node);
     case StatusConflict::Kind::stale_entries:
       return fmt::format(
-          "It looks as if {} did not drop all that followed a conflict in its log: when an entry or a snapshot "
-          "replaced "
-          "it, or when it read its log again after a restart. To confirm it, compare the terms of its last entries "
-          "with the leader's.",
+          "Likely cause: {} did not truncate its log after a conflict, either when it accepted an entry or snapshot or "
+          "when it reloaded the log on restart. To confirm, compare the terms of its last entries with the leader's.",
           node);
     case StatusConflict::Kind::two_leaders:
       if (last_that_took_from("", time, around) != nullptr) {
         // A power failure ends the process, too, so what it took need not be the cause.
-        return "It looks as if a node voted for both, having forgotten its vote in a power failure. Either the vote is "
-               "not saved or not read again, or it was answered before it was synced. To tell which, play the same "
-               "plan with `kill` in the place of `power-failure`: it finds only the former.";
+        return "Likely cause: a node lost its vote in a power failure and voted for both leaders. Either the vote is "
+               "not persisted and reloaded, or it is sent before it is synced. Rerun the plan with `kill` instead of "
+               "`power-failure`: if it passes, the sync is missing.";
       }
       if (restarted.empty()) {
-        return "It looks as if a node voted twice in one term, or a candidate took less than a majority for one. To "
-               "confirm it, compare the votes in the nodes' logs.";
+        return "Likely cause: a node voted twice in one term, or a candidate became leader without a majority. To "
+               "confirm, compare the votes in the node logs.";
       }
       return fmt::format(
-          "It looks as if a node voted for both: {} restarted in between, and may have forgotten its vote. To confirm "
-          "it, play the same plan with `kill` alone.",
+          "Likely cause: a node voted for both leaders. {} restarted in between and may have lost the first vote. To "
+          "confirm, rerun the plan with only `kill`.",
           fmt::join(restarted, ", "));
     case StatusConflict::Kind::states_differ:
     case StatusConflict::Kind::fell: {
@@ -253,7 +256,8 @@ std::string known_bug(const StatusConflict& conflict, const TimeInQuestion& time
       std::string otherwise = replaced_entries(conflict, time, around);
       const FaultSpan* power = last_that_took_from("", time, around);
       if (power == nullptr) return otherwise;
-      return unsynced(*power, "an entry was acknowledged") + (otherwise.empty() ? "" : " If it does: " + otherwise);
+      return unsynced(*power, "an entry was acknowledged") +
+             (otherwise.empty() ? "" : " If it still fails: " + otherwise);
     }
   }
   return "";

@@ -44,15 +44,16 @@ void add_operations(const checker::Witness& witness, std::vector<Row>& rows) {
     const std::string process = process_text(operation.first().process);
     const std::string node = shown(operation.node(), 40), call = shown(call_text(operation), 100);
     if (operation.call != nullptr) {
-      rows.push_back({.time = operation.call->time,
-                      .event = fmt::format("{} calls{}: {}", process, node.empty() ? "" : " " + node, call)});
+      rows.push_back(
+          {.time = operation.call->time,
+           .event = fmt::format("{} sends a request{}: {}", process, node.empty() ? "" : " to " + node, call)});
     }
     if (operation.completion == nullptr) continue;
     const bool impossible = is_impossible(operation, witness);
     const bool answered = operation.completion->type != checker::EventType::info;
-    const std::string who = !answered      ? process + " gives up"
-                            : node.empty() ? process + " is answered"
-                                           : fmt::format("{} answers {}", node, process);
+    const std::string who = !answered      ? process + " gets no definite response"
+                            : node.empty() ? process + " gets a response"
+                                           : fmt::format("{} responds to {}", node, process);
     rows.push_back({.time = operation.completion->time,
                     .event = fmt::format("{}: {} → {}{}", who, call, shown(answer_text(operation, witness), 100),
                                          impossible ? " <strong>✗ impossible</strong>" : ""),
@@ -79,8 +80,9 @@ void add_leaders(const std::vector<Leadership>& leaders, const Window& window, s
     const bool followed = at + 1 < leaders.size() && leaders[at + 1].since < window.from;
     if (leader.since > window.to || (leader.since < window.from && followed)) continue;
     const std::string term = leader.term == 0 ? "" : fmt::format(", in term {}", leader.term);
-    rows.push_back(
-        {.time = leader.since, .event = shown(leader.node, 40) + " says that it leads" + term, .style = "nemesis"});
+    rows.push_back({.time = leader.since,
+                    .event = shown(leader.node, 40) + " reports that it is leader" + term,
+                    .style = "nemesis"});
   }
 }
 
@@ -88,7 +90,7 @@ void add_exits(const std::vector<NodeExit>& exits, const Window& window, std::ve
   for (const NodeExit& exit : exits) {
     if (exit.expected || !window.holds(exit.time)) continue;
     rows.push_back({.time = exit.time,
-                    .event = fmt::format("{} ended by itself: {}", shown(exit.node, 40), shown(exit.status, 100)),
+                    .event = fmt::format("{} exited unexpectedly: {}", shown(exit.node, 40), shown(exit.status, 100)),
                     .style = "bad"});
   }
 }
@@ -111,12 +113,12 @@ std::string clock_text(nanoseconds unix) {
 }
 
 std::string caption(const Results& results, const HistoryDigest& history, const std::vector<LogLine>& log) {
-  std::string words = "What clients saw, and beside it what the nodes wrote";
-  if (log.empty()) return "What clients saw; there are no logs of the nodes";
-  words += "; the number is that of the line";
-  if (results.zero_unix.count() == 0) words += "; of this run the clocks of both are known to some ms only";
+  std::string words = "Client operations alongside the node logs";
+  if (log.empty()) return "Client operations (no node logs are available)";
+  words += " (node:line)";
+  if (results.zero_unix.count() == 0) words += ". In this run, the two are aligned only to within a few milliseconds";
   const bool clocks = std::ranges::any_of(history.faults(), [](const FaultSpan& one) { return one.kind == "clock"; });
-  if (clocks) words += "; faults changed the clocks of nodes, so that their lines may stand in a wrong place";
+  if (clocks) words += ". Clock faults were injected, so log lines may appear out of order";
   return words;
 }
 
@@ -166,8 +168,8 @@ std::string moment_table(const Results& results, const HistoryDigest& history, c
                         std::chrono::duration<double>(row.time).count(), row.event, row.log);
   }
   return fmt::format(
-      "<table class=\"moment\"><caption>{}.</caption><thead><tr>{}<th class=\"number\">s into the run</th><th>clients, "
-      "faults, leaders</th><th>logs of the nodes</th></tr></thead><tbody>\n{}</tbody></table>\n",
+      "<table class=\"moment\"><caption>{}.</caption><thead><tr>{}<th class=\"number\">time (s)</th><th>clients, "
+      "faults, leaders</th><th>node logs</th></tr></thead><tbody>\n{}</tbody></table>\n",
       caption(results, history, log), dated ? "<th class=\"number\">UTC</th>" : "", body);
 }
 

@@ -35,10 +35,10 @@ TEST(MomentTable, HasOperationsAndLinesOfLogsInTheOrderOfTheirTimes) {
       {.time = milliseconds(12'044), .node = "n4", .file = "stderr.log", .number = 17, .text = "term 2: follower"}};
   const std::string table = moment_table(run.results, digest_of(run.history), log, "nodes");
   EXPECT_EQ(why_not_well_formed(table), "");
-  const std::size_t write = place(table, "process 1 calls n2: write 38");
+  const std::size_t write = place(table, "process 1 sends a request to n2: write 38");
   const std::size_t line = place(table, "<a href=\"nodes/n4/stderr.log\">n4</a><span class=\"note\">:17</span> term 2");
-  const std::size_t cas = place(table, "n3 answers process 2: cas 38 to 41 → ok");
-  const std::size_t read = place(table, "n4 answers process 3: read → 38 <strong>✗ impossible</strong>");
+  const std::size_t cas = place(table, "n3 responds to process 2: cas 38 to 41 → ok");
+  const std::size_t read = place(table, "n4 responds to process 3: read → 38 <strong>✗ impossible</strong>");
   EXPECT_LT(write, line);
   EXPECT_LT(line, cas);
   EXPECT_LT(cas, read);
@@ -57,8 +57,8 @@ TEST(MomentTable, SaysWhatHadStruckAndWhoLed) {
        checker::of_nemesis(9, "leader", {{"node", "n1"}, {"leads", true}, {"term", 3}})});
   const std::string table = moment_table(run.results, digest_of(run.history), {}, "nodes");
   place(table, "fault: pause (n4)");
-  place(table, "n1 says that it leads, in term 3");
-  EXPECT_EQ(table.find("n5 says"), std::string::npos) << "long over";
+  place(table, "n1 reports that it is leader, in term 3");
+  EXPECT_EQ(table.find("n5 reports"), std::string::npos) << "long over";
   EXPECT_EQ(table.find("fault: kill"), std::string::npos) << "long over";
 }
 
@@ -83,7 +83,7 @@ TEST(MomentTable, WithoutAViolationItIsAboutNodesThatEndedOrTheEndOfTheRun) {
   results.exits = {{.node = "n1", .time = seconds(4), .expected = true, .status = "signal 9", .last_lines = {}},
                    {.node = "n2", .time = seconds(7), .expected = false, .status = "signal 6", .last_lines = {}}};
   EXPECT_EQ(moments_of(results), std::vector<std::chrono::nanoseconds>{seconds(7)});
-  place(moment_table(results, {}, {}, ""), "n2 ended by itself: signal 6");
+  place(moment_table(results, {}, {}, ""), "n2 exited unexpectedly: signal 6");
 }
 
 }  // namespace

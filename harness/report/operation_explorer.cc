@@ -160,13 +160,13 @@ std::string operation_explorer(const Results& results, const checker::History& e
   const std::string which =
       operations.size() >= in_all
           ? "All operations of the run"
-          : fmt::format("{} of {} operations, called between {} and {}", grouped(operations.size()), grouped(in_all),
+          : fmt::format("{} of {} operations, invoked between {} and {}", grouped(operations.size()), grouped(in_all),
                         moment_text(operations.front().first().time), moment_text(operations.back().first().time));
   return fmt::format(
-      "<div id=\"explorer\"><p class=\"caption\">{}. Drag to move; a click on one tells all of it. Around another "
-      "moment: <code>ordeal report RUN --at 4.2s</code>.</p>\n"
-      "<div class=\"controls\"></div><canvas tabindex=\"0\"></canvas><p class=\"told\" aria-live=\"polite\">This part "
-      "needs scripts; the others do without.</p></div>\n"
+      "<div id=\"explorer\"><p class=\"caption\">{}. Drag to pan; click an operation for details. To view another "
+      "time, run <code>ordeal report RUN --at 4.2s</code>.</p>\n"
+      "<div class=\"controls\"></div><canvas tabindex=\"0\"></canvas><p class=\"told\" aria-live=\"polite\">This "
+      "section requires JavaScript.</p></div>\n"
       "<script type=\"application/json\" id=\"operations\">{}</script>\n<script>{}</script>\n",
       which, data_text(data), explorer_script);
 }

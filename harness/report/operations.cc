@@ -116,11 +116,11 @@ static std::optional<std::string> count_text(const Event& completion) {
   if (again == nullptr) return value_text(*result);
   const Value* second = again->find("value");
   if (second == nullptr || *second == *result) return std::nullopt;
-  return value_text(*result) + ", and when sent again " + value_text(*second);
+  return value_text(*result) + ", and on retry " + value_text(*second);
 }
 
 std::string outcome_text(const PairedOperation& operation) {
-  if (operation.completion == nullptr) return "no return";
+  if (operation.completion == nullptr) return "no response";
   const Event& completion = *operation.completion;
   if (completion.type == EventType::ok) {
     if (const auto count = count_text(completion)) return *count;

@@ -30,7 +30,7 @@ std::vector<PairedOperation> paired_operations(const checker::History& history);
 
 std::string value_text(const checker::Value& value);         // "41", "nil", "[1, 2]", "\"a b\""; long ones are cut
 std::string call_text(const PairedOperation& operation);     // "read", "write 41", "cas 1 to 2"
-std::string outcome_text(const PairedOperation& operation);  // "ok", "41" (of a read), "fail: timeout", "no return"
+std::string outcome_text(const PairedOperation& operation);  // "ok", "41" (of a read), "fail: timeout", "no response"
 std::string process_text(checker::Process process);          // "process 3", "nemesis"
 
 }  // namespace ordeal::harness

@@ -68,13 +68,13 @@ TEST(Operations, AreSaidAsAPersonWouldSayThem) {
       {{&read, &read_nil}, "read", "nil"},
       {{&write, &written}, "write 41", "ok"},
       {{&write, &timeout}, "write 41", "info: timeout"},
-      {{&write, nullptr}, "write 41", "no return"},
+      {{&write, nullptr}, "write 41", "no response"},
       {{&cas, &mismatch}, "cas 1 to 2", "fail: mismatch"},
       {{&cas, &failed}, "cas 1 to 2", "fail"},
       {{nullptr, &read_41}, "read", "41"},
       {{&set_read, &set_seen}, "read 1..50", "[1, 3]"},
       {{&increment, &counted}, "increment by 1", "2"},
-      {{&increment, &counted_twice}, "increment by 1", "2, and when sent again 3"},
+      {{&increment, &counted_twice}, "increment by 1", "2, and on retry 3"},
       {{&read, &versioned}, "read", "{value: \"a\", version: 2}"},  // the difference may be in any field
   };
   for (const auto& c : cases) {

@@ -13,26 +13,26 @@ std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
   constexpr std::array<Words, 17> table = {{
       {"linearizable",
-       "Each operation takes effect at one moment between its call and its return, so that a read shows the newest "
+       "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
-      {"set", "What was added stays, and every later read shows it."},
-      {"counter", "Each increment counts exactly once, and every later read shows it."},
-      {"queue", "What was put into a queue comes out of it once, and in the same order."},
+      {"set", "Every acknowledged element appears in all later reads."},
+      {"counter", "Each increment is applied exactly once and is visible to all later reads."},
+      {"queue", "Each enqueued element is dequeued exactly once, in order."},
       {"lock", "Only one client at a time holds a lock."},
-      {"bank", "Transfers neither make money nor lose it, whoever looks and when."},
+      {"bank", "The total balance is the same in every read."},
       {"long-fork", "No two clients see two writes in different orders."},
-      {"causal-reverse", "Who sees a write also sees every write that had ended before it began."},
-      {"monotonic", "Numbers that only grow never fall for who asks again, and no two clients get the same one."},
+      {"causal-reverse", "A read that sees a write also sees every write that completed before that write began."},
+      {"monotonic",
+       "A client never sees an increasing value go backwards, and no two increments return the same value."},
       {"txn",
-       "Transactions are as isolated as the promised model says. Serializable ones take effect as if each had run "
-       "alone, one after the other."},
-      {"status", "A term has one leader, and nodes that applied the same entries hold the same state."},
-      {"liveness", "When everything is healed, every node serves again."},
-      {"availability", "As long as a connected majority runs, writes get through."},
-      {"log-alarms", "No node writes a line that tells of a crash or of damaged data."},
-      {"exits", "No node ends by itself."},
+       "Transactions satisfy the declared isolation level. Serializable transactions appear to run one at a time."},
+      {"status", "Each term has at most one leader, and nodes that applied the same entries have the same state."},
+      {"liveness", "Every node serves requests again after all faults are healed."},
+      {"availability", "Writes succeed whenever a majority of nodes is running and connected."},
+      {"log-alarms", "No node logs a crash or data corruption."},
+      {"exits", "No node exits unexpectedly."},
       {"steady-leader", "A healthy leader is not deposed."},
-      {"steps", "The steps of the scenario go as its file says."},
+      {"steps", "Every step of the scenario has the expected result."},
   }};
   const auto found = std::ranges::find(table, check, &Words::first);
   if (found != table.end()) return std::string(found->second);

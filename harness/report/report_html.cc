@@ -47,8 +47,8 @@ std::string broken_promise(const Results& results) {
   const bool broken = worst != results.findings.end() && worst->verdict >= Verdict::unavailable;
   if (!broken) return "";
   const std::string promise = promise_words(worst->check);
-  const std::string promised = promise.empty() ? "" : "<dt>Promised</dt><dd>" + shown(promise) + "</dd>";
-  return fmt::format("<dl class=\"promise\">{}<dt>Seen</dt><dd>{}. <a href=\"#finding-0\">Why</a></dd></dl>\n",
+  const std::string promised = promise.empty() ? "" : "<dt>Expected</dt><dd>" + shown(promise) + "</dd>";
+  return fmt::format("<dl class=\"promise\">{}<dt>Observed</dt><dd>{}. <a href=\"#finding-0\">Details</a></dd></dl>\n",
                      promised, shown(worst->summary, 400));
 }
 
@@ -60,7 +60,7 @@ std::string banner(const Results& results) {
                       duration_text(results.load_ended - results.load_began));
     if (!results.build.sha256.empty()) run += "<p class=\"run\">" + shown(build_text(results.build)) + "</p>\n";
   }
-  return fmt::format("<header class=\"{}\">\n<h1>{}</h1>\n<p>{} This is exit code {}.</p>\n{}{}</header>\n",
+  return fmt::format("<header class=\"{}\">\n<h1>{}</h1>\n<p>{} Exit code {}.</p>\n{}{}</header>\n",
                      checker::to_string(results.verdict), verdict_word(results.verdict),
                      verdict_meaning(results.verdict), static_cast<int>(exit_code_of(results.verdict)),
                      broken_promise(results), run);
@@ -81,24 +81,25 @@ std::string figures(const Results& results) {
          figure("operations", grouped(all.total()),
                 fmt::format("ok {}, fail {}, info {}", grouped(all.ok), grouped(all.fail), grouped(all.info))) +
          (results.latencies.max.count() == 0
-              ? figure("latency", "–", all.ok == 0 ? "no operation returned ok" : "the history has no times")
+              ? figure("latency", "–", all.ok == 0 ? "no operation succeeded" : "the history has no timestamps")
               : figure("latency p50", duration_text(results.latencies.p50),
                        fmt::format("p99 {}, max {}", duration_text(results.latencies.p99),
                                    duration_text(results.latencies.max)))) +
-         figure("longest without progress",
-                results.longest_stall.count() == 0 ? "–" : duration_text(results.longest_stall), "while load was on") +
+         figure("max stall", results.longest_stall.count() == 0 ? "–" : duration_text(results.longest_stall),
+                "without a successful operation") +
          figure("faults with effect", grouped(faults.with_effect), "of " + grouped(faults.injected) + " injected") +
          figure("unexpected node exits", grouped(unexpected_exits(results).size()),
-                "of " + counted(results.exits.size(), "exit") + " in all") +
+                "of " + counted(results.exits.size(), "exit") + " in total") +
          "</dl>\n";
 }
 
 std::string witness_part(const checker::Witness& witness, const std::string& id) {
   const std::string key = witness.key.has_value() ? ", key <code>" + shown(*witness.key, 100) + "</code>" : "";
   std::string states = bullet_list(witness.last_states);
-  if (!states.empty()) states = "<h3>What was still possible just before, and why it does not help</h3>\n" + states;
+  if (!states.empty())
+    states = "<h3>Possible states just before this operation, and why each is ruled out</h3>\n" + states;
   return fmt::format(
-      "<div class=\"witness\">\n<p class=\"explanation\">{}</p>\n{}<h3>The operations that matter{}</h3>\n{}{}</div>\n",
+      "<div class=\"witness\">\n<p class=\"explanation\">{}</p>\n{}<h3>Relevant operations{}</h3>\n{}{}</div>\n",
       shown(witness.explanation, longest_text), witness_cycle(witness, id + "-cycle"), key,
       witness_timeline(witness, id), states);
 }
@@ -107,15 +108,15 @@ std::string finding_part(const Finding& finding, std::size_t number) {
   std::vector<std::string> sentences = finding.details;
   if (sentences.size() > most_details) {
     sentences.resize(most_details);
-    sentences.push_back(fmt::format("and {} more, in results.json", finding.details.size() - most_details));
+    sentences.push_back(fmt::format("and {} more in results.json", finding.details.size() - most_details));
   }
   std::string details = bullet_list(sentences);
   std::string witness;
   if (finding.witness) witness = witness_part(*finding.witness, fmt::format("witness-{}", number));
   // If there are many details, they go below the witness, which is what the reader looks for.
   if (finding.witness && finding.details.size() > most_before_witness) {
-    witness += fmt::format("<details><summary>{} of the same check</summary>\n{}</details>\n",
-                           counted(finding.details.size(), "further sentence"), std::exchange(details, ""));
+    witness += fmt::format("<details><summary>{} from this check</summary>\n{}</details>\n",
+                           counted(finding.details.size(), "more detail"), std::exchange(details, ""));
   }
   const std::string verdict = checker::to_string(finding.verdict);
   const bool holds = finding.verdict == Verdict::valid && details.empty() && !finding.witness;
@@ -130,7 +131,7 @@ std::string findings(const Results& results) {
   const std::vector<Finding> sorted = worst_first(results.findings);
   std::string parts;
   for (std::size_t at = 0; at < sorted.size(); ++at) parts += finding_part(sorted[at], at);
-  return parts.empty() ? "<p>No check was asked for.</p>\n" : parts;
+  return parts.empty() ? "<p>No checks were enabled.</p>\n" : parts;
 }
 
 std::string coverage_part(const Results& results) {
@@ -145,18 +146,18 @@ std::string link(const std::string& path, const char* what) {
 std::string repeat_part(const Results& results, const ReportLinks& links) {
   std::string body;
   if (!results.repeat_command.empty()) {
-    body += fmt::format("<p>A click selects the command.</p>\n<pre class=\"copy\">{}</pre>\n",
+    body += fmt::format("<p>Click the command to select it.</p>\n<pre class=\"copy\">{}</pre>\n",
                         escape_markup(results.repeat_command));
   }
   if (!links.plan_yaml.empty()) {
-    body += fmt::format("<details><summary>The complete plan</summary>\n<pre>{}</pre></details>\n",
+    body += fmt::format("<details><summary>Full plan</summary>\n<pre>{}</pre></details>\n",
                         shown(links.plan_yaml, longest_plan));
   }
-  const std::string files = link(links.results, "all of this page's figures, for scripts") +
-                            link(links.history, "every call and return, one JSON object a line") +
-                            link(links.schedule, "the faults as they were drawn") + link(links.plan, "the plan") +
-                            link(links.log, "what the harness did");
-  return files.empty() ? body : body + "<h3>Files of this run</h3>\n<ul>\n" + files + "</ul>\n";
+  const std::string files = link(links.results, "machine-readable results") +
+                            link(links.history, "every invocation and completion, one JSON object per line") +
+                            link(links.schedule, "the generated fault schedule") + link(links.plan, "the plan") +
+                            link(links.log, "the harness log");
+  return files.empty() ? body : body + "<h3>Run directory</h3>\n<ul>\n" + files + "</ul>\n";
 }
 
 }  // namespace
@@ -164,11 +165,10 @@ std::string repeat_part(const Results& results, const ReportLinks& links) {
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links) {
   const std::string title = verdict_word(results.verdict) + (results.plan.empty() ? "" : ": " + results.plan);
   const std::vector<FaultSpan>& spans = history.faults();
-  const std::string tables = "<div class=\"columns\"><div>" + operation_table(results) + "</div><div>" +
-                             error_table(results) + fault_count_table(results) + "</div></div>\n" +
-                             (spans.empty() ? ""
-                                            : "<details open=\"\"><summary>Every single fault</summary>\n" +
-                                                  fault_table(spans) + "</details>\n");
+  const std::string tables =
+      "<div class=\"columns\"><div>" + operation_table(results) + "</div><div>" + error_table(results) +
+      fault_count_table(results) + "</div></div>\n" +
+      (spans.empty() ? "" : "<details open=\"\"><summary>All faults</summary>\n" + fault_table(spans) + "</details>\n");
   const std::string found = section("Findings", findings(results));
   const bool of_an_operation =
       !results.suspects.empty() &&
@@ -182,15 +182,15 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
          explorer_script_hash() + "\">\n<title>" + shown(title) + " · ordeal</title>\n<style>" +
          std::string(report_style) + "</style>\n</head>\n<body>\n<main>\n" + banner(results) +
          (failed ? found + figures(results) : figures(results) + found) +
-         section(of_an_operation ? "What happened around the impossible operation" : "What happened then",
+         section(of_an_operation ? "Events near the impossible operation" : "Events near the failure",
                  bullet_list(results.suspects) + moment_table(results, history, links.log_lines, links.nodes)) +
-         section("Every key that fails", failing_keys_table(results)) +
-         section("Operation by operation", operation_explorer(results, links.operations)) +
-         section("The run over time", run_chart(results, history)) +
-         section("How thorough it was", coverage_part(results)) + section("Operations and faults", tables) +
+         section("Failing keys", failing_keys_table(results)) +
+         section("Operation explorer", operation_explorer(results, links.operations)) +
+         section("Run timeline", run_chart(results, history)) + section("Coverage", coverage_part(results)) +
+         section("Operations and faults", tables) +
          section("Nodes",
                  frozen_table(results, links) + exit_table(results, links) + node_links(results, history, links)) +
-         section("Repeat it", repeat_part(results, links)) + "</main>\n</body>\n</html>\n";
+         section("Repeat this run", repeat_part(results, links)) + "</main>\n</body>\n</html>\n";
 }
 
 }  // namespace ordeal::harness

@@ -57,26 +57,26 @@ TEST(ReportHtml, TheWorstFindingComesFirst) {
 
 TEST(ReportHtml, TheWitnessShowsEachOperationWhatWasPossibleAndTheFaultsMeanwhile) {
   const std::string html = html_of(sample_run({.verdict = Verdict::invalid}));
-  EXPECT_TRUE(has_parts(html, {"write 38 → ok", "cas 38 to 41 → ok", "read → 41", "write 40 → no return", "read → 38 ✗",
-                               "it is a stale read.", "The value was 41: process 5 had read 41",
-                               "+8.81 ms: impossible from here on", "What happened around the impossible operation",
-                               "pause one (n4)", "linearizable violated", "class=\"bar culprit\""}));
+  EXPECT_TRUE(has_parts(html, {"write 38 → ok", "cas 38 to 41 → ok", "read → 41", "write 40 → no response",
+                               "read → 38 ✗", "it is a stale read.", "The value was 41: process 5 had read 41",
+                               "+8.81 ms: violation", "Events near the impossible operation", "pause one (n4)",
+                               "linearizable violated", "class=\"bar culprit\""}));
 }
 
-TEST(ReportHtml, SaysFirstWhatWasPromisedAndWhatWasSeen) {
+TEST(ReportHtml, SaysFirstWhatWasExpectedAndWhatWasSeen) {
   const std::string html = html_of(sample_run({.verdict = Verdict::invalid, .operations = 100}));
-  const std::size_t promised = html.find("<dt>Promised</dt><dd>Each operation takes effect at one moment");
-  EXPECT_LT(promised, html.find("<dt>Seen</dt><dd>Key 7: process 3 read 38"));
+  const std::size_t promised = html.find("<dt>Expected</dt><dd>Each operation takes effect atomically");
+  EXPECT_LT(promised, html.find("<dt>Observed</dt><dd>Key 7: process 3 read 38"));
   EXPECT_LT(promised, html.find("<h2>Findings</h2>"));
-  EXPECT_FALSE(contains(html_of(sample_run({.operations = 100})), "Promised")) << "nothing was broken";
+  EXPECT_FALSE(contains(html_of(sample_run({.operations = 100})), "Expected")) << "nothing was broken";
 }
 
 TEST(ReportHtml, TheProofComesBeforeManyMoreLikeIt) {
   SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
   run.results.findings[0].details.assign(20, "counter 0: one was applied twice");
   const std::string html = html_of(run);
-  EXPECT_LT(html.find("class=\"bar culprit\""), html.find("20 further sentences of the same check"));
-  EXPECT_LT(html.find("20 further sentences of the same check"), html.find("<li>counter 0: one was applied twice"));
+  EXPECT_LT(html.find("class=\"bar culprit\""), html.find("20 more details from this check"));
+  EXPECT_LT(html.find("20 more details from this check"), html.find("<li>counter 0: one was applied twice"));
 }
 
 TEST(ReportHtml, TellsOfEveryKeyThatFailsWhereAndWhen) {
@@ -86,7 +86,7 @@ TEST(ReportHtml, TellsOfEveryKeyThatFailsWhereAndWhen) {
   other.witness->completion.index = 50'000;
   run.results.other_keys = {other};
   const std::string html = html_of(run);
-  EXPECT_TRUE(contains(html, "<h2>Every key that fails</h2>"));
+  EXPECT_TRUE(contains(html, "<h2>Failing keys</h2>"));
   EXPECT_TRUE(
       has_parts(html, {"<tr><td>7</td><td class=\"number\"><a href=\"#event-48218\">12.049870 s</a></td><td>n4</td>",
                        "<tr><td>8</td><td class=\"number\"><a href=\"#event-50000\">12.049870 s</a></td><td>n4</td>"}));
@@ -97,13 +97,13 @@ TEST(ReportHtml, RunsNoScriptButTheOneThatItsPolicyNames) {
   run.links.operations = run.history;
   const std::string html = html_of(run);
   EXPECT_TRUE(contains(html, "script-src 'sha256-"));
-  EXPECT_TRUE(contains(html, "<h2>Operation by operation</h2>"));
+  EXPECT_TRUE(contains(html, "<h2>Operation explorer</h2>"));
 }
 
 TEST(ReportHtml, SaysHowThoroughTheRunWas) {
   const std::string html = html_of(sample_run({.operations = 100}));
   EXPECT_TRUE(has_parts(
-      html, {"<h2>How thorough it was</h2>", "1 of 3 situations came up, 31 a minute; 1 cannot be seen.",
+      html, {"<h2>Coverage</h2>", "1 of 3 coverage points reached, 31 hits per minute; 1 not observable.",
              "<td>a leader was elected while clients wrote</td><td class=\"number\">7</td><td>partition 5, kill 2</td>",
              "<td class=\"number\">never</td><td>the plan has no such fault: membership</td>"}));
 }
@@ -165,14 +165,14 @@ TEST(ReportHtml, AlmostNothingIsAPageToo) {
   for (const Case& c : std::vector<Case>{{{}, {}}, {one, {lonely}}, {one, {untimed}}, {one, {}}}) {
     const std::string html = to_html(c.results, digest_of(c.history), {});
     expect_sound(html);
-    EXPECT_TRUE(contains(html, "No check was asked for."));
+    EXPECT_TRUE(contains(html, "No checks were enabled."));
   }
 }
 
 TEST(ReportHtml, AHistoryWithoutNemesisSaysSo) {
   const std::string html = html_of(sample_run({.operations = 200, .faults = 0}));
   EXPECT_TRUE(contains(html, "faults: none"));
-  EXPECT_FALSE(contains(html, "Every single fault"));
+  EXPECT_FALSE(contains(html, "All faults"));
 }
 
 TEST(ReportHtml, HalfAMillionEventsAndThousandsOfFaultsAreASmallFile) {
@@ -197,7 +197,7 @@ TEST(ReportHtml, EvidenceOfThousandsOfOperationsIsCutToThoseNearTheImpossibleOne
   const std::string html = html_of(run);
   EXPECT_LT(html.size(), 200'000U);
   EXPECT_TRUE(contains(html, "read → 38 ✗"));
-  EXPECT_TRUE(contains(html, "19,975 operations are left out"));
+  EXPECT_TRUE(contains(html, "19,975 operations are not shown"));
 }
 
 TEST(ReportHtml, EvidenceWithoutTimesIsOrderedByEvent) {
@@ -206,9 +206,9 @@ TEST(ReportHtml, EvidenceWithoutTimesIsOrderedByEvent) {
   for (Event& event : witness.operations) event.time = {};
   witness.call.time = witness.completion.time = {};
   const std::string html = html_of(run);
-  EXPECT_TRUE(contains(html, "The history has no times")) << html.size();
+  EXPECT_TRUE(contains(html, "The history has no timestamps")) << html.size();
   EXPECT_TRUE(contains(html, "event 48210"));
-  EXPECT_TRUE(contains(html, "event 48218: impossible from here on"));
+  EXPECT_TRUE(contains(html, "event 48218: violation"));
 }
 
 TEST(ReportHtml, TheSameRunGivesTheSamePage) {

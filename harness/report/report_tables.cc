@@ -29,8 +29,8 @@ std::string number(std::uint64_t count) {
 
 std::string omitted(std::size_t all, const char* where) {
   if (all <= most_rows) return "";
-  return fmt::format("<p class=\"caption\">The first {} of {}; the others are in {}.</p>\n", most_rows, grouped(all),
-                     where);
+  return fmt::format("<p class=\"caption\">Showing the first {} of {}; the rest are in {}.</p>\n", most_rows,
+                     grouped(all), where);
 }
 
 std::string operation_row(const std::string& name, const OutcomeCounts& counts, const char* style) {
@@ -51,8 +51,8 @@ std::string exit_row(const NodeExit& exit, const ReportLinks& links) {
   const std::string output = lines.empty() ? "" : "<pre>" + lines + "</pre>";
   return fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td>{}</td><td>{}</td><td>{}{}</td></tr>\n",
                      exit.expected ? "" : " class=\"bad\"", shown(exit.node), duration_text(exit.time),
-                     shown(exit.status), exit.expected ? "ordeal" : "<strong>nobody</strong>",
-                     log_links(exit.node, links), output);
+                     shown(exit.status), exit.expected ? "yes" : "<strong>no</strong>", log_links(exit.node, links),
+                     output);
 }
 
 std::string failing_key_row(const checker::Finding& finding) {
@@ -89,9 +89,9 @@ std::string failing_keys_table(const Results& results) {
     rows += failing_key_row(results.other_keys[at]);
   }
   return "<div class=\"tall\">" +
-         table("Each judged by itself, in the order in which they failed",
-               "<th>key</th><th class=\"number\">impossible at</th><th>node</th><th>process</th>"
-               "<th>operation, and why it is impossible</th>",
+         table("Keys are checked independently and listed in order of failure",
+               "<th>key</th><th class=\"number\">failed at</th><th>node</th><th>process</th>"
+               "<th>impossible operation</th>",
                rows) +
          omitted(results.other_keys.size(), "results.json") + "</div>\n";
 }
@@ -118,7 +118,7 @@ std::string error_table(const Results& results) {
   for (std::size_t at = 0; at < std::min(errors.size(), most_rows); ++at) {
     rows += fmt::format("<tr><td>{}</td>{}</tr>\n", shown(errors[at].first), number(errors[at].second));
   }
-  return table("Errors of fail and info", "<th>error</th><th class=\"number\">times</th>", rows) +
+  return table("Errors (fail and info)", "<th>error</th><th class=\"number\">count</th>", rows) +
          omitted(errors.size(), "results.json");
 }
 
@@ -150,9 +150,9 @@ std::string fault_table(const std::vector<FaultSpan>& spans) {
         span.effect ? "" : " class=\"weak\"", span.id, shown(span.fault, 100), shown(span.struck, 300),
         duration_text(span.injected), lasting, span.effect ? "yes" : "<strong>no</strong>", shown(seen, 300));
   }
-  return table("In the order of injection",
-               "<th class=\"number\">id</th><th>fault</th><th>nodes ( | cut apart, ⊘ does not hear)</th>"
-               "<th class=\"number\">injected</th><th class=\"number\">lasting</th>"
+  return table("In order of injection",
+               "<th class=\"number\">id</th><th>fault</th><th>nodes (| partitioned from, ⊘ cannot receive from)</th>"
+               "<th class=\"number\">injected</th><th class=\"number\">duration</th>"
                "<th>effect</th><th>observed</th>",
                rows) +
          omitted(spans.size(), "history.jsonl");
@@ -169,8 +169,9 @@ std::string coverage_table(const RunCoverage& coverage) {
                         shown(one.times == 0 ? one.why_never : fault_count_words(one.under)));
   }
   if (text.empty()) return "";
-  return table("Under every fault that was active then, or had ended less than a second before",
-               "<th>situation</th><th class=\"number\">times</th><th>under which faults, or why never</th>", text);
+  return table("A hit counts for every fault that was active or had healed less than a second earlier",
+               "<th>coverage point</th><th class=\"number\">hits</th><th>active faults, or why it was not reached</th>",
+               text);
 }
 
 std::string exit_table(const Results& results, const ReportLinks& links) {
@@ -179,9 +180,10 @@ std::string exit_table(const Results& results, const ReportLinks& links) {
   std::ranges::stable_sort(exits, {}, &NodeExit::expected);
   std::string rows;
   for (std::size_t at = 0; at < std::min(exits.size(), most_rows); ++at) rows += exit_row(exits[at], links);
-  return table("Node exits, those that no fault asked for first",
-               "<th>node</th><th class=\"number\">after</th><th>how</th><th>caused by</th><th>logs and last lines</th>",
-               rows) +
+  return table(
+             "Node exits (unexpected exits first)",
+             "<th>node</th><th class=\"number\">time</th><th>status</th><th>expected</th><th>logs and last lines</th>",
+             rows) +
          omitted(exits.size(), "results.json");
 }
 
@@ -199,9 +201,9 @@ std::string frozen_table(const Results& results, const ReportLinks& links) {
         shown(node.node), folder, number(node.files), bytes_text(node.bytes), shown(node.status),
         skipped.empty() ? "nothing" : "<ul>" + skipped + "</ul>");
   }
-  return table("Copies of data, logs and status, made while all nodes were stopped at the violation",
+  return table("Data, logs and status, copied while all nodes were paused after the violation",
                "<th>node</th><th>copies</th><th class=\"number\">files</th><th class=\"number\">size</th>"
-               "<th>status</th><th>left out</th>",
+               "<th>status</th><th>not copied</th>",
                rows);
 }
 

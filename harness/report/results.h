@@ -100,7 +100,7 @@ struct FrozenNode {
   std::string node;
   std::string folder;  // within the run folder: "nodes/n1/frozen"
   std::uint64_t files = 0, bytes = 0;
-  std::string status;                // where its status.json comes from: "asked just before it was stopped"
+  std::string status;                // where its status.json comes from: "fetched just before the node was paused"
   std::vector<std::string> skipped;  // what was not copied, and why
   bool operator==(const FrozenNode&) const = default;
 

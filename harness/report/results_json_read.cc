@@ -22,7 +22,7 @@ using checker::Value;
 using checker::Verdict;
 using std::chrono::nanoseconds;
 
-constexpr const char* cure = "judge the run again with `ordeal check`, or take the file as ordeal wrote it";
+constexpr const char* cure = "regenerate the file with `ordeal check RUN`, or restore the original";
 
 // A value and the path that leads to it, so that every error can name the place.
 class JsonPlace {
@@ -32,7 +32,7 @@ class JsonPlace {
 
   // One function for each type that a field may have.
   void read(bool& into) const {
-    if (!value_.is_bool()) refuse("is neither true nor false");
+    if (!value_.is_bool()) refuse("expected true or false");
     into = value_.get_bool();
   }
   void read(std::uint64_t& into) const {
@@ -41,7 +41,7 @@ class JsonPlace {
     } else if (value_.is_uint64()) {
       into = value_.get_uint64();
     } else {
-      refuse("is no whole number from 0");
+      refuse("expected a non-negative integer");
     }
   }
   void read(nanoseconds& into) const { into = nanoseconds(integer()); }
@@ -61,7 +61,7 @@ class JsonPlace {
   }
   template <typename T>
   void read(std::vector<T>& into) const {
-    if (!value_.is_array()) refuse("is no array");
+    if (!value_.is_array()) refuse("expected an array");
     for (const json::value& element : value_.get_array()) {
       const std::string path = fmt::format("{}[{}]", path_, into.size());
       JsonPlace(element, path, file_).read(into.emplace_back());
@@ -69,7 +69,7 @@ class JsonPlace {
   }
   template <typename T>
   void read(std::map<std::string, T>& into) const {
-    if (!value_.is_object()) refuse("is no object");
+    if (!value_.is_object()) refuse("expected an object");
     for (const auto& member : value_.get_object()) {
       const std::string name(member.key());
       JsonPlace(member.value(), path_ + "." + name, file_).read(into[name]);
@@ -87,11 +87,11 @@ class JsonPlace {
   }
 
   std::string text() const {
-    if (!value_.is_string()) refuse("is no text");
+    if (!value_.is_string()) refuse("expected a string");
     return std::string(value_.get_string());
   }
   std::int64_t integer() const {
-    if (!value_.is_int64()) refuse("is no whole number of 64 bits");
+    if (!value_.is_int64()) refuse("expected a 64-bit integer");
     return value_.get_int64();
   }
 
@@ -99,7 +99,7 @@ class JsonPlace {
   // event: there a default would be a false statement.
   template <typename T>
   void read_field(std::string_view name, T& into) const {
-    if (!value_.is_object()) refuse("is no object");
+    if (!value_.is_object()) refuse("expected an object");
     const json::value* member = value_.get_object().if_contains(name);
     if (member != nullptr) {
       JsonPlace(*member, path_.empty() ? std::string(name) : fmt::format("{}.{}", path_, name), file_).read(into);
@@ -119,12 +119,12 @@ void JsonPlace::read(Verdict& into) const {
        {Verdict::valid, Verdict::not_exercised, Verdict::unknown, Verdict::unavailable, Verdict::invalid}) {
     if (checker::to_string(verdict) == name) return void(into = verdict);
   }
-  refuse(fmt::format("`{}` is no verdict", name));
+  refuse(fmt::format("unknown verdict `{}`", name));
 }
 
 void JsonPlace::read(EventType& into) const {
   const std::optional<EventType> type = checker::event_type_named(text());
-  if (!type) refuse(fmt::format("`{}` is no type of an event", text()));
+  if (!type) refuse(fmt::format("unknown event type `{}`", text()));
   into = *type;
 }
 
@@ -163,7 +163,7 @@ void JsonPlace::read(Value& into) const {
     }
     into = std::move(map);
   } else {
-    refuse("is a number beyond 64 bits with sign");
+    refuse("the number does not fit in a signed 64-bit integer");
   }
 }
 
@@ -174,7 +174,7 @@ json::value parse(std::string_view text, const std::string& file) {
   json::error_code error;
   const std::size_t end = parser.write_some(text.data(), text.size(), error);
   if (error == json::error::incomplete) {
-    throw ConfigError(fmt::format("{}: the text ends before its JSON does; {}", file, cure));
+    throw ConfigError(fmt::format("{}: unexpected end of JSON input; {}", file, cure));
   }
   const std::size_t stray = text.find_first_not_of(" \t\r\n", end);
   if (!error && stray == std::string_view::npos) return parser.release();
@@ -182,7 +182,7 @@ json::value parse(std::string_view text, const std::string& file) {
   const auto line = std::count(before.begin(), before.end(), '\n') + 1;
   const std::size_t column = before.size() - (before.rfind('\n') + 1) + 1;
   const std::string wrong = error ? error.message() : "text after the end of the JSON";
-  throw ConfigError(fmt::format("{}:{}:{}: no valid JSON ({}); {}", file, line, column, wrong, cure));
+  throw ConfigError(fmt::format("{}:{}:{}: invalid JSON ({}); {}", file, line, column, wrong, cure));
 }
 
 }  // namespace

@@ -146,24 +146,24 @@ std::string complaint(const std::string& json) {
 
 TEST(ResultsJson, ABadFileIsRefusedWithPlaceAndCure) {
   const std::string good = to_json(sample_run({.verdict = Verdict::invalid, .operations = 300}).results);
-  const std::string cure = "; judge the run again with `ordeal check`, or take the file as ordeal wrote it";
+  const std::string cure = "; regenerate the file with `ordeal check RUN`, or restore the original";
   const std::pair<std::string, std::string> cases[] = {
-      {"", ": the text ends before its JSON does"},
-      {good.substr(0, good.size() / 2), ": the text ends before its JSON does"},
-      {"{\n  \"a\": ?}", ":2:8: no valid JSON (syntax error)"},
-      {"\177ELF\x02\x01", ":1:1: no valid JSON (syntax error)"},
+      {"", ": unexpected end of JSON input"},
+      {good.substr(0, good.size() / 2), ": unexpected end of JSON input"},
+      {"{\n  \"a\": ?}", ":2:8: invalid JSON (syntax error)"},
+      {"\177ELF\x02\x01", ":1:1: invalid JSON (syntax error)"},
       {good + "x", ":" + std::to_string(1 + std::count(good.begin(), good.end(), '\n')) +
-                       ":1: no valid JSON (text after the end of the JSON)"},
-      {"[]", ": top level: is no object"},
+                       ":1: invalid JSON (text after the end of the JSON)"},
+      {"[]", ": top level: expected an object"},
       {"{}", ": top level: the field `verdict` is missing"},
-      {replaced(good, "\"seed\": 7", "\"seed\": -7"), ": seed: is no whole number from 0"},
-      {replaced(good, "\"verdict\": \"invalid\"", "\"verdict\": \"green\""), ": verdict: `green` is no verdict"},
-      {replaced(good, "\"check\": \"linearizable\"", "\"check\": 3"), ": findings[0].check: is no text"},
+      {replaced(good, "\"seed\": 7", "\"seed\": -7"), ": seed: expected a non-negative integer"},
+      {replaced(good, "\"verdict\": \"invalid\"", "\"verdict\": \"green\""), ": verdict: unknown verdict `green`"},
+      {replaced(good, "\"check\": \"linearizable\"", "\"check\": 3"), ": findings[0].check: expected a string"},
       {replaced(good, "\"type\":\"invoke\"", "\"type\":\"call\""),
-       ": findings[0].witness.call.type: `call` is no type of an event"},
+       ": findings[0].witness.call.type: unknown event type `call`"},
       {replaced(good, "\"load_began_ns\": 14", "\"load_began_ns\": 0.14"),
-       ": load_began_ns: is no whole number of 64 bits"},
-      {replaced(good, "\"expected\":true", "\"expected\":1"), ": exits[0].expected: is neither true nor false"},
+       ": load_began_ns: expected a 64-bit integer"},
+      {replaced(good, "\"expected\":true", "\"expected\":1"), ": exits[0].expected: expected true or false"},
   };
   for (const auto& [json, said] : cases) EXPECT_EQ(complaint(json), "store/x/results.json" + said + cure);
 }

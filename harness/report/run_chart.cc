@@ -94,7 +94,7 @@ void draw_failed(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, do
     stack(slice.info, "info-column");
     stack(slice.fail, "fail-column");
   }
-  frame.draw_legend(svg, y, {{"fail-key", "fail: certainly did not happen"}, {"info-key", "info: nobody knows"}});
+  frame.draw_legend(svg, y, {{"fail-key", "fail: did not take effect"}, {"info-key", "info: indeterminate"}});
 }
 
 double decade_of(nanoseconds latency) {
@@ -124,7 +124,7 @@ void draw_latency(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, d
   const auto height_of = [&](nanoseconds latency) {
     return y + latency_height - std::max(0.0, decade_of(latency) - decades.low) * decade_height;
   };
-  frame.draw_panel(svg, "latency of ok", y, latency_height);
+  frame.draw_panel(svg, "latency (ok)", y, latency_height);
   for (int decade = decades.low; decade <= decades.high; ++decade) {
     const auto level = static_cast<std::int64_t>(std::llround(std::pow(10, decade)));
     frame.draw_level(svg, height_of(nanoseconds(level)), duration_text(nanoseconds(level)));
@@ -184,10 +184,8 @@ void draw_readouts(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, 
 
 std::string description(const Results& results, const TimeSlices& slices, std::size_t faults) {
   return fmt::format(
-      "{} over the time of the run, above the ok operations per second (at most {}), the failed and indeterminate "
-      "ones, and the latencies on a logarithmic scale (p50 {}, p99 {}, max {} over the whole run). The tables below "
-      "say the "
-      "same in numbers.",
+      "Timeline of {}, successful operations per second (peak {}), failed and indeterminate operations, and latency on "
+      "a logarithmic scale (overall p50 {}, p99 {}, max {}). The tables below give the totals.",
       counted(faults, "fault"), rate_text(most_ok_per_second(slices)), duration_text(results.latencies.p50),
       duration_text(results.latencies.p99), duration_text(results.latencies.max));
 }
@@ -203,7 +201,7 @@ void draw_leaders(Svg& svg, const ChartFrame& frame, const std::vector<LeaderSpa
     const double top = y + leader_height * static_cast<double>(span.lane);
     const std::string term = span.term == 0 ? "" : fmt::format("term {}", span.term);
     const std::string node = elided(for_terminal(span.node), 12);
-    const std::string tooltip = fmt::format("{} took itself for the leader from {} to {}\n{}", node,
+    const std::string tooltip = fmt::format("{} reported being leader from {} to {}\n{}", node,
                                             duration_text(span.from), duration_text(span.to), term);
     svg.rect(begin, top, std::max(deposed - begin, 1.0), leader_height - 4, "leader", tooltip);
     if (end > deposed + 1) svg.rect(deposed, top, end - deposed, leader_height - 4, "leader deposed", tooltip);
@@ -239,14 +237,14 @@ std::string draw_run(const Results& results, const HistoryDigest& history, Chart
   draw_readouts(svg, frame, slices, ok, bottom);
   lanes.draw(svg, faults);
   draw_violations(svg, frame, results, phases + 20, bottom);
-  return svg.finish(id, frame.width, bottom + 40, "The run over time", description(results, slices, spans.size()));
+  return svg.finish(id, frame.width, bottom + 40, "Run timeline", description(results, slices, spans.size()));
 }
 
 }  // namespace
 
 std::string run_chart(const Results& results, const HistoryDigest& history) {
   if (history.empty() || std::max(results.ended, history.end()).count() <= 0) {
-    return "<p>The history holds nothing that could be drawn over time.</p>\n";
+    return "<p>The history has no timed events to plot.</p>\n";
   }
   return "<div class=\"scroll wide\" tabindex=\"0\">" + draw_run(results, history, {}, "run") +
          "</div>\n<div class=\"narrow\">" + draw_run(results, history, {.width = 340, .left = 50}, "narrow-run") +

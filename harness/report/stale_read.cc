@@ -42,15 +42,15 @@ bool leads_in(const OptionalAnswer& answer, std::int64_t term) {
 // What else explains a read that misses a value which nobody had read before.
 std::string or_acknowledged_early(const Clues& clues) {
   if (clues.shown_before) return "";
-  return " Or the newer value was acknowledged before a majority had it: then values are lost for good, too, when the "
-         "same plan plays with `kill` alone.";
+  return " Alternatively, the newer value was acknowledged before it reached a majority; in that case the plan also "
+         "loses writes with only `kill`.";
 }
 
-// `did`: "led"
+// `did`: "was the leader"
 std::string by_follower(const StaleRead& read, const std::string& leader, const char* did, const Clues& clues) {
   return fmt::format(
-      "{0} was asked, and {1} {2}. It looks as if {0} answered from what it had itself. To confirm it, play the same "
-      "plan with `--set pin={1}`: clients then talk to one node only.{3}",
+      "{0} served the read, but {1} {2}. Likely cause: {0} read from its local state. To confirm, rerun the plan with "
+      "`--set pin={1}`, which sends all requests to that node.{3}",
       read.asked, leader, did, or_acknowledged_early(clues));
 }
 
@@ -58,42 +58,42 @@ std::string by_follower(const StaleRead& read, const std::string& leader, const 
 std::string by_somebody(const StaleRead& read, const Clues& clues) {
   if (read.acknowledged_by.empty() || read.acknowledged_by == read.asked) return "";
   return fmt::format(
-      "{0} was asked, and the newer value had been acknowledged by {1}. It looks as if {0} answered from what it had "
-      "itself: as a follower, or as soon as it was elected, before it said that it leads. To confirm it, let every "
-      "read wait at the leader for an entry of its own term.{2}",
+      "{0} served the read, but {1} had acknowledged the newer value. Likely cause: {0} read from its local state, as "
+      "a follower or as a new leader. To confirm, make every read wait until the leader has committed an entry in its "
+      "own term.{2}",
       read.asked, read.acknowledged_by, or_acknowledged_early(clues));
 }
 
 std::string by_old_leader(const std::string& old, const std::string& newer) {
   return fmt::format(
-      "It looks as if {} still took itself for the leader when {} led already. To confirm it, let a leader ask a "
-      "majority before it answers a read.",
+      "Likely cause: {} still acted as leader after {} was elected. To confirm, make the leader check with a majority "
+      "before it serves a read (ReadIndex).",
       old, newer);
 }
 
 // `is_known`: it had said that it leads before the read.
 std::string by_new_leader(const StaleRead& read, bool is_known, const Clues& clues) {
   return fmt::format(
-      "It looks as if {} answered reads as soon as it was elected: before it has committed an entry of its own term, a "
-      "leader does not know all that was acknowledged. To confirm it, let its reads wait for one.{}{}",
-      read.asked, is_known ? "" : " Or it was not elected yet, and answers reads as a follower.",
+      "Likely cause: {} served reads immediately after its election. A new leader does not know the latest commit "
+      "index until it commits an entry in its own term. To confirm, make reads wait for that entry.{}{}",
+      read.asked, is_known ? "" : " The node may also have served the read as a follower, before its election.",
       or_acknowledged_early(clues));
 }
 
 std::string by_settled_leader(const StaleRead& read, const Clues& clues) {
   return fmt::format(
-      "{} was elected in between and had applied its whole log, without the newer value. It looks as if {}. To confirm "
-      "it, look for the value in the nodes' logs.",
+      "{} was elected in between and had applied its whole log, but did not have the newer value. Likely cause: {}. To "
+      "confirm, look for the value in the Raft logs.",
       read.asked,
-      clues.shown_before ? "it was elected without an entry that had been committed"
-                         : "that value was acknowledged before a majority had it");
+      clues.shown_before ? "it was elected without a committed entry"
+                         : "the value was acknowledged before it reached a majority");
 }
 
 std::string by_steady_leader(const StaleRead& read) {
   return fmt::format(
-      "{} led all the time, and answered without a value that had been acknowledged. It looks as if the value was "
-      "acknowledged before it was committed and applied. To confirm it, play the same plan with `kill` alone: then "
-      "values are lost for good, too.",
+      "{} was the leader throughout, but its response missed an acknowledged write. Likely cause: the write was "
+      "acknowledged before it was committed and applied. To confirm, rerun the plan with only `kill`: it should then "
+      "lose writes.",
       read.asked);
 }
 
@@ -110,7 +110,8 @@ std::string explain(const StaleRead& read, const Clues& clues) {
   const bool led = asked.before && asked.before->leads;
   if (!led && !may_be_new) {
     if (next) return by_follower(read, next->node, "was elected at about that time", clues);
-    return by_follower(read, known->node, known->said.time + silent < read.called ? "had led last" : "led", clues);
+    return by_follower(read, known->node,
+                       known->said.time + silent < read.called ? "was the last known leader" : "was the leader", clues);
   }
   if (led && known->node != read.asked) return by_old_leader(read.asked, known->node);
   const std::int64_t term = may_be_new ? next->said.term : known->said.term;

@@ -72,7 +72,7 @@ std::string label(const std::string& name) {
 void write_operations(Page& page, const Witness& witness) {
   checker::History events = evidence(witness);
   const std::size_t left_out = keep_nearest(events, witness, most_in_summary);
-  if (left_out > 0) page.line(fmt::format("      ({} more are in the report)", left_out));
+  if (left_out > 0) page.line(fmt::format("      ({} more in the report)", left_out));
   for (const PairedOperation& operation : paired_operations(events)) {
     const std::string row = operation_line(operation, has_times(events));
     if (is_impossible(operation, witness)) {
@@ -89,15 +89,15 @@ void write_witness(Page& page, const Witness& witness) {
   if (!evidence(witness).empty()) {
     const std::string key = witness.key.has_value() ? " on key " + elided(for_terminal(*witness.key), 40) : "";
     page.gap();
-    page.line(fmt::format("    The operations that matter{}:", key));
+    page.line(fmt::format("    Relevant operations{}:", key));
     write_operations(page, witness);
     if (!witness.begins.empty() && witness.explanation.find(witness.begins) == std::string::npos) {
-      page.paragraph("", 6, "(They begin with " + witness.begins + ".)");
+      page.paragraph("", 6, "(The list starts with " + witness.begins + ".)");
     }
   }
   if (!witness.last_states.empty()) {
     page.gap();
-    page.line("    What was still possible just before, and why it does not help:");
+    page.line("    Possible states just before this operation, and why each is ruled out:");
     for (const std::string& state : witness.last_states) page.paragraph("      -", 8, state);
   }
   page.gap();
@@ -130,7 +130,8 @@ void write_finding(Page& page, const Finding& finding, const Columns& columns) {
 void write_suspects(Page& page, const Results& results, const Finding& of) {
   if (results.suspects.empty()) return;
   page.gap();
-  page.line(of.witness ? "    What happened around the impossible operation:" : "    What happened around it:");
+  page.line(of.witness ? "    Possible causes and events near the impossible operation:"
+                       : "    Possible causes and events near the failure:");
   for (const std::string& line : results.suspects) page.paragraph("      -", 8, line);
   page.gap();
 }
@@ -180,11 +181,11 @@ void write_speed(Page& page, const Results& results) {
   std::string text = fmt::format("p50 {}   p99 {}   max {}", duration_text(latencies.p50), duration_text(latencies.p99),
                                  duration_text(latencies.max));
   if (latencies.max.count() == 0) {
-    text = all_operations(results).ok == 0 ? "no operation returned ok" : "not known: the history has no times";
+    text = all_operations(results).ok == 0 ? "no operation succeeded" : "unknown: the history has no timestamps";
   }
   page.line(label("latency") + text);
   if (results.longest_stall.count() > 0) {
-    page.line(label("no progress") + "for " + duration_text(results.longest_stall) + " at the longest");
+    page.line(label("max stall") + duration_text(results.longest_stall) + " without a successful operation");
   }
 }
 
@@ -195,7 +196,7 @@ void write_errors(Page& page, const Results& results) {
   for (std::size_t at = 0; at < std::min(errors.size(), 2 * most_lines); ++at) {
     text += (text.empty() ? "" : ", ") + elided(for_terminal(errors[at].first), 60) + " " + grouped(errors[at].second);
   }
-  if (errors.size() > 2 * most_lines) text += fmt::format(", and {} other kinds", errors.size() - 2 * most_lines);
+  if (errors.size() > 2 * most_lines) text += fmt::format(", and {} more", errors.size() - 2 * most_lines);
   page.paragraph("errors", label_width, text);
 }
 
@@ -203,15 +204,16 @@ void write_faults(Page& page, const Results& results) {
   if (results.faults.empty() && results.plan.empty()) return;
   page.gap();
   if (results.faults.empty()) {
-    page.line(label("faults") + "none was injected");
+    page.line(label("faults") + "none injected");
     return;
   }
   page.line(fmt::format("{:<32}{:>14}{:>14}", "faults", "injected", "with effect"));
   for (const auto& [fault, counts] : results.faults) {
     const bool missed = counts.with_effect < counts.injected;
-    page.line(fmt::format("  {}{:>14}{:>14}{}", left_aligned(elided(for_terminal(fault), 30), 30),
-                          grouped(counts.injected), grouped(counts.with_effect),
-                          missed ? fmt::format("   {} without", grouped(counts.injected - counts.with_effect)) : ""));
+    page.line(
+        fmt::format("  {}{:>14}{:>14}{}", left_aligned(elided(for_terminal(fault), 30), 30), grouped(counts.injected),
+                    grouped(counts.with_effect),
+                    missed ? fmt::format("   {} had no effect", grouped(counts.injected - counts.with_effect)) : ""));
   }
 }
 
@@ -226,7 +228,7 @@ void write_exits(Page& page, const Results& results) {
   const std::vector<NodeExit> unexpected = unexpected_exits(results);
   if (unexpected.empty()) return;
   page.gap();
-  page.line(page.warning(counted(unexpected.size(), "node exit") + " that no fault asked for"));
+  page.line(page.warning(counted(unexpected.size(), "unexpected node exit")));
   for (std::size_t at = 0; at < std::min(unexpected.size(), most_lines); ++at) {
     const NodeExit& exit = unexpected[at];
     page.paragraph("", 2, fmt::format("{} after {}: {}", exit.node, duration_text(exit.time), exit.status));
@@ -241,10 +243,10 @@ void write_exits(Page& page, const Results& results) {
 void write_frozen(Page& page, const Results& results) {
   if (!results.seen_online) return;
   page.gap();
-  page.paragraph(
-      "seen online", label_width,
-      fmt::format("at {} by the check {}, {}", duration_text(results.seen_online->time), results.seen_online->check,
-                  results.seen_online->ended_load ? "which ended the load" : "and the run kept going"));
+  page.paragraph("detected", label_width,
+                 fmt::format("at {} by the online {} check; {}", duration_text(results.seen_online->time),
+                             results.seen_online->check,
+                             results.seen_online->ended_load ? "the load was stopped early" : "the run continued"));
   std::uint64_t bytes = 0;
   std::vector<std::string> skipped;
   std::string folders;
@@ -256,12 +258,12 @@ void write_frozen(Page& page, const Results& results) {
   if (results.frozen.empty()) return;
   page.paragraph(
       "frozen", label_width,
-      fmt::format("data, logs and status of all nodes as they were then, {}, in {}", bytes_text(bytes), folders));
+      fmt::format("data, logs and status of all nodes at that time ({}) are in {}", bytes_text(bytes), folders));
   for (std::size_t at = 0; at < std::min(skipped.size(), most_lines); ++at) {
     page.paragraph("", label_width, "not copied: " + skipped[at]);
   }
   if (skipped.size() > most_lines) {
-    page.line(label("") + fmt::format("({} more were not copied, see the report)", skipped.size() - most_lines));
+    page.line(label("") + fmt::format("({} more not copied; see the report)", skipped.size() - most_lines));
   }
 }
 

@@ -49,13 +49,13 @@ operations                 total            ok        fail        info
   write                   72,401        72,004         310          87
   all                    181,827       173,216       8,512          99
 latency      p50 2.41 ms   p99 41.3 ms   max 1.98 s
-no progress  for 1.31 s at the longest
+max stall    1.31 s without a successful operation
 )";
 const std::string errors_and_faults = R"(errors       mismatch 6,950, connection refused 962, timeout 699
 
 faults                                injected   with effect
   kill leader                                4             4
-  partition isolate-leader                   3             2   1 without
+  partition isolate-leader                   3             2   1 had no effect
 )";
 
 Finding liveness() {
@@ -68,7 +68,7 @@ TEST(Summary, OfAValidRun) {
   results.findings = {sample_finding("linearizable", Verdict::valid, "All 611 keys are linearizable.", {"not shown"}),
                       liveness()};
   EXPECT_EQ(to_summary(results, "store/quickstart/latest/report.html", false), R"(
-VALID  Everything that was asked was decided, and it holds.
+VALID  All checks passed.
 
   valid  linearizable  All 611 keys are linearizable.
   valid  liveness      Every node served a linearizable read within 1.2 s of the healing.
@@ -86,7 +86,7 @@ TEST(Summary, OfAnInvalidRunTellsWhatWasImpossibleAndWhy) {
                                      "Key 7: process 3 read 38, which had been overwritten before the read began.", {},
                                      sample_witness())};
   EXPECT_EQ(to_summary(results, "store/quickstart/latest/report.html", false), R"(
-INVALID  The target broke a safety promise; the evidence is below.
+INVALID  The target violated a safety property.
 
   invalid  linearizable  Key 7: process 3 read 38, which had been overwritten before the read
                          began.
@@ -96,14 +96,14 @@ INVALID  The target broke a safety promise; the evidence is below.
     order of these operations that respects who finished before whom lets this read return 38:
     it is a stale read.
 
-    The operations that matter on key 7:
+    Relevant operations on key 7:
         12.041060 s  process 1 at n2   write 38 → ok
-        12.043010 s  process 16 at n1  write 40 → no return
+        12.043010 s  process 16 at n1  write 40 → no response
         12.044100 s  process 2 at n3   cas 38 to 41 → ok
         12.046400 s  process 5 at n3   read → 41
     ✗   12.049000 s  process 3 at n4   read → 38  ← impossible
 
-    What was still possible just before, and why it does not help:
+    Possible states just before this operation, and why each is ruled out:
       - The value was 41: process 5 had read 41, and nothing has written 38 again since. A read
         of 38 is impossible.
       - The value was 40, if the write of process 16, whose fate is unknown, took effect after
@@ -131,14 +131,14 @@ TEST(Summary, OfAnUnavailableRunNamesTheNodeAndHowItDied) {
                     .status = "signal 6",
                     .last_lines = {"became follower of n2", "\x1b[31mAssertion `index <= last_index()' failed."}}};
   EXPECT_EQ(to_summary(results, "store/quickstart/latest/report.html", false), R"(
-UNAVAILABLE  No safety violation, but no progress when there should have been.
+UNAVAILABLE  The target crashed or stopped making progress. No safety violation was found.
 
   unavailable  liveness  n4 served no linearizable read within 20 s after everything was healed.
                          n4 refused each of 97 connections.
 )" + run_and_operations + R"(
-faults       none was injected
+faults       none injected
 
-1 node exit that no fault asked for
+1 unexpected node exit
   n4 after 31 s: signal 6
     | became follower of n2
     | \x1b[31mAssertion `index <= last_index()' failed.
@@ -157,7 +157,7 @@ TEST(Summary, WithoutARunSaysOnlyWhatIsKnown) {
                                      "The search ran for 5 minutes, its bound, and came to no answer.",
                                      {"a", "b", "c", "d", "e", "f"})};
   EXPECT_EQ(to_summary(results, "", false), R"(
-UNKNOWN  Something was left undecided, and below is why.
+UNKNOWN  Inconclusive: at least one check could not reach a verdict.
 
   unknown  linearizable  The search ran for 5 minutes, its bound, and came to no answer.
                          a
@@ -227,12 +227,12 @@ TEST(Summary, SaysInALineHowThoroughTheRunWas) {
     const std::size_t begin = page.find("\ncoverage ");
     return begin == std::string::npos ? "" : page.substr(begin + 1, page.find("\n\n", begin) - begin - 1);
   };
-  EXPECT_EQ(line(2, true), "coverage     2 of 2 situations came up, 12 a minute");
-  EXPECT_EQ(line(0, false), "coverage     1 of 2 situations came up, 12 a minute; 1 cannot be seen");
+  EXPECT_EQ(line(2, true), "coverage     2 of 2 coverage points reached, 12 hits per minute");
+  EXPECT_EQ(line(0, false), "coverage     1 of 2 coverage points reached, 12 hits per minute; 1 not observable");
   EXPECT_EQ(line(0, true),
-            "coverage     this run proves little, since no leader was elected under load; 1 of 2 situations\n"
-            "             came up, 12 a minute");
-  EXPECT_EQ(line(0, true, Verdict::invalid), "coverage     1 of 2 situations came up, 12 a minute");
+            "coverage     weak coverage: no leader was elected under load; 1 of 2 coverage points reached, 12\n        "
+            "     hits per minute");
+  EXPECT_EQ(line(0, true, Verdict::invalid), "coverage     1 of 2 coverage points reached, 12 hits per minute");
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ std::optional<TimeInQuestion> time_of(const checker::Witness& witness) {
 }
 
 std::string suspect_text(const FaultSpan& fault, const TimeInQuestion& time) {
-  std::string when = (fault.injected < time.from ? "since " : "struck at ") + moment_text(fault.injected);
+  std::string when = (fault.injected < time.from ? "active since " : "injected at ") + moment_text(fault.injected);
   if (fault.healed && time.holds(*fault.healed)) when += ", healed at " + moment_text(*fault.healed);
   const std::string struck = fault.struck.empty() ? "" : " (" + fault.struck + ")";
   const std::string& seen = fault.losses.empty() && !fault.evidence.empty() ? fault.evidence : fault.note;
@@ -107,7 +107,7 @@ std::vector<std::string> lines_of(std::string known_bug, const Inquiry& question
     if (error == nullptr || !swallowed.insert(error).second) continue;
     suspects.push_back({.rank = Rank::swallowed,
                         .before = time.to - *error->healed,
-                        .text = fmt::format("{} ({}), struck at {}: {} went on after calls to its disk had failed",
+                        .text = fmt::format("{} ({}), injected at {}: {} kept running after disk I/O errors",
                                             error->fault, error->struck, moment_text(error->injected), node)});
   }
   for (const FaultSpan& fault : around.faults) {
@@ -117,7 +117,7 @@ std::vector<std::string> lines_of(std::string known_bug, const Inquiry& question
   for (const NodeExit& exit : around.exits) {
     if (exit.expected || !time.holds(exit.time)) continue;
     add(exit.node, exit.time,
-        fmt::format("{} ended by itself at {}: {}", exit.node, moment_text(exit.time), exit.status));
+        fmt::format("{} exited unexpectedly at {}: {}", exit.node, moment_text(exit.time), exit.status));
   }
   for (const SnapshotSeen& snapshot : around.snapshots) {
     if (time.holds(snapshot.time)) add(snapshot.node, snapshot.time, suspect_text(snapshot));
@@ -126,7 +126,7 @@ std::vector<std::string> lines_of(std::string known_bug, const Inquiry& question
     // The first leader of a run was elected before anything was heard of it.
     if (!time.holds(leader.since) || &leader == &around.leaders.front()) continue;
     add(leader.node, leader.since,
-        fmt::format("{} leads since {}{}", leader.node, moment_text(leader.since),
+        fmt::format("{} became leader at {}{}", leader.node, moment_text(leader.since),
                     leader.term == 0 ? "" : fmt::format(", in term {}", leader.term)));
   }
   std::ranges::stable_sort(suspects, {}, [](const Suspect& one) { return std::pair(one.rank, one.before); });

@@ -95,8 +95,8 @@ TEST(Suspects, AreFaultsThatHadAnEffectSinceTheLastOperationThatWentWellTheNeare
                               fault("kill", 12s, 13s), fault("partition", 21s, 22s)},
                    .leaders = {n3_led}});
   ASSERT_THAT(lines, SizeIs(2)) << "one was over, one had no effect, and one came later";
-  EXPECT_THAT(lines[0], HasSubstr("kill (n1), struck at 12.000000 s"));
-  EXPECT_THAT(lines[1], HasSubstr("stop (n1), since 9.000000 s, healed at 11.000000 s"));
+  EXPECT_THAT(lines[0], HasSubstr("kill (n1), injected at 12.000000 s"));
+  EXPECT_THAT(lines[1], HasSubstr("stop (n1), active since 9.000000 s, healed at 11.000000 s"));
 }
 
 TEST(Suspects, OfTheNodeThatAnsweredStandBeforeOthers) {
@@ -113,7 +113,7 @@ TEST(Suspects, IncludeAnEarlierErrorOfTheDiskOnlyIfTheNodeThatAnsweredWentOn) {
   of_n3.struck = "n3";
   Around around{.faults = {of_n3, fault("disk-full", 5s, 6s), fault("pause", 18s, 19s)}, .leaders = {n3_led}};
   EXPECT_THAT(suspects_of(around),
-              ElementsAre(HasSubstr("(n3), struck at 3.000000 s: n3 went on"), HasSubstr("pause (n1)")));
+              ElementsAre(HasSubstr("(n3), injected at 3.000000 s: n3 kept running"), HasSubstr("pause (n1)")));
   around.exits = {end_of("n3", 3500ms)};
   EXPECT_THAT(suspects_of(around), ElementsAre(HasSubstr("pause (n1)")));
 }
@@ -134,7 +134,8 @@ TEST(Suspects, APowerFailureStandsFirstWithWhatItTookAndWhatThatLooksLike) {
   EXPECT_THAT(lines[1], HasSubstr(lost_bytes));
   const auto names =
       suspects_of({.faults = {fault("power-failure", 12s, 13s, true, "n1 lost that raft.db was created")}});
-  EXPECT_THAT(names.front(), AllOf(HasSubstr("the folder of a new or renamed file"), HasSubstr("names: journaled")));
+  EXPECT_THAT(names.front(),
+              AllOf(HasSubstr("the directory of a new or renamed file"), HasSubstr("directory-sync: journaled")));
 }
 
 // 7 was acknowledged at 10 s, and the power failed at 12 s.
@@ -148,28 +149,29 @@ TEST(Suspects, APowerFailureTookNothingThatWasWrittenBeforeTheOldestBytesThatItT
 
 TEST(Suspects, ElectionsAreThoseAfterTheFirst) {
   const Leadership n2{.since = 12s, .node = "n2", .term = 4};
-  EXPECT_THAT(suspects_of({.leaders = {n3_led, n2}}), ElementsAre("n2 leads since 12.000000 s, in term 4"));
+  EXPECT_THAT(suspects_of({.leaders = {n3_led, n2}}), ElementsAre("n2 became leader at 12.000000 s, in term 4"));
 }
 
 TEST(Suspects, TheNodeThatAnsweredIsMeantAndNotTheOneThatSentTheClientThere) {
   checker::Witness witness = lost_write();
   witness.completion.node = "n2";
-  EXPECT_THAT(suspects_of({.clues = shown_later(true)}, witness).front(), HasSubstr("n2 was asked, and n1"));
+  EXPECT_THAT(suspects_of({.clues = shown_later(true)}, witness).front(), HasSubstr("n2 served the read, but n1"));
 }
 
 TEST(Suspects, AValueThatWasAcknowledgedWithoutAMajorityIsHeldAgainstWhoAcknowledgedIt) {
   EXPECT_THAT(suspects_of({.clues = Clues{.acknowledged_alone = true}}).front(),
-              StartsWith("n1 acknowledged the newer value at 10.000000 s, when it was cut off from a majority"));
+              StartsWith("n1 acknowledged the newer value at 10.000000 s, while it was partitioned from the majority"));
 }
 
 TEST(Suspects, AWriteThatNobodyEverSeesWasLostAndOneThatIsSeenLaterWasNot) {
   const FaultSpan power = fault("power-failure", 12s, 13s, true, lost_bytes);
   const auto first = [&](const Around& around) { return suspects_of(around).front(); };
   const Clues lost = shown_later(false), stale = shown_later(true);
-  EXPECT_THAT(first({.clues = lost}), HasSubstr("acknowledged when only a minority had it"));
-  EXPECT_THAT(first({.exits = {end_of("n1", 12s)}, .clues = lost}), HasSubstr("whoever had it lost it in a restart"));
+  EXPECT_THAT(first({.clues = lost}), HasSubstr("acknowledged before it reached a majority"));
+  EXPECT_THAT(first({.exits = {end_of("n1", 12s)}, .clues = lost}),
+              HasSubstr("the nodes that stored it lost it in a restart"));
   EXPECT_THAT(first({.faults = {power}, .clues = lost}), HasSubstr("acknowledged before it was synced"));
-  EXPECT_THAT(first({.faults = {power}, .clues = stale}), HasSubstr("answered from what it had itself"));
+  EXPECT_THAT(first({.faults = {power}, .clues = stale}), HasSubstr("read from its local state"));
 }
 
 TEST(Suspects, AWriteThatIsLostAlthoughItHadBeenReadWasCommitted) {
@@ -178,25 +180,27 @@ TEST(Suspects, AWriteThatIsLostAlthoughItHadBeenReadWasCommitted) {
   const Leadership n2{.since = 12s, .node = "n2", .term = 4};
   const SnapshotSeen snapshot{.time = 13s, .node = "n3", .upto = 210};
   EXPECT_THAT(suspects_of({.leaders = {n3_led, n2}, .clues = lost}).front(),
-              HasSubstr("n2 was elected without it: a node voted for a log that is behind"));
-  EXPECT_THAT(suspects_of({.leaders = {n3_led}, .clues = lost}), ElementsAre(HasSubstr("the older write took effect")));
+              HasSubstr("n2 was elected without it, because a node voted for a candidate with an outdated log"));
+  EXPECT_THAT(suspects_of({.leaders = {n3_led}, .clues = lost}),
+              ElementsAre(HasSubstr("applied the older write a second time")));
   EXPECT_THAT(suspects_of({.leaders = {n3_led}, .snapshots = {snapshot}, .clues = lost}),
-              ElementsAre(HasSubstr("It looks as if the snapshot lacks some of them"),
-                          "n3 replaced its log by a snapshot of the entries up to 210, seen at 13.000000 s"));
+              ElementsAre(HasSubstr("Likely cause: the snapshot is missing entries"),
+                          "n3 installed a snapshot up to index 210, seen at 13.000000 s"));
 }
 
 TEST(Suspects, AnElementThatWasAddedOnceAndIsReadTwiceWasSentAgain) {
   checker::Witness witness = lost_write();
   for (Event& event : witness.operations) event.f = event.f == "read" ? "read" : "append";
   witness.completion.value = checker::List{5, 7, 5};
-  EXPECT_THAT(suspects_of({}, witness), ElementsAre(StartsWith("5 was added once, and is there twice.")));
+  EXPECT_THAT(suspects_of({}, witness),
+              ElementsAre(StartsWith("Duplicate write: 5 was added once but appears twice.")));
   witness.completion.value = checker::List{7, 5};
   EXPECT_THAT(suspects_of({}, witness), IsEmpty());
 }
 
 TEST(Suspects, ANodeThatEndedByItselfIsOneAndOneThatWasKilledIsNot) {
   EXPECT_THAT(suspects_of({.leaders = {n3_led}, .exits = {end_of("n1", 12s), end_of("n2", 12s, false)}}),
-              ElementsAre("n2 ended by itself at 12.000000 s: signal 6"));
+              ElementsAre("n2 exited unexpectedly at 12.000000 s: signal 6"));
 }
 
 TEST(Suspects, NobodyIsWhereTheEvidenceHasNoTimes) {
@@ -215,10 +219,9 @@ TEST(Suspects, OfAForgottenTermAreWhatStruckTheNodeSinceItToldIt) {
                                  .since = 11s};
   const auto of = [&](const Around& around) { return suspects(forgotten, around.surroundings()); };
   EXPECT_THAT(of({.faults = {fault("kill", 5s, 6s), fault("power-failure", 12s, 13s, true, lost_bytes)}}),
-              ElementsAre(HasSubstr("n1 answered a vote, or told others of a term, before it was synced"),
-                          HasSubstr(lost_bytes)));
+              ElementsAre(HasSubstr("n1 sent its vote or term to a peer before it was synced"), HasSubstr(lost_bytes)));
   EXPECT_THAT(of({.faults = {fault("kill", 12s, 13s)}}),
-              ElementsAre(HasSubstr("n1 does not save its term"), StartsWith("kill (n1)")));
+              ElementsAre(HasSubstr("n1 does not persist its term"), StartsWith("kill (n1)")));
 }
 
 TEST(Suspects, OfTwoLeadersInATermAreTheNodesThatMayHaveVotedTwice) {
@@ -230,7 +233,7 @@ TEST(Suspects, OfTwoLeadersInATermAreTheNodesThatMayHaveVotedTwice) {
   EXPECT_THAT(first({.exits = {end_of("n3", 13s)}}), HasSubstr("n3 restarted in between"));
   EXPECT_THAT(first({}), HasSubstr("a node voted twice in one term"));
   EXPECT_THAT(first({.faults = {fault("power-failure", 13s, 14s, true, lost_bytes)}}),
-              AllOf(HasSubstr("the vote is not saved"), HasSubstr("answered before it was synced")));
+              AllOf(HasSubstr("the vote is not persisted"), HasSubstr("sent before it is synced")));
 }
 
 TEST(Suspects, OfStatesThatDifferAreWhoeverWasElectedOrGotASnapshotInBetween) {
@@ -241,18 +244,20 @@ TEST(Suspects, OfStatesThatDifferAreWhoeverWasElectedOrGotASnapshotInBetween) {
   const auto of = [&](const Around& around) { return suspects(differ, around.surroundings()); };
   const Leadership n3{.since = 13s, .node = "n3", .term = 9};
   const SnapshotSeen of_n2{.time = 13s, .node = "n2", .upto = 210}, of_n4{.time = 13s, .node = "n4", .upto = 210};
+  EXPECT_THAT(of({.faults = {fault("power-failure", 12s, 13s, true, lost_bytes)}, .leaders = {n3_led, n3}}).front(),
+              AllOf(HasSubstr("an entry was acknowledged before it was synced"),
+                    HasSubstr("If it still fails: n1 and n2 have")));
   EXPECT_THAT(
-      of({.faults = {fault("power-failure", 12s, 13s, true, lost_bytes)}, .leaders = {n3_led, n3}}).front(),
-      AllOf(HasSubstr("an entry was acknowledged before it was synced"), HasSubstr("If it does: n1 and n2 hold")));
-  EXPECT_THAT(of({.leaders = {n3_led, n3}}).front(),
-              StartsWith("n1 and n2 hold different states after the same entries, and n3 was elected in between. "));
+      of({.leaders = {n3_led, n3}}).front(),
+      StartsWith("n1 and n2 have different states after applying the same entries, and n3 was elected in between. "));
   const Leadership said_so_later{.since = 15s, .node = "n3", .term = 9}, later{.since = 15s, .node = "n3", .term = 10};
   EXPECT_THAT(of({.leaders = {n3_led, said_so_later}}), ElementsAre(HasSubstr("n3 was elected in between")));
   EXPECT_THAT(of({.leaders = {n3_led, later}}), IsEmpty());
   EXPECT_THAT(of({.leaders = {n3_led}, .exits = {end_of("n2", 12s)}}), ElementsAre(HasSubstr("and n2 restarted in")));
-  EXPECT_THAT(of({.leaders = {n3_led, n3}, .exits = {end_of("n2", 12s)}}).front(), HasSubstr("Or n2, which restarted"));
+  EXPECT_THAT(of({.leaders = {n3_led, n3}, .exits = {end_of("n2", 12s)}}).front(),
+              HasSubstr("also possible that n2 restarted"));
   EXPECT_THAT(of({.leaders = {n3_led}, .exits = {end_of("n4", 12s)}}), IsEmpty());
-  EXPECT_THAT(of({.leaders = {n3_led}, .snapshots = {of_n2}}).front(), HasSubstr("the snapshot lacks some"));
+  EXPECT_THAT(of({.leaders = {n3_led}, .snapshots = {of_n2}}).front(), HasSubstr("the snapshot is missing entries"));
   EXPECT_THAT(of({.leaders = {n3_led}, .snapshots = {of_n4}}), SizeIs(1)) << "n4 is neither of the two";
 }
 

@@ -13,15 +13,15 @@ struct Words {
 Words wording(Verdict verdict) {
   switch (verdict) {
     case Verdict::valid:
-      return {"VALID", "Everything that was asked was decided, and it holds."};
+      return {"VALID", "All checks passed."};
     case Verdict::not_exercised:
-      return {"NOT EXERCISED", "Too little happened for this run to prove anything; a green would mislead."};
+      return {"NOT EXERCISED", "Inconclusive: the run did not exercise the target enough."};
     case Verdict::unknown:
-      return {"UNKNOWN", "Something was left undecided, and below is why."};
+      return {"UNKNOWN", "Inconclusive: at least one check could not reach a verdict."};
     case Verdict::unavailable:
-      return {"UNAVAILABLE", "No safety violation, but no progress when there should have been."};
+      return {"UNAVAILABLE", "The target crashed or stopped making progress. No safety violation was found."};
     case Verdict::invalid:
-      return {"INVALID", "The target broke a safety promise; the evidence is below."};
+      return {"INVALID", "The target violated a safety property."};
   }
   return {};
 }

@@ -82,8 +82,8 @@ CyclePicture draw_cycle(const checker::Witness& witness, double above) {
 std::string witness_cycle(const checker::Witness& witness, const std::string& id) {
   const CyclePicture picture = draw_cycle(witness, 0);
   if (picture.height == 0) return "";
-  return picture.svg.finish(id, picture.width, picture.height, "Transactions that must each come before the next",
-                            picture.spoken);
+  return picture.svg.finish(id, picture.width, picture.height,
+                            "Dependency cycle: each transaction must precede the next", picture.spoken);
 }
 
 }  // namespace ordeal::harness

@@ -83,14 +83,15 @@ std::string orders_text(const std::vector<checker::ObjectOrder>& orders) {
     const checker::ObjectOrder& order = orders[at];
     const std::string name = order.key.has_value() ? "key " + elided(for_terminal(*order.key), 40) : "the history";
     if (!order.verified) {
-      out += fmt::format("{}: no order of its {} was found within the bounds; the verdict does not rest on one\n", name,
-                         counted(order.operations, "operation"));
+      out +=
+          fmt::format("{}: no linearization of its {} was found within the limits; this does not affect the verdict\n",
+                      name, counted(order.operations, "operation"));
     } else if (order.words.empty()) {
       out +=
-          fmt::format("{}: {} in an order that was verified by replay{}\n", name,
-                      counted(order.calls.size(), "operation"), order.calls.empty() ? "" : " (all of it with --json)");
+          fmt::format("{}: linearization of {}, verified by replay{}\n", name, counted(order.calls.size(), "operation"),
+                      order.calls.empty() ? "" : " (use --json to print it)");
     } else {
-      out += fmt::format("{}: could have happened in this order, which was verified by replay\n", name);
+      out += fmt::format("{}: one possible linearization, verified by replay\n", name);
       for (std::size_t i = 0; i < order.words.size(); ++i) {
         out += fmt::format("  {}  {}\n", right_aligned(std::to_string(i + 1), 3),
                            elided(for_terminal(order.words[i]), 110));
@@ -98,7 +99,7 @@ std::string orders_text(const std::vector<checker::ObjectOrder>& orders) {
     }
   }
   if (orders.size() > most_objects_in_text) {
-    out += fmt::format("and {} more\n", counted(orders.size() - most_objects_in_text, "object"));
+    out += fmt::format("and {}\n", counted(orders.size() - most_objects_in_text, "more key"));
   }
   return out;
 }

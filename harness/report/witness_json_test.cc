@@ -34,7 +34,7 @@ TEST(WitnessJson, HoldsAllThatTheDocumentationPromises) {
   EXPECT_EQ(json.at("operation").at("completion").at("value").as_int64(), 1);
   EXPECT_EQ(json.at("last_configurations").at(0).at("state").as_string(), "the register could be 2");
   EXPECT_EQ(json.at("last_configurations").at(0).at("pending").as_string(), "");
-  EXPECT_EQ(json.at("last_configurations").at(0).at("why_not").as_string(), "reading 1 is refused: it holds 2");
+  EXPECT_EQ(json.at("last_configurations").at(0).at("why_not").as_string(), "a read cannot return 1");
   EXPECT_EQ(json.at("operations").as_array().size(), 6U);
   EXPECT_EQ(json.at("operations_in_all").as_int64(), 3);
   EXPECT_EQ(json.at("begins").as_string(), "");
@@ -55,14 +55,15 @@ TEST(Orders, AreShownOperationByOperationWhereTheyAreShort) {
   History history = checker::history_of(
       odd_key, {{0, call, "write", 1}, {1, call, "read", {}}, {1, ok, "read", checker::Nil{}}, {0, ok, "write", 1}});
   EXPECT_EQ(orders_text(checker::orders_of(history, {})),
-            "key k\"<1>: could have happened in this order, which was verified by replay\n"
-            "    1  process 1's read of nil (called at event 1)\n"
-            "    2  process 0's write of 1 (called at event 0)\n");
+            "key k\"<1>: one possible linearization, verified by replay\n"
+            "    1  process 1's read of nil (invoked at event 1)\n"
+            "    2  process 0's write of 1 (invoked at event 0)\n");
   EXPECT_EQ(boost::json::serialize(orders_json(checker::orders_of(history, {}))),
             "[{\"key\":\"k\\\"<1>\",\"operations\":2,\"verified\":true,\"order\":[1,0]}]");
   history[2].value = 7;
   EXPECT_EQ(orders_text(checker::orders_of(history, {})),
-            "key k\"<1>: no order of its 2 operations was found within the bounds; the verdict does not rest on one\n");
+            "key k\"<1>: no linearization of its 2 operations was found within the limits; this does not affect the "
+            "verdict\n");
 }
 
 TEST(Orders, AreCountedWhereTheyAreLong) {
@@ -73,7 +74,7 @@ TEST(Orders, AreCountedWhereTheyAreLong) {
   }
   const std::vector<checker::ObjectOrder> orders = checker::orders_of(history, {});
   EXPECT_EQ(orders_text(orders),
-            "the history: 1,500 operations in an order that was verified by replay (all of it with --json)\n");
+            "the history: linearization of 1,500 operations, verified by replay (use --json to print it)\n");
   ASSERT_EQ(orders.size(), 1U);
   EXPECT_EQ(orders[0].calls.size(), 1500U);
 }

@@ -23,7 +23,7 @@ std::string witness_list(const checker::History& events, const checker::Witness&
                          impossible ? " class=\"bad\"" : "", shown(call_text(operation), 100),
                          shown(answer_text(operation, witness), 100), impossible ? " ✗ impossible" : "",
                          process_text(operation.first().process), node, when(operation.first()),
-                         operation.completion == nullptr ? " on" : " to " + when(*operation.completion));
+                         operation.completion == nullptr ? " onward" : " to " + when(*operation.completion));
   }
   return "<ol class=\"narrow operations\">\n" + items + "</ol>\n";
 }
@@ -38,9 +38,8 @@ std::string witness_table(const checker::History& events, const checker::Witness
                         shown(operation.node(), 40), shown(call_text(operation), 100),
                         shown(answer_text(operation, witness), 100), moment_text(first.time), returned);
   }
-  return "<details class=\"wide\"><summary>The same as a "
-         "table</summary>\n<table><thead><tr><th>process</th><th>node</th>"
-         "<th>call</th><th>outcome</th><th>called</th><th>returned</th></tr></thead><tbody>\n" +
+  return "<details class=\"wide\"><summary>Show as a table</summary>\n<table><thead><tr><th>process</th><th>node</th>"
+         "<th>operation</th><th>outcome</th><th>invoked</th><th>completed</th></tr></thead><tbody>\n" +
          rows + "</tbody></table></details>\n";
 }
 

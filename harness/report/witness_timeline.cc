@@ -116,7 +116,7 @@ void draw_axis(Svg& svg, const History& events, const Layout& layout, const Witn
     const std::string words = timed ? relative_time(event, events.front()) : fmt::format("event {}", event.index);
     if (x < free_from && !last_word) continue;
     svg.text(x, last_word ? bottom + 16 : top_edge - 12, last_word ? "axis culprit-text" : "axis",
-             last_word ? words + ": impossible from here on" : words,
+             last_word ? words + ": violation" : words,
              last_word && x > layout.end() / 2 ? Svg::Anchor::end : Svg::Anchor::start);
     if (!last_word) free_from = x + text_width(words, 11) + 14;
   }
@@ -168,12 +168,12 @@ void draw_points(Svg& svg, const std::map<const PairedOperation*, double>& point
   std::size_t number = 0;
   for (const auto& [x, operation] : in_order) {
     const double y = rows.at(operation->first().process) + bar_height;
-    svg.circle(x, y, 4, "point", fmt::format("takes effect as number {}", ++number));
+    svg.circle(x, y, 4, "point", fmt::format("linearization point {}", ++number));
     svg.text(x + 6, y + 9, "small", std::to_string(number));
   }
 }
 
-constexpr const char* picture_name = "Operations per process, the impossible one marked";
+constexpr const char* picture_name = "Operations by process, with the impossible operation marked";
 
 struct Picture {
   Svg svg = {};
@@ -187,13 +187,11 @@ struct Picture {
 std::string caption(const Picture& picture, std::size_t left_out, bool with_points) {
   const std::string zero = has_times(picture.events)
                                ? "Time 0 is " + moment_text(picture.events.front().time) + " into the run."
-                               : "The history has no times, so its events are numbered.";
-  return zero + " Waits are not to scale; what overlaps and what precedes is exact. " +
-         (left_out == 0 ? "" : counted(left_out, "operation") + (left_out == 1 ? " is" : " are") + " left out. ") +
-         (with_points ? "The numbered dots are an order in which all but the impossible operation could have taken "
-                        "effect. "
-                      : "") +
-         "A dashed bar never got a definite answer: it may take effect at any later time, or never.";
+                               : "The history has no timestamps, so its events are numbered.";
+  return zero + " Durations are not to scale, but order and overlap are exact. " +
+         (left_out == 0 ? "" : counted(left_out, "operation") + (left_out == 1 ? " is" : " are") + " not shown. ") +
+         (with_points ? "The numbered dots show a valid order for all operations except the impossible one. " : "") +
+         "A dashed bar is an indeterminate operation: it may take effect at any later time, or never.";
 }
 
 // The drawing, its upper edge at `above`.
@@ -271,10 +269,11 @@ std::string witness_svg(const Witness& witness) {
   Svg page;
   page.rect(0, 0, std::max(picture.width, narrowest), 1e5, "page");
   // Only the search for a linearization finds a prefix.
-  page.text(10, 24, "title", key + (witness.prefix_operations > 0 ? " is not linearizable" : " breaks its promise"));
+  page.text(10, 24, "title",
+            key + (witness.prefix_operations > 0 ? " is not linearizable" : " violates the consistency model"));
   if (witness.prefix_operations > 0) {
     page.text(10, 42, "axis",
-              fmt::format("The shortest impossible prefix ends with event {} and has {} of the key.",
+              fmt::format("The shortest non-linearizable prefix ends at event {} and contains {} on this key.",
                           witness.completion.index, counted(witness.prefix_operations, "operation")));
   }
   double y = picture.height + 10;

@@ -80,8 +80,8 @@ TEST(WitnessTimeline, NumbersAnOrderOfAllButTheImpossibleOperation) {
   witness.order = {48'210, 48'213, 48'215};
   const std::string html = witness_timeline(witness, "w");
   EXPECT_EQ(why_not_well_formed(html), "");
-  EXPECT_TRUE(contains(html, "takes effect as number 3"));
-  EXPECT_FALSE(contains(html, "takes effect as number 4"));
+  EXPECT_TRUE(contains(html, "linearization point 3"));
+  EXPECT_FALSE(contains(html, "linearization point 4"));
   EXPECT_TRUE(contains(html, "The numbered dots"));
 }
 

@@ -24,7 +24,7 @@ void require_events(const nemesis::NemesisSpec& faults, const Target& target) {
   for (const nemesis::EventKind kind : nemesis::values_of<nemesis::EventKind>()) {
     const std::string_view key = missing_for(kind, target);
     if (key.empty() || !nemesis::waits_for(faults, kind)) continue;
-    throw ConfigError(fmt::format("target {}: its file has no {}, without which the event {} is never seen; write it",
+    throw ConfigError(fmt::format("target {0}: the event {2} cannot be detected without {1}; add it to the target file",
                                   target.name, key, nemesis::name_of(kind)));
   }
 }
@@ -41,10 +41,9 @@ std::vector<std::filesystem::path> programs_for(const nemesis::NemesisSpec& faul
   const std::string& name = target.upgrade->binary;
   if (name.empty() || name == target.binary) return {binary};
   if (const auto other = find_binary(name, binary.parent_path())) return {*other, binary};
-  throw ConfigError(
-      fmt::format("target {}: upgrade.binary: \"{}\" was found neither beside {} nor on PATH; install it, "
-                  "or give its path",
-                  target.name, name, binary.native()));
+  throw ConfigError(fmt::format(
+      "target {}: upgrade.binary: \"{}\" was not found next to {} or on PATH; install it or specify its path",
+      target.name, name, binary.native()));
 }
 
 namespace {
@@ -79,29 +78,29 @@ void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, co
   for (const std::string& node : node_names(plan.nodes + plan.spares)) nodes.insert(node);
   for (const nemesis::ScheduledFault& fault : schedule) {
     const auto refuse = [&](const std::string& what) {
-      throw ConfigError(fmt::format("{}:{}: {}; give the plan.yaml that lies beside it", file, fault.id, what));
+      throw ConfigError(fmt::format("{}:{}: {}; use the plan.yaml from the same run directory", file, fault.id, what));
     };
     const std::string kind = nemesis::kind_of(fault.fault);
-    if (!kinds.contains(kind)) refuse(fmt::format("f: is {}, of which the plan has none", kind));
+    if (!kinds.contains(kind)) refuse(fmt::format("f: the plan has no {} fault", kind));
     for (const std::string& node : nodes_named_by(fault)) {
-      if (!nodes.contains(node)) refuse(fmt::format("strikes: {} is none of the plan's nodes", node));
+      if (!nodes.contains(node)) refuse(fmt::format("the fault targets {}, which is not a node in the plan", node));
     }
     for (const nemesis::Event& event : fault.when ? fault.when->events : std::vector<nemesis::Event>()) {
       if (nemesis::waits_for(plan.nemesis, event.kind)) continue;
-      refuse(fmt::format("when: no fault of the plan waits for the event {}", nemesis::name_of(event.kind)));
+      refuse(fmt::format("when: no fault in the plan waits for the event {}", nemesis::name_of(event.kind)));
     }
   }
 }
 
 void require_mechanisms(const Mechanisms& mechanisms) {
   const auto refuse_if = [](const std::string& why, const std::string& faults) {
-    if (!why.empty()) throw SandboxError(fmt::format("faults of {} cannot be injected here", faults), why);
+    if (!why.empty()) throw SandboxError(fmt::format("{} faults are unavailable", faults), why);
   };
-  if (mechanisms.contains(Mechanism::clocks)) refuse_if(nemesis::why_no_clock_control(), "clocks");
-  if (mechanisms.contains(Mechanism::disks)) refuse_if(nemesis::why_no_disk_filter(), "disks");
+  if (mechanisms.contains(Mechanism::clocks)) refuse_if(nemesis::why_no_clock_control(), "clock");
+  if (mechanisms.contains(Mechanism::disks)) refuse_if(nemesis::why_no_disk_filter(), "disk");
   if (mechanisms.contains(Mechanism::packets)) {
     const Probe queue = probe_packets();
-    if (!queue.works) throw SandboxError("packets cannot be struck here: " + queue.detail, queue.cure);
+    if (!queue.works) throw SandboxError("packet faults are unavailable: " + queue.detail, queue.cure);
   }
 }
 

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 // Time for a node with damaged files to give up, before it is asked whether it serves.
 constexpr auto refusal_within = 1s;
-constexpr const char* refusal = "it refuses to run on a file that was damaged";
+constexpr const char* refusal = "it shut down after a fault corrupted one of its files";
 
 // Whether the node ended, without a crash, because of files that the nemesis had damaged.
 bool refuses(NodeProcesses& cluster, const nemesis::Node& node, std::chrono::milliseconds within) {

@@ -37,9 +37,9 @@ std::string utc_now() {
 }
 
 std::string recovery_text(const NodeRecovery& node) {
-  if (!node.excused.empty()) return fmt::format("{} need not serve: {}", node.node, node.excused);
-  if (!node.after) return fmt::format("{} does NOT serve again: {}", node.node, node.last_error);
-  return fmt::format("{} serves again after {:.2f} s", node.node, std::chrono::duration<double>(*node.after).count());
+  if (!node.excused.empty()) return fmt::format("{} is exempt from the liveness check: {}", node.node, node.excused);
+  if (!node.after) return fmt::format("{} did NOT recover: {}", node.node, node.last_error);
+  return fmt::format("{} recovered after {:.2f} s", node.node, std::chrono::duration<double>(*node.after).count());
 }
 
 }  // namespace
@@ -96,11 +96,11 @@ bool ClusterSession::start() {
   if (options_.hosts != nullptr) {
     for (const HostOfNode& host : *options_.hosts) {
       const bool spare = cluster_.spares().contains(host.node);
-      say(fmt::format("{} {} on {} ({})", host.node, spare ? "may be added" : "runs", host.connection->host(),
+      say(fmt::format("{} {} on {} ({})", host.node, spare ? "is a spare" : "runs", host.connection->host(),
                       host.address));
     }
   }
-  say(fmt::format("{} nodes of {} are ready", plan.nodes, target_.name));
+  say(fmt::format("{} {} {} ready", plan.nodes, target_.name, plan.nodes == 1 ? "node is" : "nodes are"));
   const bool judged = std::ranges::find(plan.checks, "status") != plan.checks.end();
   const bool awaited = nemesis::waits_for(plan.nemesis, nemesis::EventKind::behind);
   if (!target_.status_path.empty() && (judged || awaited)) {
@@ -139,7 +139,7 @@ void ClusterSession::restart_ended_nodes() {
   rethrow_failures();
   for (const nemesis::Node& node : cluster_.nodes()) {
     if (!cluster_.processes(node).empty()) continue;
-    say(fmt::format("{} had ended by itself: started again", node));
+    say(fmt::format("restarting {}, which had exited", node));
     cluster_.start(node);
   }
   recorder_.record(stage_event(stage::healed));
@@ -177,7 +177,7 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
     AskOptions ask = ask_options();
     ask.endpoints = recovered_;
     const std::size_t undone = final_reads(ask, reads, recorder_, progress).undone.size();
-    if (undone > 0) say(fmt::format("{} of {} keys could not be read at the end", undone, reads.size()));
+    if (undone > 0) say(fmt::format("{} of {} final reads failed", undone, reads.size()));
   }
   status_.stop();
   machine_.stop();
@@ -208,7 +208,7 @@ void ClusterSession::tell_violation(const checker::Finding& violation, bool ends
 bool ClusterSession::interrupted() {
   if (!harness::interrupted()) return false;
   if (!std::exchange(interruption_recorded_, true)) {
-    say("interrupted: the run ends early, what was recorded is judged (once more: end at once)");
+    say("interrupted: stopping early and checking the history so far (interrupt again to quit immediately)");
     recorder_.record(stage_event(stage::interrupted));
   }
   return true;
@@ -252,7 +252,7 @@ void ClusterSession::node_exited(const NodeExit& exit) {
   });
   if (exit.expected) return;
   lost_a_node_ = true;
-  say(fmt::format("{} ended by itself: {}", exit.node, exit.status));
+  say(fmt::format("{} exited unexpectedly: {}", exit.node, exit.status));
   for (const std::string& line : exit.last_lines) spdlog::warn("{} | {}", exit.node, line);
 }
 

@@ -125,8 +125,9 @@ class Behind final : public EventSource {
     const std::set<Node> where = places(event_, world_.cluster);
     for (const auto& [node, index] : applied) {
       if (committed - index < event_.count || !where.contains(node)) continue;
-      return SeenEvent{
-          .node = node, .at = world_.recorder.now(), .detail = fmt::format("{} of {} applied", index, committed)};
+      return SeenEvent{.node = node,
+                       .at = world_.recorder.now(),
+                       .detail = fmt::format("{} of {} entries applied", index, committed)};
     }
     return std::nullopt;
   }

@@ -22,7 +22,7 @@ std::vector<StatusAnswer> last_status_of_all(ClusterSession& session) {
   std::vector<StatusAnswer> answers;
   if (path.empty()) {
     for (const Endpoint& node : nodes) {
-      answers.push_back({.node = node.node, .time = {}, .body = {}, .how = "the target tells no status"});
+      answers.push_back({.node = node.node, .time = {}, .body = {}, .how = "the target file does not define `status`"});
     }
     return answers;
   }
@@ -30,13 +30,13 @@ std::vector<StatusAnswer> last_status_of_all(ClusterSession& session) {
   answers = ask_status(nodes, request, status_within, session.recorder());
   for (StatusAnswer& answer : answers) {
     if (!answer.body.empty()) {
-      answer.how = "asked just before it was stopped";
+      answer.how = "fetched just before the node was paused";
       continue;
     }
-    const std::string silent = fmt::format("no answer just before it was stopped ({})", answer.how);
+    const std::string silent = fmt::format("no response just before the node was paused ({})", answer.how);
     const auto last = session.status().last_answer(answer.node);
     if (last) answer = *last;
-    answer.how = last ? fmt::format("{}; its last one came at {}", silent, duration_text(last->time)) : silent;
+    answer.how = last ? fmt::format("{}; using the last response, from {}", silent, duration_text(last->time)) : silent;
   }
   return answers;
 }
@@ -50,7 +50,7 @@ void freeze_cluster(ClusterSession& session, NemesisPlayer& nemesis, const RunFo
   std::vector<FrozenNode> frozen;
   nemesis.freeze_all([&](const nemesis::Evidence& stopped) {
     recorder.record(stage_event(stage::frozen));
-    if (!stopped.note.empty()) session.say("stopping all nodes to copy them: " + stopped.note);
+    if (!stopped.note.empty()) session.say("pausing all nodes to copy their data: " + stopped.note);
     for (const StatusAnswer& answer : answers) {
       session.cluster().fetch_data(answer.node);
       frozen.push_back(copies.copy(answer.node, session.cluster().data_folder(answer.node), answer));
@@ -62,9 +62,9 @@ void freeze_cluster(ClusterSession& session, NemesisPlayer& nemesis, const RunFo
     recorder.record(frozen_event(node));
     bytes += node.bytes;
     for (const std::string& skipped : node.skipped)
-      session.say(fmt::format("not copied of {}: {}", node.node, skipped));
+      session.say(fmt::format("not copied from {}: {}", node.node, skipped));
   }
-  session.say(fmt::format("all nodes were stopped and {} of their data and logs copied: {}", bytes_text(bytes),
+  session.say(fmt::format("paused all nodes and copied {} of data and logs to {}", bytes_text(bytes),
                           as_typed(folder.path() / "nodes" / "*" / "frozen")));
 }
 

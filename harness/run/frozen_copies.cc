@@ -57,7 +57,7 @@ FrozenNode FrozenCopies::copy(const std::string& node, const fs::path& data, con
   std::error_code error;
   fs::create_directories(frozen, error);
   if (error) {
-    copied.skip(frozen, "cannot be made: " + error.message());
+    copied.skip(frozen, "cannot be created: " + error.message());
     return copied.node;
   }
   try {
@@ -78,7 +78,7 @@ FrozenNode FrozenCopies::copy(const std::string& node, const fs::path& data, con
 
 void FrozenCopies::copy_folder(const fs::path& from, const fs::path& to, Copied& copied) {
   std::error_code error;
-  if (copied.depth == deepest) return copied.skip(from, fmt::format("more than {} folders deep", deepest));
+  if (copied.depth == deepest) return copied.skip(from, fmt::format("more than {} directories deep", deepest));
   ++copied.depth;
   fs::create_directory(to, error);
   if (error) copied.skip(from, error.message());
@@ -104,7 +104,7 @@ void FrozenCopies::copy_entry(const fs::directory_entry& from, const fs::path& t
       if (error) copied.skip(from.path(), error.message());
       return;
     default:
-      return copied.skip(from.path(), error ? error.message() : "neither a file nor a folder nor a link");
+      return copied.skip(from.path(), error ? error.message() : "not a regular file, directory or symbolic link");
   }
 }
 
@@ -131,17 +131,18 @@ void FrozenCopies::copy_file(const fs::path& from, const fs::path& to, Copied& c
 
 std::string FrozenCopies::why_not(std::uintmax_t bytes) const {
   if (bytes > bounds_.file_bytes) {
-    return fmt::format("its {} are more than the {} of one copy", bytes_text(bytes), bytes_text(bounds_.file_bytes));
+    return fmt::format("{} exceeds the limit of {} per file", bytes_text(bytes), bytes_text(bounds_.file_bytes));
   }
   if (bytes_ + bytes > bounds_.all_bytes) {
-    return fmt::format("with its {} the copies would exceed {}", bytes_text(bytes), bytes_text(bounds_.all_bytes));
+    return fmt::format("another {} would exceed the total limit of {}", bytes_text(bytes),
+                       bytes_text(bounds_.all_bytes));
   }
-  if (files_ >= bounds_.files) return fmt::format("{} files were copied already", files_);
+  if (files_ >= bounds_.files) return fmt::format("the limit of {} files was reached", files_);
   std::error_code error;
   const fs::space_info disk = fs::space(run_folder_, error);
   // A capacity of 0 means that the file system does not count.
   if (!error && disk.capacity > 0 && disk.available < bounds_.left_on_disk + bytes) {
-    return fmt::format("the disk has only {} left, of which {} stay free", bytes_text(disk.available),
+    return fmt::format("the disk has only {} left, and {} must stay free", bytes_text(disk.available),
                        bytes_text(bounds_.left_on_disk));
   }
   return {};

@@ -71,9 +71,9 @@ TEST_F(FrozenCopiesTest, LeaveOutAloudWhatExceedsABound) {
     std::string said;  // the reason for the last file that was left out
   };
   const Case cases[] = {
-      {"a large file", {.file_bytes = 9}, 3, "data/wal/1: its 10 bytes are more than the 9 bytes of one copy"},
-      {"many bytes", {.all_bytes = 4}, 2, "the copies would exceed 4 bytes"},
-      {"many files", {.files = 2}, 2, "2 files were copied already"},
+      {"a large file", {.file_bytes = 9}, 3, "data/wal/1: 10 bytes exceeds the limit of 9 bytes per file"},
+      {"many bytes", {.all_bytes = 4}, 2, "would exceed the total limit of 4 bytes"},
+      {"many files", {.files = 2}, 2, "the limit of 2 files was reached"},
       {"hardly any space", {.left_on_disk = std::numeric_limits<std::uintmax_t>::max() / 2}, 0, "the disk has only"},
   };
   for (const Case& c : cases) {
@@ -99,7 +99,7 @@ TEST_F(FrozenCopiesTest, TakeLinksAsLinksAndNeitherPipesNorFolders) {
   ASSERT_EQ(::mkfifo((data_ / "pipe").c_str(), 0600), 0);
   const FrozenNode node = copy();
   EXPECT_EQ(fs::read_symlink(frozen_ / "data/link"), "/etc");
-  EXPECT_EQ(node.skipped, std::vector<std::string>{"data/pipe: neither a file nor a folder nor a link"});
+  EXPECT_EQ(node.skipped, std::vector<std::string>{"data/pipe: not a regular file, directory or symbolic link"});
 }
 
 TEST_F(FrozenCopiesTest, SayWhatIsNotThere) {

@@ -125,7 +125,8 @@ std::optional<Finding> judge_steady_leader(bool asked, const checker::SteadyLead
   Finding finding = check.finding();
   if (asked) return finding;
   finding.verdict = Verdict::valid;
-  finding.summary += "; by design without PreVote, so that only a plan with the check steady-leader judges it";
+  finding.summary +=
+      "; this is expected without PreVote, and fails the run only if the plan enables the steady-leader check";
   return finding;
 }
 
@@ -218,7 +219,7 @@ std::vector<Finding> judge_other_keys(const JudgeInput& input, const std::vector
 
 void require_agreement(const Results& results, const RunFolder& folder) {
   const std::string cure = fmt::format(
-      "This is a bug of ordeal, not of the target: please report it with the run folder {}", folder.path().string());
+      "This is a bug in ordeal, not in the target: please report it with the run directory {}", folder.path().string());
   for (const Finding& finding : results.findings) {
     if (is_failure(finding)) throw std::runtime_error(fmt::format("{}: {}. {}", finding.check, finding.summary, cure));
   }

@@ -226,10 +226,10 @@ TEST_F(UnsteadyRun, SaysHowThoroughItWasAndWhatItNeverReached) {
   EXPECT_EQ(row("election-under-load").times, 2U) << "of each node: all came within a second";
   EXPECT_EQ(row("election-under-load").under, (std::map<std::string, std::uint64_t>{{"no fault", 2}}));
   EXPECT_EQ(row("election-under-load").why_never, "");
-  EXPECT_EQ(row("caught-up-by-log").why_never, "the target tells no status");
+  EXPECT_EQ(row("caught-up-by-log").why_never, "the target file does not define `status`");
   EXPECT_FALSE(row("caught-up-by-log").visible);
-  EXPECT_EQ(row("members-changed-under-load").why_never, "the plan has no such fault: membership");
-  EXPECT_TRUE(row("leader-struck").why_never.starts_with("it did not come up in "));
+  EXPECT_EQ(row("members-changed-under-load").why_never, "the plan needs one of these faults: membership");
+  EXPECT_TRUE(row("leader-struck").why_never.starts_with("not reached in "));
 }
 
 }  // namespace

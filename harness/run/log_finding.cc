@@ -21,19 +21,19 @@ checker::Finding judge_logs(const Target& target, const RunFolder& folder, const
   for (LogAlarm& alarm : alarms) {
     const auto said = [&](const std::string& refusal) { return alarm.text.find(refusal) != std::string::npos; };
     const bool refuses = damaged.contains(alarm.node) && std::ranges::any_of(target.refusals, said);
-    if (refuses && alarm.permitted_because.empty()) alarm.permitted_because = "a file was damaged";
+    if (refuses && alarm.permitted_because.empty()) alarm.permitted_because = "a file was corrupted";
     if (alarm.permitted_because.empty() || finding.details.size() >= most_alarms) continue;
     finding.details.push_back(
-        fmt::format("{}:{}: rightly, since {}: {}", alarm.file, alarm.line, alarm.permitted_because, alarm.text));
+        fmt::format("{}:{}: expected because {}: {}", alarm.file, alarm.line, alarm.permitted_because, alarm.text));
   }
   std::erase_if(alarms, [](const LogAlarm& alarm) { return !alarm.permitted_because.empty(); });
   if (alarms.empty()) {
-    finding.summary = "no node wrote a line that raises an alarm";
+    finding.summary = "no log line matched an alarm pattern";
     return finding;
   }
   finding.verdict = checker::Verdict::invalid;
   finding.summary =
-      fmt::format("{} wrote \"{}\" ({}, line {})", alarms[0].node, alarms[0].text, alarms[0].file, alarms[0].line);
+      fmt::format("{} logged \"{}\" ({}, line {})", alarms[0].node, alarms[0].text, alarms[0].file, alarms[0].line);
   finding.details.clear();
   for (const LogAlarm& alarm : alarms) {
     finding.details.push_back(fmt::format("{}:{}: {}", alarm.file, alarm.line, alarm.text));

@@ -64,16 +64,16 @@ int bearable_nodes(int nodes, const Strain& strain) {
 
 std::string words_of(const Strain& strain, int nodes) {
   if (!turns_come_late(strain) && strain.sync > bearable_sync) {
-    return fmt::format("the machine was overloaded: its disk took {} for a sync; put the store on a quieter one",
+    return fmt::format("the machine was overloaded: an fsync took {}; use --store on a less busy disk",
                        duration_text(strain.sync));
   }
   if (!turns_come_late(strain)) {
-    return fmt::format("the machine was overloaded: a node with work to do waited for a processor for {} of a second",
+    return fmt::format("the machine was overloaded: a node spent {} of one second waiting for a CPU",
                        duration_text(std::min<nanoseconds>(strain.queued, 1s)));
   }
   return fmt::format(
-      "the machine was overloaded: threads waited {} for each turn on a processor, and timers of ordeal itself were up "
-      "to {} late; beside what else runs on it, it bears about {} such nodes, not {}",
+      "the machine was overloaded: threads waited {} for a CPU on average, and ordeal's timers fired up to {} late; at "
+      "its current load it can sustain about {} of the {} nodes",
       duration_text(strain.wait), duration_text(strain.late), bearable_nodes(nodes, strain), nodes);
 }
 

@@ -52,7 +52,7 @@ Strain strain_between(const ProcessorShares& before, const ProcessorShares& afte
 bool is_too_much(const Strain& strain);
 // How many of `nodes` the machine could run, approximately.
 int bearable_nodes(int nodes, const Strain& strain);
-// "the machine was overloaded: threads waited 64 ms for each turn on a processor, ...: it bears about 28 such nodes,
+// "the machine was overloaded: threads waited 64 ms for a CPU on average, ... it can sustain about 28 of the
 // ..."
 std::string words_of(const Strain& strain, int nodes);
 

@@ -49,7 +49,7 @@ std::string words(const ScheduledFault& fault, const Aim& aim) {
 
 // The packets of a partition are counted only at its end, so until then it is unknown whether it had an effect.
 std::string words(const Evidence& evidence, bool final) {
-  std::string text = evidence.effect ? "effect" : final ? "NO effect" : "no effect yet";
+  std::string text = evidence.effect ? "took effect" : final ? "NO effect" : "no effect yet";
   for (const auto& [name, count] : evidence.counts) text += fmt::format(", {} {}", name, count);
   if (!evidence.note.empty()) text += "; " + evidence.note;
   return text;
@@ -175,7 +175,8 @@ struct NemesisPlayer::State {
     const nemesis::Trigger& when = *faults.front().when;
     waiting.add(faults, began + faults.front().at + when.within, world, [this] { look_soon(); });
     for (const ScheduledFault& fault : faults) {
-      say(fmt::format("waits     #{} {} for: {}", fault.id, nemesis::to_string(fault.fault), nemesis::to_string(when)));
+      say(fmt::format("waiting   #{} {}: trigger is {}", fault.id, nemesis::to_string(fault.fault),
+                      nemesis::to_string(when)));
     }
   }
 
@@ -260,7 +261,7 @@ struct NemesisPlayer::State {
 
   void inject_alone(const Active& one) {
     if (one.aim.empty()) {
-      Evidence none{.note = one.aim.why_none.empty() ? "nobody was known to lead" : one.aim.why_none};
+      Evidence none{.note = one.aim.why_none.empty() ? "no known leader" : one.aim.why_none};
       add_event(one.event, none);
       recorder.record(fault_event(one.fault, "injected", one.aim, none));
       say(fmt::format("skipped   #{} {}: {}", one.fault.id, words(one.fault, one.aim), none.note));

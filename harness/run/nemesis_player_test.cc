@@ -297,7 +297,7 @@ TEST_F(Nemesis, RecordsAFaultThatFoundNobodyToStrike) {
   const checker::History history = recorded(recorder_);
   ASSERT_EQ(history.size(), 3u) << "the one that struck nobody, and the other's injection and healing";
   EXPECT_EQ(*history[0].value.find("effect"), checker::Value(false));
-  EXPECT_EQ(*history[0].value.find("note"), checker::Value("nobody was known to lead"));
+  EXPECT_EQ(*history[0].value.find("note"), checker::Value("no known leader"));
 }
 
 TEST_F(Nemesis, RestsWhileAllNodesAreFrozen) {
@@ -381,8 +381,8 @@ TEST_F(Nemesis, OtherFaultsGoOnWhileOneWaitsAndAnEventThatNeverCameIsNoFault) {
     notes.push_back(note_of(event));
     EXPECT_EQ(*event.value.find("effect"), checker::Value(false));
   }
-  EXPECT_EQ(notes, (std::vector<std::string>{"the event (acknowledged 1) never came within 20 ms",
-                                             "the event (elected 1) never came before the load ended"}));
+  EXPECT_EQ(notes, (std::vector<std::string>{"the event (acknowledged 1) did not occur within 20 ms",
+                                             "the event (elected 1) did not occur before the load ended"}));
 }
 
 TEST_F(Nemesis, HandsOnWhyTheMachineRefused) {

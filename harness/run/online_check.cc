@@ -133,7 +133,7 @@ struct OnlineCheck::State {
     try {
       work();
     } catch (const std::exception& error) {
-      spdlog::error("the check {} failed beside the load: {}", by_key->name, error.what());
+      spdlog::error("internal error in the online {} check: {}", by_key->name, error.what());
       key_check_failed = true;
       open_keys.clear();
       held = 0;

@@ -42,7 +42,7 @@ class OnlineCheckTest : public RecordingTest {
 TEST_F(OnlineCheckTest, SeesALostElement) {
   operation("add", 7, 7);
   operation("read", {}, List{});
-  EXPECT_EQ(violation_by("set").summary, "element 7 was added to set 0 and is lost");
+  EXPECT_EQ(violation_by("set").summary, "lost write: element 7 was added to set 0 and is missing");
 }
 
 TEST_F(OnlineCheckTest, SeesAnIncrementThatCountsTwice) {
@@ -71,7 +71,7 @@ TEST_F(OnlineCheckTest, SeesABrokenPromiseThatIsWeakerThanLinearizability) {
 TEST_F(OnlineCheckTest, SeesTwoLeadersOfATerm) {
   recorder_.record(*status_event("n1", 0, R"({"role":"leader","term":4})"));
   recorder_.record(*status_event("n2", 0, R"({"role":"leader","term":4})"));
-  EXPECT_EQ(violation_by("status").summary, "n1 and n2 both lead in term 4");
+  EXPECT_EQ(violation_by("status").summary, "split brain: n1 and n2 were both leader in term 4");
 }
 
 TEST_F(OnlineCheckTest, SeesARegisterOutOfOrderWhileItsKeyIsStillInUse) {

@@ -33,10 +33,10 @@ using checker::Process;
 OwnedDescriptor open_history(const std::filesystem::path& file) {
   OwnedDescriptor descriptor(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   if (!descriptor.is_open())
-    refuse_history(errno, file, "cannot be created; check that its folder exists and may be written");
+    refuse_history(errno, file, "cannot be created; check that its directory exists and is writable");
   struct stat status {};
   if (fstat(descriptor.get(), &status) == 0 && status.st_size == 0) return descriptor;
-  refuse_history(EEXIST, file, "holds events of an earlier run; a recorder begins a new file and overwrites none");
+  refuse_history(EEXIST, file, "already contains events from another run; use a new run directory");
 }
 
 }  // namespace
@@ -101,9 +101,8 @@ void Recorder::State::write_line(const std::string& line) {
     return;
   }
   drop_cut_line();
-  refuse_history(
-      write_error, file,
-      "cannot be written; free space on its disk, or keep the store elsewhere (--store). Every earlier event is in it");
+  refuse_history(write_error, file,
+                 "cannot be written; free some disk space or use another --store. All earlier events were saved");
 }
 
 // A full disk may have taken the first half of a line. Removes it, so that the file ends with a complete event.

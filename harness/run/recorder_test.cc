@@ -177,13 +177,12 @@ TEST_F(RecorderTest, AFullDiskLosesNothingThatWasRecordedAndLeavesNoCutLine) {
 
 TEST_F(RecorderTest, ADiskThatRefusesIsNamedWithItsCure) {
   Recorder recorder("/dev/full");
-  EXPECT_EQ(
-      message_of([&] { recorder.record(nemesis_event()); }),
-      "history /dev/full: cannot be written; free space on its disk, or keep the store elsewhere (--store). Every "
-      "earlier event is in it: No space left on device");
+  EXPECT_EQ(message_of([&] { recorder.record(nemesis_event()); }),
+            "history /dev/full: cannot be written; free some disk space or use another --store. All earlier events "
+            "were saved: No space left on device");
   EXPECT_EQ(message_of([&] { Recorder elsewhere(folder_.path() / "absent" / "history.jsonl"); }),
-            fmt::format("history {}/absent/history.jsonl: cannot be created; check that its folder exists and may be "
-                        "written: No such file or directory",
+            fmt::format("history {}/absent/history.jsonl: cannot be created; check that its directory exists and is "
+                        "writable: No such file or directory",
                         folder_.path().string()));
 }
 
@@ -191,7 +190,7 @@ TEST_F(RecorderTest, AnEarlierHistoryIsNeverOverwritten) {
   Recorder(file()).record(nemesis_event());
   std::string before = content_of(file());
   EXPECT_EQ(message_of([&] { Recorder again(file()); }),
-            fmt::format("history {}: holds events of an earlier run; a recorder begins a new file and overwrites none: "
+            fmt::format("history {}: already contains events from another run; use a new run directory: "
                         "File exists",
                         file().string()));
   EXPECT_EQ(content_of(file()), before);

@@ -87,7 +87,7 @@ asio::awaitable<void> read_until_served(RecordedClient& client, ClientProcess pr
     }
     const bool any_serves = std::ranges::any_of(all, [](const NodeRecovery& node) { return node.after.has_value(); });
     if (completion.error == not_leader && any_serves) {
-      recovery.excused = "it answers, and leaves reads to the leader, which serves";
+      recovery.excused = "it is responding and defers reads to the leader, which has recovered";
       if (bound.missing > 0) --bound.missing;
       co_return;
     }

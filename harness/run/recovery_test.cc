@@ -152,7 +152,7 @@ TEST_F(RecoveryTest, WaitsNoLongerOnceEnoughNodesServe) {
 
 TEST_F(RecoveryTest, AFollowerThatLeavesReadsToItsLeaderNeedNotServeWhileThatOneDoes) {
   const YamlNode http = parse_document(
-      "answers: [{is: not-leader, status: 503}]\n"
+      "responses: [{is: not-leader, status: 503}]\n"
       "read: {url: \"/${key}\", value: text}\n"
       "write: {method: PUT, url: \"/${key}\", body: \"${value}\"}\n",
       "http.yaml");

@@ -30,7 +30,7 @@ void ReplyCheck::observe(const checker::Event& event) {
   const checker::Value& value = event.value;
   const std::string key = value.text_at("key");
   std::string sentence =
-      fmt::format("{} gave an impossible reply to {}{} at {:.3f} s (event {}): {}", value.text_at("node"),
+      fmt::format("{} sent an impossible response to {}{} at {:.3f} s (event {}): {}", value.text_at("node"),
                   value.text_at("operation"), key.empty() ? "" : " of key " + key,
                   std::chrono::duration<double>(event.time).count(), event.index, value.text_at("reply"));
   if (first_) {
@@ -42,7 +42,7 @@ void ReplyCheck::observe(const checker::Event& event) {
 }
 
 checker::Finding ReplyCheck::finding(const checker::History&) const {
-  if (!first_) return {.check = name, .summary = "no client reported an impossible reply"};
+  if (!first_) return {.check = name, .summary = "no client reported an impossible response"};
   return {.check = name,
           .verdict = checker::Verdict::invalid,
           .summary = count_ == 1 ? *first_ : fmt::format("{} (and {} more)", *first_, count_ - 1),

@@ -11,6 +11,7 @@
 
 #include "harness/config/client_abilities.h"
 #include "harness/config/nemesis_section.h"
+#include "harness/report/quantities.h"
 #include "harness/run/before_start.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/freeze_cluster.h"
@@ -131,7 +132,7 @@ class Run {
     if (request_.keep_going) return false;
     violated_ = true;
     load_.begin_stop();
-    show("copying the stopped nodes");
+    show("copying node data");
     freeze_cluster(session_, nemesis_, folder_);
     // Of the rest of the run only the final reads are needed: they distinguish a lost write from a stale read. Healing
     // first lets open requests end sooner.
@@ -215,8 +216,9 @@ int run(const RunRequest& request) {
   const nemesis::Schedule schedule = request.schedule ? *request.schedule : drawn_schedule(plan);
   const RunFolder folder = new_run_folder(request.folder, request.store, plan, request.target_yaml);
   write_file(folder.schedule(), nemesis::to_json_lines(schedule));
-  fmt::print(stderr, "ordeal: {} on {}, {} nodes, seed {}, {} faults planned\nordeal: run folder {}\n", plan.name,
-             request.target.name, plan.nodes, *plan.seed, schedule.size(), as_typed(folder.path()));
+  fmt::print(stderr, "ordeal: {} on {}, {}, seed {}, {} planned\nordeal: run directory {}\n", plan.name,
+             request.target.name, counted(static_cast<std::uint64_t>(plan.nodes), "node"), *plan.seed,
+             counted(schedule.size(), "fault"), as_typed(folder.path()));
   const auto story = [&] {
     spdlog::info("{}: seed {}, target {}", plan.name, *plan.seed, request.target.name);
     return Run(request, folder, hosts, schedule).story();

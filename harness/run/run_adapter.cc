@@ -67,8 +67,9 @@ void ask_adapter(Target& target) {
 void require_abilities(Target& target) {
   ask_adapter(target);
   if (target.client.kind != ClientKind::adapter || !target.client.operations.empty()) return;
-  throw ConfigError(fmt::format("target {}: its adapter did not say what it can do; `ordeal adapter check {}` says why",
-                                target.name, fmt::join(target.client.adapter, " ")));
+  throw ConfigError(fmt::format(
+      "target {}: the adapter did not report its supported operations; run `ordeal adapter check {}` for details",
+      target.name, fmt::join(target.client.adapter, " ")));
 }
 
 Target with_running_adapter(Target target, const RunFolder& folder) {

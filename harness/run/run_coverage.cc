@@ -21,12 +21,12 @@ using checker::Situation;
 // Why a situation cannot be seen in this run; empty: it can.
 std::string why_hidden(Needs needs, const checker::Reported& reported, const Target& target) {
   if (needs == Needs::nothing || (needs == Needs::leaders && reported.leaders)) return "";
-  if (needs == Needs::leaders) return "nobody tells who leads";
+  if (needs == Needs::leaders) return "no node reported whether it is the leader";
   if (needs == Needs::commits ? reported.commits : needs == Needs::log_ends ? reported.log_ends : reported.log_begins)
     return "";
-  if (target.status_path.empty()) return "the target tells no status";
-  return reported.commits ? "its status does not tell where a log begins and ends"
-                          : "the nodes were not asked for their status, since the plan leaves out the check status";
+  if (target.status_path.empty()) return "the target file does not define `status`";
+  return reported.commits ? "the target's status does not include the first and last log index"
+                          : "node status was not polled, because the plan does not enable the status check";
 }
 
 std::set<std::string> kinds_in(const nemesis::NemesisSpec& nemesis) {
@@ -45,10 +45,10 @@ std::string why_never(const Situation& situation, const checker::Coverage& cover
   };
   if (plan.nemesis.faults.empty()) return "the plan has no faults";
   if (!situation.faults.empty() && !among(kinds_in(plan.nemesis))) {
-    return fmt::format("the plan has no such fault: {}", fmt::join(situation.faults, ", "));
+    return fmt::format("the plan needs one of these faults: {}", fmt::join(situation.faults, ", "));
   }
-  if (!situation.faults.empty() && !among(coverage.faults())) return "no such fault was injected in that time";
-  return fmt::format("it did not come up in {} of load", duration_text(load));
+  if (!situation.faults.empty() && !among(coverage.faults())) return "no fault that can cause it was injected";
+  return fmt::format("not reached in {} of load", duration_text(load));
 }
 
 }  // namespace
@@ -69,7 +69,7 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
     row.why_never = why_hidden(situation.needs, coverage.reported(), target);
     row.visible = row.why_never.empty();
     if (row.visible)
-      row.why_never = plan == nullptr ? "no step led to it" : why_never(situation, coverage, *plan, load);
+      row.why_never = plan == nullptr ? "not reached by any step" : why_never(situation, coverage, *plan, load);
   }
   const double minutes = std::chrono::duration<double, std::ratio<60>>(load).count();
   if (minutes > 0) run.a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));

@@ -24,7 +24,7 @@ constexpr std::uintmax_t least_space = 64 << 10;
 
 [[noreturn]] void throw_errno(int error, const fs::path& file, std::string_view doing) {
   const std::string_view cure = error == ENOSPC || error == EDQUOT  ? "; free some space, or choose another --store"
-                                : error == EACCES || error == EROFS ? "; choose a --store that you may write"
+                                : error == EACCES || error == EROFS ? "; choose a writable --store"
                                                                     : "";
   throw std::system_error(error, std::generic_category(), fmt::format("cannot {} {}{}", doing, file.string(), cure));
 }
@@ -46,11 +46,11 @@ RunFolder RunFolder::create(const fs::path& store, const std::string& plan, std:
   const fs::path parent = fs::absolute(store) / plan;
   std::error_code error;
   fs::create_directories(parent, error);
-  if (error) throw_errno(error.value(), parent, "make the folder");
+  if (error) throw_errno(error.value(), parent, "create directory");
   const std::string name = fmt::format("{}-{}", time_stamp(now), seed);
   fs::path path = parent / name;
   for (int attempt = 2; ::mkdir(path.c_str(), 0777) != 0; ++attempt) {
-    if (errno != EEXIST) throw_errno(errno, path, "make the folder");
+    if (errno != EEXIST) throw_errno(errno, path, "create directory");
     path = parent / fmt::format("{}-{}", name, attempt);
   }
   point(parent / "latest", path);
@@ -61,8 +61,9 @@ RunFolder RunFolder::create(const fs::path& store, const std::string& plan, std:
 RunFolder RunFolder::create_at(const fs::path& path) {
   std::error_code error;
   fs::create_directories(path, error);
-  if (error) throw_errno(error.value(), path, "make the folder");
-  if (!fs::is_empty(path)) throw std::runtime_error(fmt::format("{} is not empty; name a new folder", path.string()));
+  if (error) throw_errno(error.value(), path, "create directory");
+  if (!fs::is_empty(path))
+    throw std::runtime_error(fmt::format("{} is not empty; specify a new or empty directory", path.string()));
   return RunFolder(fs::absolute(path));
 }
 
@@ -92,7 +93,7 @@ void require_space(const fs::path& folder) {
   // A total of 0 means that the file system does not count.
   const bool blocks = disk.f_blocks == 0 || std::uintmax_t{disk.f_bavail} * disk.f_frsize >= least_space;
   const bool files = disk.f_files == 0 || disk.f_favail > 0;
-  if (!blocks || !files) throw_errno(ENOSPC, folder, "write into");
+  if (!blocks || !files) throw_errno(ENOSPC, folder, "write to");
 }
 
 Results results_in(const RunFolder& folder) {

@@ -20,16 +20,16 @@ namespace {
 // With fewer successful operations than this, a run proves nothing about a cluster.
 constexpr std::uint64_t least_ok_operations = 100;
 
-constexpr std::string_view nothing_proven = "nothing is proven, since ";
+constexpr std::string_view nothing_proven = "inconclusive because ";
 
 // Why a violation proves nothing against the target; empty: it does prove something.
 std::string_view why_nothing_is_proven(const RunStages& stages) {
   if (stages.loss_permitted) {
-    return stages.loss_permitted->majority ? "files of a majority had been damaged"
-                                           : "a node came back without its data folder, and so without its votes";
+    return stages.loss_permitted->majority ? "files were corrupted on a majority of nodes"
+                                           : "a node's data directory was wiped, including its votes";
   }
   const bool is_cut_off = stages.nodes_were_signalled && !stages.seen_online;
-  return is_cut_off ? "the signal that cut the run short ended nodes, too" : "";
+  return is_cut_off ? "the signal that interrupted the run also terminated nodes" : "";
 }
 
 // Was the node ended by the signal that interrupted the run? To end a job or a service, all its processes are
@@ -87,10 +87,10 @@ void RunStages::excuse_signalled_nodes() {
 
 std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& stages) {
   if (stages.ended && !stages.interrupted) return std::nullopt;
-  const std::string by = stages.interrupted ? "a signal" : "the end of ordeal itself";
+  const std::string by = stages.interrupted ? "the run was interrupted by a signal" : "ordeal was killed or crashed";
   std::string when = "before the load began";
   if (!stages.steps.empty()) {
-    when = fmt::format("after {} steps", stages.steps.size());
+    when = "after " + counted(stages.steps.size(), "step");
   } else if (stages.load_ended && (!stages.interrupted || *stages.interrupted > *stages.load_ended)) {
     when = "after the load";
   } else if (stages.load_began && stages.interrupted) {
@@ -100,10 +100,9 @@ std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& sta
   } else if (stages.load_began) {
     when = "under load";
   }
-  return Finding{
-      .check = "complete",
-      .verdict = Verdict::unknown,
-      .summary = fmt::format("the run was cut short by {} {}; what was recorded until then is judged", by, when)};
+  return Finding{.check = "complete",
+                 .verdict = Verdict::unknown,
+                 .summary = fmt::format("{} {}; only the history up to that point was checked", by, when)};
 }
 
 Finding judge_liveness(const Plan& plan, const RunStages& stages) {
@@ -112,15 +111,16 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
   std::vector<std::string> missing, excused;
   for (const NodeRecovery& recovery : stages.recoveries) {
     if (!recovery.excused.empty()) {
-      excused.push_back(fmt::format("{} need not serve: {}", recovery.node, recovery.excused));
+      excused.push_back(fmt::format("{} is exempt: {}", recovery.node, recovery.excused));
     } else if (recovery.after) {
       slowest = std::max(slowest, *recovery.after);
     } else if (recovery.ended) {
-      missing.push_back(recovery.node + " served no linearizable read after everything was healed: it had ended");
+      missing.push_back(recovery.node +
+                        " served no linearizable read after all faults were healed: its process had exited");
     } else {
-      missing.push_back(fmt::format(
-          "{} served no linearizable read within {} after everything was healed; its last read ended with: {}",
-          recovery.node, duration_text(plan.recovery_within), recovery.last_error));
+      missing.push_back(
+          fmt::format("{} served no linearizable read within {} after all faults were healed; last error: {}",
+                      recovery.node, duration_text(plan.recovery_within), recovery.last_error));
     }
   }
   const bool asked_some = stages.recoveries.size() < static_cast<std::size_t>(plan.nodes);
@@ -133,14 +133,15 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
       blame_machine(overload.worst, plan, finding);
   } else if (!stages.ended) {
     finding.verdict = Verdict::unknown;
-    finding.summary = "the run was cut short before recovery could be judged";
+    finding.summary = "the run ended before recovery could be checked";
   } else if (asked_some && stages.seen_online && stages.seen_online->ended_load) {
-    finding.summary = "not judged: a violation had ended the run";
+    finding.summary = "skipped: a violation ended the run early";
   } else if (asked_some && std::ranges::count(stages.steps, StepResult::failed, &PlayedStep::result) > 0) {
-    finding.summary = "not judged: a step had failed";
+    finding.summary = "skipped: a step failed";
   } else {
-    finding.summary = fmt::format("all {} nodes served a linearizable read again within {} of healing",
-                                  stages.recoveries.size() - excused.size(), duration_text(slowest));
+    const std::size_t served = stages.recoveries.size() - excused.size();
+    finding.summary = fmt::format("{}{} served a linearizable read within {} of healing", served > 1 ? "all " : "",
+                                  counted(served, "node"), duration_text(slowest));
   }
   finding.details.insert(finding.details.end(), excused.begin(), excused.end());
   return finding;
@@ -149,7 +150,7 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
 Finding status_untold(const Target& target) {
   return {.check = "status",
           .verdict = Verdict::valid,
-          .summary = fmt::format("not judged: target {} does not say where a node tells its status", target.name)};
+          .summary = fmt::format("skipped: target {} does not define `status`", target.name)};
 }
 
 std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
@@ -158,17 +159,16 @@ std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen,
   if (same != judged.end() && (same->verdict == Verdict::invalid || same->summary.starts_with(nothing_proven))) {
     return std::nullopt;
   }
-  return Finding{
-      .check = "online",
-      .verdict = Verdict::unknown,
-      .summary = fmt::format("while the run went on, after {}, the check {} saw a violation that the judgement at the "
-                             "end does not confirm: one of the two is wrong, so that no verdict here counts",
-                             duration_text(seen->time), seen->check),
-      .details = {fmt::format("seen then: {}", seen->summary),
-                  same == judged.end()
-                      ? "judged at the end: not at all"
-                      : fmt::format("judged at the end: {}: {}", checker::to_string(same->verdict), same->summary)},
-      .witness = {}};
+  return Finding{.check = "online",
+                 .verdict = Verdict::unknown,
+                 .summary = fmt::format("at {}, the online {} check reported a violation that the final check does not "
+                                        "confirm; one of them is wrong, so the verdicts of this run are unreliable",
+                                        duration_text(seen->time), seen->check),
+                 .details = {fmt::format("online check: {}", seen->summary),
+                             same == judged.end() ? "final check: not run"
+                                                  : fmt::format("final check: {}: {}",
+                                                                checker::to_string(same->verdict), same->summary)},
+                 .witness = {}};
 }
 
 Finding judge_steps(const Plan& plan, const RunStages& stages) {
@@ -198,10 +198,10 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
   }
   if (finding.summary.empty() && !stages.ended) {
     finding.verdict = Verdict::unknown;
-    finding.summary = fmt::format("cut short after {} steps", stages.steps.size());
+    finding.summary = "interrupted after " + counted(stages.steps.size(), "step");
   } else if (finding.summary.empty()) {
-    finding.summary = fmt::format("{} steps came to what they ask for{}", stages.steps.size() - skipped,
-                                  skipped == 0 ? "" : fmt::format(", {} were skipped", skipped));
+    finding.summary = fmt::format("{} passed{}", counted(stages.steps.size() - skipped, "step"),
+                                  skipped == 0 ? "" : fmt::format(", {} skipped", skipped));
   }
   return finding;
 }
@@ -223,7 +223,7 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
   for (const NodeExit& exit : exits) {
     if (exit.expected) continue;
     const std::string reason = reason_for_end(exit.last_lines);
-    const std::string sentence = fmt::format("{} ended by itself after {}: {}{}{:.200}", exit.node,
+    const std::string sentence = fmt::format("{} exited unexpectedly after {}: {}{}{:.200}", exit.node,
                                              duration_text(exit.time), exit.status, reason.empty() ? "" : ": ", reason);
     if (finding.verdict == Verdict::valid) {
       finding.summary = sentence;
@@ -233,23 +233,23 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
     finding.verdict = Verdict::unavailable;
     for (const std::string& line : exit.last_lines) finding.details.push_back("  | " + line);
   }
-  if (finding.verdict == Verdict::valid) finding.summary = "no node ended by itself";
+  if (finding.verdict == Verdict::valid) finding.summary = "no node exited unexpectedly";
   return finding;
 }
 
 Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages) {
   Finding finding{.check = "exercised", .verdict = Verdict::valid};
-  finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults had observed effect", done.ok,
+  finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", done.ok,
                                 done.faults.with_effect, done.faults.injected);
   if (done.ok < least_ok_operations) {
     finding.verdict = Verdict::not_exercised;
-    finding.details.push_back(
-        fmt::format("fewer than {} operations succeeded: let it run longer", least_ok_operations));
+    finding.details.push_back(fmt::format(
+        "fewer than {} operations succeeded: increase `duration`, or look at the client errors", least_ok_operations));
   }
   const bool ended_by_violation = stages.seen_online && stages.seen_online->ended_load;
   if (!plan.nemesis.faults.empty() && done.faults.with_effect == 0 && !ended_by_violation) {
     finding.verdict = Verdict::not_exercised;
-    finding.details.emplace_back("no fault had an observed effect: let it run longer, or see `ordeal doctor`");
+    finding.details.emplace_back("no fault took effect: increase `duration`, or run `ordeal doctor`");
   }
   if (const Overload& overload = stages.overload_under_load; overload.seconds > 0) {
     finding.summary += fmt::format("; for {} s {}", overload.seconds, words_of(overload.worst, plan.nodes));

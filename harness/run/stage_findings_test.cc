@@ -44,16 +44,15 @@ TEST(Liveness, NeedsEveryNodeToServeAgain) {
 TEST(Liveness, NamesTheNodeAndWhatItAnswered) {
   const checker::Finding finding =
       judge_liveness(plan_of_three(), stages_of({recovered("n2", {}), stage_event(stage::ended)}));
-  EXPECT_EQ(
-      finding.summary,
-      "n2 served no linearizable read within 20 s after everything was healed; its last read ended with: refused");
+  EXPECT_EQ(finding.summary,
+            "n2 served no linearizable read within 20 s after all faults were healed; last error: refused");
 }
 
 TEST(Liveness, DoesNotClaimToHaveWaitedForANodeThatHadEnded) {
   const checker::Event gone = recovery_event({.node = "n2", .after = {}, .last_error = "refused", .ended = true});
   const checker::Finding finding = judge_liveness(plan_of_three(), stages_of({gone, stage_event(stage::ended)}));
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
-  EXPECT_EQ(finding.summary, "n2 served no linearizable read after everything was healed: it had ended");
+  EXPECT_EQ(finding.summary, "n2 served no linearizable read after all faults were healed: its process had exited");
 }
 
 TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
@@ -61,14 +60,14 @@ TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
   const checker::Finding finding = judge_liveness(
       plan_of_three(), stages_of({seen, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_EQ(finding.summary, "not judged: a violation had ended the run");
+  EXPECT_EQ(finding.summary, "skipped: a violation ended the run early");
 }
 
 TEST(Liveness, IsNotClaimedOfAllNodesWhereOnlyAMajorityWasAwaitedAfterAFailedStep) {
   const checker::Event failed = step_event({.text = "await", .result = StepResult::failed, .detail = ""});
   const checker::Finding finding = judge_liveness(
       plan_of_three(), stages_of({failed, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
-  EXPECT_EQ(finding.summary, "not judged: a step had failed");
+  EXPECT_EQ(finding.summary, "skipped: a step failed");
 }
 
 TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
@@ -89,7 +88,7 @@ TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
     history.insert(history.end(), {recovered("n2", {}), stage_event(stage::ended)});
     const checker::Finding finding = judge_liveness(plan_of_three(), stages_of(history));
     EXPECT_EQ(finding.verdict, c.verdict);
-    EXPECT_EQ(finding.summary.starts_with("nothing is proven, since the machine was overloaded"),
+    EXPECT_EQ(finding.summary.starts_with("inconclusive because the machine was overloaded"),
               c.verdict == Verdict::not_exercised);
   }
 }
@@ -112,8 +111,8 @@ TEST(Completeness, IsMissingOfWhatWasCutShort) {
        "by a signal after 12.0 of 60.0 s of load"},
       {{began, ended, stage_at(stage::interrupted, 62s), stage_at(stage::ended, 63s)}, "by a signal after the load"},
       {{stage_at(stage::interrupted, 1s), stage_at(stage::ended, 2s)}, "by a signal before the load began"},
-      {{began}, "by the end of ordeal itself under load"},
-      {{began, ended}, "by the end of ordeal itself after the load"},
+      {{began}, "ordeal was killed or crashed under load"},
+      {{began, ended}, "ordeal was killed or crashed after the load"},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.said);
@@ -132,7 +131,7 @@ TEST(Exits, AreHeldAgainstTheTargetOnlyWhenNobodyCausedThem) {
   EXPECT_EQ(judge_exits({killed}).verdict, Verdict::valid);
   const checker::Finding finding = judge_exits({killed, crashed});
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
-  EXPECT_EQ(finding.summary, "n2 ended by itself after 4 s: signal 6: Assertion");
+  EXPECT_EQ(finding.summary, "n2 exited unexpectedly after 4 s: signal 6: Assertion");
   EXPECT_EQ(finding.details.back(), "  | bye");
 }
 
@@ -164,7 +163,7 @@ TEST(Status, OfATargetThatTellsNoneIsNotJudged) {
   Target target;
   target.name = "etcd";
   EXPECT_EQ(status_untold(target).verdict, Verdict::valid);
-  EXPECT_EQ(status_untold(target).summary, "not judged: target etcd does not say where a node tells its status");
+  EXPECT_EQ(status_untold(target).summary, "skipped: target etcd does not define `status`");
 }
 
 TEST(Exercise, ProvesNothingWithoutOperationsOrWithoutAFaultThatWasFelt) {
@@ -208,8 +207,8 @@ TEST(Damage, ANodeThatRefusesToRunOnItNeedNotServe) {
   const RunStages stages = stages_of({damaged({"n2"}, false), recovered("n1", 1s), refuses, stage_event(stage::ended)});
   const checker::Finding finding = judge_liveness(plan_of_three(), stages);
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_EQ(finding.summary, "all 1 nodes served a linearizable read again within 1 s of healing");
-  EXPECT_EQ(finding.details, std::vector<std::string>{"n2 need not serve: it refuses"});
+  EXPECT_EQ(finding.summary, "1 node served a linearizable read within 1 s of healing");
+  EXPECT_EQ(finding.details, std::vector<std::string>{"n2 is exempt: it refuses"});
   EXPECT_EQ(stages.damaged, nemesis::Nodes{"n2"});
 }
 
@@ -237,7 +236,7 @@ TEST(Damage, ThatLeavesNothingPermitsDataLoss) {
   permit_data_loss(stages_of({wiped}), findings);
   EXPECT_EQ(findings[0].verdict, Verdict::unknown);
   EXPECT_EQ(findings[0].summary,
-            "nothing is proven, since a node came back without its data folder, and so without its votes: 7 is lost");
+            "inconclusive because a node's data directory was wiped, including its votes: 7 is lost");
 }
 
 }  // namespace

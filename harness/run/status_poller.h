@@ -34,7 +34,7 @@ struct StatusAnswer {
   std::string node;
   std::chrono::nanoseconds time{0};  // when it answered, on the recorder's clock
   std::string body;                  // as the node wrote it; empty: there was no answer
-  std::string how;                   // "asked just before it was stopped"; if there is no answer: why
+  std::string how;                   // "fetched just before the node was paused"; if there is no answer: why
 };
 
 // What a node's endpoint is asked.

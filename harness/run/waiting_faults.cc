@@ -82,9 +82,9 @@ WaitingFaults::Clock::time_point WaitingFaults::next_look() const {
 }
 
 std::string WaitingFaults::never_came(const Waiting& one, const std::string& when) {
-  std::string words = fmt::format("the event ({}) never came {}", nemesis::to_string(one.when), when);
+  std::string words = fmt::format("the event ({}) did not occur {}", nemesis::to_string(one.when), when);
   const std::size_t passed = one.watch->passed();
-  if (passed > 0) words += fmt::format("; {} of {} did", passed, one.when.events.size());
+  if (passed > 0) words += fmt::format("; {} of {} events in the sequence occurred", passed, one.when.events.size());
   return words;
 }
 
