@@ -71,7 +71,7 @@ TEST_F(AnInterruption, EndsTheScoringOfMutants) {
       {"mutants", "--only", "clean", "--plan", (folder_ / "short.yaml").string(), "--seeds", "4", "--budget", "6s"},
       "seed 1: ", SIGTERM);
   EXPECT_EQ(scored.exit_code, 2) << scored.out << scored.err;
-  EXPECT_TRUE(contains(scored.err, "interrupted; not finished")) << scored.err;
+  EXPECT_TRUE(contains(scored.err, "interrupted; the table omits these unfinished")) << scored.err;
 }
 
 }  // namespace

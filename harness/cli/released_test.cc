@@ -77,8 +77,9 @@ TEST_F(EarlierVersions, RunFoldersAreJudgedAndReportedAsTheyWere) {
     EXPECT_EQ(report.exit_code, 0) << report.said;
     const Finished check = shell(ordeal("check " + quoted(folder)));
     EXPECT_EQ(check.exit_code, 0) << check.said;
-    for (const std::string part : {"linearizable: 244 operations on 5 keys", "78 answers of 3 nodes agree",
-                                   "150 operations succeeded under load, 3 of 4 faults took effect", "kill leader"}) {
+    for (const std::string part :
+         {"linearizable: 244 operations on 5 keys", "no conflict in 78 status responses from 3 nodes",
+          "150 operations succeeded under load, 3 of 4 faults took effect", "kill leader"}) {
       EXPECT_NE(check.said.find(part), std::string::npos) << part << " in\n" << check.said;
     }
     EXPECT_TRUE(fs::exists(folder / "report.html"));

@@ -13,7 +13,7 @@ TEST(PromiseWords, AreThereForWhateverJudgesAHistory) {
     EXPECT_TRUE(words.ends_with('.')) << judge.name << ": " << words;
   }
   EXPECT_EQ(promise_words("monotonic-reads"),
-            "Each key by itself: what a process reads is no older than what it read before.");
+            "Per key: a process never reads a value older than one that it has already read.");
   EXPECT_EQ(promise_words("no such check"), "");
 }
 

@@ -34,7 +34,7 @@ TEST(WitnessJson, HoldsAllThatTheDocumentationPromises) {
   EXPECT_EQ(json.at("operation").at("completion").at("value").as_int64(), 1);
   EXPECT_EQ(json.at("last_configurations").at(0).at("state").as_string(), "the register could be 2");
   EXPECT_EQ(json.at("last_configurations").at(0).at("pending").as_string(), "");
-  EXPECT_EQ(json.at("last_configurations").at(0).at("why_not").as_string(), "a read cannot return 1");
+  EXPECT_EQ(json.at("last_configurations").at(0).at("why_not").as_string(), "in that state, a read cannot return 1");
   EXPECT_EQ(json.at("operations").as_array().size(), 6U);
   EXPECT_EQ(json.at("operations_in_all").as_int64(), 3);
   EXPECT_EQ(json.at("begins").as_string(), "");

@@ -136,7 +136,7 @@ TEST(Judge, TellsOfEveryKeyThatFailsAlsoWhereNoOrderIsSearched) {
     const char *check, *change, *says;
     checker::Value wrong, right;
   };
-  const Case cases[] = {{"set", "add", "is lost", checker::List(), checker::List{1}},
+  const Case cases[] = {{"set", "add", "lost write", checker::List(), checker::List{1}},
                         {"counter", "increment", "applied twice", 2, 1}};
   for (const Case& c : cases) {
     SCOPED_TRACE(c.check);
@@ -173,7 +173,7 @@ TEST(Promises, MakeADocumentedStaleReadValidAndStillTellIt) {
   const checker::Finding late = judged({{"", {"sequential"}}}, "sequential");
   EXPECT_EQ(late.verdict, Verdict::valid);
   EXPECT_EQ(late.summary,
-            "sequential, as promised: 3 operations on 1 key; not linearizable: key 0, process 2's read of 1 (event 5) "
+            "sequential holds: 3 operations on 1 key; not linearizable: key 0, process 2's read of 1 (event 5) "
             "cannot be linearized");
   EXPECT_EQ(judged({{"", {"read-your-writes", "monotonic-reads"}}}, "promises").verdict, Verdict::valid);
 }
