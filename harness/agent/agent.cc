@@ -41,7 +41,7 @@ Login login() {
   std::string its_port;
   words >> found.from >> its_port >> found.address >> found.port;
   if (!words || found.address.find(':') != std::string::npos) {
-    throw ClusterError("was not reached by IPv4, by which its node would be asked; name its IPv4 address");
+    throw ClusterError("the SSH connection does not use IPv4, which nodes require; specify the host's IPv4 address");
   }
   return found;
 }
@@ -64,7 +64,8 @@ AgentTask prepare(const Frame& hello, const Login& login) {
   const bool rules = needs_rules(task.plan.nemesis);
   if (rules && ::geteuid() != 0) {
     throw ClusterError(
-        "partitions, packets and the event append need root there; name it root@..., or leave them out of the plan");
+        "partitions, packet faults and faults triggered by `append` require root on the host; log in as root@HOST, or "
+        "remove these faults from the plan");
   }
   require_mechanisms(mechanisms_for(task.plan.nemesis));
   make_agent_folder();

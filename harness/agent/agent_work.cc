@@ -132,7 +132,8 @@ class Agent {
   void answer(const Frame& question) {
     boost::json::object reply;
     try {
-      if (!nodes_ && question.text("do") != "begin") throw ClusterError("it has not begun yet");
+      if (!nodes_ && question.text("do") != "begin")
+        throw ClusterError("the agent received a request before it was initialized");
       if (question.text("do") == "run-command") return run_command(question);
       reply = done(question);
     } catch (const std::exception& error) {

@@ -26,7 +26,7 @@ OwnedDescriptor lock_host(std::chrono::milliseconds within) {
   while (::bind(lock.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0) {
     if (errno != EADDRINUSE) throw ClusterError(std::string("cannot lock the host: ") + std::strerror(errno));
     if (std::chrono::steady_clock::now() >= deadline) {
-      throw ClusterError("another run of ordeal has a node there; wait until it ends, or name another host");
+      throw ClusterError("another ordeal run is using this host; wait for it to finish, or use another host");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }

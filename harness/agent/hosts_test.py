@@ -35,7 +35,7 @@ timeout: 1s
 workload: {name: register, keys: 3}
 nemesis:
   interval: 700ms
-  lasting: 300ms..800ms
+  duration: 300ms..800ms
   faults: [kill, pause, {partition: {kinds: [isolate-one, isolate-leader]}}, {packets: {kinds: [delay, loss]}}]
 """
 
@@ -48,7 +48,7 @@ duration: 5s
 clients: 3
 nemesis:  # one node at a time, or a short run may come to too few operations
   interval: 1s
-  lasting: 300ms..500ms
+  duration: 300ms..500ms
   faults: [{stop: {targets: [one]}}, clock, {power-failure: {targets: [one]}}]
 """
 
@@ -65,9 +65,9 @@ timeout: 1s
 workload: {name: register, keys: 3}
 nemesis:
   interval: 1s
-  lasting: 500ms..800ms
+  duration: 500ms..800ms
   faults:
-    - {membership: {kinds: [add, replace], least-voters: 2}}
+    - {membership: {kinds: [add, replace], min-voters: 2}}
     - {partition: {kinds: [isolate-one], scope: clients}}
     - {pause: {when: {fsync: 2}, within: 500ms}}
     - {kill: {when: {synced: 1}, within: 500ms}}
@@ -110,7 +110,7 @@ hosts: [a, b, c]
 duration: 60s
 clients: 2
 rate: 50
-nemesis: {interval: 100ms, lasting: 50s..50s, faults: [{partition: {kinds: [isolate-one]}}]}
+nemesis: {interval: 100ms, duration: 50s..50s, faults: [{partition: {kinds: [isolate-one]}}]}
 """
 
 
@@ -243,7 +243,7 @@ class NodesOnHosts(unittest.TestCase):
         (self.folder / "plan.yaml").write_text(plan)
         environment = dict(os.environ, ORDEAL_SSH_CONFIG=str(config or WORLD / "ssh_config"))
         with open(self.folder / "printed", "w", encoding="utf-8") as printed:
-            return subprocess.Popen([ORDEAL, "run", "plan.yaml", "--folder", "run", *more], cwd=self.folder,
+            return subprocess.Popen([ORDEAL, "run", "plan.yaml", "--run-dir", "run", *more], cwd=self.folder,
                                     env=environment, stdout=printed, stderr=printed, text=True)
 
     def printed(self) -> str:
@@ -329,7 +329,8 @@ class NodesOnHosts(unittest.TestCase):
         self.assertEqual([host.left() for host in HOSTS], [[], [], [], []])
         shutil.rmtree(self.folder / "run")
         self.assertEqual(self.start(OF_A_GUEST, "--set", "nemesis.faults=[partition]").wait(), 255, self.printed())
-        self.assertIn("host guest@a: partitions, packets and the event append need root there", self.printed())
+        self.assertIn("host guest@a: partitions, packet faults and faults triggered by `append` require root on the host",
+                      self.printed())
 
     def test_a_question_that_names_the_folder_of_a_node_is_asked_on_its_host(self) -> None:
         (self.folder / "target.yaml").write_text(ASKED_BY_COMMAND)
@@ -338,7 +339,7 @@ class NodesOnHosts(unittest.TestCase):
 
     def test_a_host_that_lets_nobody_in_is_named_with_the_cure(self) -> None:
         self.assertEqual(self.start(PLAN, config=WORLD / "ssh_config_of_a_stranger").wait(), 255, self.printed())
-        self.assertIn("host a: ssh does not get there; let ssh log in without a password: ssh-copy-id a",
+        self.assertIn("host a: the SSH connection failed; set up key-based login: ssh-copy-id a",
                       self.printed())
         self.assertFalse((self.folder / "run").exists(), "nothing was begun")
 
@@ -366,7 +367,7 @@ class NodesOnHosts(unittest.TestCase):
         run(*there, "mount", "--bind", str(ldd), "/usr/bin/ldd")
         self.addCleanup(run, *there, "umount", "/usr/bin/ldd")
         self.assertEqual(self.start(PLAN).wait(), 255, self.printed())
-        self.assertIn("host b: libraries are missing there", self.printed())
+        self.assertIn("host b: shared libraries are missing", self.printed())
         self.assertIn("raftd: libre2.so.9 => not found", self.printed())
         self.await_nothing_left()
 

@@ -48,12 +48,13 @@ std::filesystem::path agent_folder() {
 void make_agent_folder() {
   const std::string folder = agent_folder().native();
   if (::mkdir(folder.c_str(), 0700) == 0) return;
-  throw ClusterError(fmt::format("{}: cannot be created: {}; name a folder with room: TMPDIR in the host's environment",
-                                 folder, std::strerror(errno)));
+  throw ClusterError(
+      fmt::format("{}: cannot be created: {}; set TMPDIR on the host to a writable directory with free space", folder,
+                  std::strerror(errno)));
 }
 
 void prepare_rules(const std::string& address, std::uint16_t port) {
-  std::ofstream(rules_mark()) << "rules of iptables may be left, in chains called ordeal-*\n";
+  std::ofstream(rules_mark()) << "iptables rules may remain in the chains named ordeal-*\n";
   HostRules rules;
   for (const char* table : tables) rules.restore(nemesis::rules_for_host(table, address, port));
 }

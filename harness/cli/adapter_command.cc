@@ -18,7 +18,7 @@ namespace ordeal::harness {
 namespace {
 
 void print_trial(const AdapterTrial& trial) {
-  fmt::print("{:<7} it {}\n", trial.broken.empty() ? "ok" : "BROKEN", trial.promise);
+  fmt::print("{:<7} {}\n", trial.broken.empty() ? "ok" : "FAIL", trial.promise);
   if (!trial.broken.empty()) fmt::print("        {}\n", trial.broken);
   std::fflush(stdout);
 }
@@ -29,12 +29,12 @@ int check_and_tell(const std::vector<std::string>& command) {
     trials = check_adapter(command, print_trial);
   } catch (const AdapterError& error) {
     const bool quoted = command.size() == 1 && command.front().find(' ') != std::string::npos;
-    throw ConfigError(error.what() + std::string(quoted ? "; leave out the quotes around all of them" : ""));
+    throw ConfigError(error.what() + std::string(quoted ? ", without quotes around the whole command" : ""));
   }
   const auto broken = std::ranges::count_if(trials, [](const AdapterTrial& trial) { return !trial.broken.empty(); });
-  fmt::print("{}\n", broken == 0 ? "the adapter keeps every promise"
-                                 : fmt::format("the adapter breaks {} of {} promises; see "
-                                               "configs/targets/adapters/README.md",
+  fmt::print("{}\n", broken == 0 ? "The adapter passed all tests."
+                                 : fmt::format("The adapter failed {} of {} tests; see "
+                                               "docs/reference/adapter-protocol.md",
                                                broken, trials.size()));
   std::fflush(stdout);
   return static_cast<int>(broken == 0 ? ExitCode::valid : ExitCode::violated);
@@ -44,12 +44,16 @@ int check_and_tell(const std::vector<std::string>& command) {
 
 Action declare_adapter(CLI::App& app) {
   auto command = std::make_shared<std::vector<std::string>>();
-  CLI::App* check_app = app.add_subcommand("check", "try an adapter, without a target");
-  check_app->add_option("CMD", *command, "the adapter and its words, as in the target's `adapter`")->required();
+  CLI::App* check_app = app.add_subcommand("check", "Test that an adapter follows the protocol (no cluster needed)");
+  check_app->add_option("CMD", *command, "Adapter executable and arguments, as in the `adapter` key of a target file")
+      ->required();
   check_app->prefix_command();
   check_app->footer(
       "Example: ordeal adapter check python3 configs/targets/adapters/redis.py\n"
-      "Exit code: 0 it keeps every promise, 1 it does not, 254 it cannot be started.");
+      "\nExit codes:\n"
+      "  0    The adapter passed all tests\n"
+      "  1    The adapter failed a test\n"
+      "  254  Usage error, or the adapter cannot be started");
   app.require_subcommand(1);
   app.footer("Example: ordeal adapter check python3 configs/targets/adapters/redis.py");
   // It runs in a sandbox, so that everything that the adapter starts ends with it.

@@ -64,7 +64,7 @@ TEST_F(OnAdapterTargets, AnImpossibleReplyEndsTheRunWithAFindingAlsoWithinAnOper
     const fs::path file = fs::path(store()) / "latest" / "results.json";
     const Results results = results_from_json(text_of(file), file);
     EXPECT_EQ(results.fingerprint, "replies/foreign-reply/no-fault");
-    EXPECT_THAT(results.findings.at(0).summary, HasSubstr("n1 gave an impossible reply to "));
+    EXPECT_THAT(results.findings.at(0).summary, HasSubstr("n1 sent an impossible response to "));
     EXPECT_THAT(results.findings.at(0).summary, HasSubstr("the reply was for key <other>\\x1b"));
   }
 }
@@ -76,9 +76,9 @@ TEST_F(OnAdapterTargets, AnAdapterThatCannotServeIsRefusedBeforeARunBegins) {
     const char* message;
   } table[] = {
       {", alone", "{name: register, read: lease}",
-       "target raftd: reads are asked for as lease, and the adapter supports linearizable, local"},
-      {", dumb", "{name: register}", "did not introduce itself within 10000 ms after ordeal's greeting"},
-      {", future", "{name: register}", "it speaks protocol 99, and ordeal speaks 1"},
+       "target raftd: the run needs the read mode lease, but the adapter supports only linearizable, local"},
+      {", dumb", "{name: register}", "handshake timed out after 10 s"},
+      {", future", "{name: register}", "the adapter uses protocol version 99, but ordeal requires version 1"},
       {".not-there", "{name: register}", "No such file or directory"},
   };
   for (const auto& [words, workload, message] : table) {
@@ -92,7 +92,7 @@ TEST_F(OnAdapterTargets, AnAdapterThatCannotServeIsRefusedBeforeARunBegins) {
 TEST_F(OnAdapterTargets, OneThatEndsAgainAndAgainIsNeverBlamedOnTheTarget) {
   const EndedProgram run = ordeal({"run", plan_with_adapter(", short-lived"), "--store", store()});
   EXPECT_EQ(run.exit_code, 255) << run.output;
-  EXPECT_THAT(run.output, HasSubstr("ended 5 times in a row without an answer, the last time so: exit status 4"));
+  EXPECT_THAT(run.output, HasSubstr("exited 5 times in a row without sending a response; last exit: exit status 4"));
 }
 
 TEST_F(OnAdapterTargets, TheAdapterDiesWithTheHarness) {
@@ -117,10 +117,10 @@ TEST_F(OnAdapterTargets, TheAdapterDiesWithTheHarness) {
 TEST_F(OnAdapterTargets, TheConformanceTestTellsAnAdapterFromOneThatIsNone) {
   const EndedProgram good = ordeal({"adapter", "check", "python3", TEST_ADAPTER});
   EXPECT_EQ(good.exit_code, 0) << good.output;
-  EXPECT_THAT(good.output, HasSubstr("the adapter keeps every promise"));
+  EXPECT_THAT(good.output, HasSubstr("The adapter passed all tests."));
   const EndedProgram bad = ordeal({"adapter", "check", "python3", TEST_ADAPTER, "twice"});
   EXPECT_EQ(bad.exit_code, 1) << bad.output;
-  EXPECT_THAT(bad.output, HasSubstr("the adapter breaks 1 of 10 promises"));
+  EXPECT_THAT(bad.output, HasSubstr("The adapter failed 1 of 10 tests"));
   const EndedProgram none = ordeal({"adapter", "check", "/nowhere/adapter"});
   EXPECT_EQ(none.exit_code, 254) << none.output;
 }
@@ -170,11 +170,11 @@ const Shipped shipped_plans[] = {
     // An election may take it all of a shorter run.
     {"mongodb",
      {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
-     {"duration=20s", "nemesis.lasting=1s..2s"}},
+     {"duration=20s", "nemesis.duration=1s..2s"}},
     // A fault of this plan would fill all of a shorter run, and a replica takes over only at its end.
     {"postgresql",
      {"patroni", "/usr/lib/postgresql/15/bin/postgres"},
-     {"duration=14s", "nemesis.lasting=2s..4s", "nemesis.faults=[{kill: {targets: [one]}}]"}},
+     {"duration=14s", "nemesis.duration=2s..4s", "nemesis.faults=[{kill: {targets: [one]}}]"}},
 };
 
 INSTANTIATE_TEST_SUITE_P(Plans, ShippedTargets, testing::ValuesIn(shipped_plans), [](const auto& one) {

@@ -32,7 +32,7 @@ class EtcdTest : public ::testing::Test {
 
   const Words short_faults{"--set", "duration=8s",
                            "--set", "nemesis.interval=1s",
-                           "--set", "nemesis.lasting=300ms..1500ms",
+                           "--set", "nemesis.duration=300ms..1500ms",
                            "--set", "nemesis.faults=[partition,kill,pause]"};
   TemporaryFolder folder_;
 };

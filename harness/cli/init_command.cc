@@ -15,6 +15,7 @@
 #include "harness/cli/one_of.h"
 #include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
+#include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
@@ -75,7 +76,7 @@ int write_files(const Answers& answers) {
   parse_plan(files[1].text, files[1].file, {});
   for (const Written& one : files) {
     if (fs::exists(one.file) && read_file(one.file) != one.text) {
-      throw ConfigError(fmt::format("{}: is there already; choose another name, or remove it", one.file.string()));
+      throw ConfigError(fmt::format("{}: already exists; choose another name, or remove the file", one.file.string()));
     }
   }
   for (const Written& one : files) {
@@ -83,8 +84,9 @@ int write_files(const Answers& answers) {
     fmt::print("wrote {}\n", one.file.string());
   }
   const std::string program = program_as_typed();
-  fmt::print("\nNext:\n  {0} targets check ./{1}.yaml    is it true what the file says?\n  {0} run {1}-plan.yaml\n",
-             program, answers.name);
+  fmt::print(
+      "\nNext:\n  {0} targets check ./{1}.yaml    # test the target file on a small cluster\n  {0} run {1}-plan.yaml\n",
+      program, answers.name);
   return static_cast<int>(ExitCode::valid);
 }
 
@@ -93,20 +95,22 @@ int write_files(const Answers& answers) {
 Action declare_init(CLI::App& app) {
   auto answers = std::make_shared<Answers>();
   const std::vector<std::pair<CLI::Option*, std::string*>> questions{
-      {app.add_option("NAME", answers->name, "name of your system, and of its files")->capture_default_str(),
+      {app.add_option("NAME", answers->name, "Name of your system, also used for the file names")
+           ->capture_default_str(),
        &answers->name},
-      {app.add_option("--program", answers->program, "what one node runs: a path, or a name on PATH")
+      {app.add_option(flag_names("init", "--binary"), answers->program, "Server executable (a path, or a name on PATH)")
            ->capture_default_str(),
        &answers->program},
       {app.add_option("--client", answers->client,
-                      "how clients talk to it: over http, or by an adapter, a program of yours")
+                      "Client type: http (request templates) or adapter (your own client program)")
            ->check(one_of({"http", "adapter"}))
            ->capture_default_str(),
        &answers->client},
-      {app.add_option("--nodes", answers->nodes, "how many nodes")->capture_default_str(), &answers->nodes}};
+      {app.add_option("--nodes", answers->nodes, "Number of nodes")->capture_default_str(), &answers->nodes}};
   app.footer(
-      "Example: ordeal init my-raft --program ./build/my-raft --nodes 3\n"
-      "Without a word on a terminal, it asks. The files describe raftd until you change them.");
+      "Example: ordeal init my-raft --binary ./build/my-raft --nodes 3\n\n"
+      "When run on a terminal without arguments, init prompts for each value.\n"
+      "The generated files use raftd's flags and API; edit them to match your server.");
   return [answers, questions] {
     const bool said = std::ranges::any_of(questions, [](const auto& one) { return one.first->count() > 0; });
     if (!said && ::isatty(STDIN_FILENO) != 0) {

@@ -21,10 +21,10 @@ class LeaderOnly : public OrdealRunsOnClusters {
                   "leader: {http: \"http://${ip}:8100/status\", matches: 'Leading in term (\\d+)'}\n"
                   "status: {path: /status, role: {matches: '^(\\w+)'}, term: {matches: 'term (\\d+)'}}\n"
                   "endpoint: ${ip}:8100\nclient: http\nhttp:\n"
-                  "  answers: [" +
+                  "  responses: [" +
                   answers +
                   "]\n"
-                  "  read: {url: \"/${key}\", value: text, answers: [{is: absent, status: 404}]}\n"
+                  "  read: {url: \"/${key}\", value: text, responses: [{is: absent, status: 404}]}\n"
                   "  write: {method: PUT, url: \"/${key}\", body: \"${value}\"}\n"
                   "members:\n"
                   "  list: {http: \"http://${ip}:8100/members\", items: members, id: name,\n"
@@ -40,7 +40,7 @@ class LeaderOnly : public OrdealRunsOnClusters {
     write_all(folder_ / "plan.yaml",
               "name: plan\ntarget: ./leader-only.yaml\nnodes: 3\nduration: 9s\nclients: 6\nrate: 200\ntimeout: 1s\n"
               "workload: {mix: {cas: 0}}\n"
-              "nemesis: {interval: 1500ms, lasting: 400ms..900ms, faults: [" +
+              "nemesis: {interval: 1500ms, duration: 400ms..900ms, faults: [" +
                   faults + "]}\n");
     return ordeal({"run", "plan.yaml", "--seed", "3"});
   }
@@ -55,9 +55,9 @@ TEST_F(LeaderOnly, IsUnderstoodHoweverItsFollowersSendClientsAway) {
     write_target(follower);
     const Finished ended = check();
     EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-    EXPECT_TRUE(has_parts(ended.out, {"leaves clients to the leader, and they find it", "ok     membership",
-                                      "ok     kill", "Not, since the file does not say how: transfer (no transfer)",
-                                      "Its workload needs `mix: {cas: 0}`"}))
+    EXPECT_TRUE(has_parts(ended.out, {"clients are redirected to the leader", "ok     membership", "ok     kill",
+                                      "Faults that need more keys in the target file: transfer (needs transfer)",
+                                      "Plans need `workload: {mix: {cas: 0}}`"}))
         << ended.out;
   }
 }
@@ -66,7 +66,7 @@ TEST_F(LeaderOnly, IsNotUnderstoodWhenTheFileDoesNotSayWhatARefusalMeansAndThatI
   write_target("refuses", "{is: info, status: 500}");
   const Finished ended = check();
   EXPECT_EQ(ended.exit_code, 255) << ended.out << ended.err;
-  EXPECT_TRUE(contains(ended.out, "a write ends with http-503, and so would many of a plan's")) << ended.out;
+  EXPECT_TRUE(contains(ended.out, "a write returned the error http-503. If this error only means")) << ended.out;
   EXPECT_TRUE(contains(ended.out, "{is: not-leader, status: 503}")) << ended.out;
 }
 
@@ -77,7 +77,7 @@ TEST_F(LeaderOnly, PlaysThePlansOfOthersWithoutWhatItsClientsLack) {
   const Finished fitted = ordeal(on_it);
   EXPECT_EQ(fitted.exit_code, 0) << fitted.err;
   EXPECT_TRUE(contains(fitted.out, "mix: {read: 5, write: 4, cas: 0}")) << fitted.out;
-  EXPECT_TRUE(contains(fitted.err, "goes without cas")) << fitted.err;
+  EXPECT_TRUE(contains(fitted.err, "running without cas operations")) << fitted.err;
   const Finished insisted = ordeal(with(on_it, {"--set", "workload.mix.cas=2"}));
   EXPECT_EQ(insisted.exit_code, 254) << insisted.out;
   EXPECT_TRUE(contains(insisted.err, "cannot compare and set")) << insisted.err;
@@ -86,13 +86,13 @@ TEST_F(LeaderOnly, PlaysThePlansOfOthersWithoutWhatItsClientsLack) {
 // A replaced server forgets its term and reports that; one whose disk fails stops with a panic. Neither is a fault.
 TEST_F(LeaderOnly, IsNotAccusedOfWhatTheNemesisDid) {
   write_target("redirects");
-  const Finished replaced = run("kill, {membership: {kinds: [replace], least-voters: 2}}");
+  const Finished replaced = run("kill, {membership: {kinds: [replace], min-voters: 2}}");
   EXPECT_EQ(replaced.exit_code, 0) << replaced.out << replaced.err;
   write_target("redirects");
   const Finished failing = run("{io-error: {targets: [leader], calls: [fsync]}}");
   EXPECT_EQ(failing.exit_code, 0) << failing.out << failing.err;
   EXPECT_TRUE(
-      contains(read_all(folder_ / "store/latest/results.json"), "rightly, since its disk failed a call: panic:"));
+      contains(read_all(folder_ / "store/latest/results.json"), "expected because a disk error was injected: panic:"));
 }
 
 }  // namespace

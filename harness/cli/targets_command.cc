@@ -58,19 +58,21 @@ int check_target(const TargetsFlags& flags) {
 
 Action declare_targets(CLI::App& app) {
   auto flags = std::make_shared<TargetsFlags>();
-  CLI::App* command = app.add_subcommand("check", "explain a target's file, and try on a cluster what it says");
-  command->add_option("TARGET", flags->target, "a name of `ordeal list targets`, or a path")->required();
-  command->add_option("--nodes", flags->nodes, "how many nodes are started")
+  CLI::App* command = app.add_subcommand("check", "Explain a target file and test it on a small cluster");
+  command->add_option("TARGET", flags->target, "Target file, or a name from `ordeal list targets`")->required();
+  command->add_option("--nodes", flags->nodes, "Number of nodes to start")
       ->check(CLI::Range(1, 250))
       ->capture_default_str();
-  add_store(*command, flags->store, "what the nodes write");
-  command->add_option("--binary", flags->binary, "run this program instead of the target's")->type_name("FILE");
-  command->add_flag("--explain", flags->only_explain, "start nothing");
-  command->add_flag("--without-faults", flags->without_faults, "strike no node; only ask them");
+  add_store(*command, flags->store, "the nodes' logs and data");
+  command->add_option("--binary", flags->binary, "Server executable (overrides the target file)")->type_name("FILE");
+  command->add_flag("--explain", flags->only_explain, "Only explain the target file; do not start a cluster");
+  command->add_flag("--without-faults", flags->without_faults, "Test probes and operations, but inject no faults");
   const std::string footer =
       "Example: ordeal targets check configs/targets/raftd.yaml\n"
-      "Exit code: 0 all that the file says works, 254 the file or the target's program cannot be used and nothing was "
-      "started, 255 something does not work.";
+      "\nExit codes:\n"
+      "  0    The target passed all tests\n"
+      "  254  Usage error, invalid target file or unusable executable; no node was started\n"
+      "  255  The cluster did not start, or a test failed";
   app.footer(footer);
   command->footer(footer);
   app.require_subcommand(1);

@@ -26,6 +26,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "checker/phrases.h"
 #include "harness/clients/adapter_program.h"
 #include "harness/cluster/printable.h"
 
@@ -158,14 +159,14 @@ asio::awaitable<AdapterAbilities> Adapter::State::introduce() {
   if (said) {
     auto parsed = parse_abilities(line);
     if (auto* known = std::get_if<AdapterAbilities>(&parsed)) co_return std::move(*known);
-    throw AdapterError(fmt::format("{}: its first line does not introduce it: {}: {}", name,
-                                   std::get<std::string>(parsed), printable(line, 200)));
+    throw AdapterError(
+        fmt::format("{}: invalid handshake: {}: {}", name, std::get<std::string>(parsed), printable(line, 200)));
   }
-  const std::string why = impatient ? fmt::format("did not introduce itself within {} ms after ordeal's greeting",
-                                                  spec.introduced_within.count())
-                                    : fmt::format("ended before it introduced itself ({})", program->end());
+  const std::string why = impatient ? fmt::format("handshake timed out after {:g} s",
+                                                  std::chrono::duration<double>(spec.introduced_within).count())
+                                    : fmt::format("exited before the handshake ({})", program->end());
   throw AdapterError(
-      fmt::format("{}: {}; see configs/targets/adapters/README.md{}", name, why, last_lines_of(log.get())));
+      fmt::format("{}: {}; see docs/reference/adapter-protocol.md{}", name, why, last_lines_of(log.get())));
 }
 
 // Starts the adapter again and again until it is stopped.
@@ -178,20 +179,20 @@ asio::awaitable<void> Adapter::State::live() {
       abilities = known;
       introduced.set_value(known);
     } else if (known != *abilities) {
-      throw AdapterError(fmt::format("{}: started again, it introduces itself otherwise than before", name));
+      throw AdapterError(fmt::format("{}: declared different operations or read modes after a restart", name));
     }
     serving = true;
     if (!writing) asio::co_spawn(io, write_calls(), [](std::exception_ptr) {});
     co_await read_answers();
     serving = false;
     if (stopping) co_return;
-    const std::string how = program->await_end(100ms) ? program->end() : "it closed its standard output";
+    const std::string how = program->await_end(100ms) ? program->end() : "standard output was closed";
     end_program();
     lose_calls();
-    note(fmt::format("the adapter ended: {}", how));
+    note(fmt::format("the adapter exited: {}", how));
     fruitless_lives = answers_in_this_life > 0 ? 0 : fruitless_lives + 1;
     if (fruitless_lives == most_fruitless_lives) {
-      throw AdapterError(fmt::format("{}: ended {} times in a row without an answer, the last time so: {}{}", name,
+      throw AdapterError(fmt::format("{}: exited {} times in a row without sending a response; last exit: {}{}", name,
                                      fruitless_lives, how, last_lines_of(log.get())));
     }
     {
@@ -208,17 +209,18 @@ asio::awaitable<void> Adapter::State::read_answers() {
   try {
     while (true) take(co_await read_line());
   } catch (const boost::system::system_error& error) {
-    if (error.code() == asio::error::not_found) note(fmt::format("a line of more than {} bytes", longest_line));
+    if (error.code() == asio::error::not_found)
+      note(fmt::format("the adapter wrote a line longer than the limit of {} bytes", longest_line));
   }
 }
 
 void Adapter::State::take(const std::string& line) {
   auto parsed = parse_answer(line);
   if (const auto* wrong = std::get_if<std::string>(&parsed)) {
-    return complain(rubbish, fmt::format("a line that is no answer, {}", *wrong), line);
+    return complain(rubbish, fmt::format("a malformed response ({})", *wrong), line);
   }
   AdapterAnswer& answer = std::get<AdapterAnswer>(parsed);
-  if (answer.id <= 0 || answer.id >= next_id) return complain(strange, "an answer that nobody asked for", line);
+  if (answer.id <= 0 || answer.id >= next_id) return complain(strange, "a response with an unknown id", line);
   ++answers_in_this_life;
   if (overdue.erase(answer.id) > 0) {
     const std::lock_guard lock(mutex);
@@ -226,8 +228,8 @@ void Adapter::State::take(const std::string& line) {
     return;
   }
   const auto found = open.find(answer.id);
-  if (found == open.end() || found->second->reply) return complain(twice, "a second answer to one call", line);
-  if (!found->second->written) return complain(strange, "an answer that nobody asked for", line);
+  if (found == open.end() || found->second->reply) return complain(twice, "a duplicate response", line);
+  if (!found->second->written) return complain(strange, "a response with an unknown id", line);
   found->second->reply = AdapterReply{AdapterReply::Reach::answered, std::move(answer)};
   found->second->answered->cancel();
 }
@@ -291,7 +293,8 @@ Adapter::~Adapter() {
     state->stopping = true;
     boost::system::error_code ignored;
     state->input.close(ignored);
-    if (state->program && !state->program->await_end(ends_within)) state->note("it did not end by itself: killed");
+    if (state->program && !state->program->await_end(ends_within))
+      state->note("killed the adapter because it did not exit after its standard input was closed");
     state->end_program();
     state->io.stop();
   });
@@ -337,16 +340,18 @@ std::vector<std::string> Adapter::remarks() const {
   const std::lock_guard lock(state.mutex);
   std::vector<std::string> remarks;
   if (state.restarts > 0) {
-    remarks.push_back(fmt::format("{}: ended by itself and was started again, {} times", state.name, state.restarts));
+    remarks.push_back(fmt::format("{}: exited unexpectedly and was restarted {}", state.name,
+                                  checker::quantity(state.restarts, "time")));
   }
   const std::uint64_t mistakes = state.rubbish + state.strange + state.twice;
   if (mistakes > 0) {
-    remarks.push_back(
-        fmt::format("{}: {} lines were ignored: {} are no answers, {} answer what nobody asked, {} answer twice; "
-                    "the first was {}",
-                    state.name, mistakes, state.rubbish, state.strange, state.twice, state.first_complaint));
+    remarks.push_back(fmt::format(
+        "{}: ignored {} of output ({} malformed, {} with an unknown id, {} duplicate); the first was {}", state.name,
+        checker::quantity(mistakes, "line"), state.rubbish, state.strange, state.twice, state.first_complaint));
   }
-  if (state.late > 0) remarks.push_back(fmt::format("{}: {} answers came too late", state.name, state.late));
+  if (state.late > 0)
+    remarks.push_back(
+        fmt::format("{}: {} arrived after the timeout", state.name, checker::quantity(state.late, "response")));
   return remarks;
 }
 

@@ -86,9 +86,10 @@ Answers hear(AdapterDialogue& adapter, const Ids& ids, Clock::time_point until, 
     if (!answer) break;
     const bool asked = std::ranges::find(ids, answer->id) != ids.end();
     if (!asked && others) continue;
-    if (!asked) throw BrokenPromise(fmt::format("it answered call {}, and nobody made such a call", answer->id));
+    if (!asked)
+      throw BrokenPromise(fmt::format("the adapter responded to request {}, which was never sent", answer->id));
     if (!answers.emplace(answer->id, *answer).second) {
-      throw BrokenPromise(fmt::format("it answered call {} a second time", answer->id));
+      throw BrokenPromise(fmt::format("the adapter responded to request {} a second time", answer->id));
     }
   }
   return answers;
@@ -101,23 +102,26 @@ bool holds(const Answers& answers, const Ids& ids) {
 void require_all(const Ids& ids, const Answers& answers, const std::string& when) {
   const auto missing = std::ranges::count_if(ids, [&](std::int64_t id) { return !answers.contains(id); });
   if (missing == 0) return;
-  throw BrokenPromise(fmt::format("{}: {} of {} were not answered", when, missing, ids.size()));
+  throw BrokenPromise(fmt::format("{}: no response to {} of {} requests", when, missing, ids.size()));
 }
 
 // `replied`: the node sent something, which the adapter may report as an impossible reply.
 void require_none_ok(const Answers& answers, const char* since, bool replied = false) {
   for (const auto& [id, answer] : answers) {
     if (!answer.impossible.empty() && !replied) {
-      throw BrokenPromise(
-          fmt::format("it reported an impossible reply to call {}, but there was no reply: {}", id, since));
+      throw BrokenPromise(fmt::format(
+          "the adapter reported an impossible response to request {}, but the node sent nothing: {}", id, since));
     }
     if (!answer.impossible.empty() && answer.type != EventType::info) {
-      throw BrokenPromise(
-          fmt::format("it reported an impossible reply to call {} with a type other than info: {}", id, since));
+      throw BrokenPromise(fmt::format(
+          "the adapter reported an impossible response to request {} with a type other than info: {}", id, since));
     }
-    if (answer.type == EventType::ok) throw BrokenPromise(fmt::format("it answered call {} with ok: {}", id, since));
+    if (answer.type == EventType::ok)
+      throw BrokenPromise(fmt::format("the adapter completed request {} with ok, although {}", id, since));
     if (answer.error != "mismatch") continue;
-    throw BrokenPromise(fmt::format("it answered call {} with mismatch, which says what a node holds: {}", id, since));
+    throw BrokenPromise(fmt::format(
+        "the adapter completed request {} with mismatch, which claims that a node compared the value, although {}", id,
+        since));
   }
 }
 
@@ -143,7 +147,8 @@ void serves_on_after(AdapterDialogue& adapter, Oddity oddity, std::int64_t calls
 
 void stays_quiet(AdapterDialogue& adapter) {
   if (const auto line = adapter.read(Clock::now() + 300ms)) {
-    throw BrokenPromise(fmt::format("nothing was asked, and it wrote {}", printable(*line, 200)));
+    throw BrokenPromise(
+        fmt::format("the adapter wrote to standard output before any request was sent: {}", printable(*line, 200)));
   }
 }
 
@@ -154,10 +159,11 @@ void answers_once(AdapterDialogue& adapter) {
   std::shuffle(ids.begin(), ids.end(), std::mt19937_64(1));
   ask(adapter, ids, node, 2000ms);
   const Answers answers = hear(adapter, ids, Clock::now() + 2s + grace);
-  require_all(ids, answers, "200 calls were under way at once, to a node that refuses connections");
-  require_none_ok(answers, "nobody listens there");
+  require_all(ids, answers, "sent 200 concurrent requests for a node that refuses connections");
+  require_none_ok(answers, "the node refuses connections");
   if (const auto more = adapter.answer(Clock::now() + 300ms)) {
-    throw BrokenPromise(fmt::format("it answered call {} a second time, or nobody asked", more->id));
+    throw BrokenPromise(
+        fmt::format("the adapter responded to request {} a second time, or that request was never sent", more->id));
   }
 }
 
@@ -171,30 +177,32 @@ void waits_for_one_without_delay_of_others(AdapterDialogue& adapter) {
     const auto answer = adapter.answer(until);
     if (!answer) {
       throw BrokenPromise(
-          "40 calls wait for a node that is silent, and 20 calls to another node were not answered within 3 s");
+          "while 40 requests waited for an unresponsive node, 20 requests for another node did not complete within 3 "
+          "s");
     }
     answers.emplace(answer->id, *answer);
   }
-  require_none_ok(answers, "one node refuses connections, the other is silent");
+  require_none_ok(answers, "one node refuses connections and the other never responds");
 }
 
 void outlives_silence(AdapterDialogue& adapter) {
-  serves_on_after(adapter, Oddity::silent, /*calls=*/60, 300ms, "the node said nothing",
-                  "60 calls to a silent node, of 300 ms each, were over, and a call to another one followed");
+  serves_on_after(
+      adapter, Oddity::silent, /*calls=*/60, 300ms, "the node never responded",
+      "after 60 requests for an unresponsive node had timed out (300 ms each), ordeal switched to another node");
 }
 
 void does_not_believe(AdapterDialogue& adapter, Oddity oddity, const char* what) {
   serves_on_after(adapter, oddity, /*calls=*/20, 1000ms, what,
-                  fmt::format("{}, and a call to another node followed", what));
+                  fmt::format("after {}, ordeal switched to another node", what));
 }
 
 void refuses_the_unknown(AdapterDialogue& adapter) {
   const OddNode node(Oddity::refuses);
   adapter.write(call_line(1, {"n1", node.address(), "linearizable"}, operation_named("frobnicate"), 1000ms));
   const Answers answers = hear(adapter, {1}, Clock::now() + 1s + grace);
-  require_all({1}, answers, "it was asked for an operation \"frobnicate\"");
+  require_all({1}, answers, "sent the unknown operation \"frobnicate\"");
   if (answers.at(1).type != EventType::fail) {
-    throw BrokenPromise("it was asked for an operation \"frobnicate\" and did not answer fail: surely it did nothing");
+    throw BrokenPromise("the response to the unknown operation \"frobnicate\" must have the type fail");
   }
 }
 
@@ -213,10 +221,10 @@ void survives_rubbish(AdapterDialogue& adapter) {
     const auto* answer = std::get_if<AdapterAnswer>(&parsed);
     if (answer != nullptr && answer->id == 1000) return;
     if (answer != nullptr && answer->type == EventType::ok) {
-      throw BrokenPromise(fmt::format("it was sent rubbish and answered ok: {}", printable(*line, 200)));
+      throw BrokenPromise(fmt::format("the adapter responded with ok to malformed input: {}", printable(*line, 200)));
     }
   }
-  throw BrokenPromise("it was sent lines of rubbish, and did not answer the call that followed");
+  throw BrokenPromise("the adapter did not respond to a valid request that followed malformed input");
 }
 
 void is_not_confused_by_repeats_and_new_fields(AdapterDialogue& adapter) {
@@ -224,17 +232,17 @@ void is_not_confused_by_repeats_and_new_fields(AdapterDialogue& adapter) {
   std::string line = call_line(1, place(node), operation_named(adapter.abilities().operations.front()), 1000ms);
   line.insert(1, "\"later\":{\"invented\":[true]},");
   adapter.write(line + line);
-  require_all({1}, hear(adapter, {1}, Clock::now() + 1s + grace), "the same call came twice, with a field more");
+  require_all({1}, hear(adapter, {1}, Clock::now() + 1s + grace), "sent the same request twice, with an unknown field");
   ask(adapter, {2}, node, 1000ms);
-  require_all({2}, hear(adapter, {2}, Clock::now() + 1s + grace, true),
-              "the same call came twice, and another one followed");
+  require_all({2}, hear(adapter, {2}, Clock::now() + 1s + grace, true), "sent a new request after a duplicate request");
 }
 
 void ends_with_its_input(AdapterDialogue& adapter) {
   const OddNode silent(Oddity::silent);
   ask(adapter, numbers(1, 5), silent, 60s);
   if (!adapter.ends_within(5s)) {
-    throw BrokenPromise("its standard input was closed, with 5 calls under way, and 5 s later it still ran");
+    throw BrokenPromise(
+        "the adapter was still running 5 s after its standard input was closed with 5 requests pending");
   }
 }
 
@@ -248,18 +256,18 @@ std::vector<AdapterTrial> check_adapter(const std::vector<std::string>& command,
     void (*attempt)(AdapterDialogue&);
   };
   const Promise promises[] = {
-      {"introduces itself, and writes nothing that nobody asked for", stays_quiet},
-      {"answers each of many calls once, whatever the order of ids", answers_once},
-      {"lets a silent node delay no call to others", waits_for_one_without_delay_of_others},
-      {"serves on after calls that nobody answered", outlives_silence},
-      {"does not believe a node that closes connections",
+      {"completes the handshake and writes no unsolicited output", stays_quiet},
+      {"responds exactly once to each concurrent request, with ids in any order", answers_once},
+      {"does not let an unresponsive node delay requests for other nodes", waits_for_one_without_delay_of_others},
+      {"keeps working after requests time out", outlives_silence},
+      {"does not report success when a node closes the connection",
        [](AdapterDialogue& adapter) { does_not_believe(adapter, Oddity::closes, "the node closed every connection"); }},
-      {"does not believe a node that talks nonsense",
-       [](AdapterDialogue& adapter) { does_not_believe(adapter, Oddity::babbles, "the node sent nonsense"); }},
-      {"answers fail to an operation that it does not know", refuses_the_unknown},
-      {"survives lines that are no calls", survives_rubbish},
-      {"is not confused by a repeated call and by new fields", is_not_confused_by_repeats_and_new_fields},
-      {"ends when its standard input is closed", ends_with_its_input},
+      {"does not report success when a node sends garbage",
+       [](AdapterDialogue& adapter) { does_not_believe(adapter, Oddity::babbles, "the node sent garbage"); }},
+      {"responds with fail to an unknown operation", refuses_the_unknown},
+      {"tolerates malformed input", survives_rubbish},
+      {"tolerates duplicate requests and unknown fields", is_not_confused_by_repeats_and_new_fields},
+      {"exits when its standard input is closed", ends_with_its_input},
   };
   std::vector<AdapterTrial> results;
   for (const Promise& promise : promises) {

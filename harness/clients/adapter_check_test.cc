@@ -38,17 +38,18 @@ TEST(AdapterCheck, FindsEachMistakeAndSaysIt) {
     const char* mistake;
     const char* message;
   } table[] = {
-      {"alone", "with ok: nobody listens there"},  // "alone" never asks the node
-      {"trusting", "with ok: nobody listens there"},
-      {"suspicious", "but there was no reply: nobody listens there"},
+      {"alone", "with ok, although the node refuses connections"},  // "alone" never asks the node
+      {"trusting", "with ok, although the node refuses connections"},
+      {"suspicious", "but the node sent nothing: the node refuses connections"},
       {"twice", "a second time"},
-      {"one-at-a-time", "40 calls wait for a node that is silent, and 20 calls to another node were not answered"},
-      {"knows-all", "did not answer fail: surely it did nothing"},
-      {"fragile", "survives lines that are no calls: it ended (exit status 1)"},
-      {"immortal", "its standard input was closed, with 5 calls under way, and 5 s later it still ran"},
-      {"short-lived", "introduces itself, and writes nothing that nobody asked for: it ended (exit status 4)"},
-      {"future", "it speaks protocol 99, and ordeal speaks 1"},
-      {"chatty", "its first line does not introduce it: it is no JSON object: starting up..."},
+      {"one-at-a-time",
+       "while 40 requests waited for an unresponsive node, 20 requests for another node did not complete"},
+      {"knows-all", "\"frobnicate\" must have the type fail"},
+      {"fragile", "tolerates malformed input: the adapter exited (exit status 1)"},
+      {"immortal", "the adapter was still running 5 s after its standard input was closed with 5 requests pending"},
+      {"short-lived", "completes the handshake and writes no unsolicited output: the adapter exited (exit status 4)"},
+      {"future", "the adapter uses protocol version 99, but ordeal requires version 1"},
+      {"chatty", "invalid handshake: expected a JSON object: starting up..."},
   };
   // All at once, since most of a trial is waiting.
   std::vector<std::future<std::vector<std::string>>> broken;

@@ -43,26 +43,27 @@ AdapterDialogue::AdapterDialogue(const std::vector<std::string>& command)
   write(greeting());
   const auto line = read(Clock::now() + introduced_within);
   if (!line) {
-    throw BrokenPromise(fmt::format("it wrote no line within {} s after ordeal's greeting{}", introduced_within.count(),
-                                    last_lines_of(errors_.get())));
+    throw BrokenPromise(
+        fmt::format("handshake timed out after {} s{}", introduced_within.count(), last_lines_of(errors_.get())));
   }
   auto parsed = parse_abilities(*line);
   if (const auto* wrong = std::get_if<std::string>(&parsed)) {
-    throw BrokenPromise(fmt::format("its first line does not introduce it: {}: {}", *wrong, printable(*line, 200)));
+    throw BrokenPromise(fmt::format("invalid handshake: {}: {}", *wrong, printable(*line, 200)));
   }
   abilities_ = std::get<AdapterAbilities>(std::move(parsed));
 }
 
 void AdapterDialogue::ended() {
   const bool by_itself = program_.await_end(1000ms);
-  throw BrokenPromise(fmt::format("it ended ({}){}", by_itself ? program_.end() : "it closed its standard output",
+  throw BrokenPromise(fmt::format("the adapter exited ({}){}",
+                                  by_itself ? program_.end() : "standard output was closed",
                                   last_lines_of(errors_.get())));
 }
 
 void AdapterDialogue::write(std::string_view lines) {
   while (!lines.empty()) {
     if (!await(input_.get(), POLLOUT, Clock::now() + reads_within)) {
-      throw BrokenPromise(fmt::format("it does not read its standard input for {} s", reads_within.count()));
+      throw BrokenPromise(fmt::format("the adapter did not read its standard input for {} s", reads_within.count()));
     }
     const ssize_t size = ::write(input_.get(), lines.data(), lines.size());
     if (size < 0 && errno == EPIPE) ended();
@@ -91,7 +92,7 @@ std::optional<AdapterAnswer> AdapterDialogue::answer(Time until) {
   if (!line) return std::nullopt;
   auto parsed = parse_answer(*line);
   if (const auto* wrong = std::get_if<std::string>(&parsed)) {
-    throw BrokenPromise(fmt::format("it wrote a line that is no answer, {}: {}", *wrong, printable(*line, 200)));
+    throw BrokenPromise(fmt::format("malformed response ({}): {}", *wrong, printable(*line, 200)));
   }
   return std::get<AdapterAnswer>(std::move(parsed));
 }

@@ -49,7 +49,7 @@ struct SpawnSettings {
 AdapterProgram::AdapterProgram(const std::vector<std::string>& command, int errors) {
   OwnedPipe input, output;
   if (!input.is_open() || !output.is_open())
-    throw AdapterError(fmt::format("no pipe to an adapter: {}", std::strerror(errno)));
+    throw AdapterError(fmt::format("cannot create a pipe to the adapter: {}", std::strerror(errno)));
   SpawnSettings settings;
   posix_spawn_file_actions_adddup2(&settings.actions, input.read_end.get(), STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&settings.actions, output.write_end.get(), STDOUT_FILENO);
@@ -61,8 +61,9 @@ AdapterProgram::AdapterProgram(const std::vector<std::string>& command, int erro
   const int error =
       ::posix_spawnp(&child_, arguments[0], &settings.actions, &settings.attributes, arguments.data(), environ);
   if (error != 0) {
-    throw AdapterError(fmt::format("{}: cannot be started: {}; the target's `adapter` names the program and its words",
-                                   command.front(), std::strerror(error)));
+    throw AdapterError(
+        fmt::format("{}: cannot be started: {}; specify the adapter's executable followed by its arguments",
+                    command.front(), std::strerror(error)));
   }
   input_ = std::move(input.write_end);
   output_ = std::move(output.read_end);

@@ -125,27 +125,29 @@ std::string greeting() {
 
 std::variant<AdapterAbilities, std::string> parse_abilities(std::string_view line) {
   const auto object = object_of(line);
-  if (!object) return "it is no JSON object";
+  if (!object) return "expected a JSON object";
   const json::value* protocol = object->if_contains("protocol");
-  if (protocol == nullptr) return "it has no field \"protocol\"";
+  if (protocol == nullptr) return "missing field \"protocol\"";
   if (number_of(*protocol) != adapter_protocol) {
-    return fmt::format("it speaks protocol {}, and ordeal speaks {}", json::serialize(*protocol), adapter_protocol);
+    return fmt::format("the adapter uses protocol version {}, but ordeal requires version {}",
+                       json::serialize(*protocol), adapter_protocol);
   }
   AdapterAbilities abilities{.operations = names_in(*object, "operations"), .reads = names_in(*object, "reads")};
-  if (abilities.operations.empty()) return "its field \"operations\" names none";
-  if (contains(abilities.operations, "read") && abilities.reads.empty()) return "its field \"reads\" names none";
+  if (abilities.operations.empty()) return "\"operations\" must list at least one operation";
+  if (contains(abilities.operations, "read") && abilities.reads.empty())
+    return "\"reads\" must list at least one read mode";
   return abilities;
 }
 
 std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
   const auto object = object_of(line);
-  if (!object) return "it is no JSON object";
+  if (!object) return "expected a JSON object";
   AdapterAnswer answer;
   const json::value* id = object->if_contains("id");
-  if (id == nullptr || !number_of(*id)) return "its field \"id\" is no number";
+  if (id == nullptr || !number_of(*id)) return "\"id\" must be an integer";
   answer.id = *number_of(*id);
   const std::string word = text_in(*object, "type");
-  if (word != "ok" && word != "fail" && word != "info") return "its field \"type\" is none of ok, fail and info";
+  if (word != "ok" && word != "fail" && word != "info") return "\"type\" must be ok, fail or info";
   answer.type = *checker::event_type_named(word);
   if (const json::value* value = object->if_contains("value")) {
     answer.value = answered_value(*value);
@@ -192,14 +194,14 @@ std::string what_is_missing(const AdapterAbilities& abilities, const workloads::
   if (std::ranges::all_of(examples, does_itself)) return "";
   for (const std::string& operation : workloads::requests_of(workload)) {
     if (contains(abilities.operations, operation)) continue;
-    return fmt::format("workload {} asks for the operation {}, and the adapter supports {}",
+    return fmt::format("workload {} needs the operation {}, but the adapter supports only {}",
                        workloads::name_of(workload), operation, fmt::join(abilities.operations, ", "));
   }
   // The reads at the end are always linearizable, whatever the clients used before.
   for (const std::string& mode : {workloads::read_mode_of(workload), std::string("linearizable")}) {
     if (mode == "any") continue;  // then an adapter is asked only for the strictest mode
     if (contains(abilities.reads, mode)) continue;
-    return fmt::format("reads are asked for as {}, and the adapter supports {}", mode,
+    return fmt::format("the run needs the read mode {}, but the adapter supports only {}", mode,
                        fmt::join(abilities.reads, ", "));
   }
   return "";

@@ -1,4 +1,4 @@
-// The messages between ordeal and an adapter, one JSON object a line. configs/targets/adapters/README.md describes
+// The messages between ordeal and an adapter, one JSON object a line. docs/reference/adapter-protocol.md describes
 // them. Pure; any thread.
 
 #pragma once

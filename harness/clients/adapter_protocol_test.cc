@@ -74,23 +74,24 @@ TEST(AdapterProtocol, SaysWhatIsWrongWithALine) {
     const char* line;
     const char* wrong;
   } answers[] = {
-      {"", "it is no JSON object"},
-      {"hello", "it is no JSON object"},
-      {"[9]", "it is no JSON object"},
-      {R"({"type":"ok"})", "its field \"id\" is no number"},
-      {R"({"id":"9","type":"ok"})", "its field \"id\" is no number"},
-      {R"({"id":9,"type":"yes"})", "its field \"type\" is none of ok, fail and info"},
+      {"", "expected a JSON object"},
+      {"hello", "expected a JSON object"},
+      {"[9]", "expected a JSON object"},
+      {R"({"type":"ok"})", "\"id\" must be an integer"},
+      {R"({"id":"9","type":"ok"})", "\"id\" must be an integer"},
+      {R"({"id":9,"type":"yes"})", "\"type\" must be ok, fail or info"},
   };
   for (const auto& [line, wrong] : answers) EXPECT_EQ(std::get<std::string>(parse_answer(line)), wrong) << line;
   const struct {
     const char* line;
     const char* wrong;
   } introductions[] = {
-      {"redis adapter 1.0", "it is no JSON object"},
-      {"{}", "it has no field \"protocol\""},
-      {R"({"protocol":2,"operations":["read"],"reads":["local"]})", "it speaks protocol 2, and ordeal speaks 1"},
-      {R"({"protocol":1})", "its field \"operations\" names none"},
-      {R"({"protocol":1,"operations":["read"]})", "its field \"reads\" names none"},
+      {"redis adapter 1.0", "expected a JSON object"},
+      {"{}", "missing field \"protocol\""},
+      {R"({"protocol":2,"operations":["read"],"reads":["local"]})",
+       "the adapter uses protocol version 2, but ordeal requires version 1"},
+      {R"({"protocol":1})", "\"operations\" must list at least one operation"},
+      {R"({"protocol":1,"operations":["read"]})", "\"reads\" must list at least one read mode"},
   };
   for (const auto& [line, wrong] : introductions) EXPECT_EQ(std::get<std::string>(parse_abilities(line)), wrong);
 }
@@ -101,24 +102,24 @@ TEST(AdapterProtocol, SaysWhatAPlanMisses) {
   EXPECT_EQ(what_is_missing(able, no_cas), "");
   EXPECT_EQ(what_is_missing(able, workloads::SetSpec{}), "");
   EXPECT_EQ(what_is_missing(able, workloads::RegisterSpec{}),
-            "workload register asks for the operation cas, and the adapter supports read, write");
+            "workload register needs the operation cas, but the adapter supports only read, write");
   EXPECT_EQ(what_is_missing(able, workloads::CounterSpec{}),
-            "workload counter asks for the operation increment, and the adapter supports read, write");
+            "workload counter needs the operation increment, but the adapter supports only read, write");
   EXPECT_EQ(what_is_missing(able, workloads::RegisterSpec{.read = "lease", .cas_share = 0}),
-            "reads are asked for as lease, and the adapter supports linearizable");
+            "the run needs the read mode lease, but the adapter supports only linearizable");
   const AdapterAbilities stale{.operations = {"read", "write"}, .reads = {"local"}};
   EXPECT_EQ(what_is_missing(stale, workloads::RegisterSpec{.read = "local", .cas_share = 0}),
-            "reads are asked for as linearizable, and the adapter supports local");
+            "the run needs the read mode linearizable, but the adapter supports only local");
 }
 
 TEST(AdapterProtocol, AQueueNeedsNoRegisterWhereTheAdapterKnowsQueues) {
   const AdapterAbilities able{.operations = {"enqueue", "dequeue", "drain"}, .reads = {}};
   EXPECT_EQ(what_is_missing(able, workloads::QueueSpec{}), "");
   EXPECT_EQ(what_is_missing(able, workloads::SetSpec{}),
-            "workload set asks for the operation read, and the adapter supports enqueue, dequeue, drain");
+            "workload set needs the operation read, but the adapter supports only enqueue, dequeue, drain");
   const AdapterAbilities half{.operations = {"enqueue", "dequeue"}, .reads = {}};
   EXPECT_EQ(what_is_missing(half, workloads::QueueSpec{}),
-            "workload queue asks for the operation read, and the adapter supports enqueue, dequeue");
+            "workload queue needs the operation read, but the adapter supports only enqueue, dequeue");
 }
 
 }  // namespace

@@ -103,7 +103,7 @@ TEST_F(AdapterTest, ALateAnswerIsIgnoredAndNoMistake) {
   start(spec({"alone"}));
   EXPECT_EQ(invoke({"write", "late", Value(1)}, 100ms).error, "timeout");
   while (adapter_->remarks().empty()) invoke({"read", "7", Nil{}});
-  EXPECT_THAT(adapter_->remarks(), ElementsAre(HasSubstr("1 answers came too late")));
+  EXPECT_THAT(adapter_->remarks(), ElementsAre(HasSubstr("1 response arrived after the timeout")));
 }
 
 TEST_F(AdapterTest, WhatItSaysBesideAnswersIsIgnoredAndTold) {
@@ -113,10 +113,9 @@ TEST_F(AdapterTest, WhatItSaysBesideAnswersIsIgnoredAndTold) {
   }
   // By now the adapter has read everything that was written before.
   EXPECT_EQ(invoke({"read", "7", Nil{}}).type, EventType::ok);
-  EXPECT_THAT(
-      adapter_->remarks(),
-      ElementsAre(HasSubstr("3 lines were ignored: 1 are no answers, 1 answer what nobody asked, 1 answer twice; "
-                            "the first was a second answer to one call: {\"id\": 1,")));
+  EXPECT_THAT(adapter_->remarks(),
+              ElementsAre(HasSubstr("ignored 3 lines of output (1 malformed, 1 with an unknown id, 1 duplicate); "
+                                    "the first was a duplicate response: {\"id\": 1,")));
 }
 
 TEST_F(AdapterTest, IsStartedAgainWhenItEndsAndItsCallsAreIndeterminate) {
@@ -134,10 +133,10 @@ TEST_F(AdapterTest, IsStartedAgainWhenItEndsAndItsCallsAreIndeterminate) {
   }
   EXPECT_EQ(invoke({"read", "7", Nil{}}).type, EventType::ok);
   EXPECT_EQ(adapter_->failure(), nullptr);
-  EXPECT_THAT(adapter_->remarks(), ElementsAre(HasSubstr("ended by itself and was started again, 7 times")));
+  EXPECT_THAT(adapter_->remarks(), ElementsAre(HasSubstr("exited unexpectedly and was restarted 7 times")));
   const std::string text = content_of(kept.log);
   EXPECT_THAT(text, HasSubstr("this is how it ends"));
-  EXPECT_THAT(text, HasSubstr("--- ordeal: the adapter ended: exit status 3"));
+  EXPECT_THAT(text, HasSubstr("--- ordeal: the adapter exited: exit status 3"));
 }
 
 TEST_F(AdapterTest, OneThatEndsAgainAndAgainWithoutAnAnswerIsAFailure) {
@@ -146,8 +145,8 @@ TEST_F(AdapterTest, OneThatEndsAgainAndAgainWithoutAnAnswerIsAFailure) {
     EXPECT_EQ(invoke({"read", "7", Nil{}}, 50ms).type, EventType::fail);
   }
   EXPECT_THAT([&] { std::rethrow_exception(adapter_->failure()); },
-              testing::ThrowsMessage<AdapterError>(
-                  HasSubstr("short-lived: ended 5 times in a row without an answer, the last time so: exit status 4")));
+              testing::ThrowsMessage<AdapterError>(HasSubstr(
+                  "short-lived: exited 5 times in a row without sending a response; last exit: exit status 4")));
   EXPECT_EQ(invoke({"write", "7", Value(1)}, 10ms), (Outcome{EventType::fail, Value(1), "adapter-busy"}));
 }
 
@@ -157,12 +156,11 @@ TEST_F(AdapterTest, OneThatDoesNotIntroduceItselfIsRefusedWithAReason) {
     const char* message;
   } table[] = {
       {{"/nowhere/adapter"}, "/nowhere/adapter: cannot be started: No such file or directory"},
-      {{"python3", TEST_ADAPTER, "dumb"}, "dumb: did not introduce itself within 1000 ms"},
-      {{"python3", TEST_ADAPTER, "future"}, "it speaks protocol 99, and ordeal speaks 1"},
-      {{"python3", TEST_ADAPTER, "chatty"},
-       "its first line does not introduce it: it is no JSON object: starting up..."},
+      {{"python3", TEST_ADAPTER, "dumb"}, "dumb: handshake timed out after 1 s"},
+      {{"python3", TEST_ADAPTER, "future"}, "the adapter uses protocol version 99, but ordeal requires version 1"},
+      {{"python3", TEST_ADAPTER, "chatty"}, "invalid handshake: expected a JSON object: starting up..."},
       {{"sh", "-c", "echo it lacks a module >&2; exit 7"},
-       "ended before it introduced itself (exit status 7); see configs/targets/adapters/README.md\n  | --- ordeal: "},
+       "exited before the handshake (exit status 7); see docs/reference/adapter-protocol.md\n  | --- ordeal: "},
       {{"sh", "-c", "echo it lacks a module >&2; exit 7"}, "\n  | it lacks a module"},
   };
   for (const auto& [command, message] : table) {

@@ -40,7 +40,7 @@ tcp::endpoint parse_address(const std::string& text) {
   const std::uint16_t port = parse_decimal<std::uint16_t>(text.substr(colon + 1)).value_or(0);
   if (not_an_address || port == 0) {
     throw std::invalid_argument(
-        fmt::format("endpoint '{}': not an address and a port; write it like 10.77.0.1:8100 or [::1]:8100", text));
+        fmt::format("endpoint '{}': expected an IP address and a port, such as 10.77.0.1:8100 or [::1]:8100", text));
   }
   return {address, port};
 }

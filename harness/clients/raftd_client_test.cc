@@ -300,7 +300,7 @@ TEST(RaftdClient, NeverTakesALateOrStrayAnswerForTheAnswerOfALaterOperation) {
 }
 
 TEST(RaftdClient, RefusesAnEndpointThatIsNoAddressAndPort) {
-  const std::string cure = "': not an address and a port; write it like 10.77.0.1:8100 or [::1]:8100";
+  const std::string cure = "': expected an IP address and a port, such as 10.77.0.1:8100 or [::1]:8100";
   for (const char* bad : {"", ":", "10.0.0.1", "10.0.0.1:", "10.0.0.1:0", "10.0.0.1:65536", "10.0.0.1:80x", "n1:80",
                           "10.0.0.1:-1", "[::1]", "256.0.0.1:80", "http://10.0.0.1:80"}) {
     EXPECT_THAT([&] { Asker asker({.address = bad}); },

@@ -42,7 +42,7 @@ TEST(NodeNamedIn, FindsTheOneOtherNodeThatAHintMeans) {
 
 HttpTemplates plain_text() {
   const YamlNode root = parse_document(
-      "answers: [{is: not-leader, status: 503, text: leader}]\n"
+      "responses: [{is: not-leader, status: 503, text: leader}]\n"
       "read: {url: \"/${key}\", value: text}\n"
       "write: {method: PUT, url: \"/${key}\", body: \"${value}\"}\n",
       "http.yaml");

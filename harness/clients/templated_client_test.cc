@@ -145,11 +145,11 @@ TEST(TemplatedClient, AChangeWithoutAnAnswerMayHaveHappened) {
 
 TEST(TemplatedClient, ReportsAResponseThatTheFileCallsImpossibleOrThatBelongsToAnotherRequest) {
   const HttpTemplates templates = templates_in(R"(
-answers: [{is: impossible, status: 200, text: deleted, error: wrong-type}]
+responses: [{is: impossible, status: 200, text: deleted, error: wrong-type}]
 read: {url: "/${key}", value: /v, echoes: {/key: "${key}"}}
 write: {method: PUT, url: "/${key}", body: "${value}", echoes: {/v: "${value}"}}
-cas: {version: /n, url: "/${key}?n=${version}", body: "${value}", answers: [{is: mismatch, status: 409}]}
-cas-absent: {url: "/${key}?n=0", body: "${value}", answers: [{is: mismatch, status: 409}]}
+cas: {version: /n, url: "/${key}?n=${version}", body: "${value}", responses: [{is: mismatch, status: 409}]}
+cas-absent: {url: "/${key}?n=0", body: "${value}", responses: [{is: mismatch, status: 409}]}
 )");
   const struct {
     Operation operation;
@@ -177,8 +177,8 @@ TEST(TemplatedClient, AComparisonThatMayUseOldDataNeedNotBeCalledAMismatch) {
   const HttpTemplates templates = templates_in(R"(
 read: {url: "/${key}", value: /v}
 write: {url: "/${key}", body: "${value}"}
-cas: {url: "/${key}?was=${expected}", body: "${value}", answers: [{is: fail, status: 412, error: not-matched}]}
-cas-absent: {url: "/${key}?new", body: "${value}", answers: [{is: fail, status: 412, error: not-matched}]}
+cas: {url: "/${key}?was=${expected}", body: "${value}", responses: [{is: fail, status: 412, error: not-matched}]}
+cas-absent: {url: "/${key}?new", body: "${value}", responses: [{is: fail, status: 412, error: not-matched}]}
 )");
   ScriptedServer server({answers_with(http_answer(412, "{}"))});
   EXPECT_EQ(TemplatedAsker(templates, server.address()).ask(cas_x(1, 2)), "fail not-matched");

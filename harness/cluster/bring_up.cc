@@ -29,9 +29,8 @@ void do_step(NodeProcesses& cluster, const SetupStep& step, const nemesis::Node&
     if (why.empty()) return;
     if (steady_clock::now() + pause >= deadline) {
       throw ClusterError(
-          fmt::format("{}: the set-up has not succeeded within {:g} s: {}: {}; see `setup` of the "
-                      "target's file",
-                      node, std::chrono::duration<double>(step.within).count(), as_said(question.question), why));
+          fmt::format("{}: a setup step did not succeed within {:g} s: {}: {}; see `setup` in the target file", node,
+                      std::chrono::duration<double>(step.within).count(), as_said(question.question), why));
     }
     std::this_thread::sleep_for(pause);
   }

@@ -77,12 +77,12 @@ TEST(BringUp, SaysWhichStepFailedAndHow) {
       {{.question = script("echo no quorum; false"), .within = std::chrono::milliseconds(300)},
        AllOf(
            HasSubstr(
-               "n1: the set-up has not succeeded within 0.3 s: sh -c echo no quorum; false: exit status 1: no quorum"),
+               "n1: a setup step did not succeed within 0.3 s: sh -c echo no quorum; false: exit status 1: no quorum"),
            HasSubstr("see `setup`"))},
       {{.at_each = true, .question = question_at("http://${ip}:8101/"), .within = std::chrono::milliseconds(300)},
-       AllOf(HasSubstr("n1: the set-up has not succeeded"), HasSubstr(":8101/: connection refused"))},
+       AllOf(HasSubstr("n1: a setup step did not succeed"), HasSubstr(":8101/: connection refused"))},
       {{.when = SetupStep::When::before_start, .at_each = true, .question = script("echo bad disk; exit 4")},
-       AllOf(HasSubstr("n1: cannot be started: the command before its start failed"),
+       AllOf(HasSubstr("n1: cannot be started: a before-start setup command failed"),
              HasSubstr("exit status 4: bad disk"))},
   };
   for (const Case& one : cases) {

@@ -39,7 +39,7 @@ void prepare_start(const Target& target, const NodeDescription& node, const Node
     const ProbeAnswer answer = ask_and_wait(question, std::chrono::ceil<std::chrono::milliseconds>(step.within));
     const std::string why = why_not(answer, step.status, substitute(step.matches, variables));
     if (why.empty()) continue;
-    throw ClusterError(fmt::format("{}: cannot be started: the command before its start failed: {}: {}",
+    throw ClusterError(fmt::format("{}: cannot be started: a before-start setup command failed: {}: {}",
                                    node.sandbox.name, as_said(question.question), why));
   }
 }

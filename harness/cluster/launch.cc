@@ -35,9 +35,9 @@ const char* describe(LaunchStep step) {
     case LaunchStep::enter_namespaces:
       return "cannot enter the node's namespaces";
     case LaunchStep::enter_folder:
-      return "cannot enter its folder";
+      return "cannot change to the node directory";
     case LaunchStep::watch_disk:
-      return "its system calls cannot be watched, as faults of disks need (see `ordeal doctor`)";
+      return "cannot intercept its system calls, which disk faults require (see `ordeal doctor`)";
     case LaunchStep::be_traced:
       return "cannot be traced";
     default:
@@ -110,13 +110,13 @@ void meet(pid_t child, const Launch& launch) {
   int status = 0;
   while (::waitpid(child, &status, __WALL) < 0 && errno == EINTR) continue;
   if (!WIFSTOPPED(status)) {  // somebody killed it, and waitpid() has collected it
-    throw ClusterError(fmt::format("{}: ended before its first instruction", launch.executable.native()));
+    throw ClusterError(fmt::format("{}: was killed before it started executing", launch.executable.native()));
   }
   try {
     ::ptrace(PTRACE_SETOPTIONS, child, nullptr, PTRACE_O_EXITKILL);  // in case this thread ends meanwhile
     launch.at_first_instruction(child);
     if (::ptrace(PTRACE_DETACH, child, nullptr, nullptr) == 0) return;
-    throw std::runtime_error(fmt::format("cannot be released: {}", std::strerror(errno)));
+    throw std::runtime_error(fmt::format("cannot detach from the process: {}", std::strerror(errno)));
   } catch (const std::exception& error) {
     ::kill(child, SIGKILL);
     ::waitpid(child, nullptr, __WALL);

@@ -144,7 +144,7 @@ std::vector<LogAlarm> scan_file(const std::filesystem::path& file, Scanner scann
     in.read(block.data(), static_cast<std::streamsize>(block.size()));
     scanner.feed({block.data(), static_cast<std::size_t>(in.gcount())});
   }
-  if (in.bad()) throw std::runtime_error(fmt::format("{}: cannot be read to its end", file.native()));
+  if (in.bad()) throw std::runtime_error(fmt::format("{}: read error before the end of the file", file.native()));
   scanner.end_line();
   return scanner.take();
 }

@@ -40,7 +40,8 @@ void NodeProcesses::start_anew(const nemesis::Node& name, int number, const neme
   Node& node = at(name);
   const std::lock_guard one_at_a_time(starting_);
   expect_exit(name);
-  if (!kill_all_of(node)) throw ClusterError(fmt::format("{}: cannot be replaced: its processes do not end", name));
+  if (!kill_all_of(node))
+    throw ClusterError(fmt::format("{}: cannot be replaced: its processes are still running after SIGKILL", name));
   empty_data(node);
   {
     const std::lock_guard lock(mutex_);
@@ -93,7 +94,7 @@ void NodeProcesses::retire(const nemesis::Node& name) {
     node.spare = true;
   }
   expect_exit(name);
-  if (!kill_all_of(node)) throw ClusterError(fmt::format("{}: its processes do not end", name));
+  if (!kill_all_of(node)) throw ClusterError(fmt::format("{}: its processes are still running after SIGKILL", name));
 }
 
 }  // namespace ordeal::harness

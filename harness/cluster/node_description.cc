@@ -15,7 +15,7 @@ std::filesystem::path find_executable(const Target& target, const std::string& n
   if (name == target.binary || name == binary.native()) return binary;
   if (const auto found = find_binary(name, binary.parent_path())) return *found;
   throw ClusterError(fmt::format(
-      "target {}: command: {} is not there or may not be executed; install it or give its path", target.name, name));
+      "target {}: command: {} was not found or is not executable; install it or specify its path", target.name, name));
 }
 
 namespace {
@@ -79,7 +79,7 @@ void set_members(NodeVariables& node, const Target& target, const std::vector<No
 std::vector<NodeDescription> describe_nodes(const Target& target, const std::vector<SandboxNode>& nodes,
                                             const std::filesystem::path& binary,
                                             const std::filesystem::path& run_folder, std::size_t spares) {
-  if (target.command.empty()) throw ClusterError(fmt::format("target {}: command: is empty", target.name));
+  if (target.command.empty()) throw ClusterError(fmt::format("target {}: command: must not be empty", target.name));
   const std::filesystem::path folder = std::filesystem::absolute(run_folder);
   const std::filesystem::path program = std::filesystem::absolute(binary);
   const std::vector<NodeVariables> all = variables_of(target, nodes, program, folder, spares);

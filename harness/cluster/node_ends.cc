@@ -54,7 +54,7 @@ void NodeProcesses::watch(Node& node, pid_t pid) {
   } catch (const boost::system::system_error& error) {  // no file descriptors are left
     ::kill(pid, SIGKILL);
     ::waitpid(pid, nullptr, 0);
-    throw ClusterError(fmt::format("cannot be watched: {}", error.code().message()));
+    throw ClusterError(fmt::format("cannot monitor the process: {}", error.code().message()));
   }
 }
 

@@ -146,7 +146,7 @@ TEST_F(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsSta
       const nemesis::Evidence evidence = disks->heal(1);
       EXPECT_TRUE(evidence.effect);
       EXPECT_THAT(evidence.counts, Contains(Pair("calls_failed", 1)));
-      EXPECT_THAT(evidence.note, HasSubstr("n1 ended after the error: exit status 5"));
+      EXPECT_THAT(evidence.note, HasSubstr("n1 exited after the error: exit status 5"));
       cluster.processes->await_ready(long_enough);
     }
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
@@ -201,7 +201,7 @@ TEST_F(NodeProcessesInSandbox, ACrashLoopKillsANodeAfterEachStartKnowsWhetherItW
     EXPECT_TRUE(healed.effect);
     EXPECT_THAT(healed.counts, Contains(::testing::Key("killed_when_ready")));
     EXPECT_THAT(healed.counts, Contains(Pair("nodes_started", 3)));
-    EXPECT_THAT(healed.note, HasSubstr("n1 was killed after a start 2 times"));
+    EXPECT_THAT(healed.note, HasSubstr("n1 was killed 2 times after restarting"));
     nodes.await_ready(long_enough);
     EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
   });
@@ -243,8 +243,8 @@ TEST_F(NodeProcessesInSandbox, AWipedNodeComesBackWithWhatIsMadeForItsFirstStart
     const nemesis::Evidence evidence = disks->inject(1, wipe, {.nodes = {"n1", "n2"}});
     EXPECT_TRUE(evidence.effect);
     EXPECT_THAT(evidence.counts, Contains(Pair("folders_wiped", 1)));
-    EXPECT_THAT(evidence.note, HasSubstr("n1: its data folder was emptied of 2 files and folders"));
-    EXPECT_THAT(evidence.note, HasSubstr("n2 is spared")) << "one of three is a minority";
+    EXPECT_THAT(evidence.note, HasSubstr("n1: wiped the data directory (2 entries)"));
+    EXPECT_THAT(evidence.note, HasSubstr("n2 was skipped")) << "one of three is a minority";
     disks->heal(1);
     cluster.processes->await_ready(long_enough);
     EXPECT_EQ(file_of(cluster, "n1"), "");
@@ -272,7 +272,7 @@ void upgrade_nodes() {
   const auto upgrades = nemesis::make_injector(*cluster.processes);
   const nemesis::Evidence injected = upgrades->inject(1, nemesis::Upgrade{}, {.nodes = {"n1", "n3"}});
   EXPECT_TRUE(injected.effect);
-  EXPECT_THAT(injected.note, HasSubstr("n3 runs the other version: with as-n3, with PACE=2, without PACE=1"));
+  EXPECT_THAT(injected.note, HasSubstr("n3 runs the alternate version: with as-n3, with PACE=2, without PACE=1"));
   EXPECT_EQ(seen("n1"), "as-n1 1");
   EXPECT_EQ(seen("n2"), " 0");
   EXPECT_EQ(seen("n3"), "as-n3 1");

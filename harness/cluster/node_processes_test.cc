@@ -73,10 +73,11 @@ TEST(NodeProcesses, ANodeThatIsNotReadyIsNamedWithWhatItAnsweredLast) {
   EXPECT_TRUE(await([&] { return cluster.tell("n2", "/unready").status == 200; }));
   const std::string n1 = loopback_nodes(2)[0].address, n2 = loopback_nodes(2)[1].address;
   EXPECT_EQ(message_of([&] { cluster.processes->await_ready(milliseconds(500)); }),
-            "n1: not ready after 0.5 s: GET http://" + n1 + ":8100/ready: answered 200 instead of 418: " +
+            "n1: not ready after 0.5 s: GET http://" + n1 + ":8100/ready: returned status 200 instead of 418: " +
                 "{\"role\":\"follower\",\"term\":0}\n" + "n2: not ready after 0.5 s: GET http://" + n2 +
-                ":8100/ready: answered 503 instead of 418: {\"role\":\"follower\",\"term\":0}\n" +
-                "n1 wrote last (all of it: " + (cluster.folder.path() / "nodes/n1").native() + "):\n  still-waiting");
+                ":8100/ready: returned status 503 instead of 418: {\"role\":\"follower\",\"term\":0}\n" +
+                "n1 logged these last lines (full logs in " + (cluster.folder.path() / "nodes/n1").native() +
+                "):\n  still-waiting");
 }
 
 TEST(NodeProcesses, ANodeThatIsSilentIsNamedAsSuchOnceItHadTimeToAnswer) {
@@ -84,7 +85,7 @@ TEST(NodeProcesses, ANodeThatIsSilentIsNamedAsSuchOnceItHadTimeToAnswer) {
   cluster.start();
   kill_all(*cluster.processes, "n1", SIGSTOP);
   EXPECT_THAT(message_of([&] { cluster.processes->await_ready(milliseconds(100)); }),
-              HasSubstr("no answer within 250 ms"));
+              HasSubstr("no response within 250 ms"));
   kill_all(*cluster.processes, "n1", SIGCONT);
 }
 
@@ -96,7 +97,7 @@ TEST(NodeProcesses, ANodeThatExitsBeforeItIsReadyIsNamedAtOnce) {
   start_all(*second.processes);
   const std::string n1 = loopback_nodes(1)[0].address;
   EXPECT_EQ(message_of([&] { second.processes->await_ready(long_enough); }),
-            "n1: ended before all nodes were ready: exit status 1\nn1 wrote last (all of it: " +
+            "n1: exited before all nodes were ready: exit status 1\nn1 logged these last lines (full logs in " +
                 (second.folder.path() / "nodes/n1").native() + "):\n  fake_node: " + n1 +
                 ":8100: Address already in use");
 }
@@ -140,7 +141,8 @@ TEST(NodeProcesses, ARunningNodeIsNotStartedTwiceAndAnUnknownOneNever) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();
   const pid_t pid = cluster.processes->processes("n1").at(0);
-  EXPECT_EQ(message_of([&] { cluster.processes->start("n1"); }), "n1: runs already (pid " + std::to_string(pid) + ")");
+  EXPECT_EQ(message_of([&] { cluster.processes->start("n1"); }),
+            "n1: is already running (pid " + std::to_string(pid) + ")");
   EXPECT_EQ(message_of([&] { cluster.processes->start("n7"); }), "n7: this cluster has no such node");
 }
 

@@ -53,7 +53,7 @@ TEST_F(NodePrograms, OneThatItsNodeStartsAgainIsKeptDownUntilTheFaultHeals) {
   const std::vector<pid_t> server = processes("server"), helper = processes("helper");
   const Evidence killed = injector_->inject(1, Kill{.selector = {}, .program = "helper"}, n1_);
   EXPECT_TRUE(killed.effect);
-  EXPECT_EQ(killed.note, "helper of n1 was killed");
+  EXPECT_EQ(killed.note, "helper on n1 was killed");
   EXPECT_TRUE(await([&] { return !processes("helper").empty(); }));
   injector_->act();  // kills it again
   EXPECT_THAT(injector_->heal(1).counts, Contains(Pair("processes_ended", 2)));
@@ -76,7 +76,7 @@ TEST_F(NodePrograms, OneThatNothingStartsAgainComesBackWithItsNode) {
 }
 
 TEST_F(NodePrograms, APauseOfOneOutlivesAPauseOfTheNode) {
-  EXPECT_EQ(injector_->inject(1, Pause{.selector = {}, .program = "helper"}, n1_).note, "helper of n1 stood still");
+  EXPECT_EQ(injector_->inject(1, Pause{.selector = {}, .program = "helper"}, n1_).note, "helper on n1 was paused");
   EXPECT_TRUE(is_paused("helper"));
   EXPECT_FALSE(is_paused("server"));
   injector_->inject(2, Pause{}, n1_);
@@ -91,7 +91,7 @@ TEST_F(NodePrograms, APauseOfOneOutlivesAPauseOfTheNode) {
 TEST_F(NodePrograms, OneThatDoesNotRunIsNoEvidence) {
   const Evidence killed = injector_->inject(1, Kill{.selector = {}, .program = "stranger"}, n1_);
   EXPECT_FALSE(killed.effect);
-  EXPECT_EQ(killed.note, "stranger of n1 did not run");
+  EXPECT_EQ(killed.note, "stranger on n1 was not running");
 }
 
 }  // namespace

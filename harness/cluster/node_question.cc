@@ -65,9 +65,9 @@ asio::awaitable<ProbeAnswer> ask_by_tcp(Question question, milliseconds within) 
     co_return answer;
   }
   answer.refused = error == asio::error::connection_refused;
-  answer.error = error == boost::beast::error::timeout ? fmt::format("no answer within {} ms", within.count())
+  answer.error = error == boost::beast::error::timeout ? fmt::format("no response within {} ms", within.count())
                  : answer.refused                      ? "connection refused"
-                 : error == asio::error::eof           ? "closed without an answer"
+                 : error == asio::error::eof           ? "connection closed without a response"
                                                        : error.message();
   co_return answer;
 }
@@ -81,7 +81,7 @@ struct Started {
 
 Started start_command(const NodeQuestion& question) {
   OwnedPipe pipe;
-  if (!pipe.is_open()) throw ClusterError(fmt::format("no pipe: {}", std::strerror(errno)));
+  if (!pipe.is_open()) throw ClusterError(fmt::format("cannot create a pipe: {}", std::strerror(errno)));
   const pid_t pid = launch({.executable = question.executable,
                             .arguments = {question.question.command.begin() + 1, question.question.command.end()},
                             .working_folder = question.folder,
@@ -124,7 +124,7 @@ asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, millis
     co_await asio::post(executor, asio::use_awaitable);
   }
   if (late) {
-    answer.error = fmt::format("did not end within {} ms", within.count());
+    answer.error = fmt::format("timed out after {} ms", within.count());
   } else if (status != 0) {
     answer.error = describe_status(status);
   } else {
@@ -184,11 +184,11 @@ std::string why_not(const ProbeAnswer& answer, int status, const std::string& ma
   if (answer.status == 0) return answer.error;
   const bool as_wanted = status == 0 ? answer.status >= 200 && answer.status < 300 : answer.status == status;
   if (!as_wanted) {
-    return fmt::format("answered {} instead of {}: {}", answer.status, status == 0 ? "2xx" : std::to_string(status),
-                       printable_answer(answer.body, 200));
+    return fmt::format("returned status {} instead of {}: {}", answer.status,
+                       status == 0 ? "2xx" : std::to_string(status), printable_answer(answer.body, 200));
   }
   if (!matches.empty() && !re2::RE2::PartialMatch(answer.body, re2::RE2(matches, re2::RE2::Quiet))) {
-    return fmt::format("answered what does not match {}: {}", matches, printable_answer(answer.body, 200));
+    return fmt::format("the response does not match {}: {}", matches, printable_answer(answer.body, 200));
   }
   return "";
 }

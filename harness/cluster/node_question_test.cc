@@ -54,14 +54,14 @@ TEST_F(AskedNode, SaysHowACommandFailed) {
 TEST_F(AskedNode, EndsACommandThatHangsAndAllThatItStarted) {
   const ProbeAnswer answer = by_command("echo begun; sleep 1000 & sleep 1000", milliseconds(300));
   EXPECT_EQ(answer.status, 0);
-  EXPECT_THAT(answer.error, StartsWith("did not end within 300 ms"));
+  EXPECT_THAT(answer.error, StartsWith("timed out after 300 ms"));
 }
 
 TEST_F(AskedNode, ThatACommandIsNotThereIsSaid) {
   const Question question{.way = Question::Way::command, .command = {"no-such-program-anywhere"}};
   EXPECT_THAT([&] { cluster_.processes->question("n1", question); },
               ::testing::ThrowsMessage<ClusterError>(
-                  AllOf(HasSubstr("no-such-program-anywhere is not there"), HasSubstr("install it"))));
+                  AllOf(HasSubstr("no-such-program-anywhere was not found"), HasSubstr("install it"))));
 }
 
 TEST_F(AskedNode, AnswersOverTcp) {
@@ -80,7 +80,7 @@ TEST_F(AskedNode, WhereNobodyListensRefusesOverTcp) {
 
 TEST_F(AskedNode, ThatIsSilentIsNotWaitedForLongerThanAsked) {
   cluster_.tell("n1", "/hang", milliseconds(200));  // gets no answer either
-  EXPECT_EQ(by_tcp("${ip}:8100", "GET /status HTTP/1.0\r\n\r\n", milliseconds(200)).error, "no answer within 200 ms");
+  EXPECT_EQ(by_tcp("${ip}:8100", "GET /status HTTP/1.0\r\n\r\n", milliseconds(200)).error, "no response within 200 ms");
 }
 
 ProbeAnswer answered(int status, const std::string& body) {
@@ -97,9 +97,9 @@ TEST(WhyNot, SaysWhatTheAnswerLacks) {
   EXPECT_EQ(why_not(answer, 204, ""), "");
   EXPECT_EQ(why_not(answer, 0, ""), "");
   EXPECT_EQ(why_not(answer, 0, "mode: (leader|follower)"), "");
-  EXPECT_EQ(why_not(answer, 200, ""), "answered 204 instead of 200: mode: leader");
-  EXPECT_EQ(why_not(answer, 204, "^leader"), "answered what does not match ^leader: mode: leader");
-  EXPECT_EQ(why_not(answered(500, "x"), 0, ""), "answered 500 instead of 2xx: x");
+  EXPECT_EQ(why_not(answer, 200, ""), "returned status 204 instead of 200: mode: leader");
+  EXPECT_EQ(why_not(answer, 204, "^leader"), "the response does not match ^leader: mode: leader");
+  EXPECT_EQ(why_not(answered(500, "x"), 0, ""), "returned status 500 instead of 2xx: x");
   EXPECT_EQ(why_not(refused, 0, ""), "connection refused");
 }
 

@@ -41,7 +41,7 @@ void NodeProcesses::start(const nemesis::Node& name) {
 void NodeProcesses::launch_one(Node& node) {
   require_startable(node);
   if (!kill_all_of(node))
-    throw ClusterError(fmt::format("{}: cannot be started: processes of its former life cannot be killed: {}",
+    throw ClusterError(fmt::format("{}: cannot be started: cannot kill the processes left from its previous start: {}",
                                    node.name(), fmt::join(processes(node.name()), ", ")));
   const NodeDescription& description = node.description;
   auto [variables, joined, other, prepared] = [&] {
@@ -85,7 +85,7 @@ void NodeProcesses::launch_one(Node& node) {
     return node.removing;
   }();
   if (removing) permit_exit(node.name(), being_removed);
-  if (node.disk && node.disk->damaged()) permit_exit(node.name(), "one of its files was damaged");
+  if (node.disk && node.disk->damaged()) permit_exit(node.name(), "one of its files was corrupted");
   try {
     watch(node, launch(program));
     const bool joining = [&] {
@@ -110,7 +110,7 @@ void NodeProcesses::require_startable(Node& node) {
   if (closed_) throw ClusterError(fmt::format("{}: cannot be started: the cluster was stopped", node.name()));
   std::unique_lock lock(mutex_);
   if (node.running && has_ended(node.session)) ended_.wait(lock, [&] { return !node.running; });
-  if (node.running) throw ClusterError(fmt::format("{}: runs already (pid {})", node.name(), node.session));
+  if (node.running) throw ClusterError(fmt::format("{}: is already running (pid {})", node.name(), node.session));
 }
 
 void NodeProcesses::await_ready(std::chrono::nanoseconds within) {
@@ -126,8 +126,8 @@ void NodeProcesses::await_ready(std::chrono::nanoseconds within, const std::vect
   const std::vector<std::string> lines = first.log.last_lines();
   throw ClusterError(fmt::format("{}{} {}", message, first.name(),
                                  lines.empty()
-                                     ? fmt::format("has written nothing ({})", first.description.folder.native())
-                                     : fmt::format("wrote last (all of it: {}):\n  {}",
+                                     ? fmt::format("produced no output (logs in {})", first.description.folder.native())
+                                     : fmt::format("logged these last lines (full logs in {}):\n  {}",
                                                    first.description.folder.native(), fmt::join(lines, "\n  "))));
 }
 

@@ -28,7 +28,7 @@ using boost::system::error_code;
 ProbeAnswer no_answer(const error_code& error, std::chrono::milliseconds within) {
   ProbeAnswer answer;
   answer.refused = error == asio::error::connection_refused;
-  answer.error = error == beast::error::timeout ? fmt::format("no answer within {} ms", within.count())
+  answer.error = error == beast::error::timeout ? fmt::format("no response within {} ms", within.count())
                  : answer.refused               ? "connection refused"
                                                 : error.message();
   return answer;
@@ -38,10 +38,10 @@ ProbeAnswer no_answer(const error_code& error, std::chrono::milliseconds within)
 
 ProbeUrl parse_probe_url(const std::string& url) {
   const auto wrong = [&](const char* what) {
-    return ClusterError(fmt::format("{}: {}; right is http://ADDRESS:PORT/PATH with a numeric address", url, what));
+    return ClusterError(fmt::format("{}: {}; expected http://ADDRESS:PORT/PATH with a numeric address", url, what));
   };
   constexpr std::string_view scheme = "http://";
-  if (!url.starts_with(scheme)) throw wrong("a probe speaks http");
+  if (!url.starts_with(scheme)) throw wrong("unsupported URL scheme");
   const std::string_view rest = std::string_view(url).substr(scheme.size());
   const std::string_view authority = rest.substr(0, rest.find('/'));
   const std::size_t colon = authority.rfind(':');
@@ -49,11 +49,11 @@ ProbeUrl parse_probe_url(const std::string& url) {
   parsed.address = authority.substr(0, colon);
   error_code error;
   asio::ip::make_address_v4(parsed.address, error);
-  if (error) throw wrong("the address is no IPv4 address");
+  if (error) throw wrong("invalid IPv4 address");
   if (colon != std::string_view::npos) {
     const std::string_view port = authority.substr(colon + 1);
     const auto [end, bad] = std::from_chars(port.data(), port.data() + port.size(), parsed.port);
-    if (bad != std::errc{} || end != port.data() + port.size() || parsed.port == 0) throw wrong("the port is none");
+    if (bad != std::errc{} || end != port.data() + port.size() || parsed.port == 0) throw wrong("invalid port");
   }
   parsed.target = authority.size() == rest.size() ? "/" : rest.substr(authority.size());
   return parsed;

@@ -23,7 +23,7 @@ ProbeUrl parse_probe_url(const std::string& url);
 struct ProbeAnswer {
   int status = 0;  // 0: no answer
   std::string body;
-  std::string error;     // why there was no answer: "connection refused", "no answer within 300 ms", ...
+  std::string error;     // why there was no answer: "connection refused", "no response within 300 ms", ...
   bool refused = false;  // nobody listens there, so the node does not run
 };
 

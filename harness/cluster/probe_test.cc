@@ -27,18 +27,18 @@ TEST(ProbeUrl, SaysAddressPortAndTarget) {
 }
 
 TEST(ProbeUrl, AnythingElseIsRefusedWithWhatWouldBeRight) {
-  const std::string right = "; right is http://ADDRESS:PORT/PATH with a numeric address";
+  const std::string right = "; expected http://ADDRESS:PORT/PATH with a numeric address";
   const struct Case {
     const char *url, *message;
   } cases[] = {
-      {"", ": a probe speaks http"},
-      {"https://10.77.0.1/", "https://10.77.0.1/: a probe speaks http"},
-      {"http://n1:80/", "http://n1:80/: the address is no IPv4 address"},
-      {"http://", "http://: the address is no IPv4 address"},
-      {"http://10.77.0.1:/", "http://10.77.0.1:/: the port is none"},
-      {"http://10.77.0.1:0/", "http://10.77.0.1:0/: the port is none"},
-      {"http://10.77.0.1:65536/", "http://10.77.0.1:65536/: the port is none"},
-      {"http://10.77.0.1:80x/", "http://10.77.0.1:80x/: the port is none"},
+      {"", ": unsupported URL scheme"},
+      {"https://10.77.0.1/", "https://10.77.0.1/: unsupported URL scheme"},
+      {"http://n1:80/", "http://n1:80/: invalid IPv4 address"},
+      {"http://", "http://: invalid IPv4 address"},
+      {"http://10.77.0.1:/", "http://10.77.0.1:/: invalid port"},
+      {"http://10.77.0.1:0/", "http://10.77.0.1:0/: invalid port"},
+      {"http://10.77.0.1:65536/", "http://10.77.0.1:65536/: invalid port"},
+      {"http://10.77.0.1:80x/", "http://10.77.0.1:80x/: invalid port"},
   };
   for (const Case& c : cases) {
     EXPECT_THAT([&] { parse_probe_url(c.url); }, ::testing::ThrowsMessage<ClusterError>(c.message + right)) << c.url;

@@ -26,7 +26,7 @@ class Readiness {
 
   std::vector<Unready> run() {
     for (const NodeProbes& node : nodes_) {
-      said_[node.node] = "not asked yet";
+      said_[node.node] = "no probe has completed yet";
       asio::co_spawn(loop_, ask_until_ready(node), asio::detached);
     }
     loop_.run();
@@ -61,7 +61,7 @@ class Readiness {
     std::vector<Unready> all;
     for (const NodeProbes& node : nodes_)
       if (const auto how = how_it_ended_(node.node))
-        all.push_back({node.node, fmt::format("ended before all nodes were ready: {}", *how)});
+        all.push_back({node.node, fmt::format("exited before all nodes were ready: {}", *how)});
     if (!all.empty()) return all;
     for (const NodeProbes& node : nodes_)
       if (const auto said = said_.find(node.node); said != said_.end())

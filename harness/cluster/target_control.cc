@@ -70,7 +70,7 @@ nemesis::Reply TargetControl::transfer(const nemesis::Node& leader, const nemesi
   nemesis::Member successor{.node = to, .server = std::to_string(nodes_.variables(to).id), .voter = true};
   if (target_.members) {
     const auto listed = members(leader, within);
-    if (!listed) return {.accepted = false, .said = "nothing when it was asked for the members"};
+    if (!listed) return {.accepted = false, .said = "the request for the member list failed"};
     for (const nemesis::Member& member : *listed) {
       if (member.node == to) successor = member;
     }
@@ -125,7 +125,7 @@ nemesis::Reply TargetControl::add(const nemesis::Node& asked, const nemesis::Nod
 
 nemesis::Reply TargetControl::promote(const nemesis::Node& asked, const nemesis::Member& member, Within within) {
   assert(target_.members);
-  if (!target_.members->promote) return {.accepted = false, .said = "nothing, since the target cannot promote"};
+  if (!target_.members->promote) return {.accepted = false, .said = "the target file does not define members.promote"};
   return send(*target_.members->promote, asked, member, within);
 }
 

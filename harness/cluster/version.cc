@@ -56,7 +56,7 @@ ReportedVersion ask_version(const Target& target, const std::filesystem::path& b
     return {.version = version, .why_not = {}};
   }
   return {.version = {},
-          .why_not = fmt::format("`{}` tells no version that matches {}: {}", asked, target.version->pattern,
+          .why_not = fmt::format("`{}` printed no version that matches {}: {}", asked, target.version->pattern,
                                  printable_answer(answer.body, 200))};
 }
 
@@ -74,12 +74,12 @@ void require_version(const Target& target, const std::filesystem::path& binary) 
   if (!target.version) return;
   ReportedVersion reported = ask_version(target, binary);
   if (reported.why_not.empty() && is_older(reported.version, target.version->at_least)) {
-    reported.why_not = fmt::format("version {} is installed, and its file wants {} or newer", reported.version,
-                                   target.version->at_least);
+    reported.why_not = fmt::format("version {} is installed, but the target file requires {} or newer",
+                                   reported.version, target.version->at_least);
   }
   if (reported.why_not.empty()) return;
   throw ConfigError(fmt::format("target {}: {}; {}", target.name, reported.why_not,
-                                target.install_hint.empty() ? "install a newer one" : target.install_hint));
+                                target.install_hint.empty() ? "install a newer version" : target.install_hint));
 }
 
 Build build_of(const Target& target, const std::filesystem::path& binary) {

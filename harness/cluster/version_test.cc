@@ -46,7 +46,7 @@ TEST(Version, ThatIsNewEnoughIsAccepted) {
 
 TEST(Version, ThatIsOlderIsRefusedWithWhatToDo) {
   EXPECT_EQ(refusal("echo fake version 1.8.7", "1.9"),
-            "target fake: version 1.8.7 is installed, and its file wants 1.9 or newer; apt-get install fake");
+            "target fake: version 1.8.7 is installed, but the target file requires 1.9 or newer; apt-get install fake");
 }
 
 TEST(Version, AndTheChecksumOfTheProgramNameItsBuild) {
@@ -65,7 +65,7 @@ TEST(Version, AndTheChecksumOfTheProgramNameItsBuild) {
 }
 
 TEST(Version, ThatIsNotToldIsRefused) {
-  EXPECT_THAT(refusal("echo hello", "1"), HasSubstr(R"(tells no version that matches version (\S+): hello)"));
+  EXPECT_THAT(refusal("echo hello", "1"), HasSubstr(R"(printed no version that matches version (\S+): hello)"));
   EXPECT_THAT(refusal("echo broken; exit 7", "1"), HasSubstr("exit status 7: broken"));
 }
 

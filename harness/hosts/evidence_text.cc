@@ -22,7 +22,7 @@ boost::json::value json_of_losses(const std::vector<nemesis::Loss>& losses) {
 
 std::vector<nemesis::Loss> losses_in(const boost::json::value& lost) {
   const std::string text = boost::json::serialize(lost);
-  checker::Cursor cursor(text, "what a power failure took");
+  checker::Cursor cursor(text, "data lost in a power failure");
   return losses_of(checker::parse_json(cursor));
 }
 

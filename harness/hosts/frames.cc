@@ -23,7 +23,7 @@ using std::chrono::steady_clock;
 Frame parse_frame(const std::string& line) {
   json::error_code error;
   const json::value value = json::parse(line, error);
-  if (error || !value.is_object()) throw std::runtime_error(fmt::format("is no message of ordeal: {:.200}", line));
+  if (error || !value.is_object()) throw std::runtime_error(fmt::format("malformed agent message: {:.200}", line));
   return {.fields = value.as_object()};
 }
 
@@ -87,7 +87,7 @@ void write_bytes(int descriptor, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t size = ::write(descriptor, bytes.data(), bytes.size());
     if (size < 0 && errno == EINTR) continue;
-    if (size < 0) throw std::system_error(errno, std::generic_category(), "the other side is gone");
+    if (size < 0) throw std::system_error(errno, std::generic_category(), "cannot write to the agent connection");
     bytes.remove_prefix(static_cast<std::size_t>(size));
   }
 }

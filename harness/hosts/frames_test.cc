@@ -96,7 +96,7 @@ TEST(EvidenceOfSeveralHosts, IsToldAsOne) {
   EXPECT_EQ(all.note, "same");
   const nemesis::Loss of_one{.node = "n1", .bytes = 7}, of_other{.node = "n2", .bytes = 9};
   EXPECT_EQ(evidence_as_one({{.losses = {of_one}}, {.losses = {of_other}}}).losses, (std::vector{of_one, of_other}));
-  EXPECT_EQ(evidence_as_one({}).note, "nobody was to be struck");
+  EXPECT_EQ(evidence_as_one({}).note, "no node was selected");
 }
 
 }  // namespace

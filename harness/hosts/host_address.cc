@@ -75,8 +75,8 @@ void require_reachable_address(const std::string& host, const std::string& addre
   if (error == 0) return;
   throw ClusterError(fmt::format(
       "host {}: is behind NAT or a forwarded port: ssh connects to {}, but the node would listen on {}, which this "
-      "machine cannot reach ({}); run ordeal inside the hosts' network, or connect them by a VPN and name each host by "
-      "its address there",
+      "machine cannot reach ({}); run ordeal inside the hosts' network, or use a VPN and specify each host's VPN "
+      "address",
       host, ssh.hostname, address, std::strerror(error)));
 }
 

@@ -37,16 +37,17 @@ std::vector<std::string> ssh_command(const std::string& host) {
 
 std::string cure_of(const std::string& said, const std::string& host) {
   const auto says = [&](const char* part) { return said.find(part) != std::string::npos; };
-  if (says("Host key verification failed")) return "log in once by hand, so that ssh knows its key: ssh " + host;
-  if (says("Permission denied (")) return "let ssh log in without a password: ssh-copy-id " + host;
-  return fmt::format("see that this works: ssh {} true", host);
+  if (says("Host key verification failed")) return "log in once manually to accept the host key: ssh " + host;
+  if (says("Permission denied (")) return "set up key-based login: ssh-copy-id " + host;
+  return fmt::format("check that this command works: ssh {} true", host);
 }
 
 AdapterProgram start_ssh(const std::string& host, int errors) {
   try {
     return AdapterProgram(ssh_command(host), errors);
   } catch (const AdapterError&) {
-    throw ClusterError(fmt::format("host {}: there is no ssh here; sudo apt-get install openssh-client", host));
+    throw ClusterError(
+        fmt::format("host {}: cannot run ssh on this machine; install it: sudo apt-get install openssh-client", host));
   }
 }
 
@@ -81,7 +82,7 @@ void HostConnection::refuse(const std::string& what) const {
 
 std::string HostConnection::next_line() {
   const std::optional<std::string> line = reader_.next_line(agent_answers_within);
-  if (!line) refuse(reader_.closed() ? "ssh does not get there" : "it does not answer");
+  if (!line) refuse(reader_.closed() ? "the SSH connection failed" : "timed out waiting for a response");
   return *line;
 }
 
@@ -108,14 +109,15 @@ Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const 
       programs_.emplace_back(line.substr(5));
     }
     if (!lacking.empty()) {
-      throw ClusterError(fmt::format(
-          "host {}: libraries are missing there; install the packages that hold them (here `dpkg -S` names them){}",
-          host_, lacking));
+      throw ClusterError(
+          fmt::format("host {}: shared libraries are missing; install the packages that provide them on the host (run "
+                      "`dpkg -S LIBRARY` on this machine to find them){}",
+                      host_, lacking));
     }
     write_bytes(to_agent_.get(), "run\n");
     write_frame(to_agent_.get(), {hello});
     const std::optional<Frame> answer = reader_.next(agent_answers_within);
-    if (!answer) refuse("ordeal does not run there");
+    if (!answer) refuse("the ordeal agent did not start");
     if (answer->has("error")) throw ClusterError(fmt::format("host {}: {}", host_, answer->text("error")));
     return *answer;
   } catch (const std::system_error&) {

@@ -110,7 +110,7 @@ class HostInjector final : public nemesis::Injector {
     }
     nemesis::Findings findings(sum_of(answers));
     if (!spared.empty()) {
-      findings.note(fmt::format("spared, since no majority may be left: {}", fmt::join(spared, ", ")));
+      findings.note(fmt::format("skipped to keep a majority intact: {}", fmt::join(spared, ", ")));
     }
     return findings.evidence();
   }
@@ -130,7 +130,7 @@ class HostInjector final : public nemesis::Injector {
     }
     nemesis::Findings findings(sum_of(answers));
     if (!ready && answers.size() < order.size()) {
-      findings.note(fmt::format("the roll ended there, at {} of {} nodes", answers.size(), order.size()));
+      findings.note(fmt::format("the rolling upgrade stopped after {} of {} nodes", answers.size(), order.size()));
     }
     return findings.evidence();
   }
@@ -192,7 +192,7 @@ Evidence evidence_as_one(const std::vector<Evidence>& observed) {
   for (const auto& [name, count] : largest) {
     if (count > 0) findings.count(name, count);
   }
-  if (observed.empty()) findings.note("nobody was to be struck");
+  if (observed.empty()) findings.note("no node was selected");
   return findings.evidence();
 }
 

@@ -20,8 +20,7 @@ class HostPacketWatch final : public nemesis::PacketWatch {
 
   void begin(std::uint64_t id, std::int64_t count, std::function<void()> seen) override {
     if (!nodes_.peer_port()) {
-      throw ClusterError(
-          "watching packets: the port of the peers is not known; write peer_port into the target's file");
+      throw ClusterError("cannot watch packets: the peer port is unknown; set peer-port in the target file");
     }
     const std::vector<Node> places = nodes_.nodes();
     {

@@ -262,7 +262,7 @@ void HostedNodes::hear(const nemesis::Node& node, const Frame& event) {
 void HostedNodes::keep(const nemesis::Node& node, const Frame& file) const {
   const std::filesystem::path data = data_folder(node), name = file.text("file");
   if (name.is_absolute() || std::ranges::find(name, "..") != name.end()) {
-    throw ClusterError(fmt::format("{}: its host tells of a file outside the run folder: {}", node, name.native()));
+    throw ClusterError(fmt::format("{}: its host sent a file path outside the run directory: {}", node, name.native()));
   }
   const std::filesystem::path path = (file.text("event") == "data" ? data : data.parent_path()) / name;
   std::error_code ignored;
@@ -270,7 +270,8 @@ void HostedNodes::keep(const nemesis::Node& node, const Frame& file) const {
   std::ofstream out(path, std::ios::binary | std::ios::app);
   out << file.bytes;
   if (!out.flush()) {
-    throw std::system_error(errno, std::generic_category(), path.native() + " cannot be written; choose --store");
+    throw std::system_error(errno, std::generic_category(),
+                            path.native() + " cannot be written; choose another directory with --store");
   }
   const auto zeros = static_cast<std::uintmax_t>(file.number("zeros"));  // take no room on the disk
   if (zeros > 0) std::filesystem::resize_file(path, std::filesystem::file_size(path) + zeros);

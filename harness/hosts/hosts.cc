@@ -15,7 +15,9 @@ namespace {
 CopiedProgram program_at(const std::filesystem::path& file) {
   const std::string sum = build_of(Target(), file).sha256;
   if (sum.empty()) {
-    throw ClusterError(fmt::format("{}: has no checksum; sudo apt-get install coreutils", file.native()));
+    throw ClusterError(fmt::format(
+        "{}: cannot compute its checksum; check that sha256sum is installed: sudo apt-get install coreutils",
+        file.native()));
   }
   return {.file = std::filesystem::absolute(file), .sha256 = sum};
 }
@@ -25,8 +27,8 @@ void require_apart(const Hosts& hosts) {
   for (const HostOfNode& host : hosts) {
     const auto same = std::ranges::find(hosts, host.address, &HostOfNode::address);
     if (same->node == host.node) continue;
-    throw ClusterError(fmt::format("hosts {} and {} are both {}; a host runs one node", same->connection->host(),
-                                   host.connection->host(), host.address));
+    throw ClusterError(fmt::format("hosts {} and {} have the same address {}; each node needs a separate host",
+                                   same->connection->host(), host.connection->host(), host.address));
   }
 }
 

@@ -11,6 +11,7 @@
 #include <set>
 #include <thread>
 
+#include "checker/phrases.h"
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
 #include "harness/cluster/json_field.h"
@@ -58,7 +59,7 @@ std::string on_one_line(std::string text) {
 }
 
 const char* mark_of(bool unsupported, const std::string& wrong) {
-  return unsupported ? "-" : wrong.empty() ? "ok" : "WRONG";
+  return unsupported ? "-" : wrong.empty() ? "ok" : "FAIL";
 }
 
 // One check of a target, inside the sandbox.
@@ -81,7 +82,9 @@ class Check {
   int story() {
     start_adapter();
     bring_up(cluster_, target_);
-    say("ok", "start", fmt::format("{} nodes are ready after {}", check_.nodes, duration_text(Clock::now() - began_)));
+    say("ok", "start",
+        fmt::format("{} ready after {}", checker::quantity(cluster_.nodes().size(), "node"),
+                    duration_text(Clock::now() - began_)));
     ask_for_leader();
     await_service();
     ask_for_status();
@@ -92,13 +95,14 @@ class Check {
     require_alive();
     stop();
     say_for_plans();
-    fmt::print("\n{}\n", failed_ ? "The file or the server is wrong; see above." : "All that the file says works.");
+    fmt::print("\n{}\n", failed_ ? "Some tests failed. Fix the target file or the server; see the FAIL lines above."
+                                 : "The target passed all tests.");
     return static_cast<int>(failed_ ? ExitCode::harness_failure : ExitCode::valid);
   }
 
  private:
   void say(const char* verdict, const std::string& label, const std::string& text) {
-    if (std::string_view(verdict) == "WRONG") failed_ = true;
+    if (std::string_view(verdict) == "FAIL") failed_ = true;
     fmt::print("  {:<5}  {:<12} {}\n", verdict, label, text);
     std::fflush(stdout);
   }
@@ -109,7 +113,8 @@ class Check {
         AdapterSpec{.command = client_.adapter, .log = (check_.folder / "adapter.log").string()});
     adapter_ = client_.running->start();
     say("ok", "adapter",
-        fmt::format("can {}; reads: {}", fmt::join(adapter_.operations, ", "), fmt::join(adapter_.reads, ", ")));
+        fmt::format("operations: {}; read modes: {}", fmt::join(adapter_.operations, ", "),
+                    fmt::join(adapter_.reads, ", ")));
   }
 
   std::string why_unable(const std::string& f) const {
@@ -117,8 +122,8 @@ class Check {
     const auto has = [](const std::vector<std::string>& words, const std::string& word) {
       return std::ranges::find(words, word) != words.end();
     };
-    if (!has(adapter_.operations, f)) return "the adapter does not offer it";
-    return f == "read" && !has(adapter_.reads, "linearizable") ? "the adapter offers no linearizable read" : "";
+    if (!has(adapter_.operations, f)) return "the adapter does not support " + f;
+    return f == "read" && !has(adapter_.reads, "linearizable") ? "the adapter does not support linearizable reads" : "";
   }
 
   ClientOptions options_at(const nemesis::Node& node) const {
@@ -126,21 +131,21 @@ class Check {
   }
 
   void ask_for_leader() {
-    if (!target_.leader) return say("-", "leader", "the file does not say how to ask for it");
+    if (!target_.leader) return say("-", "leader", "skipped: the target file does not define `leader`");
     const auto leader_within = std::max<std::chrono::nanoseconds>(15s, target_.elects_within);
     const auto deadline = Clock::now() + leader_within;
     while (!cluster_.leader() && Clock::now() < deadline) std::this_thread::sleep_for(50ms);
     leader_ = cluster_.leader();
-    if (leader_) return say("ok", "leader", *leader_ + " says that it leads");
+    if (leader_) return say("ok", "leader", *leader_ + " is the leader");
     std::string said;
     for (const nemesis::Node& node : cluster_.nodes()) {
       const ProbeAnswer answer = ask_and_wait(cluster_.question(node, target_.leader->question), answer_within);
       said +=
-          fmt::format("\n{:22}{} answers {}", "", node, answer.status == 0 ? answer.error : on_one_line(answer.body));
+          fmt::format("\n{:22}{} returned: {}", "", node, answer.status == 0 ? answer.error : on_one_line(answer.body));
     }
-    say("WRONG", "leader",
-        fmt::format("nobody says that it leads within {:g} s{}", std::chrono::duration<double>(leader_within).count(),
-                    said));
+    say("FAIL", "leader",
+        fmt::format("no node reported itself as the leader within {:g} s{}",
+                    std::chrono::duration<double>(leader_within).count(), said));
   }
 
   // `ready` may pass before the first election, and a new leader may need a moment before it accepts writes. If the
@@ -155,7 +160,7 @@ class Check {
   }
 
   void ask_for_status() {
-    if (target_.status_path.empty()) return say("-", "status", "the file does not say where it is told");
+    if (target_.status_path.empty()) return say("-", "status", "skipped: the target file does not define `status`");
     const nemesis::Node node = cluster_.nodes().front();
     Question question = question_at("http://" + target_.endpoint + target_.status_path);
     if (target_.status_reading && target_.status_reading->by_tcp) {
@@ -174,24 +179,26 @@ class Check {
     }
     const std::string said =
         answer.status == 0 ? answer.error : printable_answer(missing.empty() ? reported : answer.body, 160);
-    if (missing.empty()) return say("ok", "status", fmt::format("{} tells {}", node, said));
-    say("WRONG", "status", fmt::format("{} does not tell {}: {}", node, fmt::join(missing, ", "), said));
+    if (missing.empty()) return say("ok", "status", fmt::format("{} reports {}", node, said));
+    say("FAIL", "status", fmt::format("{} does not report {}: {}", node, fmt::join(missing, ", "), said));
   }
 
   void ask_for_members() {
-    if (!target_.members) return say("-", "members", "the file does not say how to list them");
+    if (!target_.members) return say("-", "members", "skipped: the target file does not define `members`");
     const nemesis::Node asked = leader_.value_or(cluster_.nodes().front());
     const auto members = control_.members(asked, answer_within);
-    if (!members) return say("WRONG", "members", fmt::format("{} does not list them as the file says", asked));
+    if (!members)
+      return say("FAIL", "members", fmt::format("{} did not return a member list that matches `members.list`", asked));
     std::vector<std::string> names;
     for (const nemesis::Member& member : *members) {
       names.push_back(fmt::format("{} ({}{})", member.node, member.server, member.voter ? "" : ", learner"));
     }
     const bool all = members->size() == cluster_.nodes().size();
-    say(all ? "ok" : "WRONG", "members",
-        fmt::format("{} lists {}{}", asked,
-                    names.empty() ? "nobody that is a node" : fmt::format("{}", fmt::join(names, ", ")),
-                    all ? "" : fmt::format(", and {} nodes run; see `members.list.node`", cluster_.nodes().size())));
+    say(all ? "ok" : "FAIL", "members",
+        fmt::format(
+            "{} lists {}{}", asked,
+            names.empty() ? "no member that matches a node" : fmt::format("{}", fmt::join(names, ", ")),
+            all ? "" : fmt::format(", but the cluster size is {}; see `members.list.node`", cluster_.nodes().size())));
   }
 
   // Asks the leader, because some targets answer only there.
@@ -206,10 +213,11 @@ class Check {
       if (one.unsupported || !one.wrong.empty()) works[one.workload] = false;
       say(mark_of(one.unsupported, one.wrong), one.workload,
           fmt::format("{}: {}{}", one.what, one.came,
-                      one.wrong.empty() ? "" : fmt::format(", and should be {}", one.wrong)));
+                      one.wrong.empty() ? "" : fmt::format("; expected {}", one.wrong)));
     }
     const bool any = std::ranges::any_of(works, [](const auto& one) { return one.second; });
-    if (!any) say("WRONG", "workloads", fmt::format("no workload's operations work at {} ({})", node, options.address));
+    if (!any)
+      say("FAIL", "workloads", fmt::format("no workload completed its operations on {} ({})", node, options.address));
   }
 
   // The clients of a run ask every node, not only the leader.
@@ -230,7 +238,7 @@ class Check {
       if (is_wrong) wrong.insert(behaviour);
     }
     for (const auto& [behaviour, nodes] : nodes_by_behaviour) {
-      say(wrong.contains(behaviour) ? "WRONG" : "ok", "every node",
+      say(wrong.contains(behaviour) ? "FAIL" : "ok", "every node",
           fmt::format("{}: {}", fmt::join(nodes, ", "), behaviour));
     }
   }
@@ -248,27 +256,28 @@ class Check {
       const Outcome own = operate_once(alone, operation, answer_within);
       if (own.type == checker::EventType::ok) continue;
       if (own.error != not_leader) {
-        return {fmt::format("a {} ends with {}, and so would many of a plan's. If that only means that another node "
-                            "leads, say so: {}",
-                            operation.f, own.error,
-                            client_.kind == ClientKind::http
-                                ? "http: {answers: [{is: not-leader, status: 503}]}, with its status and a text of it"
-                                : "let the adapter answer fail with the error not-leader"),
-                true};
+        return {
+            fmt::format("a {} returned the error {}. If this error only means that the node is not the leader, {}",
+                        operation.f, own.error,
+                        client_.kind == ClientKind::http
+                            ? "add a rule that matches it to `http.responses`, such as {is: not-leader, status: 503}"
+                            : "make the adapter respond with the type fail and the error not-leader"),
+            true};
       }
       if (operate_once(guided, operation, answer_within).type == checker::EventType::ok) {
-        return {"leaves clients to the leader, and they find it"};
+        return {"clients are redirected to the leader"};
       }
       return {
-          "leaves clients to the leader, and they do not find it; write `leader`, or let the answer name its address",
+          "requests are rejected with not-leader, and clients cannot find the leader; define `leader`, or include the "
+          "leader's address in the response",
           true};
     }
-    return {"serves clients itself, or asks the leader for them"};
+    return {"requests are served directly or forwarded to the leader"};
   }
 
   void strike() {
     const std::optional<std::string> trouble = keep_value();
-    if (trouble) return say("-", "faults", "nothing can be written that should outlive them: " + *trouble);
+    if (trouble) return say("-", "faults", "skipped: cannot write a test value: " + *trouble);
     const FaultTrial trial{.target = target_,
                            .cluster = cluster_,
                            .control = control_,
@@ -298,7 +307,7 @@ class Check {
 
   // Writes the next value until it is acknowledged, the same one after a missing answer. Later reads must show it.
   std::optional<std::string> keep_value() {
-    std::string last_error = "the client does not offer it";
+    std::string last_error = "the client does not support both read and write";
     if (!why_unable("write").empty() || !why_unable("read").empty()) return last_error;
     ++kept_;
     return done_somewhere({"write", "kept", kept_}, last_error) ? std::nullopt : std::optional(last_error);
@@ -326,12 +335,13 @@ class Check {
     if (std::string who = who_does_not_serve(); !who.empty()) return who;
     std::string last_error;
     const std::optional<Outcome> seen = done_somewhere({"read", "kept", checker::Nil{}}, last_error);
-    if (!seen) return fmt::format("no node serves a read within {}: {}", duration_text(serves_within_), last_error);
+    if (!seen) return fmt::format("no node served a read within {}: {}", duration_text(serves_within_), last_error);
     if (!(seen->value == checker::Value(kept_))) {
-      return fmt::format("what was acknowledged is lost: a read shows {} and not {}", to_string(seen->value), kept_);
+      return fmt::format("lost write or stale read: a read returned {} after the write of {} was acknowledged",
+                         to_string(seen->value), kept_);
     }
     const std::optional<std::string> trouble = keep_value();
-    return trouble ? "no node takes a write any more: " + *trouble : "";
+    return trouble ? "no node accepts writes after the fault: " + *trouble : "";
   }
 
   void say_for_plans() const {
@@ -342,7 +352,7 @@ class Check {
       const bool is_clock = name == nemesis::ClockChange::name;
       const auto lacks = [](const auto& one) { return nemesis::needs({.faults = {{.what = Spec()}}}, one.first); };
       if (!missing.empty()) {
-        cannot.push_back(fmt::format("{} (no {})", name, missing));
+        cannot.push_back(fmt::format("{} (needs {})", name, missing));
       } else if (std::ranges::any_of(unavailable_, lacks)) {
         not_here.push_back(name);
       } else if (is_clock && !clocks_have_effect_) {
@@ -351,25 +361,26 @@ class Check {
         can.push_back(name);
       }
     });
-    fmt::print("\nA plan may use these faults: {}.\n", fmt::join(can, ", "));
-    if (!cannot.empty()) fmt::print("Not, since the file does not say how: {}.\n", fmt::join(cannot, ", "));
-    if (!not_here.empty()) fmt::print("Not on this machine (see `ordeal doctor`): {}.\n", fmt::join(not_here, ", "));
+    fmt::print("\nSupported faults: {}.\n", fmt::join(can, ", "));
+    if (!cannot.empty()) fmt::print("Faults that need more keys in the target file: {}.\n", fmt::join(cannot, ", "));
+    if (!not_here.empty())
+      fmt::print("Faults that are unavailable on this machine (see `ordeal doctor`): {}.\n", fmt::join(not_here, ", "));
     if (clocks_have_effect_ == false && !unavailable_.contains(nemesis::Mechanism::clocks)) {
-      fmt::print("Not, since it has no effect on this target: clock.\n");
+      fmt::print("Faults that have no effect on this target: clock.\n");
     }
     if (slowest_recovery_ > Plan().recovery_within) {
-      fmt::print("A plan needs a longer `recovery.within`: a node took {} to serve again.\n",
+      fmt::print("Plans need a longer `recovery.within`: a node took {} to recover.\n",
                  duration_text(slowest_recovery_));
     }
     if (why_unable("cas").empty()) return;
-    fmt::print("Its workload needs `mix: {{cas: 0}}`: {}.\n", why_unable("cas"));
+    fmt::print("Plans need `workload: {{mix: {{cas: 0}}}}` because the client does not support compare-and-set.\n");
   }
 
   void require_alive() {
     for (const NodeExit& exit : cluster_.exits()) {
       if (exit.expected) continue;
-      say("WRONG", "nodes",
-          fmt::format("{} ended by itself: {}: {}", exit.node, exit.status, fmt::join(exit.last_lines, " | ")));
+      say("FAIL", "nodes",
+          fmt::format("{} exited unexpectedly: {}: {}", exit.node, exit.status, fmt::join(exit.last_lines, " | ")));
     }
   }
 
@@ -378,10 +389,12 @@ class Check {
     const std::vector<nemesis::Node> killed = cluster_.stop_all();
     const std::string signal = fmt::format("SIG{}", ::sigabbrev_np(target_.stop_signal));
     if (killed.empty()) {
-      return say("ok", "stop", fmt::format("all ended within {} of {}", duration_text(Clock::now() - began), signal));
+      return say("ok", "stop",
+                 fmt::format("all nodes exited within {} of {}", duration_text(Clock::now() - began), signal));
     }
     say("-", "stop",
-        fmt::format("{} did not end within 5 s of {} and was killed: slow, or it needs another stop_signal",
+        fmt::format("{} did not exit within 5 s of {} and had to be killed; shutdown is slow, or the server needs a "
+                    "different `stop-signal`",
                     fmt::join(killed, ", "), signal));
   }
 
@@ -408,7 +421,8 @@ class Check {
 }  // namespace
 
 int check_target(const TargetCheck& check) {
-  fmt::print("\nstarting {} nodes; what they write is in {}\n", check.nodes, as_typed(check.folder / "nodes"));
+  fmt::print("\nstarting {}; logs and data are in {}\n",
+             checker::quantity(static_cast<std::uint64_t>(check.nodes), "node"), as_typed(check.folder / "nodes"));
   std::fflush(stdout);
   const Unavailable unavailable = unavailable_mechanisms();
   return run_in_guarded_sandbox([&] { return Check(check, unavailable).story(); });

@@ -44,27 +44,26 @@ class Trial {
   }
 
   TriedFault transfer() {
-    if (!trial_.target.transfer) return missing("transfer", "the file does not say how a leader is asked to hand over");
+    if (!trial_.target.transfer) return missing("transfer", "skipped: the target file does not define `transfer`");
     return judged("transfer", insist(nemesis::Transfer{}),
-                  "the leadership did not move; see `transfer`: ${member.id} is a member's number as `members.list` "
-                  "tells it, or else that of the node");
+                  "the leader did not change; check `transfer` (${member.id} is the ID from `members.list`, or the "
+                  "node's ${id} if `members` is not defined)");
   }
 
   TriedFault replace() {
-    if (!trial_.target.members) return missing("membership", "the file does not say how members are added and removed");
+    if (!trial_.target.members) return missing("membership", "skipped: the target file does not define `members`");
     const int voters = static_cast<int>(trial_.cluster.nodes().size());
-    return judged(
-        "membership", insist(nemesis::Membership{.kind = nemesis::MembershipKind::replace, .least_voters = voters - 1}),
-        "no server was replaced; see `members.add`, `members.remove`, and `join` for what a server needs that "
-        "is added");
+    return judged("membership",
+                  insist(nemesis::Membership{.kind = nemesis::MembershipKind::replace, .least_voters = voters - 1}),
+                  "no member was replaced; check `members.add`, `members.remove` and `members.join`");
   }
 
   TriedFault kill() {
-    return judged("kill", strike(nemesis::Kill{{.target = leader_or_one()}}, trial_.write), "nobody was killed");
+    return judged("kill", strike(nemesis::Kill{{.target = leader_or_one()}}, trial_.write), "no node was killed");
   }
 
   TriedFault stop() {
-    return judged("stop", strike(nemesis::Stop{{.target = leader_or_one()}}, trial_.write), "nobody was stopped");
+    return judged("stop", strike(nemesis::Stop{{.target = leader_or_one()}}, trial_.write), "no node was stopped");
   }
 
   TriedFault kill(const std::string& program) {
@@ -80,8 +79,8 @@ class Trial {
     TriedFault tried = judged("power-failure", strike(all), "");
     if (!tried.wrong.empty()) {
       tried.wrong +=
-          ". Perhaps it acknowledges what it did not sync, or relies on a file system with one journal for all names: "
-          "`disk: {names: journaled}`";
+          ". The server may acknowledge writes before fsync, or may not fsync directories. If it relies on ext4 or XFS "
+          "to persist directory entries, set `disk: {directory-sync: journaled}`";
     }
     return tried;
   }
@@ -103,7 +102,7 @@ class Trial {
     const nemesis::ScheduledFault scheduled{.id = ++last_id_, .fault = fault};
     const nemesis::ClusterView view{.nodes = trial_.cluster.nodes(), .leader = trial_.cluster.leader()};
     const nemesis::Aim aim = injector_->aim(scheduled, view);
-    if (aim.empty()) return {.evidence = {.note = aim.why_none.empty() ? "nobody is known to lead" : aim.why_none}};
+    if (aim.empty()) return {.evidence = {.note = aim.why_none.empty() ? "no leader is known" : aim.why_none}};
     injector_->inject(scheduled.id, fault, aim);
     if (meanwhile) meanwhile();
     Struck struck{.evidence = injector_->heal(scheduled.id)};
@@ -114,7 +113,7 @@ class Trial {
     for (const nemesis::Node& node : trial_.cluster.nodes()) {
       if (!struck.trouble.empty()) break;
       const std::optional<std::string> late = trial_.cluster.why_not_ready(node, within);
-      if (late) struck.trouble = fmt::format("{} is not ready again: {}", node, *late);
+      if (late) struck.trouble = fmt::format("{} did not become ready after the fault: {}", node, *late);
     }
     cluster_is_broken_ = !struck.trouble.empty();
     return struck;
@@ -133,7 +132,7 @@ class Trial {
 
   static TriedFault judged(const char* fault, const Struck& struck, const std::string& without_effect) {
     TriedFault tried{.fault = fault, .came = struck.evidence.note};
-    if (tried.came.empty()) tried.came = "struck and healed";
+    if (tried.came.empty()) tried.came = "injected and healed";
     tried.wrong = struck.trouble;
     if (tried.wrong.empty() && !struck.evidence.effect) tried.wrong = without_effect;
     return tried;

@@ -46,7 +46,7 @@ class Compare : public OnTargets {
   EndedProgram compare(const std::string& targets, const std::string& more = "--set=name=side") {
     const fs::path plan = folder_.write("plan.yaml",
                                         "name: side\nnodes: 3\nduration: 4s\nclients: 4\n"
-                                        "nemesis: {interval: 500ms, lasting: 200ms..400ms, faults: [kill]}\n");
+                                        "nemesis: {interval: 500ms, duration: 200ms..400ms, faults: [kill]}\n");
     return ordeal({"compare", plan, "--targets", targets, "--seeds", "7", more});
   }
 };
@@ -56,16 +56,16 @@ TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_TRUE(has_parts(
       ended.output,
-      {"ok     start        3 nodes are ready after", "says that it leads", "ok     status", "n3 (3)",
+      {"ok     start        3 nodes ready after", "is the leader", "ok     status", "n3 (3)",
        "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
-       "ok     clock", "ok     stop         all ended within", " clock, ", "All that the file says works."}))
+       "ok     clock", "ok     stop         all nodes exited within", " clock, ", "The target passed all tests."}))
       << ended.output;
 }
 
 TEST_F(TargetsCheck, WaitsForTheFirstElectionOfATargetWithoutALeaderProbe) {
-  const EndedProgram ended =
-      ordeal({"targets", "check", "--without-faults",
-              raftd_but("leader: ~\ntransfer: ~\nmembers: ~\nwords: [--election-timeout=2s, --deadline=100ms]\n")});
+  const EndedProgram ended = ordeal(
+      {"targets", "check", "--without-faults",
+       raftd_but("leader: ~\ntransfer: ~\nmembers: ~\nextra-args: [--election-timeout=2s, --deadline=100ms]\n")});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, HasSubstr("ok     register     write 1: ok"));
 }
@@ -80,29 +80,29 @@ command: [sh, -c, 'rm -f unsealed; until test -e unsealed; do sleep 0.05; done; 
 )"));
   EXPECT_EQ(ended.exit_code, 255) << ended.output;
   EXPECT_TRUE(
-      has_parts(ended.output, {"-      clock        no effect", "WRONG  kill", "A restart repeats only `command`",
-                               "Not, since it has no effect on this target: clock."}))
+      has_parts(ended.output, {"-      clock        no effect", "FAIL   kill", "A restart repeats only `command`",
+                               "Faults that have no effect on this target: clock."}))
       << ended.output;
   EXPECT_THAT(ended.output, Not(HasSubstr(" clock, ")));
 }
 
 TEST_F(TargetsCheck, FindsTheSameForASystemThatIsStartedAndAskedByCommands) {
   const EndedProgram ended = check("ovsdb");
-  if (ended.exit_code == 254 && ended.output.find("was found neither") != std::string::npos) {
+  if (ended.exit_code == 254 && ended.output.find("was not found in ordeal's directory") != std::string::npos) {
     GTEST_SKIP() << "ovsdb-server is not installed";
   }
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_TRUE(
-      has_parts(ended.output, {"can read, write, cas", "says that it leads", "ok     register     cas [1, 2]: ok",
-                               "-      counter", "All that the file says works."}))
+      has_parts(ended.output, {"operations: read, write, cas", "is the leader", "ok     register     cas [1, 2]: ok",
+                               "-      counter", "The target passed all tests."}))
       << ended.output;
 }
 
 TEST_F(TargetsCheck, SaysWhatTheNodesAnswerWhenNobodyLeads) {
   const EndedProgram ended = check(raftd_but("leader: {equals: boss}\n"), "1");
   EXPECT_EQ(ended.exit_code, 255) << ended.output;
-  EXPECT_THAT(ended.output,
-              AllOf(HasSubstr("WRONG  leader       nobody says that it leads within 15 s"), HasSubstr("n1 answers {")));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("FAIL   leader       no node reported itself as the leader within 15 s"),
+                                  HasSubstr("n1 returned: {")));
 }
 
 TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
@@ -110,14 +110,14 @@ TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
     std::string yaml, said;
   } cases[] = {
       {"binary: raftd-that-nobody-has\ninstall: apt-get install it\n",
-       "target changed: its program \"raftd-that-nobody-has\" was found neither beside ordeal nor on PATH; apt-get "
+       "target changed: the binary \"raftd-that-nobody-has\" was not found in ordeal's directory or on PATH; apt-get "
        "install it"},
       {"binary: ./nowhere/kvd\ninstall: ~\n",
-       "/nowhere/kvd; build or install it; one that lies beside the target's file is \"${here}/kvd\""},
+       "/nowhere/kvd; build or install it; if it is next to the target file, set `binary` to \"${here}/kvd\""},
       {"version: {command: [echo, raftd 0.9], pattern: 'raftd (\\S+)', at-least: 1.0}\n",
-       "version 0.9 is installed, and its file wants 1.0 or newer"},
+       "version 0.9 is installed, but the target file requires 1.0 or newer"},
       {"version: {command: [sh, -c, exit 3], pattern: '(.*)', at-least: 1.0}\n", "exit status 3"},
-      {"redy: {}\n", "target.yaml:3:1: redy: is an unknown key; did you mean ready?"},
+      {"redy: {}\n", "target.yaml:3:1: redy: unknown key; did you mean ready?"},
   };
   for (const auto& one : cases) {
     const EndedProgram ended = check(raftd_but(one.yaml));
@@ -132,18 +132,18 @@ TEST_F(TargetsCheck, SaysWhyAClusterDoesNotStart) {
     std::vector<std::string> said;
   } cases[] = {
       {"command: [sh, -c, 'echo no such disk >&2; exit 3']\n",
-       {"ended before all nodes were ready: exit status 3", "wrote last", "no such disk"}},
-      {"words: [--no-such-flag]\n", {"ended before all nodes were ready", "no-such-flag"}},
+       {"exited before all nodes were ready: exit status 3", "logged these last lines", "no such disk"}},
+      {"extra-args: [--no-such-flag]\n", {"exited before all nodes were ready", "no-such-flag"}},
       // Both servers of a node listen on the same port.
       {"command: ['${binary}', '--id=${id}', '--cluster=${nodes:{id}={ip}:8100}', '--client-address=${ip}:8100', "
        "'--data=${data}']\n",
-       {"ended before all nodes were ready", "8100"}},
+       {"exited before all nodes were ready", "8100"}},
       {"ready: {http: 'http://${ip}:8101/', within: 500ms}\n",
        {"n1: not ready after 0.5 s: GET http://10.77.0.1:8101/: connection refused"}},
       {"setup: [{command: [sh, -c, 'echo no table; exit 1'], within: 300ms}]\n",
-       {"n1: the set-up has not succeeded within 0.3 s", "exit status 1: no table"}},
+       {"n1: a setup step did not succeed within 0.3 s", "exit status 1: no table"}},
       {"setup: [{when: before-start, command: [sh, -c, 'echo no table; exit 1']}]\n",
-       {"the command before its start failed", "exit status 1: no table"}},
+       {"a before-start setup command failed", "exit status 1: no table"}},
   };
   for (const auto& one : cases) {
     const EndedProgram ended = check(raftd_but(one.yaml), "1");
@@ -158,17 +158,18 @@ TEST_F(TargetsCheck, SaysWhatOfTheFileIsNotTrue) {
                                              "members: {list: {node: {equals: '${member.ip}:1'}}}\n"),
                                    "1");
   EXPECT_EQ(ended.exit_code, 255) << ended.output;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("WRONG  status       n1 does not tell role, term"),
-                                  HasSubstr("WRONG  members      n1 lists nobody that is a node"),
-                                  HasSubstr("ok     register     write 1: ok"),
-                                  HasSubstr("The file or the server is wrong; see above.")));
+  EXPECT_THAT(ended.output,
+              AllOf(HasSubstr("FAIL   status       n1 does not report role, term"),
+                    HasSubstr("FAIL   members      n1 lists no member that matches a node"),
+                    HasSubstr("ok     register     write 1: ok"),
+                    HasSubstr("Some tests failed. Fix the target file or the server; see the FAIL lines above.")));
 }
 
 TEST_F(Compare, RunsTheSamePlanOnEachTargetAndKeepsTheRuns) {
-  const EndedProgram ended = compare("raftd," + raftd_but("words: [--heartbeat=20ms]\n"));
+  const EndedProgram ended = compare("raftd," + raftd_but("extra-args: [--heartbeat=20ms]\n"));
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, AllOf(HasSubstr("longest without an answer, under"), HasSubstr("kill leader"),
-                                  Not(HasSubstr("another schedule"))));
+                                  Not(HasSubstr("different fault schedule"))));
   const fs::path store = folder_.path() / "store";
   EXPECT_EQ(text_of(store / "side-raftd/latest/schedule.jsonl"), text_of(store / "side-changed/latest/schedule.jsonl"));
   EXPECT_THAT(text_of(store / "side-changed/latest/results.json"), HasSubstr(R"("seed": 7)"));
@@ -186,7 +187,7 @@ TEST_F(Compare, GoesOnWhenATargetDoesNotStartAndSaysWhy) {
   const EndedProgram ended = compare(raftd_but("command: [sh, -c, 'exit 3']\n") + ",raftd", "--json");
   EXPECT_EQ(ended.exit_code, 255) << ended.output;
   EXPECT_THAT(ended.output, AllOf(HasSubstr(R"("target":"changed","seed":7,"verdict":"harness failure")"),
-                                  HasSubstr("ended before all nodes were ready: exit status 3"),
+                                  HasSubstr("exited before all nodes were ready: exit status 3"),
                                   HasSubstr(R"("target":"raftd","seed":7,"verdict":"valid")")));
 }
 

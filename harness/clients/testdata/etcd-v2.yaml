@@ -3,17 +3,17 @@ headers: {Content-Type: application/x-www-form-urlencoded}
 read:
   url: /v2/keys/${key}?quorum=true
   value: /node/value
-  answers: [{is: absent, status: 404, field: /errorCode, equals: "100"}]
+  responses: [{is: absent, status: 404, field: /errorCode, equals: "100"}]
 write: {method: PUT, url: "/v2/keys/${key}", body: "value=${value}"}
 cas:
   method: PUT
   url: /v2/keys/${key}?prevValue=${expected}
   body: value=${value}
-  answers:
+  responses:
     - {is: mismatch, status: 412, field: /errorCode, equals: "101"}
     - {is: mismatch, status: 404, field: /errorCode, equals: "100"}
 cas-absent:
   method: PUT
   url: /v2/keys/${key}?prevExist=false
   body: value=${value}
-  answers: [{is: mismatch, status: 412, field: /errorCode, equals: "105"}]
+  responses: [{is: mismatch, status: 412, field: /errorCode, equals: "105"}]
