@@ -49,7 +49,7 @@ ordeal_test(etcd_test SOURCES etcd_test.cc LINK harness_mutants harness_cluster 
 ordeal_test(slurm_test SOURCES slurm_test.cc LINK harness_children harness_cluster LABELS cluster RUNS ordeal raftd)
 
 # What people type.
-ordeal_test(command_line_test SOURCES command_line_test.cc serve_command_test.cc LINK boost_io RUNS ordeal raftd)
+ordeal_test(command_line_test SOURCES command_line_test.cc serve_command_test.cc LINK boost_io harness_config RUNS ordeal raftd)
 
 # The program on small histories.
 ordeal_test(check_history_test SOURCES check_history_test.cc LINK fmt::fmt RUNS ordeal)

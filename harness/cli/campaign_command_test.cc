@@ -112,7 +112,7 @@ TEST_F(OrdealRunsOnClusters, PlayNoScenarioByGuessingWhatAnAdapterCanDo) {
   write_all(folder_ / "mute.yaml", "extends: raftd\nname: mute\nclient: adapter\nadapter: [\"false\"]\n");
   const Finished refused = ordeal({"scenario", "answer-lost", "--target", "./mute.yaml"});
   EXPECT_EQ(refused.exit_code, 254);
-  EXPECT_TRUE(contains(refused.err, "its adapter did not say what it can do")) << refused.err;
+  EXPECT_TRUE(contains(refused.err, "the adapter did not report its supported operations")) << refused.err;
 }
 
 TEST_F(OrdealRunsOnClusters, LeaveOutScenariosThatTheTargetCannotPlay) {
@@ -294,7 +294,7 @@ command: [sh, -c, 'flood() { yes "$0$0$0$0" | head -c 50000000; echo; }; flood; 
 )");
   write_all(folder_ / "plan.yaml", "{name: noisy, target: ./noisy.yaml, nodes: 1, duration: 1s, rate: 50}");
   const Finished run = ordeal({"run", "plan.yaml", "--run-dir", "run"});
-  EXPECT_TRUE(contains(run.out, "n1 wrote \"needle\"")) << run.out << run.err;
+  EXPECT_TRUE(contains(run.out, "n1 logged \"needle\"")) << run.out << run.err;
   EXPECT_LT(fs::file_size(folder_ / "run/nodes/n1/stdout.log"), std::uintmax_t{66} << 20);
 }
 

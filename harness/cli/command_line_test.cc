@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/cli/testing/ordeal_program.h"
+#include "harness/config/aliases.h"
 
 namespace ordeal::harness {
 namespace {
@@ -16,7 +17,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
   // The words, and a part of what standard error says.
   const std::pair<Words, std::string> cases[] = {
       {{"rnu", "short.yaml"}, "rnu: ordeal has no such command; did you mean run?"},
-      {{"wibble"}, "wibble: ordeal has no such command; known are run, check, "},
+      {{"wibble"}, "wibble: ordeal has no such command; choose from run, check, "},
       {{"run", "short.yaml", "--sede", "7"}, "--sede: ordeal run has no such flag; did you mean --seed?"},
       {{"run", "short.yaml", "--keep_going"}, "did you mean --keep-going?"},
       {{"run", "short.yaml", "-seed", "7"}, "-seed: ordeal run has no such flag; use --seed"},
@@ -33,7 +34,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"list", "plns"}, "WHAT: `plns` is unknown; did you mean plans?"},
       // Files and run folders.
       {{"check", "nowhere.jsonl"}, "nowhere.jsonl: no such file or directory; looked for /"},
-      {{"campaign", "nowhere.yaml"}, "give the path of a campaign, such as configs/campaigns/night.yaml"},
+      {{"campaign", "nowhere.yaml"}, "specify the path of a campaign, such as configs/campaigns/night.yaml"},
       {{"convert", "shrot.yaml", "short.edn"}, "shrot.yaml: no such file or directory; did you mean short.yaml?"},
       {{"report", "short"}, "short: no such file or directory; did you mean store/short?"},
       {{"replay", "short"}, "did you mean store/short?"},
@@ -50,7 +51,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"scenario", "random", "--seed", "-1"}, "`-1` is not a valid seed; expected a non-negative integer"},
       {{"mutants", "--tier", "T1", "--only", "quorum-half"},
        "--only quorum-half: the mutant is in tier T2, which --tier excludes; omit --tier"},
-      {{"adapter", "check", "python3 adapter.py"}, "leave out the quotes around all of them"},
+      {{"adapter", "check", "python3 adapter.py"}, "without quotes around the whole command"},
       {{"compare", "short.yaml", "--targets", "raftd", "--concurrency", "2x"}, "clients=2x"},
       {{"campaign", "general", "--engine", "slurm"}, "requires the number of shards, such as --shards 16"},
       {{"campaign", "general", "--shards", "16"}, "require --engine slurm"},
@@ -102,7 +103,10 @@ TEST_F(OrdealRuns, ListOldNamesButDoNotCompleteThem) {
   EXPECT_THAT(ordeal({"list", "aliases"}).out, ::testing::ContainsRegex("\n--at-once +--jobs +flag"));
   EXPECT_TRUE(contains(ordeal({"list", "aliases", "--markdown"}).out, "| `--at-once` | `--jobs` |\n"));
   EXPECT_TRUE(contains(ordeal({"list", "aliases", "--json"}).out, R"("old_name":"--at-once","name":"--jobs")"));
-  EXPECT_TRUE(contains(ordeal({"campaign", "--help"}).out, "--at-once"));
+  for (const Alias& alias : aliases()) {
+    if (alias.scope != AliasScope::flag) continue;
+    EXPECT_THAT(ordeal({std::string(alias.path), "--help"}).out, ::testing::HasSubstr(std::string(alias.old_name)));
+  }
   EXPECT_EQ(ordeal({"complete", "--", "campaign", "--at"}).out, "");
 }
 
@@ -129,7 +133,7 @@ TEST_F(OrdealRuns, BeginWithATargetAndAPlanThatAreInOrder) {
     EXPECT_EQ(ordeal({"targets", "check", "--explain", "./mine-" + client + ".yaml"}).exit_code, 0);
     const Finished again = ordeal({"init", "mine-" + client});
     EXPECT_EQ(again.exit_code, 254);
-    EXPECT_TRUE(contains(again.err, "is there already")) << again.err;
+    EXPECT_TRUE(contains(again.err, "already exists")) << again.err;
   }
   const Finished bad = ordeal({"init", "none", "--nodes", "many"});
   EXPECT_EQ(bad.exit_code, 254);

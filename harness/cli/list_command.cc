@@ -175,7 +175,7 @@ int list_mutants(bool json) {
     fmt::print("{:<24} {}, {}: {}\n", mutant.name, to_string(mutant.tier), to_string(mutant.kind), status);
     fmt::print("  {:<8} {}\n", "change", mutant.mechanism);
     if (mutant.rule != "none") fmt::print("  {:<8} {}\n", "violates", mutant.rule);
-    if (mutant.real != "none") fmt::print("  {:<8} {}\n", "seen in", mutant.real);
+    if (mutant.real != "none") fmt::print("  {:<8} {}\n", "based on", mutant.real);
   }
   if (json) fmt::print("{}\n", boost::json::serialize(list));
   return static_cast<int>(ExitCode::valid);

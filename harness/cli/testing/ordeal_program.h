@@ -37,12 +37,12 @@ timeout: 1s
 workload: {name: register, keys: 3, operations-per-key: 200}
 nemesis:
   interval: 1s
-  lasting: 300ms..1500ms
-  at-once: 2
+  duration: 300ms..1500ms
+  max-concurrent: 2
   faults:
     - partition: {kinds: [isolate-one, isolate-leader, halves]}
     - kill: {targets: [one, leader]}
-    - pause: {targets: [one, leader], lasting: 200ms..1s}
+    - pause: {targets: [one, leader], duration: 200ms..1s}
 )";
 
 struct Finished {
