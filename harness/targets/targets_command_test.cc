@@ -168,7 +168,7 @@ TEST_F(TargetsCheck, SaysWhatOfTheFileIsNotTrue) {
 TEST_F(Compare, RunsTheSamePlanOnEachTargetAndKeepsTheRuns) {
   const EndedProgram ended = compare("raftd," + raftd_but("extra-args: [--heartbeat=20ms]\n"));
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("longest without an answer, under"), HasSubstr("kill leader"),
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("max stall by fault"), HasSubstr("kill leader"),
                                   Not(HasSubstr("different fault schedule"))));
   const fs::path store = folder_.path() / "store";
   EXPECT_EQ(text_of(store / "side-raftd/latest/schedule.jsonl"), text_of(store / "side-changed/latest/schedule.jsonl"));
