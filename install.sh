@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # From a clone to an installed `ordeal`: installs the packages that are missing, builds, and installs below PREFIX.
 #
-#   ./install.sh [PREFIX]            by default /usr/local for root, else ~/.local
-#   ./install.sh --remove [PREFIX]   removes it again, and nothing else; any clone can do it
+#   ./install.sh [PREFIX]            default: /usr/local for root, otherwise ~/.local
+#   ./install.sh --remove [PREFIX]   removes the installed files; works from any clone
 set -euo pipefail
 job=install
 if [ "${1:-}" = --remove ]; then job=remove; shift; fi
@@ -30,8 +30,8 @@ build release ordeal raftd
 if [ -f "$files" ]; then remove; fi  # an earlier version may have had other files
 cmake --install build/release --prefix "$prefix" >build/install.log || { cat build/install.log >&2; exit 1; }
 while read -r file; do echo "${file#"$prefix"/}"; done <<<"$(<build/release/install_manifest.txt)" >"$files"
-echo "installed below $prefix"
+echo "installed in $prefix"
 case :$PATH: in
   *:"$prefix/bin":*) echo "try: ordeal run quickstart" ;;
-  *) echo "its programs are in $prefix/bin, which is not on your PATH; try: $prefix/bin/ordeal run quickstart" ;;
+  *) echo "$prefix/bin is not on your PATH; try: $prefix/bin/ordeal run quickstart" ;;
 esac

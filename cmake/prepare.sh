@@ -1,13 +1,17 @@
 # What quickstart.sh and test.sh share: install what is missing, build a preset. To be sourced from the repository's root.
-# shellcheck shell=bash disable=SC2034  # whoever sources it uses the lists
+# shellcheck shell=bash disable=SC2034  # the sourcing script uses the lists
 
-boost=1.83  # the version in Debian 13 and Ubuntu 24.04
-grep -q bookworm /etc/os-release && boost=1.81
+boost=  # the distribution's default, except on Debian 12, where that is too old
+grep -qs bookworm /etc/os-release && boost=1.81
 build_packages=(g++ cmake ninja-build ccache python3 "libboost$boost-dev" "libboost-filesystem$boost-dev" "libboost-json$boost-dev"
   zlib1g-dev libzstd-dev libsqlite3-dev
   libyaml-cpp-dev libre2-dev libspdlog-dev libfmt-dev libcli11-dev libnetfilter-queue-dev libmnl-dev iptables)
+fedora_packages=(gcc-c++ cmake ninja-build python3 boost-devel zlib-devel libzstd-devel sqlite-devel yaml-cpp-devel
+  re2-devel spdlog-devel fmt-devel cli11-devel libnetfilter_queue-devel libmnl-devel iptables-nft help2man)
+arch_packages=(gcc cmake ninja python boost zlib zstd sqlite yaml-cpp re2 spdlog fmt cli11 libnetfilter_queue libmnl
+  iptables help2man)
 install_packages=(help2man)  # writes the man pages
-test_packages=(libgtest-dev libgmock-dev patch dpkg-dev file "${install_packages[@]}")
+test_packages=(libgtest-dev libgmock-dev patch dpkg-dev file mkdocs "${install_packages[@]}")
 lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
 target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server openvswitch-common
                  patroni postgresql-15 python3-pysyncobj python3-bson
@@ -16,8 +20,20 @@ conda_packages=(consul=1.7.3 mongodb=7.0)  # the same, from conda-forge, if micr
 clang_packages=(clang-14 libclang-rt-14-dev)
 tidy_packages=(libclang-14-dev llvm-14-dev)  # for tidy_scope.cc
 
-# install_missing PACKAGE...: does nothing, and needs no privilege, if all of them are installed.
+has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
+
+# Prints how to install the build's dependencies on a system where these scripts cannot do it.
+print_dependencies() {
+  echo "ordeal installs its dependencies only on Debian and Ubuntu. Install them, then run this command again:"
+  echo "  Fedora: sudo dnf install ${fedora_packages[*]}"
+  echo "  Arch:   sudo pacman -S --needed ${arch_packages[*]}"
+  echo "  Others: see docs/guides/install.md"
+}
+
+# install_missing PACKAGE...: does nothing, and needs no privilege, if all of them are installed. Without apt it does
+# nothing either: `configure` then finds out whether the dependencies are there, however they were installed.
 install_missing() {
+  has_apt || return 0
   local missing=() package
   for package in "$@"; do
     dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
@@ -38,7 +54,7 @@ install_missing() {
   "${as_root[@]}" env RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# Puts their folder at the end of PATH, so that they hide no program of Debian's.
+# Puts their directory at the end of PATH, so that they hide no program of Debian's.
 install_from_conda() {
   command -v micromamba >/dev/null || return 1
   [ -d build/conda/conda-meta ] ||
@@ -48,7 +64,10 @@ install_from_conda() {
 }
 
 configure() {  # PRESET
-  cmake --preset "$1" >"build/configure-$1.log" 2>&1 || { cat "build/configure-$1.log" >&2; return 1; }
+  cmake --preset "$1" >"build/configure-$1.log" 2>&1 && return
+  cat "build/configure-$1.log" >&2
+  has_apt || print_dependencies >&2
+  return 1
 }
 
 # build PRESET [TARGET...]

@@ -1,0 +1,21 @@
+# An image with ordeal and raftd. It has not been tried with a container engine.
+#
+#   podman build --tag ordeal .
+#   podman run --rm --privileged --volume "$PWD:/work" ordeal run quickstart
+#
+# ordeal creates namespaces and mounts /proc, which a container may do only with --privileged.
+
+FROM debian:12 AS build
+COPY . /src
+WORKDIR /src
+RUN mkdir -p build && bash -ec 'source cmake/prepare.sh; \
+      install_missing "${build_packages[@]}" "${install_packages[@]}" dpkg-dev file git; \
+      build release ordeal raftd; \
+      cpack --config build/release/CPackConfig.cmake -B /package'
+
+FROM debian:12-slim
+COPY --from=build /package/*.deb /tmp/
+RUN apt-get update && apt-get install --yes --no-install-recommends /tmp/*.deb python3 && \
+    rm -r /tmp/*.deb /var/lib/apt/lists/*
+WORKDIR /work
+ENTRYPOINT ["ordeal"]
