@@ -325,7 +325,7 @@ TEST_F(OrdealRunsOnClusters, BlameAnOccupiedPortOnTheEnvironmentAndSayWhichNode)
   write_all(folder_ / "twice.yaml", replaced(raftd, "--client-address=${ip}:8100", "--client-address=${ip}:7100"));
   const Finished run = ordeal({"run", "short.yaml", "--set", "target=./twice.yaml"});
   EXPECT_EQ(run.exit_code, 255) << run.out << run.err;
-  EXPECT_TRUE(contains(run.err, ": ended before all nodes were ready")) << run.err;  // for whichever node was first
+  EXPECT_TRUE(contains(run.err, ": exited before all nodes were ready")) << run.err;  // for whichever node was first
   EXPECT_TRUE(contains(run.err, ":7100")) << run.err;
 }
 

@@ -25,9 +25,11 @@ TEST(RecordedLosses, SurviveTheHistory) {
 TEST(RecordedLosses, OfOlderHistoriesAreReadFromTheSentence) {
   std::vector<Loss> without_ages = every_kind;
   for (Loss& loss : without_ages) loss.age = {};
-  const std::string sentence = nemesis::words_of(every_kind);
-  EXPECT_EQ(sentence,
-            "n1 lost 12 bytes of raft.db, that wal-2 was created, that wal-1 was removed, that vote.new became vote");
+  EXPECT_EQ(
+      nemesis::words_of(every_kind),
+      "n1 lost 12 bytes of raft.db, the creation of wal-2, the deletion of wal-1, the rename of vote.new to vote");
+  const std::string sentence =
+      "n1 lost 12 bytes of raft.db, that wal-2 was created, that wal-1 was removed, that vote.new became vote";
   EXPECT_EQ(losses_in_note(sentence), without_ages);
   EXPECT_EQ(losses_in_note("n3 had synced everything; " + sentence + " and 3 more; n2 lost nothing"), without_ages);
   EXPECT_EQ(losses_in_note("was already down"), std::vector<Loss>{});

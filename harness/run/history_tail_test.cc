@@ -82,7 +82,7 @@ TEST_F(HistoryTailTest, TellsALastLineThatWasCutShortFromOneThatOnlyLacksItsNewl
   EXPECT_TRUE(cut.last_line().events.empty());
   ASSERT_TRUE(cut.last_line().warning);
   EXPECT_THAT(*cut.last_line().warning,
-              testing::HasSubstr("line 3 is the last and was cut short; checked up to there, 2 events"));
+              testing::HasSubstr("the file is truncated in its last line, 3; events read before the cut: 2"));
 }
 
 TEST_F(HistoryTailTest, NamesAFileThatIsNotThere) {
