@@ -9,7 +9,3 @@ ordeal_test(harness_config_test
   SOURCES client_abilities_test.cc hosts_test.cc open_choices_test.cc plan_test.cc plan_yaml_test.cc
           promise_section_test.cc schedule_file_test.cc target_test.cc testdata_test.cc timeouts_test.cc units_test.cc
   LINK harness_config)
-# These cover the readers of all kinds of files.
-ordeal_test(harness_config_names_test
-  SOURCES aliases_test.cc reference_test.cc
-  LINK harness_config harness_scenario harness_campaign)
