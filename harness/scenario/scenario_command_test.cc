@@ -190,7 +190,7 @@ TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {
   };
   ASSERT_FALSE(coverage.situations.empty());
   EXPECT_GT(row("write-unanswered").times, 0U);
-  EXPECT_EQ(row("members-changed-under-load").why_never, "no step led to it");
+  EXPECT_EQ(row("members-changed-under-load").why_never, "not reached by any step");
 }
 
 TEST_F(ScenarioCommand, CountsAChangeOfTheMembersAmongItsFaultsAndSituations) {
@@ -338,7 +338,8 @@ TEST_F(ScenarioCommand, ANodeThatRefusesToRunOnADamagedLogNeedNotServe) {
   const EndedProgram ended = ordeal({"scenario", "damaged-log", "--steps"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, HasSubstr("1 bits flipped"));
-  EXPECT_THAT(text_of(folder_.path() / "store/latest/history.jsonl"), HasSubstr("it refuses to run"));
+  EXPECT_THAT(text_of(folder_.path() / "store/latest/history.jsonl"),
+              HasSubstr("it shut down after a fault corrupted"));
 }
 
 TEST_F(ScenarioCommand, AFaultThatMetNothingProvesNothing) {

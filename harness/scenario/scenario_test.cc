@@ -214,7 +214,7 @@ TEST(Scenario, WhatCannotBePlayedIsRefusedWithItsPlace) {
        "only the wall clock can jump backwards"},
       {"  - clock: {as: c, nodes: L, kind: strobe, clock: both, by: 1s, period: 1ms}\n",
        "strobe moves the clock backwards"},
-      {"  - clock: {as: c, nodes: L, kind: drift, rate: fast}\n", "is no rate of a clock"},
+      {"  - clock: {as: c, nodes: L, kind: drift, rate: fast}\n", "invalid clock rate"},
       {"  - corrupt-file: {as: c, nodes: L, kind: rot}\n", "rot"},
   };
   for (const auto& row : table) {
