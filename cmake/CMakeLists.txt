@@ -4,6 +4,10 @@ add_library(boost_io STATIC boost_io.cc)
 target_compile_definitions(boost_io PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION
                            BOOST_PROCESS_V2_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 target_link_libraries(boost_io PUBLIC Boost::headers Boost::filesystem Threads::Threads)
+if(Boost_VERSION VERSION_GREATER_EQUAL 1.86)
+  find_package(Boost CONFIG REQUIRED COMPONENTS process)
+  target_link_libraries(boost_io PUBLIC Boost::process)
+endif()
 # GCC 12 with sanitizers takes Boost's empty optionals for uninitialized values.
 target_compile_options(boost_io PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
@@ -41,6 +45,11 @@ add_custom_target(check-house-rules ALL COMMAND house-rules ${PROJECT_SOURCE_DIR
 if(ORDEAL_TESTS)
   add_test(NAME HouseRules.HoldInTheWholeTree COMMAND house-rules ${PROJECT_SOURCE_DIR})
   add_test(NAME Documents.LinkToWhatIsThere COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs.py links)
+  add_test(NAME Documents.BuildIntoASite
+           COMMAND mkdocs build --config-file ${PROJECT_SOURCE_DIR}/mkdocs.yml --site-dir ${PROJECT_BINARY_DIR}/site)
+  add_test(NAME Tutorial.RunsAsWritten COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tutorial_test.py $<TARGET_FILE:ordeal>)
+  set_tests_properties(Tutorial.RunsAsWritten PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 900 COST 200)
+  add_test(NAME Quickstart.WorksWithoutApt COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/prepare_test.sh)
   add_test(NAME SkippedTests.AreListedWithTheirReasons COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/skipped_test.sh)
   add_test(NAME Documents.HaveTheTablesOfToday COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs.py tables $<TARGET_FILE:ordeal>)
 endif()

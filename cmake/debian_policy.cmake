@@ -10,7 +10,7 @@ file(RENAME "${prefix}/share/zsh/site-functions" "${prefix}/share/zsh/vendor-com
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE "${documents}/changelog" "ordeal (${CPACK_PACKAGE_VERSION}) unstable; urgency=medium
 
-  * What changed stands in the history of the source repository.
+  * See CHANGELOG.md in this directory.
 
  -- ${CPACK_PACKAGE_CONTACT}  ${date}
 ")

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Holds the documents to what they refer to.
+"""Keeps the manual consistent with itself and with the program.
 
-docs.py links            every link leads to a file that is there, and to a heading in it
-docs.py tables ORDEAL    what `ordeal list` wrote into a document is what it writes today
-docs.py write ORDEAL     writes it anew
+docs.py links            checks the file and heading of every link, and that mkdocs.yml lists every page
+docs.py tables ORDEAL    checks that the generated blocks match what the program prints
+docs.py write ORDEAL     regenerates these blocks
 
-Such a table stands between <!-- begin: ordeal list faults --markdown --> and <!-- end -->.
+A generated block is enclosed in <!-- begin: ordeal list faults --markdown --> and <!-- end -->.
+The block <!-- begin: ordeal help --> holds the help of every command.
 """
 
 import re
@@ -14,62 +15,79 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-BLOCK = re.compile(r"(<!-- begin: ordeal (list [a-z -]+) -->\n).*?(<!-- end -->)", re.DOTALL)
+MANUAL = ROOT / "docs"
+BLOCK = re.compile(r"^(<!-- begin: ordeal (help|list [a-z0-9 -]+) -->\n).*?(<!-- end -->)", re.DOTALL | re.MULTILINE)
 FENCE = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 
 
 def documents() -> list[Path]:
-    """All documents of the repository, without those in the folders of builds and runs."""
+    """All Markdown files of the repository, except those in build and run directories."""
     return [file for file in sorted(ROOT.rglob("*.md")) if file.relative_to(ROOT).parts[0] not in ("build", "store")]
 
 
 def anchors(file: Path) -> set[str]:
-    """The headings of a document, in the form in which links name them."""
+    """The anchors of a document's headings. GitHub and mkdocs disagree on repeated hyphens, so those do not count."""
     headings = re.findall(r"^#+ +(.+)$", FENCE.sub("", file.read_text()), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
+    names = (re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings)
+    return {name for name in names if "--" not in name}
 
 
 def broken_links(file: Path) -> list[str]:
     findings = []
+    if MANUAL in file.parents and f" {file.relative_to(MANUAL)}\n" not in (ROOT / "mkdocs.yml").read_text():
+        findings.append("the page is missing from `nav` in mkdocs.yml")
     for link in LINK.findall(FENCE.sub("", file.read_text())):
         path, _, anchor = link.partition("#")
         to = file.parent / path if path else file
         if "://" in link:
             continue
         if not to.exists():
-            findings.append(f"{file.relative_to(ROOT)}: {link}: there is no such file; correct the link")
+            findings.append(f"{link}: no such file")
         elif anchor and anchor not in anchors(to):
-            findings.append(f"{file.relative_to(ROOT)}: {link}: there is no such heading; correct the link")
-    return findings
+            findings.append(f"{link}: no such heading")
+    return [f"{file.relative_to(ROOT)}: {finding}" for finding in findings]
 
 
-def with_tables_of_today(text: str, ordeal: str) -> str:
-    def table(block: re.Match[str]) -> str:
-        written = subprocess.run([ordeal, *block[2].split()], check=True, capture_output=True, text=True).stdout
-        return f"{block[1]}{written}{block[3]}"
-
-    return BLOCK.sub(table, text)
+def output_of(ordeal: str, *arguments: str) -> str:
+    return subprocess.run(["ordeal", *arguments], executable=ordeal, check=True, capture_output=True, text=True).stdout
 
 
-def stale_tables(file: Path, ordeal: str, write: bool) -> list[str]:
+def help_sections(ordeal: str, *command: str) -> str:
+    """One section for each command, such as `run` or `plan check`, that has no subcommands."""
+    text = output_of(ordeal, *command, "--help").strip()
+    listing = re.search(r"(?i)commands:\n((?:.+\n?)+)", text)
+    if not listing:
+        return f"## ordeal {' '.join(command)}\n\n```text\n{text}\n```\n\n"
+    return "".join(help_sections(ordeal, *command, name) for name in re.findall(r"(?m)^  ([a-z]+)", listing[1]))
+
+
+def regenerated(text: str, ordeal: str) -> str:
+    def fill(block: re.Match[str]) -> str:
+        content = help_sections(ordeal) if block[2] == "help" else output_of(ordeal, *block[2].split())
+        return f"{block[1]}\n{content.strip()}\n\n{block[3]}"  # mkdocs needs blank lines around a table
+
+    return BLOCK.sub(fill, text)
+
+
+def stale_blocks(file: Path, ordeal: str, write: bool) -> list[str]:
     text = file.read_text()
-    today = with_tables_of_today(text, ordeal)
-    if today == text:
+    current = regenerated(text, ordeal)
+    if current == text:
         return []
     if write:
-        file.write_text(today)
+        file.write_text(current)
         return []
-    return [f"{file.relative_to(ROOT)}: a table is stale; run: cmake/docs.py write {ordeal}"]
+    return [f"{file.relative_to(ROOT)}: a generated block is stale; run: cmake/docs.py write {ordeal}"]
 
 
-def main(words: list[str]) -> int:
+def main(arguments: list[str]) -> int:
     findings: list[str] = []
     for file in documents():
-        if words == ["links"]:
+        if arguments == ["links"]:
             findings += broken_links(file)
-        elif len(words) == 2 and words[0] in ("tables", "write"):
-            findings += stale_tables(file, words[1], words[0] == "write")
+        elif len(arguments) == 2 and arguments[0] in ("tables", "write"):
+            findings += stale_blocks(file, arguments[1], arguments[0] == "write")
         else:
             print(__doc__, file=sys.stderr)
             return 2

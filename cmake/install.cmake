@@ -23,19 +23,8 @@ install(FILES harness/cli/completion/ordeal.bash DESTINATION share/bash-completi
 install(FILES harness/cli/completion/_ordeal DESTINATION share/zsh/site-functions)
 install(FILES harness/cli/completion/ordeal.fish DESTINATION share/fish/vendor_completions.d)
 
-# The documents are installed in the folders of the source tree, since they link to each other. The configs that they
-# link to are not copied again: a symbolic link leads to them.
-foreach(document README.md docs checker/README.md nemesis/README.md target-raftd/README.md target-raftd/mutants/README.md)
-  cmake_path(GET document PARENT_PATH folder)
-  if(IS_DIRECTORY ${PROJECT_SOURCE_DIR}/${document})
-    install(DIRECTORY ${document} DESTINATION share/doc/ordeal)
-  else()
-    install(FILES ${document} DESTINATION share/doc/ordeal/${folder})
-  endif()
-endforeach()
-install(CODE [[
-  file(CREATE_LINK ../../ordeal/configs "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/doc/ordeal/configs" SYMBOLIC)
-  list(APPEND CMAKE_INSTALL_MANIFEST_FILES "${CMAKE_INSTALL_PREFIX}/share/doc/ordeal/configs")]])
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md DESTINATION share/doc/ordeal)
+install(DIRECTORY docs DESTINATION share/doc/ordeal USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
 
 # Man pages, made from the --help of the programs.
 find_program(HELP2MAN help2man)
@@ -45,10 +34,10 @@ install(SCRIPT cmake/man_pages.cmake)
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME ordeal)
 set(CPACK_PACKAGE_CONTACT "the ordeal founders <founders@ordeal.example>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "chaos tests of Raft clusters, judged for linearizability")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "fault injection and linearizability checking for Raft clusters")
 set(CPACK_PACKAGE_DESCRIPTION
 "ordeal starts a cluster of real processes, injects faults (partitions, kills,
-pauses, packets, clocks, disks, members), records what clients saw, and decides
+pauses, packets, clocks, disks, membership), records what clients saw, and decides
 whether that history could have come from a correct system. It needs no
 containers, no virtual machines and no root. raftd, a Raft key-value daemon, is
 the system that it tests out of the box.")

@@ -16,8 +16,9 @@ function(write_page)
   string(TOUPPER ${name} title)
   string(REGEX REPLACE "\n\\.TH [^ ]+ " "\n.TH ${title} " page "${page}")
   string(REPLACE "\n${command} \\- " "\n${name} \\- " page "${page}")
-  string(REPLACE "\nExit code: " "\n.PP\nExit code: " page "${page}")
-  string(REPLACE "\nordeal " "\n.br\nordeal " page "${page}")  # each example on its own line
+  string(REPLACE "\nExample: " "\n.SH EXAMPLES\n" page "${page}")
+  string(REPLACE "\n.SS \"Exit codes:\"" "\n.SH \"EXIT STATUS\"" page "${page}")
+  string(REGEX REPLACE "\n(\\.IP\n)?(ordeal|zcat) " "\n.br\n\\2 " page "${page}")  # each example on its own line
   file(WRITE "${pages}/${name}.1" "${page}")
   execute_process(COMMAND gzip -9nf "${pages}/${name}.1" COMMAND_ERROR_IS_FATAL ANY)
 

@@ -94,7 +94,7 @@ function(ordeal_mutant patch root program)
     set(original ${PROJECT_SOURCE_DIR}/${file})
     if(NOT EXISTS ${original} OR NOT (original IN_LIST known OR file MATCHES "\\.h$"))
       add_custom_target(${program} VERBATIM COMMAND ${CMAKE_COMMAND} -E echo
-                        "mutant ${name}: ${file} is no source of ${root}; mend ${patch}" COMMAND ${CMAKE_COMMAND} -E false)
+                        "mutant ${name}: ${file} is not a source of ${root}; fix ${patch}" COMMAND ${CMAKE_COMMAND} -E false)
       return()
     endif()
     list(APPEND originals ${original})

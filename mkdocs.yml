@@ -1,0 +1,59 @@
+site_name: ordeal
+site_dir: build/site
+strict: true
+use_directory_urls: false  # so that the site also opens from the file system
+theme: {name: readthedocs, highlightjs: false, navigation_depth: 2}
+extra_css: [site.css]
+nav:
+  - Overview: index.md
+  - Tutorial:
+      - tutorial/1-first-run.md
+      - tutorial/2-describe-your-server.md
+      - tutorial/3-find-the-bug.md
+      - tutorial/4-read-the-report.md
+      - tutorial/5-shrink-and-fix.md
+  - Guides:
+      - guides/install.md
+      - guides/test-your-system.md
+      - guides/write-an-adapter.md
+      - guides/write-a-scenario.md
+      - guides/check-a-history.md
+      - guides/replay-and-shrink.md
+      - guides/nightly-and-ci.md
+      - guides/remote-hosts.md
+      - guides/troubleshooting.md
+  - Concepts:
+      - concepts/how-a-run-works.md
+      - concepts/verdicts.md
+      - concepts/consistency-models.md
+      - concepts/glossary.md
+      - concepts/limitations.md
+  - Reference:
+      - reference/cli.md
+      - reference/plan.md
+      - reference/target.md
+      - reference/scenario.md
+      - reference/shipped-scenarios.md
+      - reference/campaign.md
+      - reference/faults.md
+      - reference/workloads.md
+      - reference/checks.md
+      - reference/models.md
+      - reference/adapter-protocol.md
+      - reference/history-formats.md
+      - reference/file-formats.md
+      - reference/raftd.md
+      - reference/aliases.md
+  - Results:
+      - results/bugs-found.md
+      - results/mutation-score.md
+      - results/checker-benchmarks.md
+      - results/raftd-benchmarks.md
+      - results/campaign-costs.md
+  - Internals:
+      - internals/architecture.md
+      - internals/extending.md
+      - internals/checker.md
+      - internals/fault-injection.md
+      - internals/raftd.md
+      - internals/mutants.md
