@@ -330,10 +330,14 @@ int score_mutants(const MutantsFlags& flags) {
 
 Action declare_mutants(CLI::App& app) {
   auto flags = std::make_shared<MutantsFlags>();
-  app.add_option("--tier", flags->tiers, "Score only bugs in these tiers, such as T1,T2 (controls still run)");
-  app.add_option("--only", flags->only, "Score only the named mutants; `clean` is unmodified raftd")->delimiter(',');
+  app.add_option("--tier", flags->tiers, "Score only bugs in these tiers, such as T1,T2 (controls still run)")
+      ->type_name("TIER,...");
+  app.add_option("--only", flags->only, "Score only the named mutants; `clean` is unmodified raftd")
+      ->delimiter(',')
+      ->type_name("NAME,...");
   app.add_option("--budget", flags->budget, "Maximum time under load per mutant and seed, summed over runs")
-      ->capture_default_str();
+      ->capture_default_str()
+      ->type_name("DURATION");
   app.add_option("--seeds", flags->seeds, "Number of seeds per mutant, starting at seed 1")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
@@ -341,7 +345,8 @@ Action declare_mutants(CLI::App& app) {
   app.add_option("--plan", flags->plans,
                  "Use these plans instead of each mutant's own plan. A campaign, such as general, runs without the "
                  "scenarios written for the mutant")
-      ->delimiter(',');
+      ->delimiter(',')
+      ->type_name("PLAN,...");
   app.add_flag("--no-controls", flags->no_controls,
                "Skip unmodified raftd, and all control mutants that --only does not name");
   CLI::Option* json =
@@ -350,12 +355,12 @@ Action declare_mutants(CLI::App& app) {
   add_store(app, flags->store, "the runs that did not pass");
   app.footer(
       "Example: ordeal mutants --tier T1,T2 --budget 60s --json scores.json\n"
-      "Exit codes:\n"
-      "  0    every mutant was killed and every control was valid\n"
-      "  1    a control raised a false alarm\n"
-      "  2    a mutant survived or is broken, or a control was inconclusive\n"
-      "  254  usage error\n"
-      "  255  harness failure");
+      "\nExit codes:\n"
+      "  0    Every mutant was killed and every control was valid\n"
+      "  1    A control raised a false alarm\n"
+      "  2    A mutant survived or is broken, or a control was inconclusive\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [flags, json] {
     flags->json = json->count() > 0;
     return score_mutants(*flags);

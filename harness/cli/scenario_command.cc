@@ -270,7 +270,9 @@ Action declare_scenario(CLI::App& app) {
                  "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
                  "`random` (generate a scenario from the seed), `varied` (randomly modify a shipped scenario)")
       ->required();
-  app.add_option("--target", flags->target, "Shipped target name, or path to a target file")->capture_default_str();
+  app.add_option("--target", flags->target, "Shipped target name, or path to a target file")
+      ->capture_default_str()
+      ->type_name("TARGET");
   app.add_option("--binary", flags->binary, "Run this executable instead of the target's, for example a raftd mutant")
       ->type_name("FILE");
   add_store(app, flags->store, "the runs");
@@ -299,12 +301,12 @@ Action declare_scenario(CLI::App& app) {
       "         ordeal scenario all --matrix\n"
       "         ordeal scenario random --seed 7\n"
       "         ordeal scenario split-brain --steps --binary build/release/bin/raftd-mutant-no-stepdown\n"
-      "Exit codes:\n"
-      "  0    every scenario passed (`all` skips scenarios that the target does not support)\n"
-      "  1    a scenario was invalid or unavailable\n"
-      "  2    a scenario was inconclusive, a named scenario was skipped, or a mutant survived\n"
-      "  254  usage error\n"
-      "  255  harness failure");
+      "\nExit codes:\n"
+      "  0    Every scenario passed (`all` skips scenarios that the target does not support)\n"
+      "  1    A scenario was invalid or unavailable\n"
+      "  2    A scenario was inconclusive, a named scenario was skipped, or a mutant survived\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
   return [flags] {
     if (flags->matrix) return play_matrix(*flags);
     return flags->names == std::vector<std::string>{"list"} ? list_scenarios() : play_all(*flags);
