@@ -329,8 +329,8 @@ class NodesOnHosts(unittest.TestCase):
         self.assertEqual([host.left() for host in HOSTS], [[], [], [], []])
         shutil.rmtree(self.folder / "run")
         self.assertEqual(self.start(OF_A_GUEST, "--set", "nemesis.faults=[partition]").wait(), 255, self.printed())
-        self.assertIn("host guest@a: partitions, packet faults and faults triggered by `append` require root on the host",
-                      self.printed())
+        self.assertIn("host guest@a: partitions, packet faults and faults triggered by `append` require root "
+                      "on the host", self.printed())
 
     def test_a_question_that_names_the_folder_of_a_node_is_asked_on_its_host(self) -> None:
         (self.folder / "target.yaml").write_text(ASKED_BY_COMMAND)

@@ -113,7 +113,7 @@ TEST_F(TargetsCheck, RefusesWhatCannotBeStartedBeforeAnythingIs) {
        "target changed: the binary \"raftd-that-nobody-has\" was not found in ordeal's directory or on PATH; apt-get "
        "install it"},
       {"binary: ./nowhere/kvd\ninstall: ~\n",
-       "/nowhere/kvd; build or install it; if it is next to the target file, set `binary` to \"${here}/kvd\""},
+       "/nowhere/kvd); build or install it; if it is next to the target file, set `binary` to \"${here}/kvd\""},
       {"version: {command: [echo, raftd 0.9], pattern: 'raftd (\\S+)', at-least: 1.0}\n",
        "version 0.9 is installed, but the target file requires 1.0 or newer"},
       {"version: {command: [sh, -c, exit 3], pattern: '(.*)', at-least: 1.0}\n", "exit status 3"},
