@@ -55,5 +55,6 @@ ordeal_test(command_line_test SOURCES command_line_test.cc serve_command_test.cc
 ordeal_test(check_history_test SOURCES check_history_test.cc LINK fmt::fmt RUNS ordeal)
 # These cover the readers of all kinds of files.
 ordeal_test(harness_config_names_test
+  DEFINE CONFIG_TESTDATA="${PROJECT_SOURCE_DIR}/harness/config/testdata"
   SOURCES aliases_test.cc reference_test.cc
   LINK harness_config harness_scenario harness_campaign)

@@ -84,7 +84,7 @@ TEST_F(OldNames, GiveTheSameTarget) {
 }
 
 TEST_F(OldNames, AreAcceptedInTheTargetOfAStoredRun) {
-  const std::string minimal = read_input_file(fs::path(TESTDATA) / "target_minimal.good.yaml", "target");
+  const std::string minimal = read_input_file(fs::path(CONFIG_TESTDATA) / "target_minimal.good.yaml", "target");
   EXPECT_EQ(parse_target(minimal + "peer_port: 99\n", "target.yaml").peer_port, 99);
 }
 

@@ -90,19 +90,20 @@ class KeyFinder {
   std::set<std::pair<std::vector<std::string>, bool>> expanded_;
 };
 
-// The words in a page's code spans and code blocks.
+// The words in a page's code spans and code blocks, and in the maps that generated tables show as defaults.
 std::set<std::string> code_words_in(const std::string& page) {
   std::set<std::string> found;
   std::string word;
-  bool in_code = false;
+  bool in_code = false, in_map = false;
   for (const char c : read_input_file(std::filesystem::path(ORDEAL_CONFIGS) / "../docs/reference" / page, "page")) {
-    if (in_code && (std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_')) {
+    if ((in_code || in_map) && (std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_')) {
       word += c;
     } else if (!word.empty()) {
       found.insert(word);
       word.clear();
     }
     if (c == '`') in_code = !in_code;
+    if (!in_code && (c == '{' || c == '}' || c == '\n')) in_map = c == '{';
   }
   return found;
 }
@@ -134,7 +135,7 @@ TEST(Reference, HasEveryKeyOfAPlan) {
 
 TEST(Reference, HasEveryKeyOfATarget) {
   KeyFinder finder([](const std::string& yaml) { parse_target(yaml, "x.yaml"); });
-  finder.explore(read_input_file(std::filesystem::path(TESTDATA) / "target_every_way.good.yaml", "target"));
+  finder.explore(read_input_file(std::filesystem::path(CONFIG_TESTDATA) / "target_every_way.good.yaml", "target"));
   for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
     finder.explore(load_target_file(name, ORDEAL_CONFIGS).yaml);
   }

@@ -220,7 +220,7 @@ std::vector<SetupStep> setup_of(const Setting& setting) {
 
 std::vector<NodeFile> files_of(const Setting& setting) {
   std::vector<NodeFile> files;
-  for (const Entry& entry : entries_of(setting, R"(write paths and contents, such as "${data}/myid": "${id}")")) {
+  for (const Entry& entry : entries_of(setting, R"(specify paths and contents, such as "${data}/myid": "${id}")")) {
     const Setting value{entry.value, setting.path + "." + quotable(entry.key)};
     NodeFile file{.path = file_path_of(entry, value.path), .text = {}};
     if (entry.value.kind == YamlNode::Kind::map) {

@@ -109,7 +109,7 @@ std::string Section::path_of(std::string_view key) const {
 }
 
 std::string text_of(const Setting& setting) {
-  const std::string& text = scalar_of(setting, "a string", "put the value in quotes if it contains YAML syntax");
+  const std::string& text = scalar_of(setting, "a string", "specify one value, quoted if it contains YAML syntax");
   if (text.empty()) refuse(setting, "must not be empty");
   return text;
 }

@@ -163,7 +163,7 @@ TEST(TargetFile, SaysInWhatItDiffersFromTheOneThatItExtends) {
 }
 
 TEST(TargetFile, WithoutExtensionIsKeptAsItIs) {
-  EXPECT_THAT(load_target_file("raftd", ORDEAL_CONFIGS).yaml, HasSubstr("# The bundled system"));
+  EXPECT_THAT(load_target_file("raftd", ORDEAL_CONFIGS).yaml, HasSubstr("# raftd, the Raft key-value server"));
 }
 
 class TargetFiles : public testing::Test {
@@ -186,9 +186,9 @@ TEST_F(TargetFiles, ExtendOneBesideThemAndKnowWhereTheyAre) {
   write("base.yaml",
         "name: base\nbinary: x\ncommand: [\"${here}/start\", a]\nready: {http: \"http://${ip}:80/\", status: 204}\n"
         "client: raftd\nendpoint: ${ip}:80\ninstall: nowhere\n");
-  const Target target =
-      load_target(write("more.yaml", "extends: base.yaml\nname: more\nwords: [b]\nready: {status: 201}\ninstall: ~\n"),
-                  ORDEAL_CONFIGS);
+  const Target target = load_target(
+      write("more.yaml", "extends: base.yaml\nname: more\nextra-args: [b]\nready: {status: 201}\ninstall: ~\n"),
+      ORDEAL_CONFIGS);
   EXPECT_THAT(target.command, ElementsAre((folder_ / "start").lexically_normal().string(), "a", "b"));
   EXPECT_EQ(target.ready, (ReadyProbe{question_at("http://${ip}:80/"), 201}));
   EXPECT_EQ(target.install_hint, "");
@@ -229,7 +229,7 @@ TEST_F(TargetFiles, AreRefusedWithThePlaceOfWhatIsWrong) {
   const std::string wrong = write("wrong.yaml", "extends: raftd\nname: x\nready: {status: 99}\n");
   EXPECT_EQ(refusal(wrong), wrong + ":3:17: ready.status: 99 is out of range; use a value from 100 to 599");
   EXPECT_THAT(refusal(write("lost.yaml", "extends: rafd\n")), HasSubstr("did you mean raftd?"));
-  const std::string words = write("words.yaml", "extends: raftd\nwords: --more\n");
+  const std::string words = write("words.yaml", "extends: raftd\nextra-args: --more\n");
   EXPECT_EQ(refusal(words),
             words + ":2:13: extra-args: expected a list, got \"--more\"; use a list such as [--verbose]");
 }

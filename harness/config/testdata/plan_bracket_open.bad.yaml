@@ -1,4 +1,4 @@
-# error: plan_bracket_open.bad.yaml:4:6: is no YAML: end of sequence flow not found; check quotes, brackets and indentation here
+# error: plan_bracket_open.bad.yaml:4:6: invalid YAML: end of sequence flow not found; check quotes, brackets and indentation
 name: x
 checks: [liveness
 nodes: 3

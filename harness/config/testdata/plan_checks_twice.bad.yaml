@@ -1,3 +1,3 @@
-# error: plan_checks_twice.bad.yaml:3:34: checks[2]: "liveness" is named twice; leave one of them out
+# error: plan_checks_twice.bad.yaml:3:34: checks[2]: duplicate entry "liveness"; remove one of them
 name: x
 checks: [liveness, linearizable, liveness]

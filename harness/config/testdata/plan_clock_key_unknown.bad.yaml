@@ -1,4 +1,4 @@
-# error: plan_clock_key_unknown.bad.yaml:4:21: nemesis.faults[0].clock.offset: is an unknown key; known are targets, kinds, clocks, by, rate, period, lasting, at, when, hold, within
+# error: plan_clock_key_unknown.bad.yaml:4:21: nemesis.faults[0].clock.offset: unknown key; choose from targets, kinds, clocks, by, rate, period, duration, at, when, hold, within
 name: x
 nemesis:
   faults: [{clock: {offset: 3s}}]

@@ -1,4 +1,4 @@
-# error: plan_corrupt_file_kind.bad.yaml:6:30: nemesis.faults[0].corrupt-file.kinds[0]: unknown kind of damage "melt"; known are bit-flip, truncate, wipe
+# error: plan_corrupt_file_kind.bad.yaml:6:30: nemesis.faults[0].corrupt-file.kinds[0]: unknown kind of corruption "melt"; choose from bit-flip, truncate, wipe
 name: x
 nodes: 5
 nemesis:

@@ -1,3 +1,3 @@
-# error: plan_counter_again_percent.bad.yaml:3:42: workload.resend-percent: 101 is out of range; write one from 0 to 100
+# error: plan_counter_again_percent.bad.yaml:3:43: workload.resend-percent: 101 is out of range; use a value from 0 to 100
 name: x
 workload: {name: counter, resend-percent: 101}

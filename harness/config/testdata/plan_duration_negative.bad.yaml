@@ -1,3 +1,3 @@
-# error: plan_duration_negative.bad.yaml:3:11: duration: "-5s" is negative; write a duration such as 200ms, 60s or 1m30s
+# error: plan_duration_negative.bad.yaml:3:11: duration: "-5s" is negative; use a duration such as 200ms, 60s or 1m30s
 name: x
 duration: -5s

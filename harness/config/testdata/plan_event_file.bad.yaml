@@ -1,4 +1,4 @@
-# error: plan_event_file.bad.yaml:6:39: nemesis.faults[0].kill.when.file: is of fsync and synced; leave it out
+# error: plan_event_file.bad.yaml:6:39: nemesis.faults[0].kill.when.file: applies only to the fsync and synced events; remove it
 name: x
 nodes: 5
 nemesis:

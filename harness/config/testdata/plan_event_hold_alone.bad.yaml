@@ -1,4 +1,4 @@
-# error: plan_event_hold_alone.bad.yaml:6:20: nemesis.faults[0].kill.hold: is of a fault that waits for an event; write when: {elected: 1} as well
+# error: plan_event_hold_alone.bad.yaml:6:20: nemesis.faults[0].kill.hold: requires a trigger; add one, such as when: {elected: 1}, or remove this key
 name: x
 nodes: 5
 nemesis:

@@ -1,4 +1,4 @@
-# error: plan_event_hold_long.bad.yaml:6:40: nemesis.faults[0].kill.hold: is longer than 500ms, for which a target may wait; write less
+# error: plan_event_hold_long.bad.yaml:6:40: nemesis.faults[0].kill.hold: must be at most 500ms, because the target is blocked during the hold
 name: x
 nodes: 5
 nemesis:

@@ -1,4 +1,4 @@
-# error: plan_event_repeats.bad.yaml:6:13: nemesis.faults[0].kill: waits for an event and repeats; leave one of them out
+# error: plan_event_repeats.bad.yaml:6:13: nemesis.faults[0].kill: when cannot be combined with repeat; remove one of them
 name: x
 nodes: 5
 nemesis:

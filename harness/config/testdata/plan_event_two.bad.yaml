@@ -1,4 +1,4 @@
-# error: plan_event_two.bad.yaml:6:41: nemesis.faults[0].kill.when.append: is a second event; write a list of events that come one after the other
+# error: plan_event_two.bad.yaml:6:41: nemesis.faults[0].kill.when.append: only one event is allowed per entry; use a list for a sequence of events
 name: x
 nodes: 5
 nemesis:

@@ -1,4 +1,4 @@
-# error: plan_event_unknown.bad.yaml:6:21: nemesis.faults[0].kill.when.eclected: is an unknown key; did you mean elected?
+# error: plan_event_unknown.bad.yaml:6:21: nemesis.faults[0].kill.when.eclected: unknown key; did you mean elected?
 name: x
 nodes: 5
 nemesis:

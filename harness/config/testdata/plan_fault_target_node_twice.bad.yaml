@@ -1,4 +1,4 @@
-# error: plan_fault_target_node_twice.bad.yaml:5:29: nemesis.faults[0].kill.targets[0][1]: "n1" is named twice; leave one of them out
+# error: plan_fault_target_node_twice.bad.yaml:5:29: nemesis.faults[0].kill.targets[0][1]: duplicate entry "n1"; remove one of them
 name: x
 nemesis:
   faults:

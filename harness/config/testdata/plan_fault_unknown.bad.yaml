@@ -1,4 +1,4 @@
-# error: plan_fault_unknown.bad.yaml:5:7: nemesis.faults[0]: unknown kind of fault "kil"; did you mean kill?
+# error: plan_fault_unknown.bad.yaml:5:7: nemesis.faults[0]: unknown fault "kil"; did you mean kill?
 name: x
 nemesis:
   faults:

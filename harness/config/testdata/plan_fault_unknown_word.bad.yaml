@@ -1,3 +1,3 @@
-# error: plan_fault_unknown_word.bad.yaml:3:20: nemesis.faults[0]: unknown kind of fault "weather"; known are kill, stop, pause, partition, transfer, membership, power-failure, io-error, slow-disk, disk-full, packets, clock, corrupt-file, crash-loop, starve, upgrade, dns-failure
+# error: plan_fault_unknown_word.bad.yaml:3:20: nemesis.faults[0]: unknown fault "weather"; choose from kill, stop, pause, partition, transfer, membership, power-failure, io-error, slow-disk, disk-full, packets, clock, corrupt-file, crash-loop, starve, upgrade, dns-failure
 name: x
 nemesis: {faults: [weather]}

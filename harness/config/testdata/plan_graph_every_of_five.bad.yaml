@@ -1,4 +1,4 @@
-# error: plan_graph_every_of_five.bad.yaml:6:26: nemesis.faults[0].partition.kinds: every graph of 5 nodes is more than a run has time for; write graphs: [1], partial or random-graph, or at most 4 nodes
+# error: plan_graph_every_of_five.bad.yaml:6:26: nemesis.faults[0].partition.kinds: 5 nodes have too many graphs to try in one run; list some (graphs: [1]), use the kind partial or random-graph, or use at most 4 nodes
 name: x
 nodes: 5
 nemesis:

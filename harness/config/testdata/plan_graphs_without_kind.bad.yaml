@@ -1,4 +1,4 @@
-# error: plan_graphs_without_kind.bad.yaml:6:44: nemesis.faults[0].partition.graphs: is of the kind graph; write kinds: [graph] as well, or leave it out
+# error: plan_graphs_without_kind.bad.yaml:6:44: nemesis.faults[0].partition.graphs: applies only to partitions of the kind graph; add graph to kinds, or remove this key
 name: x
 nodes: 3
 nemesis:

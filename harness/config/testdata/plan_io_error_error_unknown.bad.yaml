@@ -1,4 +1,4 @@
-# error: plan_io_error_error_unknown.bad.yaml:6:27: nemesis.faults[0].io-error.errors[0]: unknown error "EACCES"; known are EIO, ENOSPC
+# error: plan_io_error_error_unknown.bad.yaml:6:27: nemesis.faults[0].io-error.errors[0]: unknown error "EACCES"; choose from EIO, ENOSPC
 name: x
 nodes: 5
 nemesis:

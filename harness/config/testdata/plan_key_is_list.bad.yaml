@@ -1,3 +1,3 @@
-# error: plan_key_is_list.bad.yaml:3:1: a key must be a word; a list or a map is none
+# error: plan_key_is_list.bad.yaml:3:1: a key must be a string, not a list, a map or null
 name: x
 [a, b]: 3

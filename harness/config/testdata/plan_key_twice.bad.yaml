@@ -1,4 +1,4 @@
-# error: plan_key_twice.bad.yaml:5:1: nodes: is given twice, first in line 3; leave one of them out
+# error: plan_key_twice.bad.yaml:5:1: nodes: duplicate key, first defined on line 3; remove one of them
 name: x
 nodes: 3
 clients: 2

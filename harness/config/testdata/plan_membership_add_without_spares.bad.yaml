@@ -1,4 +1,4 @@
-# error: plan_membership_add_without_spares.bad.yaml:6:19: nemesis.faults[0].membership: add needs a node that is no member yet; write spares: 1 beside nodes, or leave it out
+# error: plan_membership_add_without_spares.bad.yaml:6:19: nemesis.faults[0].membership: the kind add needs a spare node; set spares: 1 at the top level of the plan, or remove add from kinds
 name: x
 nodes: 5
 nemesis:

@@ -1,2 +1,2 @@
-# error: plan_name_empty.bad.yaml:2:7: name: is empty; write a text
+# error: plan_name_empty.bad.yaml:2:7: name: must not be empty
 name: ""

@@ -1,2 +1,2 @@
-# error: plan_name_latest.bad.yaml:2:7: name: "latest" is the store's link to the latest run; choose another
+# error: plan_name_latest.bad.yaml:2:7: name: "latest" is reserved for the store's link to the latest run; choose another name
 name: latest

@@ -1,4 +1,4 @@
-# error: plan_nemesis_default_lasting_longer_than_duration.bad.yaml:5:3: nemesis.duration: 1s..8s does not fit into a duration of 500ms; let faults last less, or the run longer
+# error: plan_nemesis_default_lasting_longer_than_duration.bad.yaml:5:3: nemesis.duration: 1s..8s is longer than the run (500ms); shorten the faults, or increase the plan's duration
 name: x
 duration: 500ms
 nemesis:

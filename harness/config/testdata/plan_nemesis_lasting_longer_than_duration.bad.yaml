@@ -1,4 +1,4 @@
-# error: plan_nemesis_lasting_longer_than_duration.bad.yaml:5:12: nemesis.duration: 40s..50s does not fit into a duration of 30s; let faults last less, or the run longer
+# error: plan_nemesis_lasting_longer_than_duration.bad.yaml:5:13: nemesis.duration: 40s..50s is longer than the run (30s); shorten the faults, or increase the plan's duration
 name: x
 duration: 30s
 nemesis:

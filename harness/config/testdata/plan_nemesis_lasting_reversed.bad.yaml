@@ -1,3 +1,3 @@
-# error: plan_nemesis_lasting_reversed.bad.yaml:3:20: nemesis.duration: "8s..1s" runs backwards; write 1s..8s
+# error: plan_nemesis_lasting_reversed.bad.yaml:3:21: nemesis.duration: the range "8s..1s" is reversed; use 1s..8s
 name: x
 nemesis: {duration: 8s..1s}

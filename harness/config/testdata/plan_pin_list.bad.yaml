@@ -1,3 +1,3 @@
-# error: plan_pin_list.bad.yaml:3:6: pin: a list is not a text; write a single text
+# error: plan_pin_list.bad.yaml:3:6: pin: expected a string, got a list; specify one value, quoted if it contains YAML syntax
 name: x
 pin: [n1]

@@ -1,4 +1,4 @@
-# error: plan_program_name.bad.yaml:4:31: nemesis.faults[0].kill.programs[0]: "the server" is no name of a program; write letters and digits
+# error: plan_program_name.bad.yaml:4:31: nemesis.faults[0].kill.programs[0]: invalid program name "the server"; use letters and digits
 name: x
 nemesis:
   faults: [{kill: {programs: ["the server"]}}]

@@ -1,3 +1,3 @@
-# error: plan_rate_nan.bad.yaml:3:7: rate: "nan" is not a number; write one such as 2000, or 0 for as fast as answers come
+# error: plan_rate_nan.bad.yaml:3:7: rate: expected a number, got "nan"; use a number such as 2000, or 0 for no limit
 name: x
 rate: nan

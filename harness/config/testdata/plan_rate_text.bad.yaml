@@ -1,3 +1,3 @@
-# error: plan_rate_text.bad.yaml:3:7: rate: "fast" is not a number; write one such as 2000, or 0 for as fast as answers come
+# error: plan_rate_text.bad.yaml:3:7: rate: expected a number, got "fast"; use a number such as 2000, or 0 for no limit
 name: x
 rate: fast

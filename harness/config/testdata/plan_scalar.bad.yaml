@@ -1,2 +1,2 @@
-# error: plan_scalar.bad.yaml:2:1: "quickstart" is not a plan; write keys and values, such as name: quickstart
+# error: plan_scalar.bad.yaml:2:1: expected a plan, got "quickstart"; use keys and values, such as name: quickstart
 quickstart

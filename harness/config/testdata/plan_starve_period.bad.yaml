@@ -1,4 +1,4 @@
-# error: plan_starve_period.bad.yaml:6:24: nemesis.faults[0].starve.period: 1ms..50ms is shorter than 10ms, within which processes cannot be stopped and resumed; write more
+# error: plan_starve_period.bad.yaml:6:24: nemesis.faults[0].starve.period: 1ms..50ms is below the minimum of 10ms (processes cannot be paused and resumed any faster)
 name: x
 nodes: 5
 nemesis:

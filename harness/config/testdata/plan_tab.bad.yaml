@@ -1,4 +1,4 @@
-# error: plan_tab.bad.yaml:4:1: is indented with a tab, which YAML does not allow; write spaces
+# error: plan_tab.bad.yaml:4:1: YAML does not allow tabs for indentation; use spaces
 name: x
 workload:
 	keys: 3

@@ -1,3 +1,3 @@
-# error: plan_tag.bad.yaml:3:8: tags (!name) are not read; leave it out
+# error: plan_tag.bad.yaml:3:8: YAML tags (!name) are not supported; remove the tag
 name: x
 nodes: !!int 5

@@ -1,3 +1,3 @@
-# error: plan_target_empty.bad.yaml:3:9: target: is empty; write a text
+# error: plan_target_empty.bad.yaml:3:9: target: must not be empty
 name: x
 target: ""

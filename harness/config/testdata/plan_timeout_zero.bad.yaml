@@ -1,3 +1,3 @@
-# error: plan_timeout_zero.bad.yaml:3:10: timeout: "0ms" is no time at all; write a duration such as 200ms, 60s or 1m30s
+# error: plan_timeout_zero.bad.yaml:3:10: timeout: "0ms" must be greater than zero; use a duration such as 200ms, 60s or 1m30s
 name: x
 timeout: 0ms

@@ -1,4 +1,4 @@
-# error: plan_transfer_targets.bad.yaml:6:18: nemesis.faults[0].transfer.targets: is an unknown key; known are lasting, at, when, hold, within
+# error: plan_transfer_targets.bad.yaml:6:18: nemesis.faults[0].transfer.targets: unknown key; choose from duration, at, when, hold, within
 name: x
 nodes: 5
 nemesis:

@@ -1,3 +1,3 @@
-# error: plan_unknown_key.bad.yaml:3:1: nodse: is an unknown key; did you mean nodes?
+# error: plan_unknown_key.bad.yaml:3:1: nodse: unknown key; did you mean nodes?
 name: x
 nodse: 3

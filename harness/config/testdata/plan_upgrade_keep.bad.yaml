@@ -1,4 +1,4 @@
-# error: plan_upgrade_keep.bad.yaml:5:23: nemesis.faults[0].upgrade.keep: unknown choice "maybe"; known are true, false
+# error: plan_upgrade_keep.bad.yaml:5:23: nemesis.faults[0].upgrade.keep: expected a boolean, got "maybe"; choose from true, false
 name: x
 nemesis:
   faults:

@@ -1,3 +1,3 @@
-# error: plan_workload_mix_unknown.bad.yaml:3:18: workload.mix.reads: is an unknown key; did you mean read?
+# error: plan_workload_mix_unknown.bad.yaml:3:18: workload.mix.reads: unknown key; did you mean read?
 name: x
 workload: {mix: {reads: 5}}

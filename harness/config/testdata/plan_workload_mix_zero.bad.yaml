@@ -1,3 +1,3 @@
-# error: plan_workload_mix_zero.bad.yaml:3:17: workload.mix: every share is 0, so that clients would do nothing; give one of them a share
+# error: plan_workload_mix_zero.bad.yaml:3:17: workload.mix: all weights are 0, so clients would do nothing; give at least one operation a positive weight
 name: x
 workload: {mix: {read: 0, write: 0, cas: 0}}

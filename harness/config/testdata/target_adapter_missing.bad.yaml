@@ -1,4 +1,4 @@
-# error: target_adapter_missing.bad.yaml:2:1: adapter: is missing; write the adapter's command, such as [python3, "${here}/adapters/redis.py"]
+# error: target_adapter_missing.bad.yaml:2:1: adapter: missing required key; specify the adapter's command, such as [python3, "${here}/adapters/redis.py"]
 name: etcd
 binary: etcd
 command: ["${binary}"]

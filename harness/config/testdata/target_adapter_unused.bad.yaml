@@ -1,4 +1,4 @@
-# error: target_adapter_unused.bad.yaml:8:10: adapter: is used by no client; write client: adapter
+# error: target_adapter_unused.bad.yaml:8:10: adapter: requires client: adapter; change the client, or remove this key
 name: etcd
 binary: etcd
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_adapter_variable.bad.yaml:8:20: adapter[1]: "${node}.py" uses a variable other than ${here}; one adapter serves all nodes and is told the node with each call
+# error: target_adapter_variable.bad.yaml:8:20: adapter[1]: "${node}.py" uses a variable other than ${here}; one adapter process serves all nodes, and each request names its node
 name: etcd
 binary: etcd
 command: ["${binary}"]

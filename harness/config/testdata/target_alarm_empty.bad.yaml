@@ -1,4 +1,4 @@
-# error: target_alarm_empty.bad.yaml:8:21: log_alarms[1]: is empty; write a text
+# error: target_alarm_empty.bad.yaml:8:21: log-alarms[1]: must not be empty
 name: etcd
 binary: etcd
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_alarm_pattern.bad.yaml:8:31: log_alarms[1].matches: "a**" is no regular expression: bad repetition operator: **; mend it, or escape its signs with a backslash
+# error: target_alarm_pattern.bad.yaml:8:31: log-alarms[1].matches: invalid regular expression "a**": bad repetition operator: **; escape special characters with a backslash to match them literally
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_alarms_text.bad.yaml:8:13: log-alarms: "panic" is not a list; write one such as ["panic", "Assertion"]
+# error: target_alarms_text.bad.yaml:8:13: log-alarms: expected a list, got "panic"; use a list such as ["panic", "Assertion"]
 name: etcd
 binary: etcd
 command: ["${binary}"]

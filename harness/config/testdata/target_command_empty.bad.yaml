@@ -1,4 +1,4 @@
-# error: target_command_empty.bad.yaml:4:10: command: is an empty list; write one such as ["${binary}", "--id=${id}"]
+# error: target_command_empty.bad.yaml:4:10: command: the list must not be empty; use a list such as ["${binary}", "--id=${id}"]
 name: etcd
 binary: etcd
 command: []

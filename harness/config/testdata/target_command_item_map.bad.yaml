@@ -1,4 +1,4 @@
-# error: target_command_item_map.bad.yaml:4:11: command[0]: a map is not a text; write a single text
+# error: target_command_item_map.bad.yaml:4:11: command[0]: expected a string, got a map; specify one value, quoted if it contains YAML syntax
 name: etcd
 binary: etcd
 command: [{a: b}]

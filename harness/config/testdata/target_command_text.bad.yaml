@@ -1,4 +1,4 @@
-# error: target_command_text.bad.yaml:4:10: command: "etcd --name n1" is not a list; write one such as ["${binary}", "--id=${id}"]
+# error: target_command_text.bad.yaml:4:10: command: expected a list, got "etcd --name n1"; use a list such as ["${binary}", "--id=${id}"]
 name: etcd
 binary: etcd
 command: etcd --name n1

@@ -1,4 +1,4 @@
-# error: target_disk_names.bad.yaml:8:15: disk.directory-sync: unknown kind of names "safe"; known are strict, journaled
+# error: target_disk_names.bad.yaml:8:24: disk.directory-sync: unknown directory sync mode "safe"; choose from strict, journaled
 name: t
 binary: t
 command: ["${binary}"]

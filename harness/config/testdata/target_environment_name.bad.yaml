@@ -1,4 +1,4 @@
-# error: target_environment_name.bad.yaml:8:15: environment: "A=1" is no name of a variable; write one such as JAVA_HOME
+# error: target_environment_name.bad.yaml:8:15: environment: invalid environment variable name "A=1"; use a name such as JAVA_HOME
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_environment_text.bad.yaml:8:14: environment: a list is no map; write names and values, such as GOMAXPROCS: "2"
+# error: target_environment_text.bad.yaml:8:14: environment: expected a non-empty map, got a list; specify names and values, such as GOMAXPROCS: "2"
 name: x
 binary: x
 command: ["${binary}"]

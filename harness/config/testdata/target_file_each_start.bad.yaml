@@ -1,4 +1,4 @@
-# error: target_file_each_start.bad.yaml:8:39: files.x.conf.each-start: unknown answer "1"; known are true, false
+# error: target_file_each_start.bad.yaml:8:39: files.x.conf.each-start: expected a boolean, got "1"; choose from true, false
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_file_outside.bad.yaml:8:9: files./etc/x.conf: "/etc/x.conf" is not inside the node's folder; write a path such as ${data}/zoo.cfg
+# error: target_file_outside.bad.yaml:8:9: files./etc/x.conf: "/etc/x.conf" is not a file inside the node's directory; use a path such as ${data}/zoo.cfg
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_files_list.bad.yaml:8:8: files: a list is no map; write paths and contents, such as "${data}/myid": "${id}"
+# error: target_files_list.bad.yaml:8:8: files: expected a non-empty map, got a list; specify paths and contents, such as "${data}/myid": "${id}"
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_absent_without_cas.bad.yaml:11:15: http.cas-absent: stands without cas; write both or none
+# error: target_http_absent_without_cas.bad.yaml:11:15: http.cas-absent: requires cas; specify both or neither
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_cas_without_absent.bad.yaml:9:3: http.cas-absent: is missing; write the request that sets a key only when it is not there, or leave out cas, and set its share in plans to 0
+# error: target_http_cas_without_absent.bad.yaml:9:3: http.cas-absent: missing required key; specify the request that writes a key only if it does not exist, or remove cas and set workload.mix.cas to 0 in your plans
 name: t
 binary: t
 command: ["${binary}"]

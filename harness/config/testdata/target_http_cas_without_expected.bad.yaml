@@ -1,4 +1,4 @@
-# error: target_http_cas_without_expected.bad.yaml:11:8: http.cas: nowhere uses ${expected}, nor ${version} of a read before it; write one into its url or body
+# error: target_http_cas_without_expected.bad.yaml:11:8: http.cas: the request uses neither ${expected} nor ${version}; add one of them to the url or body
 name: t
 binary: t
 command: ["${binary}"]

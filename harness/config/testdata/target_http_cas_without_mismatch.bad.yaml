@@ -1,4 +1,4 @@
-# error: target_http_cas_without_mismatch.bad.yaml:11:8: http.cas: does not say which answer is a mismatch; write responses: [{is: mismatch, status: 412}]
+# error: target_http_cas_without_mismatch.bad.yaml:11:8: http.cas: no rule recognizes a failed comparison; add one, such as responses: [{is: mismatch, status: 412}]
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_error_mismatch.bad.yaml:9:44: http.answers[0].error: is kept for a cas; write is: mismatch there
+# error: target_http_error_mismatch.bad.yaml:9:46: http.responses[0].error: the error name "mismatch" is reserved for compare-and-set; use is: mismatch in the cas request
 name: t
 binary: t
 command: ["${binary}"]

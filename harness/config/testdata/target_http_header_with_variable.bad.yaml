@@ -1,4 +1,4 @@
-# error: target_http_header_with_variable.bad.yaml:9:20: http.headers.X-Key: unknown variable ${key}; it is the same for every request, write it out
+# error: target_http_header_with_variable.bad.yaml:9:20: http.headers.X-Key: unknown variable ${key}; this value is shared by all requests and cannot use variables
 name: t
 binary: t
 command: ["${binary}"]

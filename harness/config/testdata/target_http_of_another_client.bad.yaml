@@ -1,4 +1,4 @@
-# error: target_http_of_another_client.bad.yaml:8:7: http: is used by no client; write client: http
+# error: target_http_of_another_client.bad.yaml:8:7: http: requires client: http; change the client, or remove this key
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_pattern_equals_alone.bad.yaml:9:13: http.answers[0]: has no field to look at; write field: /node/value
+# error: target_http_pattern_equals_alone.bad.yaml:9:15: http.responses[0]: equals and exists require a field; add one, such as field: /node/value
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_pattern_error_of_ok.bad.yaml:9:42: http.answers[0].error: names a fail, an info or an impossible reply, and this is ok
+# error: target_http_pattern_error_of_ok.bad.yaml:9:44: http.responses[0].error: applies only to the outcomes fail, info and impossible, not to ok; remove it
 name: t
 binary: t
 command: ["${binary}"]

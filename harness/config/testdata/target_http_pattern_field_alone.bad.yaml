@@ -1,4 +1,4 @@
-# error: target_http_pattern_field_alone.bad.yaml:9:31: http.answers[0].field: needs either equals: what it holds, or exists: true or false
+# error: target_http_pattern_field_alone.bad.yaml:9:33: http.responses[0].field: requires exactly one of equals: VALUE and exists: true|false
 name: t
 binary: t
 command: ["${binary}"]

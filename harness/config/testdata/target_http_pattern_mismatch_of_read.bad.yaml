@@ -1,4 +1,4 @@
-# error: target_http_pattern_mismatch_of_read.bad.yaml:9:52: http.read.answers[0].is: unknown meaning "mismatch"; known are ok, absent, fail, info, not-leader, impossible
+# error: target_http_pattern_mismatch_of_read.bad.yaml:9:54: http.read.responses[0].is: unknown outcome "mismatch"; choose from ok, absent, fail, info, not-leader, impossible
 name: t
 binary: t
 command: ["${binary}"]

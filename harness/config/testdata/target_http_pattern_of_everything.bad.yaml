@@ -1,4 +1,4 @@
-# error: target_http_pattern_of_everything.bad.yaml:9:13: http.answers[0]: fits every answer; write its status, a text of its body, or a field
+# error: target_http_pattern_of_everything.bad.yaml:9:15: http.responses[0]: this rule would match every response; add status, text or field
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_pattern_status.bad.yaml:9:32: http.answers[0].status: "4xx" is not a whole number; write one from 100 to 599
+# error: target_http_pattern_status.bad.yaml:9:34: http.responses[0].status: expected an integer, got "4xx"; use a value from 100 to 599
 name: t
 binary: t
 command: ["${binary}"]

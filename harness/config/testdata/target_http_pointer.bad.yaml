@@ -1,4 +1,4 @@
-# error: target_http_pointer.bad.yaml:9:33: http.read.value: "node/value" is no JSON pointer; write one such as /node/value
+# error: target_http_pointer.bad.yaml:9:33: http.read.value: invalid JSON pointer "node/value"; start it with a slash, as in /node/value
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_url_absolute.bad.yaml:9:15: http.read.url: unknown variable ${ip}; known is key
+# error: target_http_url_absolute.bad.yaml:9:15: http.read.url: unknown variable ${ip}; the only choice is key
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_url_relative.bad.yaml:9:15: http.read.url: is no path below the endpoint; write one such as /kv/${key}
+# error: target_http_url_relative.bad.yaml:9:15: http.read.url: must start with a slash; use a URL path such as /kv/${key}
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_variable_of_another.bad.yaml:9:15: http.read.url: unknown variable ${value}; known is key
+# error: target_http_variable_of_another.bad.yaml:9:15: http.read.url: unknown variable ${value}; the only choice is key
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_variable_open.bad.yaml:9:15: http.read.url: opens a variable with ${ and does not close it
+# error: target_http_variable_open.bad.yaml:9:15: http.read.url: unclosed variable; add the closing brace, as in ${key}
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_without_read.bad.yaml:9:3: http.read: is missing; write the request that reads a key, and is never answered with an old value
+# error: target_http_without_read.bad.yaml:9:3: http.read: missing required key; specify the request for a linearizable read of a key
 name: t
 binary: t
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_http_without_value_pointer.bad.yaml:9:9: http.read: does not say where the value is; write value: and a JSON pointer into the answer, or value: text where the whole answer is the value
+# error: target_http_without_value_pointer.bad.yaml:9:9: http.read: missing key "value"; specify a JSON pointer into the response, or value: text if the whole body is the value
 name: t
 binary: t
 command: ["${binary}"]

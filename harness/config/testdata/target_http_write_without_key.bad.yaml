@@ -1,4 +1,4 @@
-# error: target_http_write_without_key.bad.yaml:10:10: http.write: nowhere uses ${key}; write it into its url or body
+# error: target_http_write_without_key.bad.yaml:10:10: http.write: the request does not use ${key}; add it to the url or body
 name: t
 binary: t
 command: ["${binary}"]

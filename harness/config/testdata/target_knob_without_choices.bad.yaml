@@ -1,4 +1,4 @@
-# error: target_knob_without_choices.bad.yaml:9:17: knobs.timing: "fast" is no map; write choices and the words that each adds, such as often: [--snapshot=50]
+# error: target_knob_without_choices.bad.yaml:9:17: knobs.timing: expected a non-empty map, got "fast"; specify the choices and the arguments that each one adds, such as often: [--snapshot=50]
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_leader_equals_twice.bad.yaml:8:59: leader.equals: stands beside equals-field; leave one of them out
+# error: target_leader_equals_twice.bad.yaml:8:59: leader.equals: cannot be combined with equals-field; remove one of them
 name: x
 binary: x
 command: ["${binary}"]

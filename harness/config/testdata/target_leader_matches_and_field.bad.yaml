@@ -1,4 +1,4 @@
-# error: target_leader_matches_and_field.bad.yaml:8:62: leader.term: stands beside matches, which says it all; leave one of them out
+# error: target_leader_matches_and_field.bad.yaml:8:62: leader.term: cannot be combined with matches; remove one of them
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_leader_term_missing.bad.yaml:8:9: leader.term: is missing; write the field of the answer that holds the term
+# error: target_leader_term_missing.bad.yaml:8:9: leader.term: missing required key; specify the response field that contains the term
 name: etcd
 binary: etcd
 command: ["${binary}"]

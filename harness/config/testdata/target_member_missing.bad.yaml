@@ -1,4 +1,4 @@
-# error: target_member_missing.bad.yaml:2:1: member: is missing, and the command uses ${members}; write one node's part of it, such as ${ip}:7100
+# error: target_member_missing.bad.yaml:2:1: member: required because the command uses ${members}; specify the format of one member, such as ${ip}:7100
 name: etcd
 binary: etcd
 command: ["${binary}", "--initial-cluster=${members}"]

@@ -1,4 +1,4 @@
-# error: target_members_pattern_without_id.bad.yaml:9:46: members.list.matches: has no group named id; write what fits one member, such as '(?P<id>\d+)=(?P<node>\S+)'
+# error: target_members_pattern_without_id.bad.yaml:9:46: members.list.matches: the pattern has no group named id; use a pattern that matches one member, such as '(?P<id>\d+)=(?P<node>\S+)'
 name: x
 binary: x
 command: [x]

@@ -1,4 +1,4 @@
-# error: target_members_remove_nowhere.bad.yaml:11:11: members.remove.http: is missing; write the address to which it is sent, of the leader ${ip}, or ask by tcp or command
+# error: target_members_remove_nowhere.bad.yaml:11:11: members.remove.http: missing required key; specify the request's URL (${ip} is the leader's address), or use tcp or command
 name: x
 binary: x
 command: [x]

@@ -1,4 +1,4 @@
-# error: target_members_without_list.bad.yaml:8:10: members.list: is missing; write how to ask a node who the members are
+# error: target_members_without_list.bad.yaml:8:10: members.list: missing required key; specify the request that lists the members
 name: x
 binary: x
 command: [x]

@@ -1,4 +1,4 @@
-# error: target_name_missing.bad.yaml:2:1: name: is missing; write what reports shall call the system
+# error: target_name_missing.bad.yaml:2:1: name: missing required key; specify the system's name, which is shown in reports
 binary: etcd
 command: ["${binary}"]
 ready: {http: "http://${ip}:2379/health"}

@@ -1,4 +1,4 @@
-# error: target_peer_port.bad.yaml:8:12: peer-port: 70000 is out of range; write one from 1 to 65535
+# error: target_peer_port.bad.yaml:8:12: peer-port: 70000 is out of range; use a value from 1 to 65535
 name: x
 binary: x
 command: [x]

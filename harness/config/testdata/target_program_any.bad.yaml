@@ -1,4 +1,4 @@
-# error: target_program_any.bad.yaml:5:12: programs: "any" is no name of a program; write letters and digits, but not any
+# error: target_program_any.bad.yaml:5:12: programs: invalid program name "any"; use letters and digits ("any" is reserved)
 name: x
 binary: x
 command: [x]

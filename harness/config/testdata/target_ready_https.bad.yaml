@@ -1,4 +1,4 @@
-# error: target_ready_https.bad.yaml:5:15: ready.http: "https://x" is not an HTTP address; write one such as http://${ip}:8100/status
+# error: target_ready_https.bad.yaml:5:15: ready.http: invalid HTTP URL "https://x"; use a URL such as http://${ip}:8100/status
 name: etcd
 binary: etcd
 command: ["${binary}"]

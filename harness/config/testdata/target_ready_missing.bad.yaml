@@ -1,4 +1,4 @@
-# error: target_ready_missing.bad.yaml:2:1: ready: is missing; write how to ask a node whether it is ready
+# error: target_ready_missing.bad.yaml:2:1: ready: missing required key; specify a readiness probe, such as {http: "http://${ip}:8100/status"}
 name: etcd
 binary: etcd
 command: ["${binary}"]

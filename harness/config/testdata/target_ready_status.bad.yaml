@@ -1,4 +1,4 @@
-# error: target_ready_status.bad.yaml:5:35: ready.status: 99 is out of range; write one from 100 to 599
+# error: target_ready_status.bad.yaml:5:35: ready.status: 99 is out of range; use a value from 100 to 599
 name: etcd
 binary: etcd
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_ready_status_of_command.bad.yaml:7:34: ready.status: belongs to http, and this asks by command; leave it out
+# error: target_ready_status_of_command.bad.yaml:7:34: ready.status: applies only to http, but this request uses command; remove it
 name: x
 binary: x
 command: ["${binary}"]

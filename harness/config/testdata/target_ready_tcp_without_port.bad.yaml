@@ -1,4 +1,4 @@
-# error: target_ready_tcp_without_port.bad.yaml:7:14: ready.tcp: "${ip}" is no address; write one such as ${ip}:2181
+# error: target_ready_tcp_without_port.bad.yaml:7:14: ready.tcp: invalid address "${ip}"; use host:port, such as ${ip}:2181
 name: x
 binary: x
 command: ["${binary}"]

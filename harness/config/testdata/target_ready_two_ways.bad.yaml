@@ -1,4 +1,4 @@
-# error: target_ready_two_ways.bad.yaml:7:15: ready.http: asks a second time, beside tcp; leave one of them out
+# error: target_ready_two_ways.bad.yaml:7:15: ready.http: cannot be combined with tcp; remove one of them
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_ready_within.bad.yaml:5:35: ready.within: "never" is not a duration; write one such as 200ms, 60s or 1m30s
+# error: target_ready_within.bad.yaml:5:35: ready.within: invalid duration "never"; use a duration such as 200ms, 60s or 1m30s
 name: etcd
 binary: etcd
 command: ["${binary}"]

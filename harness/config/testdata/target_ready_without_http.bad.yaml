@@ -1,4 +1,4 @@
-# error: target_ready_without_http.bad.yaml:5:8: ready.http: is missing; write the address that answers when a node is ready, or ask by tcp or command
+# error: target_ready_without_http.bad.yaml:5:8: ready.http: missing required key; specify the URL of the readiness probe, or use tcp or command
 name: etcd
 binary: etcd
 command: ["${binary}"]

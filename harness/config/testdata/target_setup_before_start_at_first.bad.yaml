@@ -1,4 +1,4 @@
-# error: target_setup_before_start_at_first.bad.yaml:8:34: setup[0].at: first does not go with before-start, which every node has for itself; leave it out
+# error: target_setup_before_start_at_first.bad.yaml:8:34: setup[0].at: "first" cannot be combined with before-start, which runs for every node; remove it
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_setup_before_start_http.bad.yaml:8:9: setup[0]: before-start takes a command, since no node answers yet; write one, or another moment
+# error: target_setup_before_start_http.bad.yaml:8:9: setup[0]: a before-start step must be a command, because no node is running yet; use command, or change when
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_setup_first_ready_at_each.bad.yaml:8:33: setup[0].at: each does not go with first-ready, when only the first node runs; leave it out
+# error: target_setup_first_ready_at_each.bad.yaml:8:33: setup[0].at: "each" cannot be combined with first-ready, when only the first node is running; remove it
 name: x
 binary: x
 command: ["${binary}"]

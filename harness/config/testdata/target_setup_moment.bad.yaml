@@ -1,4 +1,4 @@
-# error: target_setup_moment.bad.yaml:8:16: setup[0].when: unknown moment "all-redy"; did you mean all-ready?
+# error: target_setup_moment.bad.yaml:8:16: setup[0].when: unknown setup phase "all-redy"; did you mean all-ready?
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_setup_nothing.bad.yaml:8:9: setup[0].http: is missing; write a request (http), an exchange (tcp) or a command
+# error: target_setup_nothing.bad.yaml:8:9: setup[0].http: missing required key; specify the step with one of http, tcp or command
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_setup_pattern.bad.yaml:8:36: setup[0].matches: "(" is no regular expression: missing ): (; mend it, or escape its signs with a backslash
+# error: target_setup_pattern.bad.yaml:8:36: setup[0].matches: invalid regular expression "(": missing ): (; escape special characters with a backslash to match them literally
 name: x
 binary: x
 command: ["${binary}"]

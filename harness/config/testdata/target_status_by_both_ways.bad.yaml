@@ -1,4 +1,4 @@
-# error: target_status_by_both_ways.bad.yaml:8:16: status.path: belongs to HTTP, and send asks by TCP; leave one of them out
+# error: target_status_by_both_ways.bad.yaml:8:16: status.path: applies only to HTTP, but send selects TCP; remove one of them
 name: x
 binary: x
 command: [x]

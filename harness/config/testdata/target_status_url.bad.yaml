@@ -1,4 +1,4 @@
-# error: target_status_url.bad.yaml:8:9: status: "http://x/status" is not a path below the endpoint; write one such as /status
+# error: target_status_url.bad.yaml:8:9: status: "http://x/status" must start with a slash; use a URL path such as /status
 name: one
 binary: /opt/one/bin/one
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_stop_signal.bad.yaml:8:14: stop-signal: unknown signal "SIGKILL"; known are SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2
+# error: target_stop_signal.bad.yaml:8:14: stop-signal: unknown signal "SIGKILL"; choose from SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_transfer_method.bad.yaml:8:49: transfer.method: unknown method "MOVE"; known are GET, POST, PUT, DELETE
+# error: target_transfer_method.bad.yaml:8:49: transfer.method: unknown method "MOVE"; choose from GET, POST, PUT, DELETE
 name: x
 binary: x
 command: [x]

@@ -1,8 +1,8 @@
-# error: target_unknown_key.bad.yaml:8:1: log-alarms: is an unknown key; did you mean log_alarms?
+# error: target_unknown_key.bad.yaml:8:1: log-alarm: unknown key; did you mean log-alarms?
 name: etcd
 binary: etcd
 command: ["${binary}"]
 ready: {http: "http://${ip}:2379/health"}
 client: raftd
 endpoint: ${ip}:2379
-log-alarms: [panic]
+log-alarm: [panic]

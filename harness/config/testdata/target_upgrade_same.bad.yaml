@@ -1,4 +1,4 @@
-# error: target_upgrade_same.bad.yaml:8:10: upgrade: differs in nothing; write binary, command, words or environment
+# error: target_upgrade_same.bad.yaml:8:10: upgrade: the upgrade changes nothing; specify binary, command, extra-args or environment
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_variable_in_binary.bad.yaml:3:9: binary: unknown variable ${node}; write it out, it is the same for every node
+# error: target_variable_in_binary.bad.yaml:3:9: binary: unknown variable ${node}; this value is shared by all nodes and cannot use variables
 name: etcd
 binary: /opt/${node}/etcd
 command: ["${binary}"]

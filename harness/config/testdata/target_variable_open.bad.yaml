@@ -1,4 +1,4 @@
-# error: target_variable_open.bad.yaml:4:24: command[1]: "--dir=${data" opens a variable with ${ and does not close it; write it as ${node}
+# error: target_variable_open.bad.yaml:4:24: command[1]: unclosed variable in "--dir=${data"; add the closing brace, as in ${node}
 name: etcd
 binary: etcd
 command: ["${binary}", "--dir=${data"]

@@ -1,4 +1,4 @@
-# error: target_version_least.bad.yaml:8:65: version.at-least: "v1" is no version; write numbers with points between them, such as 3.4.1
+# error: target_version_least.bad.yaml:8:65: version.at-least: invalid version "v1"; use numbers separated by dots, such as 3.4.1
 name: x
 binary: x
 command: ["${binary}"]

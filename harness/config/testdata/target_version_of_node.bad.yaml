@@ -1,4 +1,4 @@
-# error: target_version_of_node.bad.yaml:8:24: version.command[1]: unknown variable ${node}; known is binary
+# error: target_version_of_node.bad.yaml:8:24: version.command[1]: unknown variable ${node}; the only choice is binary
 name: x
 binary: x
 command: ["${binary}"]

@@ -1,4 +1,4 @@
-# error: target_version_without_group.bad.yaml:8:45: version.pattern: has no group; put what is the version into parentheses
+# error: target_version_without_group.bad.yaml:8:45: version.pattern: the pattern has no capture group; put parentheses around the version
 name: x
 binary: x
 command: ["${binary}"]

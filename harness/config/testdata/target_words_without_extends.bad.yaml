@@ -1,4 +1,4 @@
-# error: target_words_without_extends.bad.yaml:8:8: extra-args: adds to the command of another target; write extends: with its name, or put them into command
+# error: target_words_without_extends.bad.yaml:8:13: extra-args: requires extends; name the base target with extends, or put the arguments in command
 name: x
 binary: x
 command: ["${binary}"]
