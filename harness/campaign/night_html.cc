@@ -126,7 +126,7 @@ std::string coverage(const Night& night) {
       "<p>Workloads: {}. {}{}</p>\n{}{}<div class=\"columns\"><div>{}</div><div class=\"tall\">{}</div></div>\n",
       shown(fmt::format("{}", fmt::join(night.workloads, ", "))), pace, shown(thoroughness(night), 1000),
       unseen_situations(night), situations_table(night), counts_table(night.operations, "operation", "invoked", "ok"),
-      counts_table(night.faults, "fault", "injected", "with effect"));
+      counts_table(night.faults, "fault", "injected", "took effect"));
 }
 
 std::string trend(const Night& night) {

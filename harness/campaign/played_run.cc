@@ -95,7 +95,9 @@ std::string why_not_passed(const Results& results) {
   if (worst == results.findings.end()) {
     worst = std::ranges::find(results.findings, results.verdict, &checker::Finding::verdict);
   }
-  return worst == results.findings.end() ? "" : fmt::format("{}: {}", worst->check, worst->summary);
+  if (worst == results.findings.end()) return "";
+  if (worst->summary.starts_with("not " + worst->check)) return worst->summary;  // it names the check already
+  return fmt::format("{}: {}", worst->check, worst->summary);
 }
 
 PlayedRun read_played_run(const std::filesystem::path& path, int wait_status, const std::filesystem::path& output) {

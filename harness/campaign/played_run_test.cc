@@ -49,5 +49,16 @@ TEST(ChildRun, IsAHarnessFailureByNameWhateverResultsItLeft) {
   }
 }
 
+TEST(ReasonForAFailure, NamesTheCheckOnce) {
+  Results results;
+  checker::Finding& finding = results.findings.emplace_back();
+  results.verdict = finding.verdict = checker::Verdict::invalid;
+  finding.check = "linearizable";
+  finding.summary = "not linearizable: key 1";
+  EXPECT_EQ(why_not_passed(results), "not linearizable: key 1");
+  finding.summary = "stale read";
+  EXPECT_EQ(why_not_passed(results), "linearizable: stale read");
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -157,8 +157,9 @@ std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& cam
 void print_run(const RunRow& run) {
   const char* words[] = {"passed", "FAILED", "inconclusive", "HARNESS FAILURE"};
   const std::string& detail = is_conclusive(run.outcome) ? run.fingerprint : run.why;
+  const std::string build = run.build == "as installed" ? "the default binary" : run.build;  // stores have that name
   print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, words[static_cast<int>(run.outcome)],
-                             run.plan, run.build, run.seed, detail.empty() ? "" : "; ", detail));
+                             run.plan, build, run.seed, detail.empty() ? "" : "; ", detail));
 }
 
 // Executes the runs and studies the failures. Marks the campaign as ended unless something stops it early.

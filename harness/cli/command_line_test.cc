@@ -82,7 +82,7 @@ TEST_F(OrdealRuns, WrapTheHelpOfFlagsAndShowTheirDefaults) {
   const std::string help = ordeal({"replay", "--help"}).out;
   EXPECT_THAT(help, ::testing::ContainsRegex("--times N +Number of replays \\(default: 10\\)"));
   EXPECT_TRUE(contains(help, "ORDEAL_STORE")) << help;
-  std::istringstream lines(help);
+  std::istringstream lines(help + ordeal({"check", "--help"}).out);
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
 }
 

@@ -43,6 +43,15 @@ constexpr Subcommand subcommands[] = {
     {"agent", "", declare_agent},
 };
 
+// The choices of a flag as "a, b, c", if there are too many to show beside its name; otherwise empty.
+std::string long_choice_list(const CLI::Option& option) {
+  constexpr std::size_t longest_inline = 40;
+  const std::string type = option.get_type_name();
+  const std::size_t brace = type.find('{');
+  if (option.get_positional() || brace == std::string::npos || type.size() - brace <= longest_inline) return "";
+  return CLI::detail::find_and_replace(type.substr(brace + 1, type.size() - brace - 2), ",", ", ");
+}
+
 // Wraps the description of each flag, and appends the details that CLI11 would print in its own notation.
 class HelpFormatter : public CLI::Formatter {
  public:
@@ -53,9 +62,10 @@ class HelpFormatter : public CLI::Formatter {
 
   std::string make_option_opts(const CLI::Option* option) const override {
     if (option->get_positional() || option->get_items_expected_max() == 0) return "";
+    if (!long_choice_list(*option).empty()) return " NAME";
     const std::string type = option->get_type_name();  // "TEXT:{a,b}", "INT:INT in [1 - 64]", "ADDRESS:PORT"
     if (const std::size_t choices = type.find('{'); choices != std::string::npos) return " " + type.substr(choices);
-    return type.starts_with("INT") || type.starts_with("UINT") ? " N" : " " + type;
+    return type.starts_with("INT") || type.starts_with("UINT") || type.starts_with("FLOAT") ? " N" : " " + type;
   }
 
   std::string make_option_desc(const CLI::Option* option) const override {
@@ -66,6 +76,7 @@ class HelpFormatter : public CLI::Formatter {
     if (!option->get_envname().empty()) text += fmt::format(" (environment: {})", option->get_envname());
     const std::vector<std::string>& names = option->get_lnames();
     for (std::size_t at = 1; at < names.size(); ++at) text += fmt::format(" (alias: --{})", names[at]);
+    if (const std::string choices = long_choice_list(*option); !choices.empty()) text += ". Choices: " + choices;
     return fmt::format("{}", fmt::join(wrapped(text, line_width - get_column_width()), "\n"));
   }
 };

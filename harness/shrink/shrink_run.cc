@@ -103,7 +103,8 @@ class Shrink {
     constexpr std::size_t first = 3;
     for (std::size_t size = std::min(first, all);; size = std::min(3 * size, all)) {
       const Plan once = plan_of_last_faults(run_, size, Whom::as_drawn);
-      const std::string what = fmt::format("the last {} of {}", size, counted(all, "fault"));
+      const std::string what =
+          size == all ? counted(all, "recorded fault") : fmt::format("the last {} of {}", size, counted(all, "fault"));
       if (tell(fails_twice(once), what)) return once;
       if (all > 0) {
         Plan again = again_and_again(once);
