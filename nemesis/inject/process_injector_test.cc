@@ -73,7 +73,7 @@ TEST_F(ProcessInjectorTest, PauseStopsEveryProcessOfTheNodeUntilItHeals) {
 TEST_F(ProcessInjectorTest, FaultsThatStrikeDuringAFreezeOutlastItAndDoNotMentionIt) {
   injector->inject(freeze_id, Pause{}, at({"n1", "n2"}));
   EXPECT_EQ(injector->inject(1, Pause{}, at({"n1"})).note, "");
-  EXPECT_THAT(injector->inject(2, Kill{}, at({"n2"})).note, testing::StartsWith("n2 ended"));
+  EXPECT_THAT(injector->inject(2, Kill{}, at({"n2"})).note, testing::StartsWith("n2 exited"));
   injector->heal(freeze_id);
   EXPECT_EQ(cluster.state("n1"), "paused");
   injector->heal(1);
@@ -108,15 +108,15 @@ struct Overlap {
 
 const std::vector<Overlap> overlaps = {
     {"two kills: started when the last one heals",
-     {{"+1 kill", "down", true, "ended: signal 9"},
+     {{"+1 kill", "down", true, "exited: signal 9"},
       {"+2 kill", "down", false, "n1 was already down"},
       {"-1", "down", true, "n1 is still held down by fault #2"},
       {"-2", "runs", false, "n1 was already down"}}},
     {"a stop inside a kill",
-     {{"+1 kill", "down", true, "ended: signal 9"},
+     {{"+1 kill", "down", true, "exited: signal 9"},
       {"+2 stop", "down", false, "n1 was already down"},
       {"-2", "down", false, "n1 is still held down by fault #1"},
-      {"-1", "runs", true, "ended: signal 9"}}},
+      {"-1", "runs", true, "exited: signal 9"}}},
     {"a kill of a paused node, resumed first",
      {{"+1 pause", "paused", true, ""},
       {"+2 kill", "down", true, "ended the pause of n1; n1 exited: signal 9"},

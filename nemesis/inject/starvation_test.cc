@@ -52,7 +52,7 @@ TEST(Starvation, ABusyNodeGetsNoMoreThanItsShareAndTheOthersGoOn) {
   EXPECT_GT(count_of(healed, "stops"), 3);
   EXPECT_LT(count_of(healed, "cpu_permille"), 400) << "100 are its share";
   EXPECT_GT(count_of(healed, "cpu_permille_before"), 0);
-  EXPECT_THAT(healed.note, HasSubstr("n1 had "));
+  EXPECT_THAT(healed.note, HasSubstr("n1 used "));
   EXPECT_EQ(cluster.state("n1"), "runs");
   const auto after = used_by(cluster, "n1");
   wait_for([&] { return used_by(cluster, "n1") > after + milliseconds(50); });
