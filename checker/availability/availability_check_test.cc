@@ -114,7 +114,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
        ""},
       {"they hang at one that is well",
        Story().writes(0, 3).strike(3, 1, "pause", List{"n1"}).waits_at("n2", 10, 3.3, 13.4).writes(13.4, 30).ends(30),
-       "n2, n3, n4, n5 ran"},
+       "(n2, n3, n4, n5) was up"},
       {"a wait below the bound", Story().writes(0, 5).timeouts(5, 14).writes(14, 20).ends(20), ""},
       {"reads are no writes", Story().writes(0, 5).reads(5, 20).ends(20), ""},
       {"a wait in which reads succeeded",
@@ -125,9 +125,9 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
            story.reads(second, second + 0.5).timeouts(second + 0.5, second + 2);
          return story.ends(19);
        }(),
-       "n1, n2, n3, n4, n5 ran"},
+       "(n1, n2, n3, n4, n5) was up"},
       {"two are down, three are left", Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2"}).timeouts(5, 20).ends(20),
-       "n3, n4, n5 ran"},
+       "(n3, n4, n5) was up"},
       {"three are down", Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2", "n3"}).timeouts(5, 40).ends(40), "",
        Verdict::not_exercised},
       {"three are paused, healed not long ago",
@@ -159,7 +159,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
            .strike(12, 3, "kill", {"n1"})
            .timeouts(12, 18)
            .ends(18),
-       "n3, n4, n5 ran"},
+       "(n3, n4, n5) was up"},
       {"never the same three for long",
        [] {
          Story story;
@@ -200,8 +200,8 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
          for (int i = 0; i < 6; ++i) story.timeouts(5 + 3 * i, 8 + 3 * i).restarted(8 + 3 * i, i % 2 ? "n1" : "n3");
          return story.ends(24);
        }(),
-       "n2, n4, n5 ran"},
-      {"one is cut off", Story().writes(0, 5).cut(5, 1, n1_alone).timeouts(5, 20).ends(20), "n2, n3, n4, n5 ran"},
+       "(n2, n4, n5) was up"},
+      {"one is cut off", Story().writes(0, 5).cut(5, 1, n1_alone).timeouts(5, 20).ends(20), "(n2, n3, n4, n5) was up"},
       {"nobody hears a majority", Story().writes(0, 5).cut(5, 1, nobody_hears_a_majority).timeouts(5, 40).ends(40), "",
        Verdict::not_exercised},
       {"n3 does not hear n1, n1 hears n3",

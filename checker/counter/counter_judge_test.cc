@@ -63,7 +63,7 @@ TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
       {"0 invoke add 1; 0 fail add 1; 1 invoke add 1; 1 ok add 1; 0 invoke read; 0 ok read 2", Verdict::invalid,
        Verdict::invalid, "was at most 1"},
       {"0 invoke add 1; 0 info add 1; 1 invoke add 1; 1 ok add 1; 1 invoke read; 1 ok read 2", Verdict::valid,
-       Verdict::valid, "fit"},
+       Verdict::valid, "matched"},
       {"0 invoke add 5; 0 info add 5; 1 invoke add 2; 1 ok add 2; 1 invoke read; 1 ok read 4", Verdict::invalid,
        Verdict::invalid, "no subset of the adds"},
       {"0 invoke add 5; 0 info add 5; 1 invoke add 2; 1 ok add 2; 1 invoke read; 1 ok read 7", Verdict::valid,
@@ -71,7 +71,7 @@ TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
       {"0 invoke dec 5; 0 ok dec 5; 1 invoke inc; 1 ok inc; 1 invoke read; 1 ok read [4]", Verdict::unknown,
        Verdict::unknown, "an integer"},
       {"1 invoke increment 1; 1 ok increment 1; 1 invoke increment 1; 1 ok increment 1; 1 invoke read; 1 ok read 2",
-       Verdict::valid, Verdict::valid, "fit"},  // they repeat their own number
+       Verdict::valid, Verdict::valid, "matched"},  // they repeat their own number
       {"1 invoke increment; 1 ok increment 1; 1 invoke increment; 1 ok increment 1", Verdict::invalid, Verdict::invalid,
        "an increment returned 1, but the counter had already reached 1 before"},
       // "inc" is another word for increment, and a counter may have begun anywhere.
@@ -82,9 +82,9 @@ TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
        "a read returned 40, but the counter had already reached 41 before"},
       {"0 invoke inc; 0 ok inc 41; 1 invoke inc; 1 ok inc 43", Verdict::invalid, Verdict::invalid, "applied twice"},
       {"0 invoke inc; 0 ok inc 1; 1 invoke dec; 1 ok dec 0; 1 invoke read; 1 ok read 0", Verdict::valid, Verdict::valid,
-       "fit"},
+       "matched"},
       {"0 invoke read; 0 ok read 100; 0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read 101", Verdict::valid,
-       Verdict::valid, "fit"},  // it began with 100
+       Verdict::valid, "matched"},  // it began with 100
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.history);

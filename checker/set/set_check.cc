@@ -247,8 +247,8 @@ class SetCheck final : public ObjectCheck {
         if (!element.read_since_known && !was_seen) ++unread;
       }
     }
-    const std::string never_read = fmt::format("{} of {} could not be verified, because no later read covered them",
-                                               unread, quantity(acknowledged, "acknowledged element"));
+    const std::string never_read = fmt::format("{} of {} could not be verified by a later read", unread,
+                                               quantity(acknowledged, "acknowledged element"));
     if (acknowledged == 0) {
       finding.verdict = Verdict::not_exercised;
       finding.summary = "no add was acknowledged";

@@ -96,8 +96,8 @@ TEST(JudgedTransactions, AreAtomicOrCausalExactlyWhenTheJudgeSaysSoAndEachCycleI
     Consistency model;
     bool causal, sessions;
     const char* anomaly;
-  } models[] = {{Consistency::read_atomic, false, false, "fractured-read,"},
-                {Consistency::causal, true, false, "causality-violation,"},
+  } models[] = {{Consistency::read_atomic, false, false, "fractured-read ("},
+                {Consistency::causal, true, false, "causality-violation ("},
                 {Consistency::strong_session_read_atomic, false, true, "fractured-read-process"},
                 {Consistency::strong_session_causal, true, true, "causality-violation-process"}};
   Random random(20261225);
