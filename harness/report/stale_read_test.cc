@@ -39,7 +39,8 @@ TEST(StaleRead, IsHeldAgainstWhoLedWhenItWasAnswered) {
   } cases[] = {
       {"a follower", says(5, 5), says(0, 0), nobody_led,
        "n3 served the read, but n1 was the leader. Likely cause: n3 read from"},
-      {"a follower whose leader said so during the read", says(5, 5, 21), says(0, 0), nobody_led, "and n1 led."},
+      {"a follower whose leader said so during the read", says(5, 5, 21), says(0, 0), nobody_led,
+       "but n1 was the leader."},
       {"a follower whose leader is gone", says(5, 0, 18), says(0, 0), nobody_led, "but n1 was the last known leader"},
       {"a follower in an election", says(4, 5), says(0, 0), nobody_led, "but n1 was elected at about that time"},
       {"a follower long before an election", says(4, 5, 20, 25), says(0, 0), nobody_led,

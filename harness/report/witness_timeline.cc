@@ -194,6 +194,16 @@ std::string caption(const Picture& picture, std::size_t left_out, bool with_poin
          "A dashed bar is an indeterminate operation: it may take effect at any later time, or never.";
 }
 
+// The nodes that responded to a process: "n1", or "n2,n1" if a redirect took it to another one.
+std::string nodes_of(checker::Process process, const std::vector<PairedOperation>& operations) {
+  std::vector<std::string> nodes;
+  for (const PairedOperation& operation : operations) {
+    if (operation.first().process != process || operation.node().empty()) continue;
+    if (std::ranges::find(nodes, operation.node()) == nodes.end()) nodes.push_back(operation.node());
+  }
+  return fmt::to_string(fmt::join(nodes, ","));
+}
+
 // The drawing, its upper edge at `above`.
 Picture draw(const Witness& witness, double above) {
   Picture picture;
@@ -211,7 +221,8 @@ Picture draw(const Witness& witness, double above) {
     if (!rows.emplace(first.process, y).second) continue;
     picture.svg.rect(0, y - (row_height - bar_height) / 2, layout.end() + right, row_height, "row");
     picture.svg.text(10, y + bar_height / 2 + 4, "lane", process_text(first.process));
-    picture.svg.text(left - 12, y + bar_height / 2 + 4, "axis", elided(first.node, 6), Svg::Anchor::end);
+    picture.svg.text(left - 12, y + bar_height / 2 + 4, "axis", elided(nodes_of(first.process, picture.operations), 6),
+                     Svg::Anchor::end);
     y += row_height;
   }
   draw_axis(picture.svg, picture.events, layout, witness, above + top, y - 4);

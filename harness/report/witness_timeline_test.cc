@@ -48,6 +48,17 @@ TEST(WitnessTimeline, TheImpossibleOperationIsMarkedEvenWhenTheEvidenceLeavesItO
   EXPECT_TRUE(contains(html, "read → 38 ✗"));
 }
 
+TEST(WitnessTimeline, ALaneNamesTheNodesThatRespondedAfterARedirect) {
+  Witness witness = long_story(6);  // process 20 writes twice
+  for (Event& event : witness.operations) {
+    if (event.process < 20) continue;
+    event.node = event.type == EventType::invoke ? "n7" : event.index < 10 ? "n8" : "n9";
+  }
+  const std::string html = witness_timeline(witness, "w");
+  EXPECT_TRUE(has_parts(html, {">n8</text>", ">n8,n9</text>"}));
+  EXPECT_FALSE(contains(html, "n7"));
+}
+
 TEST(WitnessTimeline, EvidenceWithoutOperationsDrawsNothing) {
   EXPECT_EQ(witness_timeline(Witness{}, "w"), "");
 }
