@@ -287,6 +287,7 @@ void leave_results_of(const RunFolder& folder) {
 
 CampaignEnd play_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
                           CampaignIndex& index) {
+  shrink_store(campaign, options.store, index);  // first, since the new runs may need that space
   return Player(campaign, row, options, index).play();
 }
 
