@@ -77,6 +77,7 @@ class Replayer {
 void ReplayTally::add(const PlayedRun& run, const std::string& like) {
   if (!is_conclusive(run.outcome)) {
     ++silent;
+    if (run.outcome == RunStatus::harness_failure) ++harness_failures;
     why_silent = run.why;
     return;
   }

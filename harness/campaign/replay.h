@@ -23,6 +23,7 @@ struct Replay {
 struct ReplayTally {
   Rate rate;                                // among the runs that prove something
   int silent = 0;                           // how many runs proved nothing
+  int harness_failures = 0;                 // included in `silent`
   std::map<std::string, int> fingerprints;  // how often each occurred
   std::string why_silent;                   // the reason of the last silent run
 

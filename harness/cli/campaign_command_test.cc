@@ -155,6 +155,22 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
 
 constexpr const char* one_short_run = "jobs: 1\nbudget: 1s\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n";
 
+TEST_F(OrdealRunsOnClusters, DeleteExpiredRunsEvenIfEveryRunPasses) {
+  write_all(folder_ / "night.yaml", std::string("name: night\nkeep: {age: 1ms}\n") + one_short_run);
+  const Finished first = ordeal({"campaign", "night.yaml"});
+  ASSERT_TRUE(played_without_failure(first.out, 1)) << first.out << first.err;
+  const fs::path expired = only_folder_in(folder_ / "store/campaigns/night") / "00001";
+  const Finished second = ordeal({"campaign", "night.yaml"});
+  EXPECT_FALSE(fs::exists(expired)) << second.out << second.err;
+}
+
+TEST_F(OrdealRunsOnClusters, ReportAHarnessFailureOfAReplayInTheExitCode) {
+  ordeal({"run", "short.yaml", "--run-dir", "recorded", "--set", "duration=1s"});
+  const Finished replay = ordeal({"replay", "recorded", "--times", "1", "--binary", "/bin/false"});
+  EXPECT_TRUE(contains(replay.err, "HARNESS FAILURE")) << replay.err;
+  EXPECT_EQ(replay.exit_code, 255);
+}
+
 TEST_F(OrdealRunsOnClusters, ReportAFailedBuildInEveryOutputAndEscapeNames) {
   write_all(folder_ / "night.yaml", std::string(R"(name: "<b>\e[2J"
 builds: [{name: "main\e[2J"}, {name: unbuildable, command: "false", binary: x}]

@@ -90,6 +90,7 @@ int replay_run(const ReplayFlags& flags) {
                                          .interrupted = interrupted});
   print_tally(tally, run);
   if (tally.rate.failed > 0) return static_cast<int>(ExitCode::violated);
+  if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.started() < flags.times || tally.silent > 0 ? ExitCode::inconclusive : ExitCode::valid);
 }
 
