@@ -110,6 +110,13 @@ TEST_F(OrdealRuns, ListOldNamesButDoNotCompleteThem) {
   EXPECT_EQ(ordeal({"complete", "--", "campaign", "--at"}).out, "");
 }
 
+TEST_F(OrdealRuns, KeepTheReleasedJsonValueForASupportedScenario) {
+  EXPECT_THAT(ordeal({"list", "scenarios", "--target", "raftd"}).out,
+              ::testing::ContainsRegex("split-brain +supported"));
+  EXPECT_THAT(ordeal({"list", "scenarios", "--target", "raftd", "--json"}).out,
+              ::testing::HasSubstr(R"("name":"split-brain","description":"plays")"));
+}
+
 TEST_F(OrdealRuns, HelpBothWays) {
   EXPECT_EQ(ordeal({"help"}).out, ordeal({"--help"}).out);
   EXPECT_EQ(ordeal({"help", "run"}).out, ordeal({"run", "--help"}).out);

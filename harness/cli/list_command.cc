@@ -217,7 +217,8 @@ Action declare_list(CLI::App& app) {
     }
     std::vector<ListRow> rows;
     for (const std::string& target : *on) {
-      const std::vector<ListRow> of_one = playable_scenarios(target);
+      // Scripts select on the released JSON value.
+      const std::vector<ListRow> of_one = playable_scenarios(target, *json ? "plays" : "supported");
       rows.insert(rows.end(), of_one.begin(), of_one.end());
     }
     if (on->empty()) rows = lists.at(*what)();

@@ -43,10 +43,10 @@ std::string without_line(std::string reason) {
 
 }  // namespace
 
-std::vector<ListRow> playable_scenarios(const std::string& target) {
+std::vector<ListRow> playable_scenarios(const std::string& target, const std::string& supported) {
   std::vector<ListRow> rows;
   for (const Playable& one : judge_scenarios(target)) {
-    rows.push_back({target, one.scenario, one.obstacles.empty() ? "supported" : one.obstacles.front()});
+    rows.push_back({target, one.scenario, one.obstacles.empty() ? supported : one.obstacles.front()});
   }
   return rows;
 }

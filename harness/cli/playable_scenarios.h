@@ -11,8 +11,8 @@
 
 namespace ordeal::harness {
 
-// A row for each scenario, with "supported" or the first reason why the target cannot run it.
-std::vector<ListRow> playable_scenarios(const std::string& target);
+// A row for each scenario, with the text `supported` or the first reason why the target cannot run it.
+std::vector<ListRow> playable_scenarios(const std::string& target, const std::string& supported);
 
 // A Markdown table with a row for each thing that a target lacks.
 std::string table_of_playable_scenarios(const std::vector<std::string>& targets);
