@@ -1,4 +1,4 @@
-// The binary form of our JSON Lines: the same events without loss, in about a tenth of the size, and much faster to
+// The binary form of our JSON Lines: the same events without loss, in a fraction of the size, and much faster to
 // read.  Byte by byte (numbers are little-endian; a varint has 7 bits a byte, the lowest first, and the high bit says
 // that another byte follows; "signed" is zigzag: 0, -1, 1, -2... become 0, 1, 2, 3...; differences wrap at 2^64):
 //

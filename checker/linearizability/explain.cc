@@ -5,13 +5,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "checker/alike_values.h"
 #include "checker/linearizability/witness.h"
 #include "checker/models/mutex.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
+
+constexpr const char* stale_read = "stale read";
+constexpr const char* stale_cas = "stale read in a cas";
+constexpr const char* dirty_read = "dirty read";
+constexpr const char* lost_update = "lost update";
+constexpr const char* unexpected_value = "unexpected value";
+constexpr const char* double_acquire = "lock acquired while held";
 
 std::string when(const Operation& operation) {
   if (operation.outcome == EventType::info) {
@@ -26,13 +35,14 @@ std::string with_time(const Operation& operation) {
 
 // "Stale read on key 8".
 std::string headline(const std::string& anomaly, const Operation& operation) {
-  return operation.call->key ? fmt::format("{} on key {}", anomaly, *operation.call->key) : anomaly;
+  return sentence_case(operation.call->key ? fmt::format("{} on key {}", anomaly, *operation.call->key) : anomaly);
 }
 
 class RegisterStory {
  public:
-  RegisterStory(const KeyHistory& key, std::uint32_t position)
-      : key_(key), refused_(key.prepared[returning_at(key, position)]), position_(position) {}
+  // The proof that a value was overwritten uses only operations of `evidence`.
+  RegisterStory(const KeyHistory& key, std::uint32_t position, std::span<const PreparedOperation> evidence)
+      : key_(key), evidence_(evidence), refused_(key.prepared[returning_at(key, position)]), position_(position) {}
 
   // Empty: there is no simple explanation.
   std::string tell() const {
@@ -77,13 +87,13 @@ class RegisterStory {
       if (*written == seen) {  // this write failed, or it would count as a writer
         return fmt::format(
             "{}, but {} failed, and a failed {} must have no effect. No other operation could have written {} by then.",
-            what_happened("Dirty read"), with_time(operation), operation.call->f, in_words(seen));
+            what_happened(dirty_read), with_time(operation), operation.call->f, in_words(seen));
       }
       if (const std::string why = why_not_equal(seen, *written); !why.empty()) {
         alike = fmt::format(" A similar value comes from {}, but {}.", with_time(operation), why);
       }
     }
-    return fmt::format("{}, but no operation had written {} by then.{}", what_happened("Unexpected value"),
+    return fmt::format("{}, but no operation had written {} by then.{}", what_happened(unexpected_value),
                        in_words(seen), alike);
   }
 
@@ -97,12 +107,12 @@ class RegisterStory {
   // A value that was written only once can be replaced only once.
   std::string replaced_twice() const {
     if (refused_.observes()) return "";
-    for (const PreparedOperation& operation : key_.prepared) {
+    for (const PreparedOperation& operation : evidence_) {
       const bool replaces = operation.needs == refused_.needs && !operation.observes();
       if (!replaces || operation.returned >= position_) continue;
       return fmt::format(
           "{}, but {} also succeeded. The value {} was present only once, so only one of them could have replaced it.",
-          what_happened("Lost update"), with_time(source(operation)), value(refused_.needs));
+          what_happened(lost_update), with_time(source(operation)), value(refused_.needs));
     }
     return "";
   }
@@ -111,14 +121,14 @@ class RegisterStory {
   // refused operation began. Prefers a write, then the latest.
   std::string overwritten(const PreparedOperation* writer) const {
     const PreparedOperation* in_place = nullptr;  // the first operation to return that proves that the value was there
-    for (const PreparedOperation& operation : key_.prepared) {
+    for (const PreparedOperation& operation : evidence_) {
       const bool shows = operation.makes == refused_.needs || operation.needs == refused_.needs;
       if (!shows || operation.optional() || operation.source == refused_.source) continue;
       if (in_place == nullptr || operation.returned < in_place->returned) in_place = &operation;
     }
     if (writer != nullptr && in_place == nullptr) return "";
     const PreparedOperation* other = nullptr;
-    for (const PreparedOperation& operation : key_.prepared) {
+    for (const PreparedOperation& operation : evidence_) {
       if (operation.optional() || operation.returned >= refused_.called || operation.forbids != no_state) continue;
       if (writer != nullptr && operation.called < in_place->returned) continue;
       if (leaves(operation) == refused_.needs) continue;
@@ -136,7 +146,7 @@ class RegisterStory {
       if (last == nullptr || writer.returned > last->returned) last = &writer;
     }
     const PreparedOperation* other = nullptr;
-    for (const PreparedOperation& operation : key_.prepared) {
+    for (const PreparedOperation& operation : evidence_) {
       if (operation.optional() || operation.returned >= refused_.called || operation.makes == no_state) continue;
       if (operation.called < last->returned || operation.makes == refused_.needs) continue;
       other = &operation;
@@ -158,12 +168,11 @@ class RegisterStory {
     const std::string change = other.observes()   ? "observed the newer value " + now
                                : by.f == "delete" ? "deleted that value"
                                                   : "overwritten that value with " + now;
-    std::string text =
-        fmt::format("{}, but process {} had already {} before this {} began.",
-                    what_happened(is_cas() ? "Stale read in a cas" : "Stale read"), by.process, change, noun);
+    std::string text = fmt::format("{}, but process {} had already {} before this {} began.",
+                                   what_happened(is_cas() ? stale_cas : stale_read), by.process, change, noun);
     if (writer == nullptr) {
       text += fmt::format(" The initial value was {}.", old);
-    } else if (in_place == writer) {
+    } else if (in_place->source == writer->source) {
       text += fmt::format(" First, {} completed.", with_time(source(*writer)));
     } else {
       text +=
@@ -176,16 +185,26 @@ class RegisterStory {
   }
 
   const KeyHistory& key_;
+  std::span<const PreparedOperation> evidence_;
   const PreparedOperation& refused_;
   std::uint32_t position_;
 };
+
+// Prefers the operations of the core, because the list and the diagram of the witness show those.
+std::string register_story(const KeyHistory& key, std::uint32_t position, const Core& core) {
+  std::vector<PreparedOperation> shown;
+  shown.reserve(core.operations.size());
+  for (const std::uint32_t i : core.operations) shown.push_back(key.prepared[i]);
+  const std::string story = RegisterStory(key, position, shown).tell();
+  return story.empty() ? RegisterStory(key, position, key.prepared).tell() : story;
+}
 
 std::string generic(const KeyHistory& key, const Operation& refused, const Core& core, const Witness& witness) {
   const bool acquires = acquires_lock(refused.call->f).value_or(false);
   std::string text = fmt::format(
       "{}: {} is impossible under the {} model. {} is linearizable until this operation completes at event {}.",
-      headline(acquires ? "Lock acquired while held" : "Linearizability violation", refused), with_time(refused),
-      key.model->text, refused.call->key && key.model->keys_are_independent ? "The history of this key" : "The history",
+      headline(acquires ? double_acquire : "Linearizability violation", refused), with_time(refused), key.model->text,
+      refused.call->key && key.model->keys_are_independent ? "The history of this key" : "The history",
       refused.completion->index);
   if (!witness.states.empty()) text += fmt::format(" Just before that, {}.", sentence(witness.states.front()));
   if (witness.blocks) return text + " " + witness.blocks->sentence;
@@ -201,6 +220,13 @@ std::string generic(const KeyHistory& key, const Operation& refused, const Core&
 
 }  // namespace
 
+std::string named_anomaly(const Witness& witness) {
+  for (const char* anomaly : {stale_cas, stale_read, dirty_read, lost_update, unexpected_value, double_acquire}) {
+    if (witness.explanation.starts_with(sentence_case(anomaly))) return anomaly;
+  }
+  return "";
+}
+
 std::string where_it_begins(const KeyHistory& key, const Core& core) {
   if (core.anchor == Core::nobody) return "";
   const PreparedOperation& anchor = key.prepared[core.anchor];
@@ -214,7 +240,7 @@ std::string explain(const KeyHistory& key, std::uint32_t position, const Core& c
   const Operation& refused = key.operations[key.prepared[returning_at(key, position)].source];
   const bool is_register = key.model->name == ModelName::register_ || key.model->name == ModelName::cas_register ||
                            key.model->name == ModelName::kv;
-  std::string story = is_register && !key.begins_in_the_middle ? RegisterStory(key, position).tell() : "";
+  std::string story = is_register && !key.begins_in_the_middle ? register_story(key, position, core) : "";
   if (story.empty()) story = generic(key, refused, core, witness);
   return story;
 }

@@ -76,6 +76,7 @@ void conclude_violation(EventSource& source, const LinearizableOptions& options,
     finding.summary =
         fmt::format("not linearizable: {}{} (event {}) cannot be linearized",
                     refused.call->key ? object_name(refused.call->key) + ", " : "", describe(refused), place.event);
+    if (const std::string anomaly = named_anomaly(witness); !anomaly.empty()) finding.summary.insert(0, anomaly + ", ");
     finding.details.push_back(witness.confirmed
                                   ? "confirmed by trying every order of the relevant operations"
                                   : "not double-checked: there are too many relevant operations to try every order");

@@ -25,6 +25,9 @@ std::string sentence(const LastState& state);
 // A paragraph for a person who has never seen the run. `witness` must be complete except for this explanation.
 std::string explain(const KeyHistory& key, std::uint32_t position, const Core& core, const Witness& witness);
 
+// The anomaly that explain() has named, such as "stale read"; empty: it established no specific one.
+std::string named_anomaly(const Witness& witness);
+
 // Why the operations of a core begin in the middle of the history; empty: they do not.
 std::string where_it_begins(const KeyHistory& key, const Core& core);
 

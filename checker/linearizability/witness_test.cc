@@ -362,6 +362,35 @@ TEST(Witness, OfLongListsIsMadeOfTheLastOperations) {
   EXPECT_LT(witness->explanation.size(), 2000U);  // one list alone has 4000 characters
 }
 
+TEST(Witness, PutsTheNameOfItsAnomalyFirstInTheSummary) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"1 invoke read; 1 ok read nil", "stale read, "},
+      {"1 invoke write 2; 1 ok write; 1 invoke cas [1 3]; 1 ok cas", "stale read in a cas, "},
+      {"1 invoke write 2; 1 fail write; 1 invoke read; 1 ok read 2", "dirty read, "},
+      {"1 invoke cas [1 2]; 2 invoke cas [1 3]; 1 ok cas; 2 ok cas", "lost update, "},
+      {"1 invoke read; 1 ok read 9", "unexpected value, "},
+      {"1 invoke cas [1 2]; 1 fail cas [1 2] mismatch", ""},
+  };
+  for (const auto& [events, anomaly] : cases) {
+    const History history = history_of("0 invoke write 1; 0 ok write; " + events);
+    EXPECT_THAT(check_linearizable(history, {.model = ModelName::cas_register}).finding.summary,
+                testing::StartsWith(anomaly + "not linearizable: process "));
+  }
+}
+
+TEST(Witness, ExplainsAStaleReadWithTheOverwriteThatItLists) {
+  const std::optional<Witness> witness = witness_of(
+      "0 invoke write 1; 0 ok write; 1 invoke cas [1 2]; 1 ok cas; 2 invoke write 3; 2 ok write; "
+      "3 invoke read; 3 ok read 1",
+      ModelName::cas_register);
+  ASSERT_TRUE(witness.has_value());
+  for (const Process process : {1, 2}) {
+    EXPECT_EQ(witness->explanation.find(fmt::format("process {}", process)) != std::string::npos,
+              std::ranges::count(witness->operations, process, &Event::process) > 0)
+        << witness->explanation;
+  }
+}
+
 TEST(Witness, TakesAChainOfCasForOneBlock) {
   const std::optional<Witness> witness = witness_of(
       "1 invoke write 38; 16 invoke write 40; 1 ok write; 2 invoke cas [38 41]; 3 invoke read; 2 ok cas; 3 ok read 40;"

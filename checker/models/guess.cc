@@ -195,7 +195,7 @@ JudgeGuess no_guess(std::string_view because) {
 }
 
 JudgeGuess none_yet(std::string_view what) {
-  return {.judge = nullptr, .why = fmt::format("this is a history of {}, which no model supports", what)};
+  return {.judge = nullptr, .why = fmt::format("these are operations on {}, which no model supports", what)};
 }
 
 }  // namespace

@@ -117,9 +117,8 @@ Action declare_check(CLI::App& app) {
       ->capture_default_str();
   app.add_option(
          "--memory-limit", flags->memory_limit,
-         "Stop with the verdict unknown at this memory use, in MiB. The default is a quarter of the machine's memory")
-      ->check(above_zero("a positive number of MiB, such as 512"))
-      ->capture_default_str();
+         "Stop with the verdict unknown at this memory use, in MiB (default: a quarter of the machine's memory)")
+      ->check(above_zero("a positive number of MiB, such as 512"));
   const std::vector<std::string_view> consistency_models = checker::consistency_names();
   app.add_option("--consistency-model,--consistency-models", flags->consistency_model,
                  "Consistency model for transactions, named as in Elle (default: the model that a Jepsen store "

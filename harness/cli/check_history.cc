@@ -85,8 +85,8 @@ std::string answers_text(const HistoryAnswers& answers) {
       operations += result.operations;
       keys += result.keys;
     }
-    models += fmt::format("model       {}, initially {}{}{}\nguarantee   {}\n", assumed.judge.name, assumed.initial,
-                          assumed.why.empty() ? "" : "\nassumed     ", assumed.why, assumed.judge.promise);
+    models += fmt::format("model        {}, initially {}{}{}\nguarantee    {}\n", assumed.judge.name, assumed.initial,
+                          assumed.why.empty() ? "" : "\nassumed      ", assumed.why, assumed.judge.promise);
   }
   // Counting reads the history again: not a large one, and not after a limit has ended the check.
   if (operations <= most_read_again && results.verdict != checker::Verdict::unknown) {
@@ -97,7 +97,7 @@ std::string answers_text(const HistoryAnswers& answers) {
     });
     digest.count_into(results);
   }
-  return fmt::format("{}read as     {}; {} on {}\n{}", to_summary(results, "", colour_on_standard_output()),
+  return fmt::format("{}read as      {}; {} on {}\n{}", to_summary(results, "", colour_on_standard_output()),
                      answers.history->format(), checker::quantity(operations, "operation"),
                      checker::quantity(keys, "object"), models);
 }

@@ -98,41 +98,41 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       // Histories that prove nothing must not be called valid.
       {"nothing at all", "", "", 2, "the history contains no operations"},
       {"no answer", "", "0 invoke write 1; 1 invoke read", 2, "none of the 2 operations succeeded"},
-      {"a set that nobody read", "", "0 invoke add 1; 0 ok add 1", 2, "never read again"},
+      {"a set that nobody read", "", "0 invoke add 1; 0 ok add 1", 2, "could not be verified by a later read"},
       // An object that no model covers is named.
       {"reads of lists", "", "0 invoke read; 0 ok read [12 -2]", 254, "a bank, a set or a register"},
-      {"a log of messages", "", "0 invoke send 1; 0 ok send 1", 254, "a history of a log of messages"},
+      {"a log of messages", "", "0 invoke send 1; 0 ok send 1", 254, "operations on a log of messages"},
       // Registers that promise less.
       {"a read that is late", "--model sequential",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 1 invoke read; 1 ok read 1", 0,
-       "sequential, as promised: 3 operations on 1 key; not linearizable"},
+       "sequential holds: 3 operations on 1 key; stale read, not linearizable"},
       {"one that goes back", "--model sequential",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read 1", 1,
-       "2 came before 1, as process 0 wrote 2 (events 2 to 3) and then read 1 (events 4 to 5)."},
+       "2 must precede 1, because process 0 wrote 2 (events 2 to 3) and then read 1 (events 4 to 5)."},
       {"none of that", "--model sequential", "0 invoke write 1; 0 ok write 1; 1 invoke read; 1 ok read 1", 0,
-       "sequential, as promised, and more: linearizable: 2 operations"},
+       "sequential holds, and so does a stronger model: linearizable: 2 operations"},
       // Queues.
       {"a queue", "",
        "0 invoke enqueue 3; 0 ok enqueue 3; 1 invoke dequeue; 1 ok dequeue 3; 1 invoke drain; 1 ok drain []", 0,
-       "1 values came out of 1 queue, once each and in order"},
+       "1 value dequeued from 1 queue, exactly once and in order"},
       {"a lost value", "", "0 invoke enqueue 3; 0 ok enqueue 3; 1 invoke dequeue; 1 ok dequeue", 1,
-       "value 3 was enqueued to the queue and is lost"},
+       "lost value: 3 was enqueued to the queue and never dequeued"},
       {"another order, and nobody said that there was one", "",
        "0 invoke enqueue 3; 0 ok enqueue 3; 0 invoke enqueue 4; 0 ok enqueue 4; 1 invoke drain; 1 ok drain [4 3]", 2,
        "depends on what the system guarantees"},
       {"another order of a queue", "--model queue",
        "0 invoke enqueue 3; 0 ok enqueue 3; 0 invoke enqueue 4; 0 ok enqueue 4; 1 invoke drain; 1 ok drain [4 3]", 1,
-       "value 4 came out of the queue before 3"},
+       "4 was dequeued from the queue before 3"},
       // Banks.
-      {"a debt", "", "0 invoke read; 0 ok read {0 12, 1 -2}", 1, "the balance of account 1 was read as -2"},
+      {"a debt", "", "0 invoke read; 0 ok read {0 12, 1 -2}", 1, "account 1 has a balance of -2"},
       {"an allowed debt", "--negative-balances", "0 invoke read; 0 ok read {0 12, 1 -2}", 0,
-       "the total of 2 accounts is 10, by 1 reads; taken from the first read, at event 1"},
+       "the total of 2 accounts is 10 in 1 read; the expected total comes from the first read, at event 1"},
       {"a total that was told", "--total-amount 11", "0 invoke read; 0 ok read {0 12, 1 0}", 1,
-       "read as 12, and it is 11"},
+       "sum to 12 instead of 11"},
       {"no bank", "--total-amount 11", "0 invoke write 1; 0 ok write 1", 254, "apply only to the bank model"},
       // Transactions.
       {"lists in transactions", "", "0 invoke txn [[:append 1 5]]; 0 ok txn [[:append 1 5]]", 0,
-       "strict-serializable: 1 transactions on 1 objects"},
+       "strict-serializable: 1 transaction on 1 object"},
       {"write skew", "",
        "0 invoke txn [[:append 1 5] [:r 2 nil]]; 1 invoke txn [[:append 2 5] [:r 1 nil]]; "
        "0 ok txn [[:append 1 5] [:r 2 []]]; 1 ok txn [[:append 2 5] [:r 1 []]]",
@@ -141,15 +141,15 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "0 invoke txn [[:w 1 5]]; 1 invoke txn [[:w 2 5]]; 2 invoke txn [[:r 1 nil] [:r 2 nil]]; "
        "3 invoke txn [[:r 1 nil] [:r 2 nil]]; 0 ok txn [[:w 1 5]]; 1 ok txn [[:w 2 5]]; "
        "2 ok txn [[:r 1 5] [:r 2 nil]]; 3 ok txn [[:r 1 nil] [:r 2 5]]",
-       1, "long fork: two of them saw others in different orders"},
+       1, "long fork: transactions observed writes in incompatible orders"},
       {"a causal reverse: the later of two writes is seen without the earlier one", "",
        "2 invoke txn [[:r 1 nil] [:r 2 nil]]; 0 invoke txn [[:w 1 5]]; 0 ok txn [[:w 1 5]]; "
        "1 invoke txn [[:w 2 5]]; 1 ok txn [[:w 2 5]]; 2 ok txn [[:r 1 nil] [:r 2 5]]",
-       1, "T1 must come before T2, because T1 had returned before T2 was called."},
+       1, "T1 must come before T2, because T1 completed before T2 began."},
       {"write skew where no more was promised", "--consistency-model snapshot-isolation",
        "0 invoke txn [[:append 1 5] [:r 2 nil]]; 1 invoke txn [[:append 2 5] [:r 1 nil]]; "
        "0 ok txn [[:append 1 5] [:r 2 []]]; 1 ok txn [[:append 2 5] [:r 1 []]]",
-       0, "no more than strong-snapshot-isolation holds: G2-item"},
+       0, "strongest satisfied: strong-snapshot-isolation, because of G2-item"},
       {"Elle's other names", "--consistency-models PL-SI",
        "0 invoke txn [[:append 1 5]]; 0 ok txn [[:append 1 5]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 [5]]]", 0,
        "snapshot-isolation: 2 transactions"},
@@ -165,7 +165,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "0 invoke write [[:w 0 1]]; 1 invoke write [[:w 1 1]]; 2 invoke read [[:r 0 nil] [:r 1 nil]]; "
        "3 invoke read [[:r 1 nil] [:r 0 nil]]; 0 ok write [[:w 0 1]]; 1 ok write [[:w 1 1]]; "
        "2 ok read [[:r 0 1] [:r 1 nil]]; 3 ok read [[:r 1 1] [:r 0 nil]]",
-       1, "not snapshot-isolation: G-nonadjacent-item, long fork"},
+       1, "not snapshot-isolation: G-nonadjacent-item (long fork"},
       {"an old read, which is no fork", "",
        "0 invoke txn [[:w 0 1]]; 0 ok txn [[:w 0 1]]; 1 invoke txn [[:r 0 nil] [:r 1 nil]]; "
        "1 ok txn [[:r 0 nil] [:r 1 nil]]",
@@ -174,46 +174,46 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "0 invoke write [7 1]; 0 ok write [7 1]; 1 invoke write [7 2]; 1 ok write [7 2]; 2 invoke read [7 nil]; "
        "2 ok read [7 #{2}]",
        1,
-       "The history also violates causal-reverse: table 7: 2 was read without 1, although 1 had been written before "
-       "the write of 2 began"},
+       "The history also violates causal-reverse: table 7: causal reverse: a read returned 2 without 1, although the "
+       "write of 1 had completed before the write of 2 began"},
       {"numbers with the times of FaunaDB", "",
        "0 invoke inc nil; 0 ok inc [\"2018-12-05T22:15:09\" 3]; 1 invoke read-at [nil nil]; "
        "1 ok read-at [\"2018-12-05T22:15:09.143\" 2]",
-       1, "the number was 3 at 2018-12-05T22:15:09, and 2 at 2018-12-05T22:15:09.143"},
+       1, "the value was 3 at timestamp 2018-12-05T22:15:09, but 2 at the later timestamp 2018-12-05T22:15:09.143"},
       {"rows with the times of CockroachDB", "",
        "0 invoke add 0; 0 ok add {:val 1, :sts 15441234567890123456789012N}; 1 invoke read; 1 ok read "
        "[{:val 2, :sts 15441234567890123456789013N}]",
-       1, "1 is missing, which had been acknowledged"},
+       1, "1 was acknowledged, but is missing"},
       // Sets.
       {"elements that are written, and one is lost that others were written after", "",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read [2]", 1,
-       "The history also violates causal-reverse: 2 was read without 1"},
+       "The history also violates causal-reverse: causal reverse: a read returned 2 without 1"},
       {"the newest one is missing, which a set forbids and a causal order allows", "",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read [1]", 2,
-       "Element 2 was added to the set and is lost"},
+       "Lost write: element 2 was added to the set and is missing"},
       {"one value in all rows of a table is no set", "",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 0 invoke read; 0 ok read [2 2 2]", 254,
        "lists that repeat one value"},
       {"a lost element", "", "0 invoke add 0; 0 ok add 0; 0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read #{0}", 1,
-       "Element 1 was added to the set and is lost: process 0's add (events 2 to 3) was acknowledged. After that began "
-       "process 0's read (events 4 to 5), which asked for it and did not see it, nor did any read after it. No read "
-       "ever saw it."},
+       "Lost write: element 1 was added to the set and is missing. Process 0's add (events 2 to 3) was acknowledged. "
+       "Then process 0's read (events 4 to 5) began, and did not return the element, nor did any later read. No read "
+       "ever returned it."},
       {"an element that was seen, and is lost", "--model set",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1}; 1 invoke read; 1 ok read #{}", 1,
-       "It was last seen by process 1's read (events 2 to 3)."},
+       "It was last returned by process 1's read (events 2 to 3)."},
       {"a stale read, and nobody said what was promised", "",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}; 1 invoke read; 1 ok read #{1}", 2,
        "depends on what the system guarantees"},
       {"a stale read of a linearizable set", "--model set",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}; 1 invoke read; 1 ok read #{1}", 1,
-       "answered from the past"},
+       "Stale read: element 1"},
       {"a stale read of an eventually consistent set", "--model eventual-set",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}; 1 invoke read; 1 ok read #{1}", 0, "nothing is lost"},
       {"an element of another type", "", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 \"1\"}", 1,
        "\"1\" is a string and 1 is a number"},
       {"a set that held something before", "",
        "1 invoke read; 1 ok read #{7}; 0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 7}", 0,
-       "initially holding what was read at event 1"},
+       "initially containing the elements read at event 1"},
       // Answers as clients give them that were written without Jepsen in mind.
       {"a client that goes on after a timeout", "",
        "0 invoke write 1; 0 info write 1; 0 invoke read; 0 ok read nil; 0 invoke read; 0 ok read 1", 0, "valid"},
@@ -232,7 +232,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       // Counters.
       {"an add that does not count", "",
        "0 invoke add 1; 0 ok add 1; 0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read 1", 1,
-       "the counter was read as 1 when it was 2 or more"},
+       "a read of the counter returned 1 when its value was at least 2"},
       {"a counter that is read too early, and nobody said what was promised", "",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read 0; 1 invoke read; 1 ok read 1", 2,
        "depends on what the system guarantees"},
@@ -275,10 +275,10 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"a counter that shows a failed add", "--model eventual-counter",
        "3 invoke read; 4 invoke add 2; 4 fail add 2; 3 ok read 2; 4 invoke add 1; 4 ok add 1; 3 invoke read; 3 ok read "
        "1",
-       1, "read as 2"},
+       1, "returned 2"},
       {"an old read before a final read that timed out", "--model eventual-counter",
        "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read 0; 1 invoke read; 1 info read; 0 invoke read; 0 ok read 1",
-       0, "fit"},
+       0, "matched 1 acknowledged add"},
       {"G0 on registers", "--model txn --consistency-model read-uncommitted",
        "0 invoke txn; 1 invoke txn; 0 ok txn [[:w :a 1] [:r :b 5] [:w :b 6]]; 1 ok txn [[:w :b 5] [:r :a 1] [:w :a 2]]",
        1, "G0"},
@@ -289,7 +289,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"distinct ids", "", "0 invoke generate; 0 ok generate 1; 1 invoke generate; 1 ok generate 2", 0,
        "all are distinct"},
       {"a repeated id", "", "0 invoke generate; 0 ok generate 1; 1 invoke generate; 1 ok generate 1", 1,
-       "the id 1 was generated twice"},
+       "duplicate id: 1 was generated twice"},
       {"one insert of two", "",
        "0 invoke insert [7 [nil 1]]; 1 invoke insert [7 [2 nil]]; 0 ok insert [7 [nil 1]]; 1 fail insert [7 [2 nil]]",
        0, "at most one for each key"},
@@ -310,7 +310,8 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        1, "the two values differ in version"},
       {"a wrapped value", "", "0 invoke write 3; 0 ok write 3; 1 invoke read; 1 ok read [\"row\" 3]", 1,
        "[\"row\", 3] is a list that contains 3"},
-      {"a counter whose values are texts", "", "0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read \"1\"", 0, "fit"},
+      {"a counter whose values are texts", "", "0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read \"1\"", 0,
+       "matched 1 acknowledged add"},
       {"a text for a number", "", "0 invoke write 12; 0 ok write 12; 1 invoke read; 1 ok read \"12\"", 1,
        "\"12\" is a string and 12 is a number"},
   };

@@ -172,9 +172,10 @@ TEST(Promises, MakeADocumentedStaleReadValidAndStillTellIt) {
   EXPECT_EQ(judged({}, "linearizable").verdict, Verdict::invalid);
   const checker::Finding late = judged({{"", {"sequential"}}}, "sequential");
   EXPECT_EQ(late.verdict, Verdict::valid);
-  EXPECT_EQ(late.summary,
-            "sequential holds: 3 operations on 1 key; not linearizable: key 0, process 2's read of 1 (event 5) "
-            "cannot be linearized");
+  EXPECT_EQ(
+      late.summary,
+      "sequential holds: 3 operations on 1 key; stale read, not linearizable: key 0, process 2's read of 1 (event 5) "
+      "cannot be linearized");
   EXPECT_EQ(judged({{"", {"read-your-writes", "monotonic-reads"}}}, "promises").verdict, Verdict::valid);
 }
 
