@@ -46,7 +46,7 @@ if(ORDEAL_GROUPS)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
 endif()
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json filesystem)  # CMake 3.30 has no module of its own for it
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)  # CMake 3.30 has no module of its own for it
 find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(yaml-cpp REQUIRED)

@@ -1,13 +1,9 @@
-# Asio, Beast and Process v2, compiled once instead of in every source that includes them, which would take most of the
+# Asio and Beast, compiled once instead of in every source that includes them, which would take most of the
 # build's time. Targets that use them link boost_io.
 add_library(boost_io STATIC boost_io.cc)
 target_compile_definitions(boost_io PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION
-                           BOOST_PROCESS_V2_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
-target_link_libraries(boost_io PUBLIC Boost::headers Boost::filesystem Threads::Threads)
-if(Boost_VERSION VERSION_GREATER_EQUAL 1.86)
-  find_package(Boost CONFIG REQUIRED COMPONENTS process)
-  target_link_libraries(boost_io PUBLIC Boost::process)
-endif()
+                           BOOST_ASIO_NO_DEPRECATED)
+target_link_libraries(boost_io PUBLIC Boost::headers Threads::Threads)
 # GCC 12 with sanitizers takes Boost's empty optionals for uninitialized values.
 target_compile_options(boost_io PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 

@@ -78,7 +78,7 @@ std::optional<List> history_list(const json::value& value) {
 }
 
 std::optional<json::object> object_of(std::string_view line) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value parsed = json::parse(line, error);
   if (error || !parsed.is_object()) return std::nullopt;
   return std::move(parsed.get_object());

@@ -128,7 +128,7 @@ EtcdError etcd_error(const std::string& message) {
 Outcome etcd_outcome(const Operation& operation, const HttpAnswer& answer) {
   unsigned char memory[2048];
   json::monotonic_resource resource(memory, sizeof memory);
-  json::error_code error;
+  boost::system::error_code error;
   json::value parsed(&resource);
   if (answer.reach == Reach::answered) parsed = json::parse(answer.body, error, &resource);
   const EtcdBody body = error ? EtcdBody{} : read_body(parsed);

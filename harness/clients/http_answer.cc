@@ -25,14 +25,14 @@ using workloads::Operation;
 using Meaning = AnswerPattern::Meaning;
 
 json::value parsed(const std::string& body) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value value = json::parse(body, error);
   return error ? json::value() : value;
 }
 
 // nullptr: the field does not exist or is null.
 const json::value* at_pointer(const json::value& body, const std::string& pointer) {
-  json::error_code missing;
+  boost::system::error_code missing;
   const json::value* found = body.find_pointer(pointer, missing);
   return found == nullptr || found->is_null() ? nullptr : found;
 }

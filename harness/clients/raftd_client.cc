@@ -79,7 +79,7 @@ std::optional<std::int64_t> index_of(const json::value& value) {
 Body parse_body(const std::string& text) {
   unsigned char memory[1024];
   json::monotonic_resource resource(memory, sizeof memory);
-  json::error_code error;
+  boost::system::error_code error;
   json::value parsed = json::parse(text, error, &resource);
   Body body;
   if (error || !parsed.is_object()) return body;
@@ -105,7 +105,7 @@ bool is_understood(const Body& body, OperationKind kind, const Operation& operat
 
 // A field of an answer to a transaction; null: it has none.
 json::value field_in(const std::string& text, std::string_view name) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value parsed = json::parse(text, error);
   json::value* field = !error && parsed.is_object() ? parsed.get_object().if_contains(name) : nullptr;
   return field == nullptr ? json::value() : std::move(*field);

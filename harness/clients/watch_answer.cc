@@ -87,7 +87,7 @@ void hear_etcd(const json::value& line, Heard& heard) {
 Heard heard_in(std::string_view stream, WatchDialect dialect) {
   Heard heard;
   for (std::size_t end = 0; (end = stream.find('\n')) != std::string_view::npos; stream.remove_prefix(end + 1)) {
-    json::error_code error;
+    boost::system::error_code error;
     const json::value line = json::parse(json::string_view(stream.data(), end), error);
     if (error) continue;
     dialect == WatchDialect::raftd ? hear_raftd(line, heard) : hear_etcd(line, heard);

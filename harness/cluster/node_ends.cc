@@ -9,15 +9,13 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/redirect_error.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <boost/process/v2/process_handle.hpp>
 #include <boost/system/system_error.hpp>
 #include <cassert>
 #include <tuple>
 #include <utility>
 
 #include "harness/cluster/child_status.h"
+#include "harness/cluster/exit_watch.h"
 #include "harness/cluster/leader_poller.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
@@ -28,7 +26,6 @@ namespace ordeal::harness {
 namespace {
 
 namespace asio = boost::asio;
-using boost::process::v2::process_handle;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
@@ -36,7 +33,7 @@ using std::chrono::steady_clock;
 
 void NodeProcesses::watch(Node& node, pid_t pid) {
   try {
-    process_handle handle(monitor_->loop.get_executor(), pid);
+    ExitWatch handle(monitor_->loop.get_executor(), pid);
     {
       const std::lock_guard lock(mutex_);
       node.session = pid;
@@ -45,10 +42,9 @@ void NodeProcesses::watch(Node& node, pid_t pid) {
       node.ready.reset();
     }
     if (listeners_.began) listeners_.began(node.name(), pid);
-    const auto await_end = [](NodeProcesses& cluster, Node& watched, process_handle child) -> asio::awaitable<void> {
-      boost::system::error_code error;
-      const int status = co_await child.async_wait(asio::redirect_error(asio::use_awaitable, error));
-      cluster.record_end(watched, child.id(), status);
+    const auto await_end = [](NodeProcesses& cluster, Node& watched, ExitWatch child) -> asio::awaitable<void> {
+      const int status = co_await child.wait();
+      cluster.record_end(watched, child.pid(), status);
     };
     asio::co_spawn(monitor_->loop, await_end(*this, node, std::move(handle)), asio::detached);
   } catch (const boost::system::system_error& error) {  // no file descriptors are left

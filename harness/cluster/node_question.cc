@@ -18,7 +18,6 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/error.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
-#include <boost/process/v2/process_handle.hpp>
 #include <boost/system/system_error.hpp>
 #include <cerrno>
 #include <cstring>
@@ -26,6 +25,7 @@
 
 #include "harness/cluster/child_status.h"
 #include "harness/cluster/cluster_error.h"
+#include "harness/cluster/exit_watch.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/printable.h"
 #include "harness/history/descriptor.h"
@@ -102,7 +102,7 @@ asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, millis
   const auto executor = co_await asio::this_coro::executor;
   ProbeAnswer answer;
   const Started started = start_command(question);
-  boost::process::v2::process_handle process(executor, started.pid);
+  ExitWatch process(executor, started.pid);
   asio::posix::stream_descriptor output(executor, started.output);
   asio::steady_timer timer(executor, within);
   bool late = false;
@@ -119,7 +119,7 @@ asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, millis
         co_await output.async_read_some(asio::buffer(block), asio::redirect_error(asio::use_awaitable, error));
     if (answer.body.size() < longest_answer) answer.body.append(block.data(), read);
   }
-  const int status = co_await process.async_wait(asio::redirect_error(asio::use_awaitable, error));
+  const int status = co_await process.wait();
   if (timer.cancel() == 0 && !late) {  // the timer's handler still has to run, and uses this coroutine's frame
     co_await asio::post(executor, asio::use_awaitable);
   }

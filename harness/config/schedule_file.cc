@@ -20,7 +20,7 @@ using nemesis::About;
 class Line {
  public:
   Line(std::string_view text, std::string place) : place_(std::move(place)) {
-    json::error_code error;
+    boost::system::error_code error;
     const json::value value = json::parse(text, error);
     if (error)
       throw ConfigError(fmt::format("{}: invalid JSON: {}; expected one object per line", place_, error.message()));
@@ -43,7 +43,7 @@ class Line {
 
   std::uint64_t number(std::string_view name) const {
     const json::value& value = field(name);
-    json::error_code error;
+    boost::system::error_code error;
     const auto number = value.to_number<std::uint64_t>(error);
     if (error || value.is_double() || number > std::uint64_t{1} << 62) {
       refuse(name, "expected a non-negative integer");
@@ -93,7 +93,7 @@ class Line {
 // Also refuses numbers beyond what a run can last and a clock can show.
 std::int64_t whole_number_in(const Line& line, const About& about, const json::value& value) {
   constexpr std::int64_t most = std::int64_t{1} << 60;
-  json::error_code error;
+  boost::system::error_code error;
   const auto number = value.to_number<std::int64_t>(error);
   if (error || value.is_double() || number > most || number < -most || (number < 0 && !about.negative)) {
     line.refuse(about.in_schedule, about.negative ? "expected an integer number of nanoseconds between -2^60 and 2^60"

@@ -21,7 +21,7 @@ namespace json = boost::json;
 using std::chrono::steady_clock;
 
 Frame parse_frame(const std::string& line) {
-  json::error_code error;
+  boost::system::error_code error;
   const json::value value = json::parse(line, error);
   if (error || !value.is_object()) throw std::runtime_error(fmt::format("malformed agent message: {:.200}", line));
   return {.fields = value.as_object()};
@@ -36,7 +36,7 @@ std::string Frame::text(std::string_view field) const {
 
 std::int64_t Frame::number(std::string_view field) const {
   const json::value* value = fields.if_contains({field.data(), field.size()});
-  json::error_code error;
+  boost::system::error_code error;
   return value == nullptr ? 0 : value->to_number<std::int64_t>(error);
 }
 

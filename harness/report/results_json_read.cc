@@ -171,7 +171,7 @@ json::value parse(std::string_view text, const std::string& file) {
   json::parse_options options;
   options.max_depth = 200;  // a value of the history may nest deeper than the default of 32
   json::parser parser(json::storage_ptr(), options);
-  json::error_code error;
+  boost::system::error_code error;
   const std::size_t end = parser.write_some(text.data(), text.size(), error);
   if (error == json::error::incomplete) {
     throw ConfigError(fmt::format("{}: unexpected end of JSON input; {}", file, cure));
