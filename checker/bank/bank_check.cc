@@ -84,7 +84,10 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
       wrong = "wrong total: the sum of the balances overflows a 64-bit integer";
   }
   if (is_first || !rules_.total) first_ = place;
-  if (!rules_.total) rules_.total = total;
+  if (!rules_.total) {
+    rules_.total = total;
+    inferred_total_ = true;
+  }
   if (wrong.empty() && total != *rules_.total) {
     wrong = fmt::format("wrong total: the balances sum to {} instead of {}", total, *rules_.total);
   }
@@ -102,11 +105,10 @@ Finding BankCheck::finding(const History& history) const {
   const std::string total =
       fmt::format("the total of {} is {}", quantity(rules_.accounts.size(), "account"), *rules_.total);
   finding.summary = fmt::format("{} in {}", total, quantity(reads_, "read"));
-  const std::string taken =
-      first_.call == OperationPlace::nowhere
-          ? ""
-          : fmt::format("; the expected total comes from the first read, at event {}", first_.completion);
-  finding.summary += taken;
+  const char* const inferred = inferred_total_ ? "expected total" : "list of accounts";
+  if (first_.call != OperationPlace::nowhere) {
+    finding.summary += fmt::format("; the {} comes from the first read, at event {}", inferred, first_.completion);
+  }
   if (!violation_) return finding;
   finding.verdict = Verdict::invalid;
   finding.summary = *violation_ + taken;
@@ -114,8 +116,7 @@ Finding BankCheck::finding(const History& history) const {
   std::string why = fmt::format("{}. See {}.", sentence_case(*violation_), named_with_events(history, culprit_));
   std::vector<OperationPlace> others;
   if (first_.call != OperationPlace::nowhere && first_ != culprit_) {
-    why += fmt::format(" The expected accounts and total come from the first read, {}.",
-                       named_with_events(history, first_));
+    why += fmt::format(" The {} comes from the first read, {}.", inferred, named_with_events(history, first_));
     others.push_back(first_);
   }
   finding.witness = witness_of(history, std::nullopt, culprit_, std::move(others), std::move(why));

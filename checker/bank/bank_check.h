@@ -43,7 +43,8 @@ class BankCheck final : public ObjectCheck {
   BankRules rules_;
   std::map<Process, std::uint64_t> calls_;  // of the reads that are open, by process
   OperationPlace first_;                    // the read that told the total or the accounts; nowhere: none did
-  std::optional<std::string> violation_;    // the first
+  bool inferred_total_ = false;
+  std::optional<std::string> violation_;  // the first
   OperationPlace culprit_;
   std::uint64_t reads_ = 0, wrong_ = 0;
 };

@@ -42,7 +42,11 @@ class Teller {
     if (found == story_.transactions.end()) story_.transactions.push_back(id);
     return fmt::format("T{}", number + 1);
   }
-  std::string object(ObjectId id) const { return events_.name(id); }
+  // A bare number would read like a value: "read 1 from 0".
+  std::string object(ObjectId id) const {
+    const std::string key = events_.name(id);
+    return key.find_first_not_of("0123456789") == std::string::npos ? "key " + key : key;
+  }
 
   std::string text_of(const Cycle& cycle) {
     const TransactionNames names{.transaction = [this](TransactionId id) { return name(id); },
@@ -107,8 +111,8 @@ class Teller {
             "append-only list.",
             first, where, read, second, list(oddity.expected));
       case Anomaly::cyclic_versions:
-        return fmt::format("{} must have held {} before {}, and {} before {}.", where, list(oddity.expected), read,
-                           read, list(oddity.expected));
+        return fmt::format("The reads imply that {} held {} before {}, and {} before {}.", where, list(oddity.expected),
+                           read, read, list(oddity.expected));
       case Anomaly::lost_update:
         return fmt::format(
             "Lost update: {} and {} both read {} from {} and then updated it, each without observing the other's "

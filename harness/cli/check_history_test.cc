@@ -128,9 +128,12 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"an allowed debt", "--negative-balances", "0 invoke read; 0 ok read {0 12, 1 -2}", 0,
        "the total of 2 accounts is 10 in 1 read; the expected total comes from the first read, at event 1"},
       {"a total that was told", "--total-amount 11", "0 invoke read; 0 ok read {0 12, 1 0}", 1,
-       "sum to 12 instead of 11"},
+       "sum to 12 instead of 11; the list of accounts comes from the first read"},
       {"no bank", "--total-amount 11", "0 invoke write 1; 0 ok write 1", 254, "apply only to the bank model"},
       // Transactions.
+      {"a numeric key", "--model txn",
+       "1 invoke txn [[:w 7 5]]; 1 fail txn [[:w 7 5]]; 0 invoke txn [[:r 7 nil]]; 0 ok txn [[:r 7 5]]", 1,
+       "read 5 from key 7"},
       {"lists in transactions", "", "0 invoke txn [[:append 1 5]]; 0 ok txn [[:append 1 5]]", 0,
        "strict-serializable: 1 transaction on 1 object"},
       {"write skew", "",
