@@ -16,6 +16,7 @@ namespace {
 TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
   // The words, and a part of what standard error says.
   const std::pair<Words, std::string> cases[] = {
+      {{"targets", "check", "short"}, "did you mean ./short.yaml?"},
       {{"rnu", "short.yaml"}, "rnu: ordeal has no such command; did you mean run?"},
       {{"wibble"}, "wibble: ordeal has no such command; choose from run, check, "},
       {{"run", "short.yaml", "--sede", "7"}, "--sede: ordeal run has no such flag; did you mean --seed?"},

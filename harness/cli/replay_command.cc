@@ -77,8 +77,8 @@ int replay_run(const ReplayFlags& flags) {
   const fs::path binary = binary_for(flags, run);
   const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), *run.plan.seed);
   fmt::print(stderr, "ordeal: replaying {} on {}, seed {}{}; storing failed runs in {}\n", run.plan.name,
-             as_typed(binary), *run.plan.seed, run.schedule ? ", " + counted(run.schedule->size(), "fault") : "",
-             as_typed(folder));
+             as_typed(binary), *run.plan.seed,
+             run.schedule ? ", " + counted(run.schedule->size(), "scheduled fault") : "", as_typed(folder));
   remember_interruptions();
   outlive_readers();
   const ReplayTally tally = replay(run, {.program = program_file(),

@@ -47,6 +47,7 @@ int shrink(const ShrinkFlags& flags) {
                        .budget = budget,
                        .say = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); },
                        .interrupted = interrupted});
+  if (interrupted()) fmt::print(stderr, "ordeal: interrupted; the result may not be minimal\n");
   const std::string program = binary.empty() ? "" : " --binary " + as_typed(binary);
   if (small.plan) {
     write_file(file, small.plan->text);

@@ -34,7 +34,7 @@ bool uses_names(const Target& target) {
          std::ranges::any_of(target.environment, [&](const auto& entry) { return names_one(entry.second); });
 }
 
-constexpr std::string_view corruptible = "disk.corruptible for this kind of corruption";
+constexpr std::string_view corruptible = "a matching entry in disk.corruptible";
 constexpr std::string_view corruptible_cure =
     "list the files in which the target must detect corruption, or remove this kind from the plan";
 

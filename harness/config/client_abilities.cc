@@ -29,7 +29,8 @@ std::string why_not_able_by_templates(const HttpTemplates& templates, const std:
   }
   if (f == "watch") return "cannot watch: HTTP templates do not support streaming responses";
   if (f == "cas" && !templates.cas) {
-    return "cannot compare and set: the target file does not define http.cas; add it, or set workload.mix.cas to 0";
+    return "cannot compare and set: the target file does not define http.cas; add it, or use the register workload "
+           "with mix: {cas: 0}";
   }
   if (f == "read" && !templates.reads.contains(read_mode)) {
     return fmt::format("cannot read in {} mode: the target file does not define http.read-{}", read_mode, read_mode);

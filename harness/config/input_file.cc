@@ -76,15 +76,16 @@ fs::path find_named_file(const std::string& name, const std::vector<fs::path>& f
   if (name.find('/') != std::string::npos || name.ends_with(".yaml")) return name;
   std::set<std::string> known;
   std::string looked_for;
+  std::error_code ignored;
   for (const fs::path& folder : folders) {
     const fs::path file = folder / (name + ".yaml");
-    std::error_code ignored;
     if (fs::exists(file, ignored)) return file;
     for (const std::string& other : yaml_files(folder)) known.insert(other);
     looked_for += (looked_for.empty() ? "" : " and ") + file.string();
   }
   const std::string cure =
-      known.empty()
+      fs::exists(name + ".yaml", ignored) ? fmt::format("did you mean ./{}.yaml?", quotable(name))
+      : known.empty()
           ? fmt::format("specify the path of a {} file, or run ./install.sh to install the bundled files", what)
           : suggestion(name, {known.begin(), known.end()});
   throw ConfigError(fmt::format("{0} {1}: no such {0}, looked for {2}; {3}", what, quotable(name), looked_for, cure));

@@ -103,7 +103,7 @@ TEST(ReportHtml, RunsNoScriptButTheOneThatItsPolicyNames) {
 TEST(ReportHtml, SaysHowThoroughTheRunWas) {
   const std::string html = html_of(sample_run({.operations = 100}));
   EXPECT_TRUE(has_parts(
-      html, {"<h2>Coverage</h2>", "1 of 3 coverage points reached, 31 hits per minute; 1 not observable.",
+      html, {"<h2>Coverage</h2>", "1 of 3 coverage points reached, 31 hits per minute; 1 of the others not observable.",
              "<td>a leader was elected while clients wrote</td><td class=\"number\">7</td><td>partition 5, kill 2</td>",
              "<td class=\"number\">never</td><td>the plan has no such fault: membership</td>"}));
 }

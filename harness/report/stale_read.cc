@@ -42,8 +42,8 @@ bool leads_in(const OptionalAnswer& answer, std::int64_t term) {
 // What else explains a read that misses a value which nobody had read before.
 std::string or_acknowledged_early(const Clues& clues) {
   if (clues.shown_before) return "";
-  return " Alternatively, the newer value was acknowledged before it reached a majority; in that case the plan also "
-         "loses writes with only `kill`.";
+  return " Alternatively, the newer value was acknowledged before it reached a majority. To test that, rerun the plan "
+         "with `kill` as its only fault and look for lost writes.";
 }
 
 // `did`: "was the leader"

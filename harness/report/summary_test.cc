@@ -228,7 +228,8 @@ TEST(Summary, SaysInALineHowThoroughTheRunWas) {
     return begin == std::string::npos ? "" : page.substr(begin + 1, page.find("\n\n", begin) - begin - 1);
   };
   EXPECT_EQ(line(2, true), "coverage     2 of 2 coverage points reached, 12 hits per minute");
-  EXPECT_EQ(line(0, false), "coverage     1 of 2 coverage points reached, 12 hits per minute; 1 not observable");
+  EXPECT_EQ(line(0, false),
+            "coverage     1 of 2 coverage points reached, 12 hits per minute; 1 of the others not observable");
   EXPECT_EQ(line(0, true),
             "coverage     weak coverage: no leader was elected under load; 1 of 2 coverage points reached, 12\n        "
             "     hits per minute");

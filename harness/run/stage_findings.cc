@@ -241,12 +241,13 @@ Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages&
   Finding finding{.check = "exercised", .verdict = Verdict::valid};
   finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", done.ok,
                                 done.faults.with_effect, done.faults.injected);
+  const bool ended_by_violation = stages.seen_online && stages.seen_online->ended_load;
   if (done.ok < least_ok_operations) {
     finding.verdict = Verdict::not_exercised;
-    finding.details.push_back(fmt::format(
-        "fewer than {} operations succeeded: increase `duration`, or look at the client errors", least_ok_operations));
+    finding.details.push_back(fmt::format("fewer than {} operations succeeded: {}", least_ok_operations,
+                                          ended_by_violation ? "the violation ended the run early"
+                                                             : "increase `duration`, or look at the client errors"));
   }
-  const bool ended_by_violation = stages.seen_online && stages.seen_online->ended_load;
   if (!plan.nemesis.faults.empty() && done.faults.with_effect == 0 && !ended_by_violation) {
     finding.verdict = Verdict::not_exercised;
     finding.details.emplace_back("no fault took effect: increase `duration`, or run `ordeal doctor`");

@@ -133,6 +133,7 @@ class Shrink {
     Measured<Playable> best{failing.back(), {}};
     for (std::size_t at = 0; at < std::min(most, failing.size()) && !options_.interrupted(); ++at) {
       const Playable& one = failing[failing.size() - 1 - at];
+      options_.say("measuring how often the result fails; this is not limited by --budget");
       const Rate rate = measure(one, runs_at_the_end / 2);
       options_.say(fmt::format("failure rate: {}", to_string(rate)));
       if (at == 0 || rate.failed * best.rate.runs > best.rate.failed * rate.runs) best = {one, rate};

@@ -80,7 +80,9 @@ class Shrinker {
         const std::size_t end = std::min(begin + size, faults.size());
         faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(begin),
                      faults.begin() + static_cast<std::ptrdiff_t>(end));
-        const std::string what = fmt::format("{} of {}", faults.size(), counted(plan_.nemesis.faults.size(), "fault"));
+        const std::string what =
+            faults.empty() ? "no faults"
+                           : fmt::format("{} of {}", faults.size(), counted(plan_.nemesis.faults.size(), "fault"));
         if (!take(std::move(smaller), what)) begin = end;
       }
       if (size <= 1) return;

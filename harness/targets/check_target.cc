@@ -95,7 +95,8 @@ class Check {
     require_alive();
     stop();
     say_for_plans();
-    fmt::print("\n{}\n", failed_ ? "Some tests failed. Fix the target file or the server; see the FAIL lines above."
+    fmt::print("\n{}\n", failed_ ? "Some tests failed. Fix the target file or the server; see the FAIL lines above.\n"
+                                   "If only a fault failed, plans without that fault can already run."
                                  : "The target passed all tests.");
     return static_cast<int>(failed_ ? ExitCode::harness_failure : ExitCode::valid);
   }
@@ -287,14 +288,21 @@ class Check {
     try_faults(trial, [this](const TriedFault& tried) {
       if (tried.fault == nemesis::ClockChange::name) clocks_have_effect_ = !tried.unsupported;
       say(mark_of(tried.unsupported, tried.wrong), tried.fault,
-          tried.wrong.empty() ? tried.came : fmt::format("{}: {}", tried.came, tried.wrong));
+          tried.wrong.empty() ? tried.came
+                              : fmt::format("{}\n{:22}effect of the fault: {}", tried.wrong, "", tried.came));
     });
   }
 
   // Tries the operation at one node after the other until it succeeds. nullopt: it never did.
   std::optional<Outcome> done_somewhere(const workloads::Operation& operation, std::string& last_error) const {
     const auto deadline = Clock::now() + serves_within_;
+    auto next_notice = Clock::now() + 5s;
     while (Clock::now() < deadline) {
+      if (Clock::now() > next_notice) {
+        fmt::print(stderr, "ordeal: no {} has succeeded at the endpoint {} (last error: {}); retrying for up to {}\n",
+                   operation.f, target_.endpoint, on_one_line(last_error), duration_text(serves_within_));
+        next_notice = Clock::time_point::max();
+      }
       for (const nemesis::Node& node : cluster_.nodes()) {
         Outcome outcome = operate_once(options_at(node), operation, answer_within);
         if (outcome.type == checker::EventType::ok) return outcome;
