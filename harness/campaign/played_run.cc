@@ -96,7 +96,8 @@ std::string why_not_passed(const Results& results) {
     worst = std::ranges::find(results.findings, results.verdict, &checker::Finding::verdict);
   }
   if (worst == results.findings.end()) return "";
-  if (worst->summary.starts_with("not " + worst->check)) return worst->summary;  // it names the check already
+  if (worst->summary.find("not " + worst->check) != std::string::npos)
+    return worst->summary;  // it names the check already
   return fmt::format("{}: {}", worst->check, worst->summary);
 }
 
