@@ -2,7 +2,7 @@ site_name: ordeal
 site_dir: build/site
 strict: true
 use_directory_urls: false  # so that the site also opens from the file system
-theme: {name: readthedocs, highlightjs: false, navigation_depth: 2}
+theme: {name: mkdocs, highlightjs: false, navigation_depth: 2}
 extra_css: [site.css]
 nav:
   - Overview: index.md
