@@ -106,9 +106,11 @@ Finding BankCheck::finding(const History& history) const {
       fmt::format("the total of {} is {}", quantity(rules_.accounts.size(), "account"), *rules_.total);
   finding.summary = fmt::format("{} in {}", total, quantity(reads_, "read"));
   const char* const inferred = inferred_total_ ? "expected total" : "list of accounts";
-  if (first_.call != OperationPlace::nowhere) {
-    finding.summary += fmt::format("; the {} comes from the first read, at event {}", inferred, first_.completion);
-  }
+  const std::string taken =
+      first_.call == OperationPlace::nowhere
+          ? ""
+          : fmt::format("; the {} comes from the first read, at event {}", inferred, first_.completion);
+  finding.summary += taken;
   if (!violation_) return finding;
   finding.verdict = Verdict::invalid;
   finding.summary = *violation_ + taken;
