@@ -55,6 +55,13 @@ std::string long_choice_list(const CLI::Option& option) {
 // Wraps the description of each flag, and appends the details that CLI11 would print in its own notation.
 class HelpFormatter : public CLI::Formatter {
  public:
+#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 207  // these versions would wrap the text a second time
+  HelpFormatter() {
+    right_column_width(100);
+    enable_footer_formatting(false);
+  }
+#endif
+
   std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
     const std::vector<std::string>& names = option->get_lnames();
     return names.size() > 1 ? "--" + names.front() : CLI::Formatter::make_option_name(option, is_positional);
