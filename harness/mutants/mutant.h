@@ -1,4 +1,4 @@
-// A mutant: raftd with one planted bug, as the header of its patch describes it (target-raftd/mutants/README.md has the
+// A mutant: raftd with one planted bug, as the header of its patch describes it (docs/internals/mutants.md has the
 // format). Pure; any thread.
 //
 //   Tier: T1                      T1 to T4 by the difficulty of finding it, or control
