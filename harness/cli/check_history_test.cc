@@ -139,7 +139,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"write skew", "",
        "0 invoke txn [[:append 1 5] [:r 2 nil]]; 1 invoke txn [[:append 2 5] [:r 1 nil]]; "
        "0 ok txn [[:append 1 5] [:r 2 []]]; 1 ok txn [[:append 2 5] [:r 1 []]]",
-       1, "T1 must come before T2, because T1 read 2 without 5, which T2 appended."},
+       1, "T1 must come before T2, because T1 read key 2 without 5, which T2 appended."},
       {"a long fork", "",
        "0 invoke txn [[:w 1 5]]; 1 invoke txn [[:w 2 5]]; 2 invoke txn [[:r 1 nil] [:r 2 nil]]; "
        "3 invoke txn [[:r 1 nil] [:r 2 nil]]; 0 ok txn [[:w 1 5]]; 1 ok txn [[:w 2 5]]; "
