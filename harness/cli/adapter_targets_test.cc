@@ -105,7 +105,7 @@ TEST_F(OnAdapterTargets, TheAdapterDiesWithTheHarness) {
   };
   const std::string plan = plan_with_adapter(", alone, immortal, " + mark);
   Child child({ORDEAL_PROGRAM, "run", plan, "--store", store(), "--set", "duration=10m"}, output_);
-  while (text_of(output_).find("are ready") == std::string::npos) {
+  while (text_of(output_).find("node is ready") == std::string::npos) {
     ASSERT_FALSE(child.wait_status().has_value()) << text_of(output_);
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }

@@ -156,10 +156,11 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
 constexpr const char* one_short_run = "jobs: 1\nbudget: 1s\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n";
 
 TEST_F(OrdealRunsOnClusters, DeleteExpiredRunsEvenIfEveryRunPasses) {
-  write_all(folder_ / "night.yaml", std::string("name: night\nkeep: {age: 1ms}\n") + one_short_run);
+  write_all(folder_ / "night.yaml", std::string("name: night\n") + one_short_run);
   const Finished first = ordeal({"campaign", "night.yaml"});
-  ASSERT_TRUE(played_without_failure(first.out, 1)) << first.out << first.err;
   const fs::path expired = only_folder_in(folder_ / "store/campaigns/night") / "00001";
+  ASSERT_TRUE(fs::exists(expired)) << first.out << first.err;
+  write_all(folder_ / "night.yaml", std::string("name: night\nkeep: {age: 1ms}\n") + one_short_run);
   const Finished second = ordeal({"campaign", "night.yaml"});
   EXPECT_FALSE(fs::exists(expired)) << second.out << second.err;
 }
