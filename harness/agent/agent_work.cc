@@ -18,9 +18,9 @@
 #include "harness/config/schedule_file.h"
 #include "harness/hosts/evidence_text.h"
 #include "harness/run/before_start.h"
+#include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/injector.h"
-#include "nemesis/inject/node_disk.h"
-#include "nemesis/inject/packet_watch.h"
+#include "nemesis/inject/network/packet_watch.h"
 
 namespace ordeal::harness {
 namespace {

@@ -13,8 +13,8 @@
 
 #include "harness/cluster/cluster_error.h"
 #include "harness/history/descriptor.h"
-#include "nemesis/inject/iptables.h"
-#include "nemesis/inject/iptables_rules.h"
+#include "nemesis/inject/network/iptables.h"
+#include "nemesis/inject/network/iptables_rules.h"
 
 namespace ordeal::harness {
 namespace {

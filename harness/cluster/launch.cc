@@ -14,7 +14,7 @@
 #include <tuple>
 
 #include "harness/cluster/cluster_error.h"
-#include "nemesis/inject/disk_filter.h"
+#include "nemesis/inject/disk/disk_filter.h"
 
 namespace ordeal::harness {
 

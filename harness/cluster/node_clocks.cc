@@ -1,8 +1,8 @@
 // Sets the clocks of nodes while they run.
 
 #include "harness/cluster/node_life.h"
-#include "nemesis/inject/clock_control.h"
-#include "nemesis/inject/process_state.h"
+#include "nemesis/inject/clock/clock_control.h"
+#include "nemesis/inject/process/process_state.h"
 
 namespace ordeal::harness {
 

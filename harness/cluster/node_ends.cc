@@ -19,7 +19,7 @@
 #include "harness/cluster/leader_poller.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
-#include "nemesis/inject/program_seen.h"
+#include "nemesis/inject/process/program_seen.h"
 
 namespace ordeal::harness {
 

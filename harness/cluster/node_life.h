@@ -17,8 +17,8 @@
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/node_log.h"
 #include "harness/cluster/node_processes.h"
-#include "nemesis/inject/clock_patch.h"
-#include "nemesis/inject/node_disk.h"
+#include "nemesis/inject/clock/clock_patch.h"
+#include "nemesis/inject/disk/node_disk.h"
 
 namespace ordeal::harness {
 

@@ -14,8 +14,8 @@
 #include "harness/cluster/testing/fake_cluster.h"
 #include "harness/sandbox/testing/world.h"
 #include "nemesis/inject/injector.h"
-#include "nemesis/inject/process_state.h"
-#include "nemesis/inject/program_seen.h"
+#include "nemesis/inject/process/process_state.h"
+#include "nemesis/inject/process/program_seen.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "harness/cluster/testing/fake_cluster.h"
 #include "nemesis/inject/injector.h"
-#include "nemesis/inject/process_state.h"
+#include "nemesis/inject/process/process_state.h"
 
 namespace ordeal::harness {
 namespace {

@@ -16,7 +16,7 @@
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
 #include "harness/cluster/readiness.h"
-#include "nemesis/inject/clock_control.h"
+#include "nemesis/inject/clock/clock_control.h"
 
 namespace ordeal::harness {
 

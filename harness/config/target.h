@@ -126,7 +126,7 @@ struct Target {
   std::vector<std::string> log_alarms;                 // texts that a healthy node never writes to its output ...
   std::vector<std::string> log_alarm_patterns{};       // ... and regular expressions (RE2) for such texts
   std::vector<nemesis::CorruptibleFiles> corruptible;  // what corrupt-file may damage
-  // The target assumes that syncing any file makes names safe (nemesis/inject/undo_log.h).
+  // The target assumes that syncing any file makes names safe (nemesis/inject/disk/undo_log.h).
   bool journaled_names = false;
   // Texts that a node may write once one of its files was damaged, even if they are alarms.
   std::vector<std::string> refusals;

@@ -15,8 +15,8 @@
 
 #include "harness/hosts/evidence_text.h"
 #include "nemesis/inject/control.h"
+#include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/findings.h"
-#include "nemesis/inject/node_disk.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/schedule_text.h"
 

@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include "nemesis/inject/packet_watch.h"
+#include "nemesis/inject/network/packet_watch.h"
 
 namespace ordeal::harness {
 

@@ -11,8 +11,8 @@
 #include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/sandbox/sandbox.h"
-#include "nemesis/inject/clock_patch.h"
-#include "nemesis/inject/disk_filter.h"
+#include "nemesis/inject/clock/clock_patch.h"
+#include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {

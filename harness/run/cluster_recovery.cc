@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "nemesis/inject/node_disk.h"
+#include "nemesis/inject/disk/node_disk.h"
 
 namespace ordeal::harness {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "harness/run/recorder.h"
 #include "nemesis/inject/cluster.h"
-#include "nemesis/inject/packet_watch.h"
+#include "nemesis/inject/network/packet_watch.h"
 #include "nemesis/plan/event.h"
 
 namespace ordeal::harness {

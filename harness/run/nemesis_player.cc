@@ -13,7 +13,7 @@
 #include "harness/run/event_watch.h"
 #include "harness/run/fault_event.h"
 #include "harness/run/waiting_faults.h"
-#include "nemesis/inject/packet_watch.h"
+#include "nemesis/inject/network/packet_watch.h"
 #include "nemesis/plan/schedule.h"
 #include "nemesis/plan/targets.h"
 

@@ -1,7 +1,7 @@
 // Waiting for a packet of nemesis/inject on the real network of a sandbox. The test is here because nemesis must not
 // depend on the harness.
 
-#include "nemesis/inject/packet_watch.h"
+#include "nemesis/inject/network/packet_watch.h"
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
@@ -18,7 +18,7 @@
 #include <utility>
 
 #include "harness/sandbox/testing/struck_network.h"
-#include "nemesis/inject/namespace_visit.h"
+#include "nemesis/inject/network/namespace_visit.h"
 
 namespace ordeal::harness {
 namespace {

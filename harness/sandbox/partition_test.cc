@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "harness/sandbox/testing/struck_network.h"
-#include "nemesis/inject/iptables.h"
+#include "nemesis/inject/network/iptables.h"
 
 namespace ordeal::harness {
 namespace {

@@ -24,13 +24,13 @@
 #include "harness/sandbox/init.h"
 #include "harness/sandbox/refusal.h"
 #include "harness/sandbox/sandbox.h"
-#include "nemesis/inject/clock_patch.h"
-#include "nemesis/inject/disk_filter.h"
-#include "nemesis/inject/iptables.h"
-#include "nemesis/inject/iptables_rules.h"
-#include "nemesis/inject/packet_delays.h"
-#include "nemesis/inject/process_state.h"
-#include "nemesis/inject/queue_rules.h"
+#include "nemesis/inject/clock/clock_patch.h"
+#include "nemesis/inject/disk/disk_filter.h"
+#include "nemesis/inject/network/iptables.h"
+#include "nemesis/inject/network/iptables_rules.h"
+#include "nemesis/inject/network/packet_delays.h"
+#include "nemesis/inject/network/queue_rules.h"
+#include "nemesis/inject/process/process_state.h"
 
 namespace ordeal::harness {
 namespace {

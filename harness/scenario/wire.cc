@@ -17,8 +17,8 @@
 #include <thread>
 
 #include "harness/history/descriptor.h"
-#include "nemesis/inject/ipv4_packet.h"
-#include "nemesis/inject/namespace_visit.h"
+#include "nemesis/inject/network/ipv4_packet.h"
+#include "nemesis/inject/network/namespace_visit.h"
 #include "nemesis/plan/links.h"
 
 namespace ordeal::harness {

@@ -3,15 +3,15 @@
 find_library(netfilter_queue_library netfilter_queue REQUIRED)
 find_library(mnl_library mnl REQUIRED)
 ordeal_library(nemesis_inject
-  SOURCES clock_control.cc clock_injector.cc clock_patch.cc clock_probe.cc clock_routine.cc control.cc crash_loop_injector.cc impairment.cc ipv4_packet.cc injectors.cc iptables.cc iptables_rules.cc link_injector.cc link_rules.cc membership_injector.cc namespace_visit.cc
-          packet_delays.cc packet_injector.cc packet_queue.cc packet_watch.cc process_injector.cc process_memory.cc process_state.cc queue_rules.cc starver.cc program_seen.cc upgrade_injector.cc pauses.cc signal_processes.cc
-          transfer_injector.cc corrupt_files.cc disk_filter.cc disk_injector.cc call_memory.cc call_paths.cc mapped_parts.cc node_call.cc node_disk.cc
-          disk_decisions.cc disk_syncs.cc dns_injector.cc file_bytes.cc undo_log.cc unsynced_writes.cc vdso.cc
+  SOURCES clock/clock_control.cc clock/clock_injector.cc clock/clock_patch.cc clock/clock_probe.cc clock/clock_routine.cc control.cc process/crash_loop_injector.cc network/impairment.cc network/ipv4_packet.cc injectors.cc network/iptables.cc network/iptables_rules.cc network/link_injector.cc network/link_rules.cc membership/membership_injector.cc network/namespace_visit.cc
+          network/packet_delays.cc network/packet_injector.cc network/packet_queue.cc network/packet_watch.cc process/process_injector.cc clock/process_memory.cc process/process_state.cc network/queue_rules.cc process/starver.cc process/program_seen.cc process/upgrade_injector.cc process/pauses.cc process/signal_processes.cc
+          membership/transfer_injector.cc disk/corrupt_files.cc disk/disk_filter.cc disk/disk_injector.cc disk/call_memory.cc disk/call_paths.cc disk/mapped_parts.cc disk/node_call.cc disk/node_disk.cc
+          disk/disk_decisions.cc disk/disk_syncs.cc network/dns_injector.cc disk/file_bytes.cc disk/undo_log.cc disk/unsynced_writes.cc clock/vdso.cc
   LINK nemesis_plan ${netfilter_queue_library} ${mnl_library})
 target_compile_options(nemesis_inject PRIVATE ${quick_to_compile})  # its time goes to system calls
 # Its machine code is copied into other processes, where nothing is that it could call, and no vector register is free.
 # (clang refuses the standard library's headers without those registers, so it is only told to leave them alone.)
-set_source_files_properties(clock_routine.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS
+set_source_files_properties(clock/clock_routine.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS
   "-O2;-fno-sanitize=all;-fno-stack-protector;-fno-jump-tables;-fno-asynchronous-unwind-tables;\
 $<IF:$<CXX_COMPILER_ID:Clang>,-mno-implicit-float,-mgeneral-regs-only>")
 
@@ -31,8 +31,8 @@ if(ORDEAL_TESTS)
     add_custom_target(clock_teller_go DEPENDS ${PROJECT_BINARY_DIR}/bin/clock_teller_go)
   endif()
 endif()
-ordeal_test(nemesis_inject_test SOURCES clock_patch_test.cc crash_loop_injector_test.cc impairment_test.cc ipv4_packet_test.cc membership_injector_test.cc process_injector_test.cc starvation_test.cc program_seen_test.cc upgrade_injector_test.cc iptables_rules_test.cc
-  corrupt_files_test.cc held_syncs_test.cc node_disk_test.cc undo_log_test.cc unsynced_writes_test.cc watched_calls_test.cc LINK nemesis_inject
+ordeal_test(nemesis_inject_test SOURCES clock/clock_patch_test.cc process/crash_loop_injector_test.cc network/impairment_test.cc network/ipv4_packet_test.cc membership/membership_injector_test.cc process/process_injector_test.cc process/starvation_test.cc process/program_seen_test.cc process/upgrade_injector_test.cc network/iptables_rules_test.cc
+  disk/corrupt_files_test.cc disk/held_syncs_test.cc disk/node_disk_test.cc disk/undo_log_test.cc disk/unsynced_writes_test.cc disk/watched_calls_test.cc LINK nemesis_inject
   DEFINE CLOCK_TELLER="$<TARGET_FILE:clock_teller>"
     CLOCK_TELLER_STATIC="$<TARGET_FILE:clock_teller_static>"
     CLOCK_TELLER_GO="${PROJECT_BINARY_DIR}/bin/clock_teller_go"

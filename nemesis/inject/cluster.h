@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "nemesis/inject/clock_report.h"
+#include "nemesis/inject/clock/clock_report.h"
 #include "nemesis/plan/clock_skew.h"
 #include "nemesis/plan/event.h"
 #include "nemesis/plan/fault.h"

@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "nemesis/inject/injector.h"
-#include "nemesis/inject/process_state.h"
+#include "nemesis/inject/process/process_state.h"
 #include "nemesis/inject/testing/inert_cluster.h"
 
 namespace ordeal::nemesis {

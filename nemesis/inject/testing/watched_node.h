@@ -22,8 +22,8 @@
 #include <optional>
 #include <string>
 
-#include "nemesis/inject/disk_filter.h"
-#include "nemesis/inject/node_disk.h"
+#include "nemesis/inject/disk/disk_filter.h"
+#include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/testing/machine_needs.h"
 #include "nemesis/inject/testing/temporary_folder.h"
 

@@ -1,0 +1,300 @@
+// Decides what happens to a system call of the node. The log notes what the call will change; then the call is let
+// through, fails, or waits for a sync (node_disk.h).
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+
+#include "nemesis/inject/disk/call_memory.h"
+#include "nemesis/inject/disk/call_paths.h"
+#include "nemesis/inject/disk/mapped_parts.h"
+#include "nemesis/inject/disk/node_call.h"
+#include "nemesis/inject/disk/node_disk_state.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+namespace fs = std::filesystem;
+
+int open_for_undo(const fs::path& path) {
+  const int both = open(path.c_str(), O_RDWR | O_CLOEXEC | O_NONBLOCK);
+  return both >= 0 || errno != EISDIR ? both : open(path.c_str(), O_RDONLY | O_CLOEXEC);
+}
+
+bool is_within(const fs::path& path, const fs::path& folder) {
+  const std::string& text = path.native();
+  return text.starts_with(folder.native()) &&
+         (text.size() == folder.native().size() || text[folder.native().size()] == '/');
+}
+
+// The file that `path` means, which may be a link in /proc/.../fd; nullopt: it does not lie within `folder`.
+std::optional<fs::path> real_path_within(const fs::path& path, const fs::path& folder) {
+  std::error_code error;
+  const fs::path real = fs::is_symlink(path, error) ? fs::read_symlink(path, error) : path;
+  if (error || !is_within(real, folder)) return std::nullopt;
+  return real;
+}
+
+DiskStep durable_write(const UndoLog::Inode& inode, const Extent& extent) {
+  return {.kind = DiskStep::Kind::write,
+          .inode = inode,
+          .sync = *extent.durable,
+          .offset = extent.offset,
+          .length = extent.length,
+          .at_end = extent.at_end};
+}
+
+}  // namespace
+
+CallOutcome NodeDisk::State::decide(pid_t thread, const seccomp_data& call) {
+  switch (kind_of(call)) {
+    case CallKind::write:
+    case CallKind::transfer:
+      return decide_write(thread, call);
+    case CallKind::resize:
+      return decide_resize(thread, call);
+    case CallKind::open:
+      return decide_open(thread, call);
+    case CallKind::create:
+    case CallKind::remove:
+    case CallKind::rename:
+      return decide_name(thread, call);
+    case CallKind::sync:
+      return decide_sync(thread, call);
+    case CallKind::sync_all:
+      return decide_sync_all(thread, call);
+    case CallKind::sync_mapping:
+      return decide_sync_mapping(thread, call);
+    case CallKind::submit:
+      return decide_submit(thread, call);
+    case CallKind::map:
+      note_mapping(thread, call);
+      return {};
+    case CallKind::foreign:
+      blind = true;
+      note_trouble("unsynced writes cannot be discarded: the system calls of 32-bit programs are not supported");
+      return {};
+    case CallKind::refused:
+      return refuse(call);
+    case CallKind::harmless:
+      return {};
+  }
+  return {};
+}
+
+CallOutcome NodeDisk::State::refuse(const seccomp_data& call) {
+  const WatchedCall& refused = *rule_of(call);
+  note_trouble(fmt::format("ordeal blocked the use of {} ({})", refused.why, strerrorname_np(refused.error)));
+  return {.error = refused.error};
+}
+
+// Makes the log track a file within the folder. `path` may lie in /proc/.../fd.
+std::optional<UndoLog::Inode> NodeDisk::State::track(const fs::path& path) {
+  struct stat status {};
+  if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  const UndoLog::Inode inode{status.st_dev, status.st_ino};
+  if (log.tracks(inode)) return inode;
+  const std::optional<fs::path> real = real_path_within(path, log.folder());
+  if (!real) return std::nullopt;
+  const int descriptor = open_for_undo(path);
+  if (descriptor < 0) {
+    note_trouble(fmt::format("unsynced writes to {} cannot be discarded: cannot open the file: {}",
+                             real->lexically_relative(log.folder()).native(), std::strerror(errno)));
+    return std::nullopt;
+  }
+  log.track(inode, descriptor);
+  return inode;
+}
+
+CallOutcome NodeDisk::State::decide_write(pid_t thread, const seccomp_data& call) {
+  const auto inode = track(proc_descriptor(thread, descriptor_of(call)));
+  if (!inode) return {};
+  if (const int error = error_for(DiskCall::write)) return {.error = error};
+  std::optional<Extent> extent = extent_of(thread, call);
+  if (!extent) return {};
+  const std::uint64_t size = log.size_of(*inode);
+  if (extent->at_end) extent->offset = size;
+  if (const int error = error_if_full(extent->offset + extent->length > size)) return {.error = error};
+  if (!extent->durable) {
+    log.before_write(*inode, extent->offset, extent->length);
+    return {};
+  }
+  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  std::vector<DiskStep> steps;
+  steps.push_back(durable_write(*inode, *extent));
+  return let_through_after(std::move(steps));
+}
+
+CallOutcome NodeDisk::State::decide_resize(pid_t thread, const seccomp_data& call) {
+  fs::path path = proc_descriptor(thread, descriptor_of(call));
+  if (descriptor_of(call) < 0) {
+    const auto named = paths_of(thread, call);
+    if (!named) return {};
+    path = named->path;
+  }
+  const auto inode = track(path);
+  if (!inode) return {};
+  if (const int error = error_for(DiskCall::write)) return {.error = error};
+  const std::uint64_t size = log.size_of(*inode);
+  const Resize resize = resize_of(call, size);
+  if (const int error = error_if_full(resize.size > size)) return {.error = error};
+  if (resize.kind == Resize::Kind::zeros) log.before_zeros(*inode, resize.from, resize.length);
+  if (resize.kind == Resize::Kind::rest) log.before_resize(*inode, resize.from);
+  return {};
+}
+
+CallOutcome NodeDisk::State::decide_open(pid_t thread, const seccomp_data& call) {
+  const auto paths = paths_of(thread, call);
+  if (!paths || !is_within(paths->path, log.folder())) return {};
+  std::error_code error;
+  if (!fs::exists(fs::symlink_status(paths->path, error))) {
+    if (!paths->may_create) return {};
+    if (const int refused = error_if_full(true)) return {.error = refused};
+    log.before_create(paths->path);
+  } else if (paths->empties) {
+    const auto inode = track(fs::weakly_canonical(paths->path, error));
+    if (inode && log.size_of(*inode) > 0) log.before_resize(*inode, 0);
+  }
+  return {};
+}
+
+CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call) {
+  const auto paths = paths_of(thread, call);
+  if (!paths || !is_within(paths->path, log.folder())) return {};
+  std::error_code ignored;
+  const bool exists = fs::exists(fs::symlink_status(paths->path, ignored));
+  switch (kind_of(call)) {
+    case CallKind::rename:
+      if (const int error = error_for(DiskCall::rename)) return {.error = error};
+      if (paths->leaves_whiteout) return {.error = EINVAL};  // as on a file system without whiteouts
+      if (exists && !paths->replaces) return {};             // the call will fail
+      log.before_rename(paths->from, paths->path, paths->exchange);
+      break;
+    case CallKind::remove:
+      log.before_remove(paths->path);
+      break;
+    default:
+      if (exists) return {};  // the call will fail
+      if (const int error = error_if_full(true)) return {.error = error};
+      log.before_create(paths->path);
+  }
+  return {};
+}
+
+// For a file or folder within the node's data folder; nullopt: it lies elsewhere.
+std::optional<DiskStep> NodeDisk::State::sync_of(const fs::path& path, UndoLog::Sync sync) {
+  struct stat status {};
+  if (stat(path.c_str(), &status) != 0) return std::nullopt;
+  const UndoLog::Inode inode{status.st_dev, status.st_ino};
+  if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
+  Descriptor file(log.tracks(inode) ? fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0) : open_for_undo(path));
+  // Read access is enough for a sync.
+  if (file.get() < 0) file = Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (file.get() < 0) {
+    note_trouble(fmt::format("cannot open {}: {}", path.native(), std::strerror(errno)));
+    return std::nullopt;
+  }
+  return DiskStep{.kind = S_ISDIR(status.st_mode) ? DiskStep::Kind::names : DiskStep::Kind::file,
+                  .inode = inode,
+                  .sync = sync,
+                  .file = std::move(file)};
+}
+
+CallOutcome NodeDisk::State::decide_sync(pid_t thread, const seccomp_data& call) {
+  std::optional<DiskStep> step = sync_of(proc_descriptor(thread, descriptor_of(call)),
+                                         call.nr == __NR_fdatasync ? UndoLog::Sync::data : UndoLog::Sync::all);
+  if (!step) return {};
+  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  DiskJob job;
+  job.steps.push_back(std::move(*step));
+  return {.job = std::move(job)};
+}
+
+CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& call) {
+  DiskStep step{.kind = DiskStep::Kind::everything};
+  step.file = Descriptor(open(log.folder().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (call.nr == __NR_syncfs) {
+    struct stat asked {};
+    struct stat ours {};
+    if (stat(proc_descriptor(thread, descriptor_of(call)).c_str(), &asked) != 0) return {};
+    if (fstat(step.file.get(), &ours) == 0 && asked.st_dev != ours.st_dev) return {};  // another file system
+  }
+  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  DiskJob job;
+  job.steps.push_back(std::move(step));
+  return {.job = std::move(job)};
+}
+
+// If it is unknown to which file a mapping belongs, everything counts as synced. Then a power failure loses too little,
+// but no target is blamed wrongly.
+CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_data& call) {
+  const auto parts = mapped_parts(thread, call);
+  if (!parts) {
+    log.all_synced(log.mark());
+    return {};
+  }
+  std::vector<DiskStep> steps;
+  for (const MappedPart& part : *parts) {
+    std::optional<DiskStep> step = sync_of(part.path, UndoLog::Sync::data);
+    if (!step) continue;
+    step->kind = DiskStep::Kind::part;
+    step->offset = part.offset;
+    step->length = part.length;
+    steps.push_back(std::move(*step));
+  }
+  if (steps.empty()) return {};
+  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  return let_through_after(std::move(steps));
+}
+
+void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
+  std::error_code error;
+  const fs::path file = fs::read_symlink(proc_descriptor(thread, descriptor_of(call)), error);
+  if (error || !is_within(file, log.folder())) return;
+  note_trouble(fmt::format("memory-mapped writes to {} are not tracked and are never discarded",
+                           file.lexically_relative(log.folder()).native()));
+}
+
+// The syncs are done before the call is let through, so that they are over before the node can learn of it. No errors
+// are injected here, since they would have to come out of the queue later.
+CallOutcome NodeDisk::State::decide_submit(pid_t thread, const seccomp_data& call) {
+  std::vector<DiskStep> steps;
+  for (Submission& submission : submissions_of(thread, call)) {
+    const fs::path file = proc_descriptor(thread, submission.descriptor);
+    if (submission.sync) {
+      if (std::optional<DiskStep> step = sync_of(file, *submission.sync)) steps.push_back(std::move(*step));
+      continue;
+    }
+    const auto inode = track(file);
+    if (!inode) continue;
+    Extent& extent = *submission.write;
+    if (extent.durable) {
+      steps.push_back(durable_write(*inode, extent));
+    } else {
+      log.before_write(*inode, extent.at_end ? log.size_of(*inode) : extent.offset, extent.length);
+    }
+  }
+  return let_through_after(std::move(steps));
+}
+
+// Durable writes are passed to another thread only if they must wait.
+CallOutcome NodeDisk::State::let_through_after(std::vector<DiskStep> steps) {
+  const bool slow =
+      std::ranges::any_of(faults, [](const auto& entry) { return entry.second.fault.kind == DiskFault::Kind::slow; });
+  const bool all_write =
+      std::ranges::all_of(steps, [](const DiskStep& step) { return step.kind == DiskStep::Kind::write; });
+  if (all_write && !slow && watches.empty()) {
+    for (DiskStep& step : steps) tell_durable(step);
+    return {};
+  }
+  for (DiskStep& step : steps)  // since the log may drop the file meanwhile
+    if (step.kind == DiskStep::Kind::write)
+      step.file = Descriptor(fcntl(log.descriptor(step.inode), F_DUPFD_CLOEXEC, 0));
+  return {.job = DiskJob{.steps = std::move(steps), .let_through = true}};
+}
+
+}  // namespace ordeal::nemesis

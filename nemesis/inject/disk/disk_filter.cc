@@ -1,0 +1,163 @@
+#include "nemesis/inject/disk/disk_filter.h"
+
+#include <fmt/format.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+
+#include "nemesis/inject/disk/watched_calls.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+#ifndef SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+#define SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV (1UL << 5)
+#endif
+
+constexpr auto load_word(std::size_t offset) {
+  return sock_filter{BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<unsigned>(offset)};
+}
+constexpr auto answer(unsigned action) {
+  return sock_filter{BPF_RET | BPF_K, 0, 0, action};
+}
+// Skips the next `skip` instructions unless the accumulator equals `value`.
+constexpr auto unless_equal(unsigned value, unsigned char skip) {
+  return sock_filter{BPF_JMP | BPF_JEQ | BPF_K, 0, skip, value};
+}
+constexpr unsigned low_word_of_argument(std::size_t number) {  // both machines are little-endian
+  return static_cast<unsigned>(offsetof(seccomp_data, args) + 8 * number);
+}
+constexpr auto load_number = load_word(offsetof(seccomp_data, nr));
+
+struct Program {
+  std::array<sock_filter, 8 + 8 * watched_calls.size()> code{};
+  unsigned short length = 0;
+  constexpr void add(sock_filter instruction) { code[length++] = instruction; }
+};
+
+//   is it this call?               if not, go to the next rule
+//   load the argument, test it     if it does not match, go to the last line here
+//   return the answer
+//   load the number of the call again
+constexpr void add_rule(Program& program, const WatchedCall& call) {
+  const unsigned conditions = (call.first.bits != 0 ? 1 : 0) + (call.second.bits != 0 ? 1 : 0);
+  program.add(unless_equal(static_cast<unsigned>(call.number),
+                           static_cast<unsigned char>(2 * conditions + (conditions > 0 ? 2 : 1))));
+  unsigned left = conditions;
+  for (const Condition& condition : {call.first, call.second}) {
+    if (condition.bits == 0) continue;
+    program.add(load_word(low_word_of_argument(condition.argument)));
+    const auto test = static_cast<unsigned short>(BPF_JMP | BPF_K | (condition.is_equal ? BPF_JEQ : BPF_JSET));
+    program.add({test, 0, static_cast<unsigned char>(2 * --left + 1), condition.bits});
+  }
+  program.add(answer(SECCOMP_RET_USER_NOTIF));
+  if (conditions > 0) program.add(load_number);
+}
+
+constexpr Program make_program() {
+  Program program;
+  program.add(load_word(offsetof(seccomp_data, arch)));
+  program.add({BPF_JMP | BPF_JEQ | BPF_K, 1, 0, native});
+  program.add(answer(SECCOMP_RET_USER_NOTIF));
+  program.add(load_number);
+#if defined(__x86_64__)  // calls of x32 programs have this bit set
+  program.add({BPF_JMP | BPF_JGE | BPF_K, 0, 1, __X32_SYSCALL_BIT});
+  program.add(answer(SECCOMP_RET_USER_NOTIF));
+#endif
+  // First the rules with conditions, whose calls are mostly let through. For calls that are always let through, the
+  // kernel caches the answer and does not run the filter again.
+  for (const bool conditional : {true, false})
+    for (const WatchedCall& call : watched_calls)
+      if (call.kind != CallKind::harmless && (call.first.bits != 0) == conditional) add_rule(program, call);
+  program.add(answer(SECCOMP_RET_ALLOW));
+  return program;
+}
+
+constexpr Program filter = make_program();
+
+// One byte, with room for one descriptor. It points into itself, so it must not be copied.
+struct Envelope {
+  char byte = 'l';
+  iovec data{.iov_base = &byte, .iov_len = 1};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
+  msghdr message{.msg_name = nullptr,
+                 .msg_namelen = 0,
+                 .msg_iov = &data,
+                 .msg_iovlen = 1,
+                 .msg_control = control.data(),
+                 .msg_controllen = control.size(),
+                 .msg_flags = 0};
+};
+
+int send_descriptor(int socket, int descriptor) noexcept {
+  Envelope envelope;
+  cmsghdr* header = CMSG_FIRSTHDR(&envelope.message);
+  header->cmsg_level = SOL_SOCKET;
+  header->cmsg_type = SCM_RIGHTS;
+  header->cmsg_len = CMSG_LEN(sizeof(int));
+  std::memcpy(CMSG_DATA(header), &descriptor, sizeof descriptor);
+  return sendmsg(socket, &envelope.message, MSG_NOSIGNAL) == 1 ? 0 : errno;
+}
+
+}  // namespace
+
+int install_disk_filter(int socket) noexcept {
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno;
+  const sock_fprog program{.len = filter.length, .filter = const_cast<sock_filter*>(filter.code.data())};
+  // Once the listener has received a call, only a fatal signal interrupts its wait (Linux 5.19). Otherwise the signals
+  // by which Go's threads preempt each other would restart it again and again.
+  long listener = syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER,
+                          SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &program);
+  if (listener < 0 && errno == EINVAL) {
+    listener = syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program);
+  }
+  if (listener < 0) return errno;
+  const int error = send_descriptor(socket, static_cast<int>(listener));
+  close(static_cast<int>(listener));
+  return error;
+}
+
+int receive_listener(int socket) noexcept {
+  Envelope envelope;
+  ssize_t got = 0;
+  do {
+    got = recvmsg(socket, &envelope.message, MSG_CMSG_CLOEXEC);
+  } while (got < 0 && errno == EINTR);
+  const cmsghdr* header = got == 1 ? CMSG_FIRSTHDR(&envelope.message) : nullptr;
+  if (header == nullptr || header->cmsg_type != SCM_RIGHTS) return -1;
+  int descriptor = -1;
+  std::memcpy(&descriptor, CMSG_DATA(header), sizeof descriptor);
+  return descriptor;
+}
+
+std::string why_no_disk_filter() {
+  std::array<int, 2> ends{};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return std::strerror(errno);
+  const pid_t child = fork();
+  if (child == 0) _exit(install_disk_filter(ends[1]));
+  close(ends[1]);
+  int status = 0;
+  if (child > 0) waitpid(child, &status, 0);
+  const int listener = receive_listener(ends[0]);
+  close(ends[0]);
+  if (listener >= 0) {
+    close(listener);
+    return "";
+  }
+  const int error = child < 0 ? EAGAIN : WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
+  return fmt::format(
+      "seccomp user notification is unavailable: {}{}; use Linux 5.5 or later, and start a container with "
+      "--security-opt seccomp=unconfined",
+      std::strerror(error), error == EBUSY ? " (this process already runs under a seccomp supervisor)" : "");
+}
+
+}  // namespace ordeal::nemesis

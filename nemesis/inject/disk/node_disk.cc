@@ -1,0 +1,214 @@
+#include "nemesis/inject/disk/node_disk.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <stdexcept>
+
+#include "nemesis/inject/disk/disk_filter.h"
+#include "nemesis/inject/disk/node_disk_state.h"
+
+namespace ordeal::nemesis {
+
+namespace fs = std::filesystem;
+using std::chrono::nanoseconds;
+
+NodeDisk::NodeDisk(fs::path folder, fs::path stash, std::function<void()> before_error, bool journaled)
+    : state_(std::make_unique<State>(fs::weakly_canonical(folder), stash, std::move(before_error), journaled)) {}
+
+NodeDisk::~NodeDisk() {
+  state_->end_life();
+  {
+    const std::lock_guard lock(state_->mutex);
+    state_->closing = true;
+  }
+  state_->wake.notify_all();
+  for (std::thread& worker : state_->workers) worker.join();
+}
+
+int NodeDisk::begin_life() {
+  state_->end_life();
+  std::array<int, 2> ends{};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    throw std::runtime_error(
+        fmt::format("cannot intercept a node's disk I/O: {}; raise ulimit -n", std::strerror(errno)));
+  auto life = std::make_shared<NodeLife>();
+  life->socket = Descriptor(ends[0]);
+  {
+    const std::lock_guard lock(state_->mutex);
+    state_->life = life;
+  }
+  state_->receiver = std::thread([state = state_.get(), life] { state->receive(life); });
+  return ends[1];
+}
+
+void NodeDisk::State::end_life() {
+  const std::shared_ptr<NodeLife> old = [&] {
+    const std::lock_guard lock(mutex);
+    if (life) life->cut = true;
+    return std::exchange(life, nullptr);
+  }();
+  if (!old) return;
+  wake.notify_all();
+  old->stop.notify();
+  receiver.join();
+}
+
+void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of) {
+  std::array<pollfd, 2> polled{pollfd{.fd = of->socket.get(), .events = POLLIN, .revents = 0},
+                               pollfd{.fd = of->stop.descriptor(), .events = POLLIN, .revents = 0}};
+  while (poll(polled.data(), polled.size(), -1) < 0 && errno == EINTR) {
+  }
+  if (polled[1].revents != 0) return;
+  of->listener = Descriptor(receive_listener(of->socket.get()));
+  of->socket = Descriptor();
+  if (of->listener.get() < 0) return;  // the node was not started after all
+  seccomp_notif_sizes sizes{};
+  syscall(__NR_seccomp, SECCOMP_GET_NOTIF_SIZES, 0, &sizes);
+  std::vector<char> buffer(std::max<std::size_t>(sizes.seccomp_notif, sizeof(seccomp_notif)));
+  polled[0].fd = of->listener.get();
+  for (;;) {
+    if (poll(polled.data(), polled.size(), -1) < 0 && errno != EINTR) return;
+    if (polled[1].revents != 0) return;
+    if ((polled[0].revents & POLLIN) != 0) {
+      std::memset(buffer.data(), 0, buffer.size());
+      auto* call = reinterpret_cast<seccomp_notif*>(buffer.data());
+      if (ioctl(of->listener.get(), SECCOMP_IOCTL_NOTIF_RECV, call) == 0) handle(of, *call);
+    } else if ((polled[0].revents & (POLLHUP | POLLERR)) != 0) {
+      return;
+    }
+  }
+}
+
+void NodeDisk::State::handle(const std::shared_ptr<NodeLife>& of, const seccomp_notif& call) {
+  std::unique_lock lock(mutex);
+  CallOutcome outcome;
+  try {
+    outcome = decide(static_cast<pid_t>(call.pid), call.data);
+  } catch (const std::exception& error) {
+    note_trouble(fmt::format("unsynced writes can no longer be discarded: {}", error.what()));
+    blind = true;
+  }
+  if (outcome.job) {
+    outcome.job->life = of;
+    outcome.job->id = call.id;
+    hand_out(std::move(*outcome.job));
+  } else {
+    answer(*of, call.id, outcome.error, outcome.error == 0);
+  }
+}
+
+// The mutex must be held, since no call may be answered after the power was cut.
+void NodeDisk::State::answer(const NodeLife& of, std::uint64_t id, int error, bool let_through) {
+  if (of.cut) return;
+  seccomp_notif_resp response{};
+  response.id = id;
+  response.error = -error;
+  response.flags = let_through ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
+  // ENOENT: the caller has died, or a signal has interrupted the call.
+  if (ioctl(of.listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &response) != 0 && errno != ENOENT)
+    note_trouble(fmt::format("cannot respond to an intercepted system call: {}", std::strerror(errno)));
+}
+
+void NodeDisk::State::note_trouble(const std::string& what) {
+  if (std::ranges::find(troubles, what) == troubles.end()) troubles.push_back(what);
+}
+
+// --- faults
+
+int NodeDisk::State::error_for(DiskCall call) {
+  for (auto& [id, active] : faults) {
+    if (active.fault.kind != DiskFault::Kind::fail || active.fault.call != call) continue;
+    ++active.struck;
+    before_error();
+    return active.fault.error;
+  }
+  return 0;
+}
+
+int NodeDisk::State::error_if_full(bool grows) {
+  if (!grows) return 0;
+  for (auto& [id, active] : faults) {
+    if (active.fault.kind != DiskFault::Kind::full) continue;
+    ++active.struck;
+    before_error();
+    return ENOSPC;
+  }
+  return 0;
+}
+
+nanoseconds NodeDisk::State::delay() {
+  nanoseconds longest{0};
+  for (auto& [id, active] : faults) {
+    if (active.fault.kind != DiskFault::Kind::slow) continue;
+    ++active.struck;
+    longest = std::max(longest, active.fault.delay);
+  }
+  return longest;
+}
+
+// --- what the nemesis does
+
+void NodeDisk::forget() {
+  const std::lock_guard lock(state_->mutex);
+  state_->log.forget();
+  state_->damaged = false;
+  state_->blind = false;
+  state_->troubles.clear();
+}
+
+void NodeDisk::begin(std::uint64_t id, const DiskFault& fault) {
+  const std::lock_guard lock(state_->mutex);
+  state_->faults[id] = {.fault = fault};
+}
+
+std::int64_t NodeDisk::end(std::uint64_t id) {
+  const std::lock_guard lock(state_->mutex);
+  const auto ended = state_->faults.extract(id);
+  return ended.empty() ? 0 : ended.mapped().struck;
+}
+
+std::int64_t NodeDisk::struck(std::uint64_t id) const {
+  const std::lock_guard lock(state_->mutex);
+  const auto found = state_->faults.find(id);
+  return found == state_->faults.end() ? 0 : found->second.struck;
+}
+
+void NodeDisk::cut_power() {
+  const std::lock_guard lock(state_->mutex);
+  if (state_->life) state_->life->cut = true;
+  state_->power_failed = UndoLog::Clock::now();
+  state_->wake.notify_all();
+}
+
+UndoLog::Losses NodeDisk::lose(bool torn, std::uint64_t draw) {
+  const std::lock_guard lock(state_->mutex);
+  if (!state_->blind) return state_->log.lose(torn, draw, state_->power_failed);
+  state_->log.forget();
+  return {};
+}
+
+void NodeDisk::damage() {
+  const std::lock_guard lock(state_->mutex);
+  state_->damaged = true;
+}
+
+bool NodeDisk::damaged() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->damaged;
+}
+
+std::string NodeDisk::trouble() const {
+  const std::lock_guard lock(state_->mutex);
+  return fmt::format("{}", fmt::join(state_->troubles, "; "));
+}
+
+}  // namespace ordeal::nemesis

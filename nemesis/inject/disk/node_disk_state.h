@@ -1,0 +1,89 @@
+// The state that three sources share: node_disk.cc (the node's lives, and its faults), disk_decisions.cc (what happens
+// to a call) and disk_syncs.cc (syncs, which take time).
+
+#pragma once
+
+#include <linux/seccomp.h>
+
+#include <condition_variable>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <thread>
+#include <vector>
+
+#include "nemesis/inject/disk/disk_job.h"
+#include "nemesis/inject/disk/node_disk.h"
+
+namespace ordeal::nemesis {
+
+struct NodeDisk::State {
+  State(std::filesystem::path folder, const std::filesystem::path& stash, std::function<void()> tell, bool journaled)
+      : log(std::move(folder), stash, journaled), before_error(std::move(tell)) {}
+
+  void receive(const std::shared_ptr<NodeLife>& life);
+  void handle(const std::shared_ptr<NodeLife>& life, const seccomp_notif& call);
+  void answer(const NodeLife& life, std::uint64_t id, int error, bool let_through);
+  void end_life();
+  void note_trouble(const std::string& what);
+
+  // In disk_decisions.cc:
+  CallOutcome decide(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_write(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_resize(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_open(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_name(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_sync(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_sync_all(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_sync_mapping(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_submit(pid_t thread, const seccomp_data& call);
+  CallOutcome refuse(const seccomp_data& call);
+  void note_mapping(pid_t thread, const seccomp_data& call);
+  std::optional<UndoLog::Inode> track(const std::filesystem::path& path);
+  std::optional<DiskStep> sync_of(const std::filesystem::path& path, UndoLog::Sync sync);
+  CallOutcome let_through_after(std::vector<DiskStep> steps);
+
+  int error_for(DiskCall call);      // the errno with which such a call fails now; 0: it does not fail
+  int error_if_full(bool grows);     // the same for a call that needs space
+  std::chrono::nanoseconds delay();  // added to each sync
+
+  // In disk_syncs.cc:
+  void hand_out(DiskJob job);
+  void work();
+  void perform(std::unique_lock<std::mutex>& lock, DiskJob job);
+  bool perform(std::unique_lock<std::mutex>& lock, const NodeLife& life, DiskStep& step, int& error);
+  void tell_synced(const DiskStep& step, UndoLog::Mark mark);
+  void tell_durable(DiskStep& step);
+  void hold_if_watched(std::unique_lock<std::mutex>& lock, const NodeLife& life, const Descriptor& file, bool done);
+
+  std::mutex mutex;  // guards everything below
+  UndoLog log;
+  const std::function<void()> before_error;
+  struct Active {
+    DiskFault fault;
+    std::int64_t struck = 0;
+  };
+  std::map<std::uint64_t, Active> faults;
+  struct Watched {
+    SyncWatch watch;
+    std::function<void()> on_seen;
+    std::int64_t passed = 0;
+    bool seen = false, let_go = false;
+  };
+  std::map<std::uint64_t, Watched> watches;
+  std::vector<std::string> troubles;
+  bool blind = false;  // files were changed without the log, so nothing can be undone
+  bool damaged = false;
+  UndoLog::Clock::time_point power_failed{};
+  std::shared_ptr<NodeLife> life;
+  std::thread receiver;  // works for `life`; used only when lives begin or end
+
+  std::deque<DiskJob> jobs;
+  std::size_t idle = 0;  // threads that wait for a job
+  std::vector<std::thread> workers;
+  std::condition_variable wake;
+  bool closing = false;
+};
+
+}  // namespace ordeal::nemesis

@@ -1,0 +1,265 @@
+// The watched process is a real one.
+
+#include "nemesis/inject/disk/node_disk.h"
+
+#include <gmock/gmock.h>
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
+#include "nemesis/inject/testing/watched_node.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+class NodeDiskTest : public WatchedNodeTest {
+ protected:
+  // `body` writes one byte to `told` before the call that is held up, and another after it. The power fails as soon as
+  // `held` is true, so the second byte must never come.
+  void fail_power_in_a_call(const std::function<void(int told)>& body, const std::function<bool()>& held) {
+    int ends[2];
+    ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
+    spawn([&] { body(ends[1]); });
+    close(ends[1]);
+    char byte = 0;
+    ASSERT_EQ(read(ends[0], &byte, 1), 1);
+    while (!held()) std::this_thread::yield();
+    power_failure();
+    EXPECT_EQ(read(ends[0], &byte, 1), 0) << "it was answered";
+    close(ends[0]);
+  }
+};
+
+void write_all(int file, const char* bytes, int offset) {
+  if (pwrite(file, bytes, strlen(bytes), offset) != static_cast<ssize_t>(strlen(bytes))) _exit(91);
+}
+
+TEST_F(NodeDiskTest, APowerFailureLeavesWhatWasSyncedWhicheverCallWroteIt) {
+  start([] {
+    const int a = make("a"), b = make("b", O_APPEND), c = make("c", O_DSYNC), d = make("d");
+    sync_folder();
+    put(a, "synced");
+    put(b, "one");
+    fdatasync(a), fsync(b);
+    put(a, ", lost");
+    if (pwrite(a, "XY", 2, 0) != 2) _exit(96);
+    put(b, ", two");
+    put(c, "at once");
+    iovec pieces[2] = {{const_cast<char*>("ab"), 2}, {const_cast<char*>("cd"), 2}};
+    if (writev(d, pieces, 2) != 4 || ftruncate(b, 1) != 0) _exit(95);
+    make("e");
+    rename("d", "f");
+  });
+  EXPECT_EQ(text("a"), "XYnced, lost");
+  EXPECT_EQ(text("f"), "abcd");
+  const UndoLog::Losses losses = power_failure();
+  EXPECT_EQ(text("a"), "synced");
+  EXPECT_EQ(text("b"), "one");
+  EXPECT_EQ(text("c"), "at once");
+  EXPECT_EQ(text("d"), "");
+  EXPECT_EQ(text("e"), "(none)");
+  EXPECT_EQ(text("f"), "(none)");
+  EXPECT_EQ(losses.names, 2);
+  EXPECT_EQ(losses.files, 3);
+  EXPECT_EQ(losses.bytes, 6 + 2 + 5 + 4);
+  EXPECT_EQ(disk_->trouble(), "");
+}
+
+// The ways in which nodes keep a log. What a node acknowledged must survive; anything else may be lost.
+TEST_F(NodeDiskTest, ANodeThatSyncsByItsWritesOrByAioLosesNothingDurableAndAllTheRest) {
+  struct Case {
+    const char* name;
+    std::function<void(int plain, const char* bytes, int offset)> make_durable;
+  };
+  const std::string sector(512, '-');
+  for (const Case& one :
+       {Case{"O_SYNC", [](int, const char*bytes, int at) { write_all(make("wal", O_SYNC), bytes, at); }},
+        Case{"O_DSYNC", [](int, const char*bytes, int at) { write_all(make("wal", O_DSYNC), bytes, at); }},
+        Case{"AIO, and a sync behind",
+             [](int plain, const char*bytes, int at) {
+               if (submit(IOCB_CMD_PWRITE, plain, bytes, strlen(bytes), at) < 0) _exit(94);
+               if (submit(IOCB_CMD_FDSYNC, plain) != 0) _exit(93);
+             }},
+        Case{"AIO with O_DSYNC of each write", [](int plain, const char*bytes, int at) {
+               if (submit(IOCB_CMD_PWRITE, plain, bytes, strlen(bytes), at, RWF_DSYNC) < 0) _exit(92);
+             }}}) {
+    SCOPED_TRACE(one.name);
+    begin_anew();
+    start([&] {
+      const int plain = make("wal"), other = make("other");
+      sync_folder();
+      const std::string old(512, 'o');
+      write_all(plain, old.c_str(), 0);
+      one.make_durable(plain, (sector + "first").c_str(), 0);
+      one.make_durable(plain, "FIRST", 512);
+      write_all(plain, (sector + "never synced").c_str(), 512);
+      put(other, "never synced");
+    });
+    power_failure();
+    EXPECT_EQ(text("wal"), sector + "FIRST");
+    EXPECT_EQ(text("other"), "");
+    EXPECT_EQ(disk_->trouble(), "");
+  }
+}
+
+// Servers save their vote in this way.
+TEST_F(NodeDiskTest, AFileThatWasEmptiedAndWrittenThroughOSyncHoldsTheNewBytesAlone) {
+  start([] {
+    const int a = make("vote");
+    sync_folder();
+    put(a, "a long old one");
+    fsync(a);
+    put(make("vote", O_TRUNC | O_SYNC), "new");
+  });
+  EXPECT_EQ(power_failure(), UndoLog::Losses{});
+  EXPECT_EQ(text("vote"), "new");
+}
+
+TEST_F(NodeDiskTest, AWriteThroughODsyncIsSlowedWatchedAndCutOffAsASyncIs) {
+  std::atomic<bool> seen = false;
+  disk_->watch_syncs(3, {.count = 2, .file = "vote"}, [&seen] { seen = true; });
+  const auto node = [](int told) {
+    const int vote = make("vote", O_DSYNC);
+    sync_folder();
+    put(vote, "first");
+    put(told, "1");
+    put(vote, ", second");
+    put(told, "2");
+  };
+  fail_power_in_a_call(node, [&] { return seen.load(); });
+  EXPECT_EQ(text("vote"), "first");
+}
+
+#if defined(__x86_64__)
+TEST_F(NodeDiskTest, ANodeThatRunsA32BitProgramLosesNothingAndTheUserIsToldWhy) {
+  start([] {
+    put(make("a"), "never synced");
+    syscall(__X32_SYSCALL_BIT + __NR_getppid);
+  });
+  EXPECT_EQ(power_failure(), UndoLog::Losses{});
+  EXPECT_EQ(text("a"), "never synced");
+  EXPECT_THAT(disk_->trouble(), ::testing::HasSubstr("32-bit"));
+}
+#endif
+
+TEST_F(NodeDiskTest, BytesThatAKilledProcessLeftUnsyncedAreLostInTheNextLife) {
+  start([] {
+    const int a = make("a");
+    sync_folder();
+    put(a, "never synced");
+  });
+  end();
+  EXPECT_EQ(text("a"), "never synced");
+  start([] {});
+  power_failure();
+  EXPECT_EQ(text("a"), "");
+}
+
+TEST_F(NodeDiskTest, AfterThePowerIsCutNoSyncIsAnsweredAndNoneCounts) {
+  disk_->begin(1, {.kind = DiskFault::Kind::slow, .delay = std::chrono::hours(1)});
+  const auto node = [](int told) {
+    const int a = make("a");
+    put(a, "about to be synced");
+    put(told, "s");
+    fsync(a);
+    put(told, "!");  // the node makes a promise
+  };
+  fail_power_in_a_call(node, [&] { return disk_->struck(1) > 0; });
+  EXPECT_EQ(text("a"), "(none)");
+}
+
+TEST_F(NodeDiskTest, ASyncThatIsWatchedForStandsStillBeforeItIsDoneOrBeforeItIsAnswered) {
+  for (const bool done : {false, true}) {
+    SCOPED_TRACE(done ? "done" : "not done");
+    begin_anew();
+    std::atomic<bool> seen = false;
+    disk_->watch_syncs(3, {.count = 2, .file = "wal", .done = done}, [&seen] { seen = true; });
+    const auto node = [](int told) {
+      const int wal = make("wal"), other = make("other");
+      sync_folder();
+      put(wal, "first"), fsync(wal);
+      put(other, "other"), fsync(other);
+      put(told, "1");
+      put(wal, ", second"), fsync(wal);
+      put(told, "2");
+    };
+    fail_power_in_a_call(node, [&] { return seen.load(); });
+    EXPECT_EQ(text("wal"), done ? "first, second" : "first");
+    EXPECT_EQ(text("other"), "other");
+    disk_->unwatch(3);
+  }
+}
+
+TEST_F(NodeDiskTest, ASyncThatNobodyWatchesForAnyMoreGoesOn) {
+  std::atomic<bool> seen = false;
+  disk_->watch_syncs(3, {.count = 1}, [&seen] { seen = true; });
+  std::thread lets_go([&] {
+    while (!seen) std::this_thread::yield();
+    disk_->unwatch(3);
+  });
+  start([] {
+    const int a = make("a");
+    put(a, "text");
+    if (fsync(a) != 0) _exit(97);
+    put(a, ", done");
+  });
+  lets_go.join();
+  EXPECT_EQ(text("a"), "text, done");
+}
+
+TEST_F(NodeDiskTest, CallsOfTheAilingKindFailOnFilesOfTheFolderOnly) {
+  struct Case {
+    DiskFault fault;
+    // Results of an appending write, an overwriting write, a sync, a rename and a new file: w+o+s+r+n.
+    const char* outcome;
+  };
+  for (const Case& one : {Case{{.kind = DiskFault::Kind::fail, .call = DiskCall::write, .error = EIO}, "55---"},
+                          Case{{.kind = DiskFault::Kind::fail, .call = DiskCall::fsync, .error = EIO}, "--5--"},
+                          Case{{.kind = DiskFault::Kind::fail, .call = DiskCall::rename, .error = ENOSPC}, "---8-"},
+                          Case{{.kind = DiskFault::Kind::full}, "8---8"}}) {
+    SCOPED_TRACE(one.outcome);
+    begin_anew();
+    errors_ = 0;
+    std::ofstream(root_ / "data" / "a") << "old";
+    std::ofstream(root_ / "outside") << "old";
+    disk_->begin(7, one.fault);
+    start([] {
+      std::string seen;
+      const auto note = [&](bool worked) { seen += worked ? '-' : errno == EIO ? '5' : errno == ENOSPC ? '8' : '?'; };
+      const int a = open("a", O_RDWR), outside = open("../outside", O_RDWR | O_TRUNC);
+      note(pwrite(a, "grows", 5, 2) == 5);
+      note(pwrite(a, "n", 1, 0) == 1);
+      note(fsync(a) == 0);
+      note(rename("a", "b") == 0);
+      note(make("c") >= 0);
+      put(outside, seen.c_str());
+      fsync(outside);
+    });
+    end();
+    std::ifstream outside(root_ / "outside");
+    std::string seen;
+    outside >> seen;
+    EXPECT_EQ(seen, one.outcome);
+    EXPECT_EQ(disk_->end(7), std::count_if(seen.begin(), seen.end(), [](char c) { return c != '-'; }));
+    EXPECT_EQ(errors_ > 0, true);
+  }
+}
+
+TEST_F(NodeDiskTest, ASlowDiskDelaysSyncsAndNothingElse) {
+  disk_->begin(7, {.kind = DiskFault::Kind::slow, .delay = std::chrono::milliseconds(50)});
+  const auto began = std::chrono::steady_clock::now();
+  start([] {
+    const int a = make("a");
+    put(a, "x");
+    fsync(a);
+    fdatasync(a);
+  });
+  EXPECT_GE(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(100));
+  EXPECT_EQ(disk_->end(7), 2);
+  EXPECT_EQ(errors_, 0);
+}
+
+}  // namespace
+}  // namespace ordeal::nemesis

@@ -1,0 +1,304 @@
+#include "nemesis/inject/disk/undo_log.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cassert>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <limits>
+#include <stdexcept>
+
+#include "nemesis/inject/disk/file_bytes.h"
+#include "nemesis/plan/draw.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint64_t no_end = std::numeric_limits<std::uint64_t>::max();
+constexpr std::ptrdiff_t most_idle_files = 32;  // files that are kept open although they are fully synced
+
+[[noreturn]] void fail(std::string_view what, const fs::path& path) {
+  throw std::runtime_error(fmt::format(
+      "power failure: cannot {} {}: {}; the run directory needs free space and a file system that supports hard links",
+      what, path.native(), std::strerror(errno)));
+}
+
+UndoLog::Inode inode_of(const fs::path& path) {
+  struct stat status {};
+  return stat(path.c_str(), &status) == 0 ? UndoLog::Inode{status.st_dev, status.st_ino} : UndoLog::Inode{};
+}
+
+}  // namespace
+
+UndoLog::UndoLog(fs::path folder, fs::path stash, bool journaled)
+    : folder_(std::move(folder)), stash_(std::move(stash)), journaled_(journaled) {
+  assert(fs::absolute(folder_).lexically_relative(fs::absolute(stash_)).string().starts_with(".."));
+}
+
+UndoLog::~UndoLog() {
+  forget();
+  std::error_code ignored;
+  fs::remove_all(stash_, ignored);
+}
+
+void UndoLog::track(const Inode& inode, int descriptor) {
+  assert(!tracks(inode));
+  make_room();
+  // It may have been written before it was tracked, so it counts as moved.
+  files_[inode] = {.descriptor = Descriptor(descriptor), .moved = next_};
+}
+
+// Of a fully synced file only the descriptor is kept, so that can be closed.
+void UndoLog::make_room() {
+  const auto is_idle = [](const auto& entry) {
+    const File& file = entry.second;
+    return file.writes.empty() && (file.grows_to == 0 || size_of_descriptor(file.descriptor.get()) >= file.grows_to);
+  };
+  if (std::ranges::count_if(files_, is_idle) >= most_idle_files) std::erase_if(files_, is_idle);
+}
+
+int UndoLog::descriptor(const Inode& inode) const {
+  return files_.at(inode).descriptor.get();
+}
+
+std::uint64_t UndoLog::size_of(const Inode& inode) const {
+  return size_of_descriptor(descriptor(inode));
+}
+
+void UndoLog::add(File& file, std::uint64_t offset, std::uint64_t length, bool punches) {
+  const std::uint64_t size = size_of_descriptor(file.descriptor.get());
+  const std::uint64_t end = offset + length;
+  // While a durable write makes the file longer, nobody knows which of the two comes first, so both count as durable.
+  if (size >= file.grows_to) file.grows_to = 0;
+  if (file.grows_to > 0 && end > size) return;
+  UnsyncedWrites::Write write{
+      .reported = next_++, .offset = offset, .length = length, .size = size, .punches = punches, .time = Clock::now()};
+  if (offset < size) write.bytes = read_bytes(file.descriptor.get(), offset, std::min(size, end) - offset);
+  file.writes.add(std::move(write));
+  const UnsyncedWrites::Ranges::interval_type range(offset, end);
+  if (punches) file.in_place -= range;
+  if (end > size || !boost::icl::contains(file.in_place, range)) file.moved = next_;
+}
+
+void UndoLog::before_write(const Inode& inode, std::uint64_t offset, std::uint64_t length) {
+  if (length > 0) add(files_.at(inode), offset, length, /*punches=*/false);
+}
+
+void UndoLog::before_zeros(const Inode& inode, std::uint64_t offset, std::uint64_t length) {
+  if (length > 0) add(files_.at(inode), offset, length, /*punches=*/true);
+}
+
+void UndoLog::before_resize(const Inode& inode, std::uint64_t from) {
+  File& file = files_.at(inode);
+  const std::uint64_t size = size_of_descriptor(file.descriptor.get());
+  UnsyncedWrites::Write write{.reported = next_++, .offset = from, .size = size, .resizes = true, .time = Clock::now()};
+  if (from < size) write.bytes = read_bytes(file.descriptor.get(), from, size - from);
+  file.writes.add(std::move(write));
+  file.in_place -= UnsyncedWrites::Ranges::interval_type(from, no_end);
+  file.moved = next_;
+  file.grows_to = 0;
+}
+
+void UndoLog::before_durable_write(const Inode& inode, std::uint64_t offset, std::uint64_t length, Sync sync) {
+  if (length == 0) return;
+  File& file = files_.at(inode);
+  const std::uint64_t end = offset + length;
+  const bool lengthens = end > size_of_descriptor(file.descriptor.get());
+  file.writes.add_durable(next_++, offset, length, lengthens);
+  if (lengthens) file.grows_to = end;
+  const UnsyncedWrites::Ranges::interval_type range(offset, end);
+  if (lengthens || !boost::icl::contains(file.in_place, range)) file.moved = next_;
+  journal_synced(file, next_, sync);
+  file.in_place += range;
+}
+
+fs::path UndoLog::keep(const fs::path& path) {
+  struct stat status {};
+  if (lstat(path.c_str(), &status) != 0 || S_ISDIR(status.st_mode)) return {};
+  fs::create_directories(stash_);
+  fs::path kept = stash_ / std::to_string(++stashed_);
+  if (linkat(AT_FDCWD, path.c_str(), AT_FDCWD, kept.c_str(), 0) == 0) return kept;
+  if (errno != ENOENT) fail("create a hard link to", path);
+  return {};  // another thread of the node has just removed it
+}
+
+void UndoLog::release(const Name& name) {
+  if (!name.kept.empty()) unlink(name.kept.c_str());
+}
+
+void UndoLog::before_create(const fs::path& path) {
+  names_.push_back(
+      {.reported = next_++, .change = Change::create, .path = path, .folder = inode_of(path.parent_path())});
+}
+
+void UndoLog::before_remove(const fs::path& path) {
+  struct stat status {};
+  if (lstat(path.c_str(), &status) != 0) return;  // the call will fail
+  const bool folder = S_ISDIR(status.st_mode);
+  names_.push_back({.reported = next_++,
+                    .change = folder ? Change::remove_folder : Change::remove,
+                    .path = path,
+                    .kept = folder ? fs::path() : keep(path),
+                    .folder = inode_of(path.parent_path())});
+}
+
+void UndoLog::before_rename(const fs::path& from, const fs::path& to, bool exchange) {
+  names_.push_back({.reported = next_++,
+                    .change = exchange ? Change::exchange : Change::rename,
+                    .path = to,
+                    .from = from,
+                    .kept = exchange ? fs::path() : keep(to),
+                    .folder = inode_of(to.parent_path())});
+}
+
+// Must be called before `synced` is stored in the file.
+void UndoLog::journal_synced(File& file, Mark mark, Sync sync) {
+  if (journaled_ && (sync == Sync::all || file.moved > 0)) all_names_synced(mark);
+  if (file.moved <= mark) file.moved = 0;
+}
+
+void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
+  const auto found = files_.find(inode);
+  if (found == files_.end()) {
+    // The sync may write the journal, since it is unknown what the kernel still has to write of this file.
+    if (journaled_) all_names_synced(mark);
+    return;
+  }
+  File& file = found->second;
+  journal_synced(file, mark, sync);
+  file.writes.synced(mark, file.in_place);
+  if (size_of_descriptor(file.descriptor.get()) >= file.grows_to) file.grows_to = 0;
+}
+
+void UndoLog::names_synced(const Inode& folder, Mark mark) {
+  if (journaled_) all_names_synced(mark);
+  std::erase_if(names_, [&](const Name& name) {
+    if (name.reported >= mark || name.folder != folder) return false;
+    release(name);
+    return true;
+  });
+}
+
+void UndoLog::all_synced(Mark mark) {
+  for (auto& [inode, file] : files_) {
+    file.writes.synced(mark, file.in_place);
+    if (file.moved <= mark) file.moved = 0;
+  }
+  all_names_synced(mark);
+}
+
+void UndoLog::all_names_synced(Mark mark) {
+  std::erase_if(names_, [&](const Name& name) {
+    if (name.reported >= mark) return false;
+    release(name);
+    return true;
+  });
+}
+
+void UndoLog::forget() {
+  files_.clear();
+  for (const Name& name : names_) release(name);
+  names_.clear();
+}
+
+UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point failed) {
+  Draw dice(draw);
+  Losses losses;
+  for (const auto& [inode, file] : files_) {
+    const UnsyncedWrites& writes = file.writes;
+    if (writes.empty()) continue;
+    const std::size_t kept = torn ? dice.below(writes.count() + 1) : 0;
+    std::uint64_t torn_at = 0;  // 0: nothing of the first lost write is kept
+    if (torn && kept < writes.count()) torn_at = writes.boundary(kept, dice.below(writes.boundaries_of(kept) + 1));
+    take_back(file, kept, torn_at, failed, losses);
+  }
+  const std::size_t kept_names = torn ? dice.below(names_.size() + 1) : 0;
+  while (names_.size() > kept_names) {
+    losses.what.push_back(loss_of(names_.back(), failed));
+    take_back(names_.back());
+    release(names_.back());
+    names_.pop_back();
+    ++losses.names;
+  }
+  forget();
+  return losses;
+}
+
+void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_at, Clock::time_point failed,
+                        Losses& losses) {
+  const UnsyncedWrites::Undone undone = file.writes.undo(size_of_descriptor(file.descriptor.get()), kept, torn_at);
+  for (const UnsyncedWrites::Piece& piece : undone.pieces) {
+    const std::uint64_t end = std::min(piece.offset + piece.length, undone.size);
+    if (piece.offset >= end) continue;
+    const std::string_view bytes = piece.bytes.substr(0, end - piece.offset);
+    if (!write_bytes(file.descriptor.get(), bytes, piece.offset) ||
+        !write_zeros(file.descriptor.get(), piece.offset + bytes.size(), end))
+      fail("restore a file in", folder_);
+  }
+  if (ftruncate(file.descriptor.get(), static_cast<off_t>(undone.size)) != 0) fail("truncate a file in", folder_);
+  losses.writes += undone.writes;
+  losses.torn += undone.torn;
+  losses.bytes += undone.bytes;
+  if (undone.writes + undone.torn == 0) return;
+  ++losses.files;
+  std::error_code error;
+  const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", file.descriptor.get()), error);
+  const fs::path folder = error ? folder_ : fs::canonical(folder_, error);  // as the kernel spells it
+  losses.what.push_back({.file = error ? "a file" : name_below(folder.native(), path.native()),
+                         .bytes = undone.bytes,
+                         .age = std::max(failed - undone.oldest, Clock::duration(0))});
+}
+
+Loss UndoLog::loss_of(const Name& name, Clock::time_point failed) const {
+  Loss loss{.file = name.path.lexically_relative(folder_).native(),
+            .age = std::max(failed - name.time, Clock::duration(0))};
+  switch (name.change) {
+    case Change::create:
+      loss.what = Loss::What::created;
+      break;
+    case Change::remove:
+    case Change::remove_folder:
+      loss.what = Loss::What::removed;
+      break;
+    case Change::rename:
+    case Change::exchange:
+      loss.what = Loss::What::renamed;
+      loss.former = name.from.lexically_relative(folder_).native();
+      break;
+  }
+  return loss;
+}
+
+// A change that did not happen (the call failed, or the node died before) need not be undone, so errors of that kind
+// are expected here.
+void UndoLog::take_back(const Name& name) {
+  std::error_code ignored;
+  switch (name.change) {
+    case Change::create:
+      fs::remove_all(name.path, ignored);
+      break;
+    case Change::remove:
+      if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
+      break;
+    case Change::remove_folder:
+      fs::create_directory(name.path, ignored);
+      break;
+    case Change::exchange:
+      renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
+      break;
+    case Change::rename:
+      // If the rename did not happen, `from` is still there.
+      if (!fs::exists(fs::symlink_status(name.from, ignored))) rename(name.path.c_str(), name.from.c_str());
+      if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
+      break;
+  }
+}
+
+}  // namespace ordeal::nemesis

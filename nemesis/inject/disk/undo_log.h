@@ -1,0 +1,130 @@
+// Tracks what a node's folder would lose in a power failure: every write and every change of a name that was not synced
+// yet, with what is needed to undo it. One thread at a time.
+//
+// The simulated disk is the strictest that POSIX allows. A file's bytes and length are safe once the file was synced
+// after they were written, or if they were written through O_DSYNC (unsynced_writes.h). A name that was created,
+// changed or removed is safe once its *folder* was synced; syncing the file itself is not enough. With `journaled`,
+// syncing any file makes all names safe that were changed before, as on ext4 and XFS, which keep the changes of all
+// files in one journal. That holds only for a sync that needs the journal: fdatasync after overwriting bytes in place
+// writes only these bytes.
+//
+// It must be told of each write before the system call is executed, and of each sync afterwards.
+//
+//   what was removed or replaced stays as a hard link in the folder `stash` until its folder was synced
+//
+// Limitation: writes through a shared mapping are not seen, so they survive.
+
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "nemesis/inject/descriptor.h"
+#include "nemesis/inject/disk/unsynced_writes.h"
+#include "nemesis/plan/loss.h"
+
+namespace ordeal::nemesis {
+
+class UndoLog {
+ public:
+  using Inode = std::pair<dev_t, ino_t>;
+  using Mark = UnsyncedWrites::Mark;  // stands for everything that was reported so far
+  using Clock = std::chrono::steady_clock;
+  // What is synced besides a file's bytes: only its length and where they lie (fdatasync, O_DSYNC), or all metadata.
+  enum class Sync : std::uint8_t { data, all };
+
+  // What a power failure undid, or left half done.
+  struct Losses {
+    std::int64_t files = 0;    // files that lost something
+    std::int64_t writes = 0;   // writes that were lost completely
+    std::int64_t torn = 0;     // writes that were lost in part
+    std::int64_t bytes = 0;    // the bytes lost by both
+    std::int64_t names = 0;    // names that were created, renamed or removed, which was undone
+    std::vector<Loss> what{};  // each file and name, without the node
+    bool operator==(const Losses&) const = default;
+  };
+
+  // The folders need not exist yet, but must be on the same file system. `stash` belongs to this object alone, which
+  // removes it with all that it holds. So it must not contain `folder`.
+  UndoLog(std::filesystem::path folder, std::filesystem::path stash, bool journaled = false);
+  ~UndoLog();  // leaves the node's files as they are
+  UndoLog(const UndoLog&) = delete;
+  UndoLog& operator=(const UndoLog&) = delete;
+
+  const std::filesystem::path& folder() const { return folder_; }
+
+  // A file is tracked from its first write on. Our own descriptor keeps its inode from being reused.
+  bool tracks(const Inode& inode) const { return files_.contains(inode); }
+  // Takes ownership of the descriptor, which must be open for reading and writing.
+  void track(const Inode& inode, int descriptor);
+  int descriptor(const Inode& inode) const;         // only for a tracked file; remains ours
+  std::uint64_t size_of(const Inode& inode) const;  // the present size of a tracked file
+
+  // To be called before a change of a tracked file:
+  void before_write(const Inode& inode, std::uint64_t offset, std::uint64_t length);
+  void before_zeros(const Inode& inode, std::uint64_t offset, std::uint64_t length);  // for punching a hole
+  void before_resize(const Inode& inode, std::uint64_t from);  // everything from `from` on may change
+  // For a write that is on the disk when its call returns. It counts as durable from now on, as the return is unseen.
+  void before_durable_write(const Inode& inode, std::uint64_t offset, std::uint64_t length, Sync sync);
+  // To be called before a change of a name within the folder. Paths must be absolute and without links.
+  void before_create(const std::filesystem::path& path);  // for a file, folder or link
+  void before_remove(const std::filesystem::path& path);  // for a file or an empty folder
+  void before_rename(const std::filesystem::path& from, const std::filesystem::path& to, bool exchange);
+
+  Mark mark() const { return next_; }
+  void synced(const Inode& inode, Mark mark, Sync sync);  // the file was synced, including everything before the mark
+  void names_synced(const Inode& folder, Mark mark);
+  void all_synced(Mark mark);
+  void forget();  // call it when the folder was emptied
+
+  // Undoes everything that was not synced. `torn`: some of the last writes may have reached the disk, and the last of
+  // these only in part, up to the end of a sector; likewise the first changes of names. The node must not run.
+  // `failed`: when the power failed, from which the age of each loss is counted.
+  Losses lose(bool torn, std::uint64_t draw, Clock::time_point failed = Clock::now());
+
+ private:
+  struct File {
+    Descriptor descriptor{};
+    UnsyncedWrites writes{};
+    std::uint64_t grows_to = 0;  // the length that a durable write under way will cause; 0: there is none
+    // The ranges whose bytes were written and synced before, so that overwriting them changes nothing else.
+    UnsyncedWrites::Ranges in_place{};
+    Mark moved = 0;  // the last change of the file's length, or of where its bytes lie
+  };
+  enum class Change : std::uint8_t { create, remove, remove_folder, rename, exchange };
+  struct Name {
+    Mark reported = 0;
+    Change change = Change::create;
+    std::filesystem::path path{}, from{};  // `from` is used only for a rename
+    std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
+    Inode folder{};                        // of `path`, even if the folder was renamed since
+    Clock::time_point time = Clock::now();
+  };
+
+  void add(File& file, std::uint64_t offset, std::uint64_t length, bool punches);
+  void journal_synced(File& file, Mark mark, Sync sync);
+  void all_names_synced(Mark mark);
+  void make_room();
+  Loss loss_of(const Name& name, Clock::time_point failed) const;
+  std::filesystem::path keep(const std::filesystem::path& path);
+  void release(const Name& name);
+  void take_back(const Name& name);
+  void take_back(const File& file, std::size_t kept, std::uint64_t torn_at, Clock::time_point failed, Losses& losses);
+
+  const std::filesystem::path folder_, stash_;
+  const bool journaled_;
+  std::map<Inode, File> files_;
+  std::vector<Name> names_;
+  Mark next_ = 1;
+  std::uint64_t stashed_ = 0;  // counts all files ever put there, to number them
+};
+
+}  // namespace ordeal::nemesis

@@ -1,0 +1,136 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "nemesis/inject/control.h"
+#include "nemesis/inject/disk/node_disk.h"
+#include "nemesis/inject/injector.h"
+#include "nemesis/inject/testing/inert_cluster.h"
+#include "nemesis/inject/testing/temporary_folder.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+using testing::HasSubstr;
+
+// Five nodes that all run; n5 leads. They have disks whose files can be called damaged.
+class FiveNodes : public InertCluster {
+ public:
+  FiveNodes() {
+    for (const Node& node : nodes()) {
+      disks_[node] = std::make_unique<NodeDisk>(folder_.path() / node, folder_.path() / (node + ".stash"), [] {});
+    }
+  }
+
+  std::vector<Node> nodes() const override { return {"n1", "n2", "n3", "n4", "n5"}; }
+  std::optional<Node> leader() const override { return leads; }
+  NodeDisk* disk(const Node& node) const override { return disks_.at(node).get(); }
+  std::vector<pid_t> processes(const Node&) const override { return {getpid()}; }
+
+  std::optional<Node> leads = "n5";
+
+ private:
+  TemporaryFolder folder_;
+  std::map<Node, std::unique_ptr<NodeDisk>> disks_;
+};
+
+// Does what it is asked at once, unless answers are lost: then it removes a server only at `late`.
+class ScriptedControl : public Control {
+ public:
+  Reply transfer(const Node&, const Node&, Within) override { return {}; }
+  bool tells_members() const override { return true; }
+  std::optional<Members> members(const Node&, Within) override {
+    if (late && steady_clock::now() > *late) {
+      std::erase_if(now, [this](const Member& member) { return member.node == removed_late; });
+      late.reset();
+    }
+    return now;
+  }
+  Reply add(const Node&, const Node& node, Within) override {
+    now.push_back({.node = node, .server = std::to_string(++last_server), .voter = false});
+    return {.accepted = true};
+  }
+  Reply promote(const Node&, const Member& member, Within) override {
+    std::ranges::find(now, member.node, &Member::node)->voter = true;
+    return {.accepted = true};
+  }
+  Reply remove(const Node&, const Member& member, Within) override {
+    if (loses_answers) {
+      removed_late = member.node;
+      return {.said = "no answer", .in_doubt = true};
+    }
+    std::erase_if(now, [&](const Member& one) { return one.node == member.node; });
+    return {.accepted = true};
+  }
+  Nodes spares() const override { return {}; }
+  void start_anew(const Node&, const Nodes&) override {}
+  void retire(const Node&) override {}
+
+  Members now{{"n1", "1"}, {"n2", "2"}, {"n3", "3"}, {"n4", "4"}, {"n5", "5"}};
+  int last_server = 5;
+  bool loses_answers = false;
+  Node removed_late;
+  std::optional<steady_clock::time_point> late;
+};
+
+struct MembershipInjectorTest : testing::Test {
+  Aim aim(const Fault& fault) { return injector->aim({.id = 1, .fault = fault}, {}); }
+
+  FiveNodes cluster;
+  ScriptedControl control;
+  std::unique_ptr<Injector> injector = make_injector(cluster, &control, {});
+};
+
+TEST_F(MembershipInjectorTest, ARemovalThatIsDoneLongAfterItsAnswerWasLostIsUndone) {
+  const Membership removal{.kind = MembershipKind::remove_follower};
+  const Aim aimed = aim(removal);
+  ASSERT_EQ(aimed.nodes.size(), 1U) << aimed.why_none;
+  control.loses_answers = true;
+  EXPECT_THAT(injector->inject(1, removal, aimed).note, HasSubstr("change incomplete: no answer"));
+  injector->heal(1);
+  control.loses_answers = false;
+  control.late = steady_clock::now() + milliseconds(200);
+  EXPECT_EQ(injector->settle(milliseconds(20000)), std::nullopt);
+  EXPECT_FALSE(control.late);
+  EXPECT_EQ(control.now.size(), 5U);
+  EXPECT_TRUE(std::ranges::all_of(control.now, &Member::voter));
+}
+
+TEST_F(MembershipInjectorTest, NoMajorityDependsOnServersThatMayRefuseToStartAgain) {
+  const Membership removal{.kind = MembershipKind::remove_follower};
+  cluster.disk("n3")->damage();
+  cluster.disk("n4")->damage();
+  for (std::uint64_t draw = 0; draw < 20; ++draw) {
+    const Aim aimed = injector->aim({.id = 1, .fault = removal, .draw = draw}, {});
+    for (const Node& node : aimed.nodes) EXPECT_TRUE(node == "n3" || node == "n4") << node;
+  }
+}
+
+TEST_F(MembershipInjectorTest, FilesAreDamagedInAMinorityOfThoseThatVote) {
+  std::erase_if(control.now, [](const Member& member) { return member.node == "n1"; });
+  cluster.disk("n4")->damage();
+  const CorruptFile damage{};
+  const Evidence evidence = injector->inject(1, damage, {.nodes = {"n3"}});
+  EXPECT_FALSE(evidence.effect);
+  EXPECT_THAT(evidence.note, HasSubstr("n3 was skipped"));
+}
+
+TEST_F(MembershipInjectorTest, NoFileIsDamagedWhileNobodySaysWhoVotes) {
+  cluster.leads.reset();
+  const Evidence evidence = injector->inject(1, CorruptFile{}, {.nodes = {"n3"}});
+  EXPECT_FALSE(evidence.effect);
+  EXPECT_THAT(evidence.note, HasSubstr("n3 was skipped"));
+}
+
+}  // namespace
+}  // namespace ordeal::nemesis

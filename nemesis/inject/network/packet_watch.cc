@@ -1,0 +1,192 @@
+#include "nemesis/inject/network/packet_watch.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "nemesis/inject/descriptor.h"
+#include "nemesis/inject/network/iptables.h"
+#include "nemesis/inject/network/ipv4_packet.h"
+#include "nemesis/inject/network/packet_queue.h"
+#include "nemesis/inject/network/queue_rules.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+// The longest time to hold packets. The fault that waits for them is injected within milliseconds.
+constexpr std::chrono::seconds longest_hold{2};
+
+class PacketWatchHere final : public PacketWatch {
+ public:
+  PacketWatchHere(Cluster& cluster, std::vector<Node> places) : cluster_(cluster), places_(std::move(places)) {}
+  // Rules that are left end with the namespaces. Until then the packets that they lead to the queue pass.
+  ~PacketWatchHere() override { join(); }
+
+  void begin(std::uint64_t id, std::int64_t count, std::function<void()> on_seen) override {
+    try {
+      if (!thread_.joinable()) open();
+    } catch (const std::runtime_error& error) {
+      join();
+      throw std::runtime_error(fmt::format("cannot monitor packets: {}", error.what()));
+    }
+    const std::lock_guard lock(mutex_);
+    watches_[id] = {.count = count, .on_seen = std::move(on_seen)};
+  }
+
+  void follow(std::uint64_t id, const Node& sender) override {
+    const std::uint32_t source = ipv4_number(cluster_.address(sender).c_str());
+    const std::lock_guard lock(mutex_);
+    Watched& watched = watches_.at(id);
+    if (watched.seen || watched.sender == sender) return;
+    watched.sender = sender;
+    watched.source = source;
+    watched.passed = 0;
+  }
+
+  std::optional<std::pair<Node, Node>> seen(std::uint64_t id) const override {
+    const std::lock_guard lock(mutex_);
+    return watches_.at(id).seen;
+  }
+
+  void end(std::uint64_t id) override {
+    {
+      const std::lock_guard lock(mutex_);
+      watches_.erase(id);
+      ended_.notify_all();
+      if (!watches_.empty()) return;
+    }
+    shut();
+  }
+
+ private:
+  struct Watched {
+    std::int64_t count = 1;
+    std::function<void()> on_seen;
+    Node sender{};
+    std::uint32_t source = 0;  // address of the sender; 0: no packets count yet
+    std::int64_t passed = 0;
+    std::optional<std::pair<Node, Node>> seen{};
+  };
+  struct Receiver {
+    Receiver(const Node& name, int network_namespace)
+        : node(name), queue(network_namespace, name, watch_queue_number) {}
+    Node node;
+    PacketQueue queue;
+  };
+
+  std::vector<InNode> in_nodes(const std::string& rules) const {
+    std::vector<InNode> all;
+    for (const Node& node : places_.empty() ? cluster_.nodes() : places_) {
+      all.push_back({node, cluster_.network_namespace(node), rules});
+    }
+    return all;
+  }
+
+  // Whether a watch has seen its packet and was not ended yet.
+  bool holds_packets() const {
+    return std::ranges::any_of(watches_, [](const auto& entry) { return entry.second.seen.has_value(); });
+  }
+
+  void take(std::unique_lock<std::mutex>& lock, const Node& receiver, std::span<const std::uint8_t> packet) {
+    const auto view = view_of(packet);
+    if (!view || !view->tcp || !view->has_payload()) return;
+    for (auto& [id, watched] : watches_) {
+      if (watched.source != view->source || watched.seen || ++watched.passed < watched.count) continue;
+      watched.seen = {watched.sender, receiver};
+      watched.on_seen();
+    }
+    if (!holds_packets()) return;
+    ended_.wait_until(lock, std::chrono::steady_clock::now() + longest_hold,
+                      [this] { return stopping_ || !holds_packets(); });
+  }
+
+  void run() {
+    std::vector<pollfd> polled{{.fd = wake_.descriptor(), .events = POLLIN, .revents = 0}};
+    for (const auto& receiver : receivers_) {
+      polled.push_back({.fd = receiver->queue.descriptor(), .events = POLLIN, .revents = 0});
+    }
+    for (;;) {
+      poll(polled.data(), polled.size(), -1);
+      std::unique_lock lock(mutex_);
+      for (const auto& receiver : receivers_) {
+        receiver->queue.receive([&](std::uint32_t number, PacketQueue::Packet packet) {
+          if (!stopping_) take(lock, receiver->node, packet);
+          receiver->queue.accept(number);
+        });
+      }
+      if (stopping_) return;
+    }
+  }
+
+  // First opens the queues, since packets pass as long as nobody listens to them.
+  void open() {
+    const auto port = cluster_.peer_port();
+    if (!port) throw std::runtime_error("the peer port is unknown; set peer-port in the target file");
+    for (const InNode& one : in_nodes("")) {
+      receivers_.push_back(std::make_unique<Receiver>(one.node, one.network_namespace));
+    }
+    stopping_ = false;
+    thread_ = std::thread([this] { run(); });
+    with_rules_ = in_nodes(rules_to_watch(*port));
+    iptables_.restore(with_rules_);
+  }
+
+  void shut() {
+    if (!thread_.joinable()) return;
+    for (InNode& one : with_rules_) one.rules = rules_to_unwatch();
+    try {
+      iptables_.restore(std::exchange(with_rules_, {}));
+    } catch (const std::runtime_error&) {
+      join();
+      throw;
+    }
+    join();
+  }
+
+  void join() {
+    if (!thread_.joinable()) return;
+    {
+      const std::lock_guard lock(mutex_);
+      stopping_ = true;
+      ended_.notify_all();
+    }
+    wake_.notify();
+    thread_.join();
+    wake_.clear();
+    receivers_.clear();
+  }
+
+  Cluster& cluster_;
+  const std::vector<Node> places_;  // empty: all members
+  Iptables iptables_;
+  std::vector<InNode> with_rules_;
+  std::vector<std::unique_ptr<Receiver>> receivers_;  // never changes while the thread runs
+  Wakeup wake_;
+  std::thread thread_;
+
+  mutable std::mutex mutex_;  // guards everything below
+  std::condition_variable ended_;
+  std::map<std::uint64_t, Watched> watches_;
+  bool stopping_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<PacketWatch> watch_packets_here(Cluster& cluster, std::vector<Node> receivers) {
+  return std::make_unique<PacketWatchHere>(cluster, std::move(receivers));
+}
+
+std::unique_ptr<PacketWatch> Cluster::make_packet_watch() {
+  return watch_packets_here(*this);
+}
+
+}  // namespace ordeal::nemesis

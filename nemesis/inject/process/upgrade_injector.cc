@@ -1,0 +1,187 @@
+// Restarts nodes one after another as another version of the target, and back:
+//
+//   n3  usual ---| |--- other --------------------------| |--- usual      stopped and started; the next one only when
+//   n1  usual ---------| |--- other ----------------------------| |---    this one is ready again
+//   n2  usual --------------------------------------------------------    not struck: two versions at the same time
+//
+// The version belongs to the node. If another fault restarts the node meanwhile (a kill that heals), it starts as the
+// same version. Each fault switches its nodes to the version that they do not have, so two faults that overlap switch a
+// node forth and back. Healing switches back as well, unless the version is to be kept; then the next upgrade does. A
+// node that another fault holds down is not started, and a pause ends with its process.
+//
+// The evidence is what /proc shows of the nodes' main processes before and after.
+
+#include <fmt/format.h>
+
+#include <cassert>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <set>
+#include <stdexcept>
+#include <string>
+#include <thread>
+
+#include "nemesis/inject/findings.h"
+#include "nemesis/inject/injectors.h"
+#include "nemesis/inject/process/program_seen.h"
+#include "nemesis/plan/draw.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+using std::chrono::milliseconds;
+
+// How long a node may take to be ready again; other faults wait meanwhile.
+constexpr milliseconds ready_bound{5000};
+constexpr milliseconds exec_bound{5000};
+// Marks the ids under which nodes are stopped by the process injector. Ids of a schedule are small.
+constexpr std::uint64_t roll_bit = std::uint64_t{1} << 61;
+
+class UpgradeInjector final : public Injector {
+ public:
+  UpgradeInjector(Cluster& cluster, Injector& processes) : cluster_(cluster), processes_(processes) {}
+  Evidence inject(std::uint64_t id, const Fault& fault, const Aim& aim) override;
+  Evidence heal(std::uint64_t id) override;
+
+ private:
+  struct Active {
+    bool keep = false;
+    std::vector<Node> nodes{};  // those that were restarted so far
+    Nodes changed{};            // those of them that were seen to run something else afterwards
+    Evidence evidence{};
+  };
+  struct Rolled {
+    bool ran = false;      // it ran before and after
+    bool changed = false;  // it runs something else
+    bool ready = true;     // or it is down, so that there is no need to wait for it
+  };
+
+  void turn(std::uint64_t id, const Node& node, bool keep);
+  Rolled roll(std::uint64_t id, const Node& node, Findings& findings);  // restarts it as the version that it is to have
+  bool is_other(const Node& node) const;
+  std::optional<ProgramSeen> program(const Node& node) const;
+
+  Cluster& cluster_;
+  Injector& processes_;
+  std::map<std::uint64_t, Active> active_;
+  std::map<Node, std::set<std::uint64_t>> turned_by_;
+  Nodes kept_;  // nodes that stay switched until another upgrade strikes them
+};
+
+bool UpgradeInjector::is_other(const Node& node) const {
+  const auto turned = turned_by_.find(node);
+  const std::size_t times = (turned == turned_by_.end() ? 0 : turned->second.size()) + (kept_.contains(node) ? 1 : 0);
+  return times % 2 == 1;
+}
+
+void UpgradeInjector::turn(std::uint64_t id, const Node& node, bool keep) {
+  if (!keep) {
+    turned_by_[node].insert(id);
+  } else if (kept_.erase(node) == 0) {
+    kept_.insert(node);
+  }
+}
+
+// A process in the middle of its exec has no command line yet.
+std::optional<ProgramSeen> UpgradeInjector::program(const Node& node) const {
+  const auto deadline = std::chrono::steady_clock::now() + exec_bound;
+  for (;;) {
+    const std::vector<pid_t> processes = cluster_.processes(node);
+    if (processes.empty()) return std::nullopt;
+    if (std::optional<ProgramSeen> seen = program_of(processes.front())) return seen;
+    if (std::chrono::steady_clock::now() > deadline) {
+      throw std::runtime_error(
+          fmt::format("{}: cannot read the executable of process {} from /proc; a node must not change its user", node,
+                      processes.front()));
+    }
+    std::this_thread::sleep_for(milliseconds(1));
+  }
+}
+
+UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node, Findings& findings) {
+  const bool other = is_other(node);
+  cluster_.set_version(node, other);
+  const std::string_view version = other ? "the alternate version" : "the original version";
+  const std::optional<ProgramSeen> before = program(node);
+  if (!before) {
+    findings.note(fmt::format("{} is down and will restart with {}", node, version));
+    return {};
+  }
+  const Evidence stopped = processes_.inject(id | roll_bit, Stop{}, Aim{.nodes = {node}});
+  if (!stopped.effect) findings.note(stopped.note);
+  findings.count_starts(processes_.heal(id | roll_bit), "nodes_restarted");
+  Rolled rolled;
+  if (const auto why = cluster_.why_not_ready(node, ready_bound)) {
+    findings.note(fmt::format("{} was not ready within {} s: {}", node, ready_bound.count() / 1000, *why));
+    rolled.ready = false;
+  }
+  const std::optional<ProgramSeen> after = program(node);
+  rolled.ran = after.has_value();
+  rolled.changed = after && *after != *before;
+  if (rolled.changed) {
+    findings.count(other ? "nodes_turned" : "nodes_turned_back", 1);
+    findings.note(fmt::format("{} runs {}: {}", node, version, difference(*before, *after)));
+  } else {
+    findings.note(node + (after ? " restarted with the same binary, arguments and environment" : " is not running"));
+  }
+  return rolled;
+}
+
+Evidence UpgradeInjector::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
+  const bool keep = std::get<Upgrade>(fault).keep;
+  const auto [entry, is_new] = active_.emplace(id, Active{.keep = keep});
+  assert(is_new);
+  Active& active = entry->second;
+  std::vector<Node> order(aim.nodes.begin(), aim.nodes.end());
+  Draw(aim.draw).shuffle(order);
+  Findings findings;
+  for (const Node& node : order) {
+    active.nodes.push_back(node);
+    turn(id, node, keep);
+    const Rolled rolled = roll(id, node, findings);
+    if (rolled.changed) {
+      findings.saw_effect();
+      active.changed.insert(node);
+    }
+    if (rolled.ready) continue;
+    if (active.nodes.size() < order.size())
+      findings.note(fmt::format("the rolling upgrade stopped after {} of {} nodes", active.nodes.size(), order.size()));
+    break;
+  }
+  active.evidence = findings.evidence();
+  return findings.evidence();
+}
+
+// Restarts all nodes, even if one is not ready in time.
+Evidence UpgradeInjector::heal(std::uint64_t id) {
+  const Active active = take_out(active_, id);
+  Findings findings(active.evidence);
+  if (active.keep) {
+    findings.note("kept");
+    return findings.evidence();
+  }
+  std::string stuck;
+  for (const Node& node : active.nodes) {
+    turned_by_[node].erase(id);
+    const Rolled rolled = roll(id, node, findings);
+    if (rolled.changed) findings.saw_effect();  // until now it ran the other version, whichever fault had started it so
+    if (rolled.ran && !rolled.changed && active.changed.contains(node)) stuck += " " + node;
+  }
+  if (!stuck.empty()) {
+    throw std::runtime_error(fmt::format("cannot heal upgrade #{}: these nodes were not rolled back:{}", id, stuck));
+  }
+  return findings.evidence();
+}
+
+}  // namespace
+
+void Cluster::set_version(const Node& node, bool /*other*/) {
+  throw std::runtime_error(node + ": the target defines no alternate version; set upgrade in the target file");
+}
+
+Injector& injector_of(KindTag<Upgrade>, Injectors& all) {
+  return all.only<UpgradeInjector>(all.cluster, injector_for<Stop>(all));
+}
+
+}  // namespace ordeal::nemesis
