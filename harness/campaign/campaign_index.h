@@ -15,7 +15,7 @@
 #include "harness/campaign/played_run.h"
 #include "harness/campaign/problem.h"
 #include "harness/campaign/rate.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

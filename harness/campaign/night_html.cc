@@ -7,11 +7,11 @@
 #include "checker/coverage/situations.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
-#include "harness/report/coverage_words.h"
-#include "harness/report/escape.h"
-#include "harness/report/quantities.h"
-#include "harness/report/report_style.h"
-#include "harness/report/report_tables.h"
+#include "harness/report/html/report_style.h"
+#include "harness/report/html/report_tables.h"
+#include "harness/report/text/coverage_words.h"
+#include "harness/report/text/escape.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

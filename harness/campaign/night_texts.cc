@@ -8,9 +8,9 @@
 
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
-#include "harness/report/escape.h"
-#include "harness/report/quantities.h"
-#include "harness/report/terminal_text.h"
+#include "harness/report/terminal/terminal_text.h"
+#include "harness/report/text/escape.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

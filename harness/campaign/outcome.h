@@ -8,7 +8,7 @@
 
 #include "harness/campaign/night.h"
 #include "harness/campaign/problem.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 

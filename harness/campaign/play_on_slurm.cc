@@ -12,8 +12,8 @@
 #include "harness/campaign/slurm.h"
 #include "harness/children/death_watch.h"
 #include "harness/children/last_words.h"
-#include "harness/report/quantities.h"
-#include "harness/report/terminal_text.h"
+#include "harness/report/terminal/terminal_text.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

@@ -5,7 +5,7 @@
 #include <sys/wait.h>
 
 #include "harness/cluster/testing/temporary_folder.h"
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 
 namespace ordeal::harness {
 namespace {

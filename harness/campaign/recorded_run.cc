@@ -4,7 +4,7 @@
 
 #include "harness/config/config_error.h"
 #include "harness/config/schedule_file.h"
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 #include "harness/run/history_source.h"
 #include "harness/run/run_events.h"
 #include "harness/run/struck_schedule.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/config/plan.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/run/run_folder.h"
 #include "nemesis/plan/fault.h"
 

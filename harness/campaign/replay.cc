@@ -4,7 +4,7 @@
 #include <set>
 
 #include "harness/children/crew.h"
-#include "harness/report/fingerprint.h"
+#include "harness/report/diagnosis/fingerprint.h"
 
 namespace ordeal::harness {
 

@@ -13,7 +13,7 @@
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/testing/temporary_folder.h"
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 
 namespace ordeal::harness {
 namespace {

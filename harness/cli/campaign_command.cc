@@ -30,7 +30,7 @@
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/interruption.h"
 #include "harness/run/run_folder.h"
 

@@ -12,7 +12,7 @@
 #include "harness/campaign/outcome.h"
 #include "harness/children/death_watch.h"
 #include "harness/config/config_error.h"
-#include "harness/report/terminal_text.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run_folder.h"
 

@@ -17,7 +17,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/config/input_file.h"
 #include "harness/mutants/mutant_folder.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

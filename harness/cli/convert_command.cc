@@ -17,7 +17,7 @@
 #include "harness/history/key_files.h"
 #include "harness/history/open_bytes.h"
 #include "harness/history/open_sink.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <memory>
 
 #include "harness/cli/subcommands.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/sandbox/sandbox.h"
 
 namespace ordeal::harness {

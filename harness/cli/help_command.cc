@@ -8,7 +8,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
 #include "harness/config/suggestion.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

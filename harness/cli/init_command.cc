@@ -19,7 +19,7 @@
 #include "harness/config/config_error.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {

@@ -26,7 +26,7 @@
 #include "harness/config/workload_section.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/mutants/scores_table.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/scenario/scenario.h"
 #include "workloads/workload.h"
 

@@ -13,8 +13,8 @@
 #include "harness/cli/unknown_word.h"
 #include "harness/cli/version_text.h"
 #include "harness/config/config_error.h"
-#include "harness/report/exit_code.h"
-#include "harness/report/terminal_text.h"
+#include "harness/report/model/exit_code.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/run/failure.h"
 
 namespace ordeal::harness {

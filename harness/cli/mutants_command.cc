@@ -20,7 +20,7 @@
 #include "harness/mutants/scores_json.h"
 #include "harness/mutants/scores_table.h"
 #include "harness/mutants/scoring.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run_folder.h"

@@ -13,7 +13,7 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/serve/server.h"
 
 namespace ordeal::harness {

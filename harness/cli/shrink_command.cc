@@ -10,7 +10,7 @@
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/run/interruption.h"
 #include "harness/run/outlive_readers.h"
 #include "harness/run/run_folder.h"

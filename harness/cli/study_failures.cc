@@ -7,8 +7,8 @@
 #include "harness/campaign/machine_use.h"
 #include "harness/campaign/replay.h"
 #include "harness/cli/program.h"
-#include "harness/report/fingerprint.h"
-#include "harness/report/quantities.h"
+#include "harness/report/diagnosis/fingerprint.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/interruption.h"
 #include "harness/shrink/shrink_run.h"
 

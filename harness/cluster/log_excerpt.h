@@ -13,7 +13,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/report/log_line.h"
+#include "harness/report/model/log_line.h"
 
 namespace ordeal::harness {
 

@@ -11,7 +11,7 @@
 
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/printable.h"
-#include "harness/report/reason_for_end.h"
+#include "harness/report/diagnosis/reason_for_end.h"
 
 namespace ordeal::harness {
 

@@ -28,7 +28,7 @@
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/node_question.h"
 #include "harness/config/target.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/cluster.h"
 

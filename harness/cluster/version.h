@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "harness/config/target.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

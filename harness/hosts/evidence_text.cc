@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checker/formats/json_value.h"
-#include "harness/report/recorded_losses.h"
+#include "harness/report/model/recorded_losses.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,8 +9,8 @@
 #include "harness/children/last_words.h"
 #include "harness/cluster/child_status.h"
 #include "harness/config/config_error.h"
-#include "harness/report/exit_code.h"
-#include "harness/report/results.h"
+#include "harness/report/model/exit_code.h"
+#include "harness/report/model/results.h"
 #include "harness/run/run_events.h"
 #include "harness/run/run_folder.h"
 

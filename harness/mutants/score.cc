@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/report/exit_code.h"
-#include "harness/report/reason_for_end.h"
+#include "harness/report/diagnosis/reason_for_end.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

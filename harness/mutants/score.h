@@ -19,7 +19,7 @@
 
 #include "checker/verdict.h"
 #include "harness/mutants/mutant.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

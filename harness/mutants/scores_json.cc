@@ -9,7 +9,7 @@
 #include <boost/json/value_to.hpp>
 
 #include "harness/config/config_error.h"
-#include "harness/report/escape.h"
+#include "harness/report/text/escape.h"
 
 namespace ordeal::harness {
 namespace {

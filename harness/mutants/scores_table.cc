@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/report/terminal_text.h"
+#include "harness/report/terminal/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

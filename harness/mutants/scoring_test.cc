@@ -8,7 +8,7 @@
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 
 namespace ordeal::harness {
 namespace {

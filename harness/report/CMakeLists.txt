@@ -1,51 +1,51 @@
 # sources are listed one by one, never globbed
 ordeal_library(harness_report PART_OF harness_waiting
   SOURCES
-    chart_frame.cc
-    clues.cc
+    html/chart_frame.cc
+    diagnosis/clues.cc
     comparison.cc
-    coverage_words.cc
-    escape.cc
-    explorer_script.cc
-    fault_lanes.cc
-    fault_spans.cc
-    fingerprint.cc
-    history_digest.cc
+    text/coverage_words.cc
+    text/escape.cc
+    html/explorer_script.cc
+    html/fault_lanes.cc
+    model/fault_spans.cc
+    diagnosis/fingerprint.cc
+    model/history_digest.cc
     junit.cc
-    kept_entries.cc
-    known_bugs.cc
-    leader_spans.cc
-    moment_table.cc
-    operation_explorer.cc
-    operation_window.cc
-    operations.cc
-    promise_words.cc
-    quantiles.cc
-    quantities.cc
-    reason_for_end.cc
-    recorded_losses.cc
-    report_html.cc
-    report_style.cc
-    report_tables.cc
-    results.cc
-    results_json_read.cc
-    results_json_write.cc
-    run_chart.cc
-    snapshots_seen.cc
-    stale_read.cc
-    status_block.cc
-    summary.cc
-    suspects.cc
-    svg.cc
-    terminal_text.cc
-    time_slices.cc
-    verdict_words.cc
-    witness_json.cc
-    witness_list.cc
-    witness_text.cc
-    witness_timeline.cc
-    witness_cycle.cc
-    accesses.cc
+    diagnosis/kept_entries.cc
+    diagnosis/known_bugs.cc
+    model/leader_spans.cc
+    html/moment_table.cc
+    html/operation_explorer.cc
+    model/operation_window.cc
+    model/operations.cc
+    text/promise_words.cc
+    model/quantiles.cc
+    text/quantities.cc
+    diagnosis/reason_for_end.cc
+    model/recorded_losses.cc
+    html/report_html.cc
+    html/report_style.cc
+    html/report_tables.cc
+    model/results.cc
+    model/results_json_read.cc
+    model/results_json_write.cc
+    html/run_chart.cc
+    diagnosis/snapshots_seen.cc
+    diagnosis/stale_read.cc
+    terminal/status_block.cc
+    terminal/summary.cc
+    diagnosis/suspects.cc
+    html/svg.cc
+    terminal/terminal_text.cc
+    model/time_slices.cc
+    text/verdict_words.cc
+    model/witness_json.cc
+    html/witness_list.cc
+    text/witness_text.cc
+    html/witness_timeline.cc
+    html/witness_cycle.cc
+    text/accesses.cc
   LINK checker checker_formats nemesis_plan Boost::json)
 
 if(ORDEAL_TESTS)
@@ -57,34 +57,34 @@ endif()
 
 ordeal_test(harness_report_test
   SOURCES
-    clues_test.cc
+    diagnosis/clues_test.cc
     comparison_test.cc
-    escape_test.cc
-    fingerprint_test.cc
-    promise_words_test.cc
-    reason_for_end_test.cc
-    recorded_losses_test.cc
+    text/escape_test.cc
+    diagnosis/fingerprint_test.cc
+    text/promise_words_test.cc
+    diagnosis/reason_for_end_test.cc
+    model/recorded_losses_test.cc
     junit_test.cc
-    kept_entries_test.cc
-    leader_spans_test.cc
-    moment_table_test.cc
-    operation_explorer_test.cc
-    operation_window_test.cc
-    operations_test.cc
-    quantiles_test.cc
-    quantities_test.cc
-    report_html_test.cc
-    results_json_test.cc
-    results_test.cc
-    snapshots_seen_test.cc
-    stale_read_test.cc
-    status_block_test.cc
-    summary_test.cc
-    suspects_test.cc
-    terminal_text_test.cc
-    time_slices_test.cc
-    witness_json_test.cc
-    witness_timeline_test.cc
-    witness_cycle_test.cc
+    diagnosis/kept_entries_test.cc
+    model/leader_spans_test.cc
+    html/moment_table_test.cc
+    html/operation_explorer_test.cc
+    model/operation_window_test.cc
+    model/operations_test.cc
+    model/quantiles_test.cc
+    text/quantities_test.cc
+    html/report_html_test.cc
+    model/results_json_test.cc
+    model/results_test.cc
+    diagnosis/snapshots_seen_test.cc
+    diagnosis/stale_read_test.cc
+    terminal/status_block_test.cc
+    terminal/summary_test.cc
+    diagnosis/suspects_test.cc
+    terminal/terminal_text_test.cc
+    model/time_slices_test.cc
+    model/witness_json_test.cc
+    html/witness_timeline_test.cc
+    html/witness_cycle_test.cc
   LINK harness_report_testing
   DEFINE FAILURES="${CMAKE_CURRENT_SOURCE_DIR}/testdata/failures.jsonl")

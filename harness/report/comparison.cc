@@ -8,7 +8,7 @@
 #include <boost/json/serialize.hpp>
 #include <set>
 
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/fault_spans.h"
-#include "harness/report/results.h"
+#include "harness/report/model/fault_spans.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

@@ -6,10 +6,10 @@
 #include <chrono>
 #include <cstddef>
 
-#include "harness/report/escape.h"
-#include "harness/report/exit_code.h"
-#include "harness/report/verdict_words.h"
-#include "harness/report/witness_text.h"
+#include "harness/report/model/exit_code.h"
+#include "harness/report/text/escape.h"
+#include "harness/report/text/verdict_words.h"
+#include "harness/report/text/witness_text.h"
 
 namespace ordeal::harness {
 namespace {

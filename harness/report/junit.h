@@ -14,7 +14,7 @@
 
 #include <string>
 
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

@@ -17,7 +17,7 @@
 #include "harness/cluster/version.h"
 #include "harness/hosts/host_injector.h"
 #include "harness/hosts/hosted_nodes.h"
-#include "harness/report/reason_for_end.h"
+#include "harness/report/diagnosis/reason_for_end.h"
 #include "harness/run/cluster_recovery.h"
 #include "harness/run/interruption.h"
 #include "harness/run/run_adapter.h"

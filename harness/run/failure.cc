@@ -9,7 +9,7 @@
 #include "checker/formats/history_reader.h"
 #include "checker/history.h"
 #include "harness/config/config_error.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/report/recorded_losses.h"
+#include "harness/report/model/recorded_losses.h"
 #include "harness/run/run_events.h"
 #include "nemesis/plan/fault.h"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "harness/report/clues.h"
-#include "harness/report/kept_entries.h"
-#include "harness/report/suspects.h"
+#include "harness/report/diagnosis/clues.h"
+#include "harness/report/diagnosis/kept_entries.h"
+#include "harness/report/diagnosis/suspects.h"
 #include "harness/run/history_source.h"
 
 namespace ordeal::harness {

@@ -1,4 +1,4 @@
-// What the report suspects of having caused a failure (harness/report/suspects.h). Any thread.
+// What the report suspects of having caused a failure (harness/report/diagnosis/suspects.h). Any thread.
 
 #pragma once
 
@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "checker/status/status_check.h"
-#include "harness/report/history_digest.h"
-#include "harness/report/results.h"
+#include "harness/report/model/history_digest.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <vector>
 
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/frozen_copies.h"
 #include "harness/run/run_events.h"
 

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "harness/cluster/log_limit.h"
-#include "harness/report/escape.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/escape.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {

@@ -16,7 +16,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/run/status_poller.h"
 
 namespace ordeal::harness {

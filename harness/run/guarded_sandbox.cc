@@ -16,7 +16,7 @@
 #include <system_error>
 
 #include "harness/cluster/printable.h"
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 #include "harness/run/failure.h"
 
 namespace ordeal::harness {

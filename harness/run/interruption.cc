@@ -7,7 +7,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "harness/report/exit_code.h"
+#include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "harness/config/client_abilities.h"
 #include "harness/config/nemesis_section.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/freeze_cluster.h"

@@ -10,7 +10,7 @@
 
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/run/run_folder.h"
 
 namespace ordeal::harness {

@@ -10,7 +10,7 @@
 #include <string>
 #include <variant>
 
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -7,7 +7,7 @@
 #include "checker/coverage/coverage.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

@@ -7,7 +7,7 @@
 #include <mutex>
 #include <string>
 
-#include "harness/report/status_block.h"
+#include "harness/report/terminal/status_block.h"
 
 namespace ordeal::harness {
 

@@ -23,7 +23,7 @@
 #include <string_view>
 
 #include "checker/event.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/run/machine_strain.h"
 #include "harness/run/recovery.h"
 #include "nemesis/inject/injector.h"

@@ -12,7 +12,7 @@
 #include <system_error>
 
 #include "harness/history/descriptor.h"
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 
 namespace ordeal::harness {
 namespace {

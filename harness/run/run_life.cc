@@ -7,9 +7,9 @@
 #include <chrono>
 #include <cstdio>
 
-#include "harness/report/exit_code.h"
-#include "harness/report/results_json.h"
-#include "harness/report/summary.h"
+#include "harness/report/model/exit_code.h"
+#include "harness/report/model/results_json.h"
+#include "harness/report/terminal/summary.h"
 #include "harness/run/guarded_sandbox.h"
 #include "harness/run/interruption.h"
 #include "harness/run/small_folder.h"

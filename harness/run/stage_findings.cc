@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/report/quantities.h"
-#include "harness/report/reason_for_end.h"
+#include "harness/report/diagnosis/reason_for_end.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 

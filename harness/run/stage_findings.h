@@ -11,8 +11,8 @@
 #include "checker/verdict.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
-#include "harness/report/history_digest.h"
-#include "harness/report/results.h"
+#include "harness/report/model/history_digest.h"
+#include "harness/report/model/results.h"
 #include "harness/run/recovery.h"
 #include "harness/run/run_events.h"
 

@@ -10,7 +10,7 @@
 
 #include "checker/availability/lasting_majority.h"
 #include "checker/formats/event_fields.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "nemesis/plan/links.h"
 
 namespace ordeal::harness {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/config/plan.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/run/before_start.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/interruption.h"

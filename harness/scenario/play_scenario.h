@@ -9,7 +9,7 @@
 #include <string>
 
 #include "harness/config/target.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/scenario/scenario.h"
 
 namespace ordeal::harness {

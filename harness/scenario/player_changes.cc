@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "harness/scenario/player.h"
 
 namespace ordeal::harness {

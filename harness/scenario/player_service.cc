@@ -13,7 +13,7 @@
 #include <algorithm>
 
 #include "harness/config/client_abilities.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "harness/scenario/player.h"
 
 namespace ordeal::harness {

@@ -8,7 +8,7 @@
 
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
-#include "harness/report/results.h"
+#include "harness/report/model/results.h"
 #include "harness/report/testing/text_parts.h"
 #include "harness/run/run_folder.h"
 

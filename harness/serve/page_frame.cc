@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "harness/report/escape.h"
-#include "harness/report/report_style.h"
-#include "harness/report/report_tables.h"
+#include "harness/report/html/report_style.h"
+#include "harness/report/html/report_tables.h"
+#include "harness/report/text/escape.h"
 #include "harness/serve/web_address.h"
 
 namespace ordeal::harness {

@@ -9,9 +9,9 @@
 #include <set>
 
 #include "harness/campaign/night_reports.h"
-#include "harness/report/escape.h"
-#include "harness/report/quantities.h"
-#include "harness/report/report_tables.h"
+#include "harness/report/html/report_tables.h"
+#include "harness/report/text/escape.h"
+#include "harness/report/text/quantities.h"
 #include "harness/serve/page_frame.h"
 #include "harness/serve/trend_bars.h"
 

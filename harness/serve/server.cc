@@ -18,7 +18,7 @@
 
 #include "harness/config/config_error.h"
 #include "harness/http/message_io.h"
-#include "harness/report/escape.h"
+#include "harness/report/text/escape.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 
 namespace ordeal::harness {
 namespace {

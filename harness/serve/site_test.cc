@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "harness/cluster/testing/temporary_folder.h"
-#include "harness/report/results_json.h"
+#include "harness/report/model/results_json.h"
 #include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {

@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
-#include "harness/report/quantities.h"
-#include "harness/report/report_tables.h"
+#include "harness/report/html/report_tables.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

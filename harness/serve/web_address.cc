@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "harness/report/escape.h"
+#include "harness/report/text/escape.h"
 
 namespace ordeal::harness {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "harness/campaign/replay.h"
 #include "harness/config/config_error.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 #include "harness/shrink/fewer_steps.h"
 #include "harness/shrink/last_faults.h"
 #include "harness/shrink/plan_as_steps.h"

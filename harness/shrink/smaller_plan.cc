@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "harness/config/config_error.h"
-#include "harness/report/quantities.h"
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

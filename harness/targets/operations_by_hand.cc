@@ -8,7 +8,7 @@
 
 #include "checker/formats/event_fields.h"
 #include "harness/clients/adapter.h"
-#include "harness/report/operations.h"
+#include "harness/report/model/operations.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {

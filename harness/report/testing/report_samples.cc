@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <fstream>
 
+#include "harness/report/html/report_html.h"
 #include "harness/report/junit.h"
-#include "harness/report/report_html.h"
-#include "harness/report/results_json.h"
-#include "harness/report/summary.h"
+#include "harness/report/model/results_json.h"
+#include "harness/report/terminal/summary.h"
 #include "harness/report/testing/sample_runs.h"
 
 using ordeal::checker::Verdict;

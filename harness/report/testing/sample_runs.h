@@ -10,8 +10,8 @@
 
 #include "checker/event.h"
 #include "checker/verdict.h"
-#include "harness/report/report_html.h"
-#include "harness/report/results.h"
+#include "harness/report/html/report_html.h"
+#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 

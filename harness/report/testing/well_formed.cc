@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "harness/report/escape.h"
+#include "harness/report/text/escape.h"
 
 namespace ordeal::harness {
 namespace {

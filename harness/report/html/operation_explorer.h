@@ -1,0 +1,23 @@
+// Every operation around a moment, as a drawing that the reader of a page can move, enlarge, and filter by key,
+// process, kind and outcome. Pure; any thread.
+//
+// This is the only part of a report that needs a script. The page's Content-Security-Policy contains the script's hash,
+// so that a browser runs no other one. The operations are in the page as data.
+
+#pragma once
+
+#include <string>
+
+#include "checker/event.h"
+#include "harness/report/model/results.h"
+
+namespace ordeal::harness {
+
+// `events`: calls and returns, as OperationWindow returns them. Empty if there are none. If their values are long, only
+// those in the middle are shown, so that the page stays small.
+std::string operation_explorer(const Results& results, const checker::History& events);
+
+// For the page's policy: "'sha256-...'".
+std::string explorer_script_hash();
+
+}  // namespace ordeal::harness

@@ -1,0 +1,90 @@
+// Gathers what the reports say about a history in one pass over its events. A run of several days takes no more memory
+// than one of a minute. Any history will do, even one that the checker refuses; operations.h says how calls and returns
+// are paired. One thread.
+
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "checker/event.h"
+#include "harness/report/diagnosis/snapshots_seen.h"
+#include "harness/report/diagnosis/suspects.h"
+#include "harness/report/model/fault_spans.h"
+#include "harness/report/model/quantiles.h"
+#include "harness/report/model/results.h"
+#include "harness/report/model/time_slices.h"
+
+namespace ordeal::harness {
+
+// What happened under load. Only this can prove anything about the target.
+struct UnderLoad {
+  std::uint64_t ok = 0;  // operations that returned ok
+  FaultCounts faults;    // those injected under load
+};
+
+class HistoryDigest {
+ public:
+  void observe(const checker::Event& event);
+  // Progress is expected between these two times. If they are not called: between the first event of a client and the
+  // last.
+  void load_began(std::chrono::nanoseconds time);
+  void load_ended(std::chrono::nanoseconds time);
+
+  // Everything of Results that the history alone says: operations, errors, latencies, faults, longest_stall.
+  void count_into(Results& results) const;
+
+  UnderLoad under_load() const;
+
+  bool empty() const { return events_ == 0; }
+  std::chrono::nanoseconds end() const { return end_; }  // the latest time of all events
+  const std::vector<FaultSpan>& faults() const { return faults_.spans(); }
+  const std::vector<Leadership>& leaders() const { return leaders_; }
+  const std::vector<SnapshotSeen>& snapshots() const { return snapshots_.seen(); }
+  const std::set<std::string>& nodes() const { return nodes_; }  // nodes that events name; only the first few hundred
+  TimeSlices slices(std::chrono::nanoseconds end, std::size_t most) const;
+
+ private:
+  struct Call {
+    std::chrono::nanoseconds time{0};
+    std::string f;
+  };
+  // The longest time without an ok return.
+  struct Stall {
+    std::chrono::nanoseconds last_ok{0}, longest{0};
+    void ok(std::chrono::nanoseconds time);
+  };
+
+  void observe_client(const checker::Event& event);
+  void observe_leader(const checker::Event& event);
+  bool is_under_load(std::chrono::nanoseconds time) const;
+  void operation_ended(const std::string& f, checker::EventType outcome, std::chrono::nanoseconds time,
+                       std::optional<std::chrono::nanoseconds> latency);
+
+  std::uint64_t events_ = 0;
+  std::chrono::nanoseconds end_{0};
+  std::unordered_map<checker::Process, Call> open_;
+  std::map<std::string, OutcomeCounts> operations_;
+  std::map<std::string, std::uint64_t> errors_;
+  Durations latencies_{100'000, 10};
+  TimeSlicer slicer_;
+  FaultSpans faults_;
+  std::vector<Leadership> leaders_;
+  SnapshotsSeen snapshots_;
+  std::set<std::string> nodes_;
+
+  bool any_client_ = false;
+  std::chrono::nanoseconds last_client_{0};
+  Stall all_;                                              // of all clients' events
+  std::optional<std::chrono::nanoseconds> began_, ended_;  // of the load
+  Stall under_load_;
+  std::uint64_t ok_under_load_ = 0;
+};
+
+}  // namespace ordeal::harness

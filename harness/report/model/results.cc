@@ -1,0 +1,50 @@
+#include "harness/report/model/results.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "harness/report/model/history_digest.h"
+
+namespace ordeal::harness {
+
+OutcomeCounts all_operations(const Results& results) {
+  OutcomeCounts all;
+  for (const auto& [f, counts] : results.operations) all = all + counts;
+  return all;
+}
+
+std::vector<NodeExit> unexpected_exits(const Results& results) {
+  std::vector<NodeExit> exits = results.exits;
+  std::erase_if(exits, [](const NodeExit& exit) { return exit.expected; });
+  return exits;
+}
+
+std::vector<checker::Finding> worst_first(std::vector<checker::Finding> findings) {
+  std::ranges::stable_sort(findings, std::greater(), &checker::Finding::verdict);
+  return findings;
+}
+
+std::vector<std::pair<std::string, std::uint64_t>> most_frequent_first(
+    const std::map<std::string, std::uint64_t>& counts) {
+  std::vector<std::pair<std::string, std::uint64_t>> sorted(counts.begin(), counts.end());
+  std::ranges::stable_sort(sorted, [](const auto& a, const auto& b) { return a.second > b.second; });
+  return sorted;
+}
+
+std::string build_text(const Build& build) {
+  return (build.version.empty() ? "" : "version " + build.version + ", ") + "sha256 " + build.sha256;
+}
+
+void count_history(const checker::History& history, Results& results) {
+  HistoryDigest digest;
+  const bool load_known = results.load_ended > results.load_began;
+  if (load_known) digest.load_began(results.load_began);
+  for (const checker::Event& event : history) {
+    if (load_known && event.time >= results.load_ended) digest.load_ended(results.load_ended);
+    digest.observe(event);
+  }
+  if (load_known) digest.load_ended(results.load_ended);
+  digest.count_into(results);
+}
+
+}  // namespace ordeal::harness

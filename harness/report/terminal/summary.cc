@@ -1,0 +1,299 @@
+#include "harness/report/terminal/summary.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdlib>
+#include <utility>
+#include <vector>
+
+#include "harness/report/model/exit_code.h"
+#include "harness/report/model/operations.h"
+#include "harness/report/terminal/terminal_text.h"
+#include "harness/report/text/coverage_words.h"
+#include "harness/report/text/quantities.h"
+#include "harness/report/text/verdict_words.h"
+#include "harness/report/text/witness_text.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::Finding;
+using checker::Verdict;
+using checker::Witness;
+
+constexpr std::size_t width = 96;
+constexpr std::size_t label_width = 13;
+constexpr std::size_t widest_check = 24;
+constexpr std::size_t most_in_summary = 12;  // operations of a witness; the report has more
+constexpr std::size_t most_lines = 4;        // of details, errors, exits and last lines, so that all fits on a screen
+
+class Page {
+ public:
+  explicit Page(bool colour) : colour_(colour) {}
+
+  void line(const std::string& text) { text_ += text + "\n"; }
+  void gap() {  // never two blank lines
+    if (!text_.ends_with("\n\n")) text_ += "\n";
+  }
+
+  // Wrapped to the page, every line behind `indent`, the first behind `lead` (as wide as `indent`).
+  void paragraph(const std::string& lead, std::size_t indent, const std::string& text) {
+    std::string margin = left_aligned(lead, indent);
+    for (const std::string& words : wrapped(for_terminal(text), width - indent)) {
+      line(margin + words);
+      margin = std::string(indent, ' ');
+    }
+  }
+
+  std::string painted(Verdict verdict, const std::string& text) const {
+    if (verdict == Verdict::valid) return painted("32", text);
+    return exit_code_of(verdict) == ExitCode::violated ? warning(text) : painted("33", text);
+  }
+  std::string warning(const std::string& text) const { return painted("31", text); }
+  std::string text() && { return std::move(text_); }
+
+ private:
+  std::string painted(const char* colour, const std::string& text) const {
+    return colour_ ? fmt::format("\x1b[1;{}m{}\x1b[0m", colour, text) : text;
+  }
+
+  bool colour_;
+  std::string text_;
+};
+
+std::string label(const std::string& name) {
+  return left_aligned(name, label_width);
+}
+
+// The operations around the one that cannot be linearized; all of them when they are few.
+void write_operations(Page& page, const Witness& witness) {
+  checker::History events = evidence(witness);
+  const std::size_t left_out = keep_nearest(events, witness, most_in_summary);
+  if (left_out > 0) page.line(fmt::format("      ({} more in the report)", left_out));
+  for (const PairedOperation& operation : paired_operations(events)) {
+    const std::string row = operation_line(operation, has_times(events));
+    if (is_impossible(operation, witness)) {
+      page.line(page.warning("    ✗ " + elided(row, width - 22) + "  ← impossible"));
+    } else {
+      page.line("      " + elided(row, width - 6));
+    }
+  }
+}
+
+void write_witness(Page& page, const Witness& witness) {
+  page.gap();
+  page.paragraph("", 4, witness.explanation);
+  if (!evidence(witness).empty()) {
+    const std::string key = witness.key.has_value() ? " on key " + elided(for_terminal(*witness.key), 40) : "";
+    page.gap();
+    page.line(fmt::format("    Relevant operations{}:", key));
+    write_operations(page, witness);
+    if (!witness.begins.empty() && witness.explanation.find(witness.begins) == std::string::npos) {
+      page.paragraph("", 6, "(The list starts with " + witness.begins + ".)");
+    }
+  }
+  if (!witness.last_states.empty()) {
+    page.gap();
+    page.line("    Possible states just before this operation, and why each is ruled out:");
+    for (const std::string& state : witness.last_states) page.paragraph("      -", 8, state);
+  }
+  page.gap();
+}
+
+struct Columns {
+  std::size_t verdict = 0, check = 0;
+};
+
+// "  invalid  linearizable  Key 7: ...", the sentence wrapped behind its first word.
+void write_finding(Page& page, const Finding& finding, const Columns& columns) {
+  const std::string verdict = left_aligned(checker::to_string(finding.verdict), columns.verdict);
+  const std::string check = left_aligned(elided(for_terminal(finding.check), columns.check), columns.check);
+  const std::size_t indent = 2 + columns.verdict + 2 + columns.check + 2;
+  std::vector<std::string> sentence = wrapped(for_terminal(finding.summary), width - indent);
+  if (sentence.empty()) sentence.emplace_back();
+  page.line("  " + page.painted(finding.verdict, verdict) + "  " + check + "  " + sentence.front());
+  for (std::size_t at = 1; at < sentence.size(); ++at) page.line(std::string(indent, ' ') + sentence[at]);
+  if (finding.verdict == Verdict::valid) return;
+  for (std::size_t at = 0; at < std::min(finding.details.size(), most_lines); ++at) {
+    page.paragraph("", indent, finding.details[at]);
+  }
+  if (finding.details.size() > most_lines) {
+    page.paragraph("", indent, fmt::format("({} more)", finding.details.size() - most_lines));
+  }
+  if (finding.witness.has_value()) write_witness(page, *finding.witness);
+}
+
+// Where no operation is impossible, they are about the first finding that failed.
+void write_suspects(Page& page, const Results& results, const Finding& of) {
+  if (results.suspects.empty()) return;
+  page.gap();
+  page.line(of.witness ? "    Possible causes and events near the impossible operation:"
+                       : "    Possible causes and events near the failure:");
+  for (const std::string& line : results.suspects) page.paragraph("      -", 8, line);
+  page.gap();
+}
+
+void write_verdict(Page& page, const Results& results) {
+  page.gap();
+  page.line(fmt::format("{}  {}", page.painted(results.verdict, verdict_word(results.verdict)),
+                        verdict_meaning(results.verdict)));
+  page.gap();
+  const std::vector<Finding> findings = worst_first(results.findings);
+  Columns columns;
+  for (const Finding& finding : findings) {
+    columns.verdict = std::max(columns.verdict, columns_of(checker::to_string(finding.verdict)));
+    columns.check = std::max(columns.check, std::min(columns_of(for_terminal(finding.check)), widest_check));
+  }
+  const auto witnessed = std::ranges::find_if(findings, [](const Finding& one) { return one.witness.has_value(); });
+  const auto suspected = witnessed != findings.end() ? witnessed : findings.begin();
+  for (auto finding = findings.begin(); finding != findings.end(); ++finding) {
+    write_finding(page, *finding, columns);
+    if (finding == suspected) write_suspects(page, results, *finding);
+  }
+  if (!findings.empty()) page.gap();
+}
+
+void write_run(Page& page, const Results& results) {
+  if (results.plan.empty()) return;  // a history that was judged by itself has no run
+  const std::string load = duration_text(results.load_ended - results.load_began);
+  page.paragraph("run", label_width,
+                 fmt::format("{} on {}, {}, {} of load", results.plan, results.target, results.started, load));
+  if (!results.build.sha256.empty()) page.paragraph("build", label_width, build_text(results.build));
+  page.line(label("seed") + std::to_string(results.seed));
+  page.gap();
+}
+
+void write_operations(Page& page, const Results& results) {
+  const auto row = [&](const std::string& f, const OutcomeCounts& counts) {
+    page.line(fmt::format("  {}{:>14}{:>14}{:>12}{:>12}", left_aligned(elided(for_terminal(f), 16), 16),
+                          grouped(counts.total()), grouped(counts.ok), grouped(counts.fail), grouped(counts.info)));
+  };
+  page.line(fmt::format("{:<18}{:>14}{:>14}{:>12}{:>12}", "operations", "total", "ok", "fail", "info"));
+  for (const auto& [f, counts] : results.operations) row(f, counts);
+  if (results.operations.size() != 1) row("all", all_operations(results));
+}
+
+void write_speed(Page& page, const Results& results) {
+  const Latencies& latencies = results.latencies;
+  std::string text = fmt::format("p50 {}   p99 {}   max {}", duration_text(latencies.p50), duration_text(latencies.p99),
+                                 duration_text(latencies.max));
+  if (latencies.max.count() == 0) {
+    text = all_operations(results).ok == 0 ? "no operation succeeded" : "unknown: the history has no timestamps";
+  }
+  page.line(label("latency") + text);
+  if (results.longest_stall.count() > 0) {
+    page.line(label("max stall") + duration_text(results.longest_stall) + " without a successful operation");
+  }
+}
+
+void write_errors(Page& page, const Results& results) {
+  if (results.errors.empty()) return;
+  const auto errors = most_frequent_first(results.errors);
+  std::string text;
+  for (std::size_t at = 0; at < std::min(errors.size(), 2 * most_lines); ++at) {
+    text += (text.empty() ? "" : ", ") + elided(for_terminal(errors[at].first), 60) + " " + grouped(errors[at].second);
+  }
+  if (errors.size() > 2 * most_lines) text += fmt::format(", and {} more", errors.size() - 2 * most_lines);
+  page.paragraph("errors", label_width, text);
+}
+
+void write_faults(Page& page, const Results& results) {
+  if (results.faults.empty() && results.plan.empty()) return;
+  page.gap();
+  if (results.faults.empty()) {
+    page.line(label("faults") + "none injected");
+    return;
+  }
+  page.line(fmt::format("{:<32}{:>14}{:>14}", "faults", "injected", "with effect"));
+  for (const auto& [fault, counts] : results.faults) {
+    const bool missed = counts.with_effect < counts.injected;
+    page.line(
+        fmt::format("  {}{:>14}{:>14}{}", left_aligned(elided(for_terminal(fault), 30), 30), grouped(counts.injected),
+                    grouped(counts.with_effect),
+                    missed ? fmt::format("   {} had no effect", grouped(counts.injected - counts.with_effect)) : ""));
+  }
+}
+
+void write_coverage(Page& page, const Results& results) {
+  const std::string words = coverage_words(results);
+  if (words.empty()) return;
+  page.gap();
+  page.paragraph("coverage", label_width, words);
+}
+
+void write_exits(Page& page, const Results& results) {
+  const std::vector<NodeExit> unexpected = unexpected_exits(results);
+  if (unexpected.empty()) return;
+  page.gap();
+  page.line(page.warning(counted(unexpected.size(), "unexpected node exit")));
+  for (std::size_t at = 0; at < std::min(unexpected.size(), most_lines); ++at) {
+    const NodeExit& exit = unexpected[at];
+    page.paragraph("", 2, fmt::format("{} after {}: {}", exit.node, duration_text(exit.time), exit.status));
+    const std::size_t lines = exit.last_lines.size();
+    for (std::size_t line = lines - std::min(lines, most_lines); line < lines; ++line) {
+      page.line("    | " + elided(for_terminal(exit.last_lines[line]), width - 6));
+    }
+  }
+  if (unexpected.size() > most_lines) page.line(fmt::format("  and {} more", unexpected.size() - most_lines));
+}
+
+void write_frozen(Page& page, const Results& results) {
+  if (!results.seen_online) return;
+  page.gap();
+  page.paragraph("detected", label_width,
+                 fmt::format("at {} by the online {} check; {}", duration_text(results.seen_online->time),
+                             results.seen_online->check,
+                             results.seen_online->ended_load ? "the load was stopped early" : "the run continued"));
+  std::uint64_t bytes = 0;
+  std::vector<std::string> skipped;
+  std::string folders;
+  for (const FrozenNode& node : results.frozen) {
+    bytes += node.bytes;
+    folders += (folders.empty() ? "" : ", ") + node.folder;
+    for (const std::string& one : node.skipped) skipped.push_back(node.node + ": " + one);
+  }
+  if (results.frozen.empty()) return;
+  page.paragraph(
+      "frozen", label_width,
+      fmt::format("data, logs and status of all nodes at that time ({}) are in {}", bytes_text(bytes), folders));
+  for (std::size_t at = 0; at < std::min(skipped.size(), most_lines); ++at) {
+    page.paragraph("", label_width, "not copied: " + skipped[at]);
+  }
+  if (skipped.size() > most_lines) {
+    page.line(label("") + fmt::format("({} more not copied; see the report)", skipped.size() - most_lines));
+  }
+}
+
+}  // namespace
+
+std::string to_summary(const Results& results, const std::string& report_path, bool colour) {
+  Page page(colour);
+  write_verdict(page, results);
+  write_run(page, results);
+  // A bare history may be too long to be counted.
+  if (!results.operations.empty() || !results.plan.empty()) {
+    write_operations(page, results);
+    write_speed(page, results);
+  }
+  write_errors(page, results);
+  write_faults(page, results);
+  write_coverage(page, results);
+  write_exits(page, results);
+  write_frozen(page, results);
+  page.gap();
+  if (!results.fingerprint.empty()) page.line(label("fingerprint") + for_terminal(results.fingerprint));
+  if (!report_path.empty()) page.line(label("report") + for_terminal(report_path));
+  if (!results.repeat_command.empty()) page.line(label("repeat") + for_terminal(results.repeat_command));
+  page.line(label("exit code") + std::to_string(static_cast<int>(exit_code_of(results.verdict))));
+  return std::move(page).text();
+}
+
+bool colour_on_standard_output() {
+  const char* refused = std::getenv("NO_COLOR");
+  return ::isatty(STDOUT_FILENO) != 0 && (refused == nullptr || *refused == '\0');
+}
+
+}  // namespace ordeal::harness
