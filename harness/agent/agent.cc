@@ -17,7 +17,7 @@
 #include "harness/cluster/cluster_error.h"
 #include "harness/config/open_choices.h"
 #include "harness/run/before_start.h"
-#include "harness/run/outlive_readers.h"
+#include "harness/run/process/outlive_readers.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/plan/schedule.h"
 

@@ -9,7 +9,7 @@
 #include "harness/children/crew.h"
 #include "harness/children/last_words.h"
 #include "harness/cluster/child_status.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {

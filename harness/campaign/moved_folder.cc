@@ -2,7 +2,7 @@
 
 #include <system_error>
 
-#include "harness/run/sparse_file.h"
+#include "harness/run/directory/sparse_file.h"
 
 namespace ordeal::harness {
 

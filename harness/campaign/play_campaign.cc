@@ -18,10 +18,10 @@
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
 #include "harness/report/text/quantities.h"
-#include "harness/run/history_source.h"
-#include "harness/run/judge.h"
-#include "harness/run/run_folder.h"
-#include "harness/run/small_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/directory/small_folder.h"
+#include "harness/run/verdict/history_source.h"
+#include "harness/run/verdict/judge.h"
 
 namespace ordeal::harness {
 namespace {

@@ -14,7 +14,7 @@
 #include "harness/children/last_words.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {

@@ -12,7 +12,7 @@
 #include "harness/cluster/child_status.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 

@@ -5,9 +5,9 @@
 #include "harness/config/config_error.h"
 #include "harness/config/schedule_file.h"
 #include "harness/report/model/results_json.h"
-#include "harness/run/history_source.h"
-#include "harness/run/run_events.h"
-#include "harness/run/struck_schedule.h"
+#include "harness/run/directory/struck_schedule.h"
+#include "harness/run/record/run_events.h"
+#include "harness/run/verdict/history_source.h"
 #include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {

@@ -9,7 +9,7 @@
 
 #include "harness/config/plan.h"
 #include "harness/report/model/results.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {

@@ -14,7 +14,7 @@
 #include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {

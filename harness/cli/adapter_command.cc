@@ -12,7 +12,7 @@
 #include "harness/clients/adapter_program.h"
 #include "harness/config/config_error.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/run/guarded_sandbox.h"
+#include "harness/run/process/guarded_sandbox.h"
 
 namespace ordeal::harness {
 namespace {

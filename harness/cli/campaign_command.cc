@@ -31,8 +31,8 @@
 #include "harness/config/config_error.h"
 #include "harness/history/descriptor.h"
 #include "harness/report/text/quantities.h"
-#include "harness/run/interruption.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/process/interruption.h"
 
 namespace ordeal::harness {
 namespace {

@@ -13,8 +13,8 @@
 #include "harness/children/death_watch.h"
 #include "harness/config/config_error.h"
 #include "harness/report/terminal/terminal_text.h"
-#include "harness/run/outlive_readers.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/process/outlive_readers.h"
 
 namespace ordeal::harness {
 namespace {

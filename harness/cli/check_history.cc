@@ -23,7 +23,7 @@
 #include "harness/report/terminal/summary.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/escape.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {

@@ -23,10 +23,10 @@
 #include "harness/report/comparison.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results_json.h"
-#include "harness/run/history_source.h"
-#include "harness/run/interruption.h"
-#include "harness/run/outlive_readers.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/process/outlive_readers.h"
+#include "harness/run/verdict/history_source.h"
 
 namespace ordeal::harness {
 namespace {

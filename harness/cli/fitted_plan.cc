@@ -12,7 +12,7 @@
 #include "harness/config/open_choices.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/timeouts.h"
-#include "harness/run/run_adapter.h"
+#include "harness/run/load/run_adapter.h"
 
 namespace ordeal::harness {
 namespace {

@@ -20,7 +20,7 @@
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {

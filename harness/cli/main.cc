@@ -15,7 +15,7 @@
 #include "harness/config/config_error.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
-#include "harness/run/failure.h"
+#include "harness/run/process/failure.h"
 
 namespace ordeal::harness {
 namespace {

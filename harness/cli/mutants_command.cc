@@ -21,9 +21,9 @@
 #include "harness/mutants/scores_table.h"
 #include "harness/mutants/scoring.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/run/interruption.h"
-#include "harness/run/outlive_readers.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/process/outlive_readers.h"
 #include "harness/scenario/scenario.h"
 
 namespace ordeal::harness {

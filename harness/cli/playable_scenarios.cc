@@ -11,7 +11,7 @@
 #include "harness/cli/program.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
-#include "harness/run/run_adapter.h"
+#include "harness/run/load/run_adapter.h"
 #include "harness/scenario/scenario.h"
 
 namespace ordeal::harness {

@@ -4,7 +4,7 @@
 #include <system_error>
 
 #include "harness/cluster/find_binary.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 

@@ -16,9 +16,9 @@
 #include "harness/config/aliases.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/text/quantities.h"
-#include "harness/run/interruption.h"
-#include "harness/run/outlive_readers.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/process/outlive_readers.h"
 
 namespace ordeal::harness {
 namespace {

@@ -15,9 +15,9 @@
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results_json.h"
 #include "harness/report/terminal/summary.h"
-#include "harness/run/history_source.h"
-#include "harness/run/judge.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/verdict/history_source.h"
+#include "harness/run/verdict/judge.h"
 
 namespace ordeal::harness {
 namespace {

@@ -14,9 +14,9 @@
 #include "harness/config/input_file.h"
 #include "harness/config/schedule_file.h"
 #include "harness/run/before_start.h"
-#include "harness/run/outlive_readers.h"
+#include "harness/run/load/run_adapter.h"
+#include "harness/run/process/outlive_readers.h"
 #include "harness/run/run.h"
-#include "harness/run/run_adapter.h"
 
 namespace ordeal::harness {
 namespace {

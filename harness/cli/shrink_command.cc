@@ -11,9 +11,9 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/run/interruption.h"
-#include "harness/run/outlive_readers.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/process/outlive_readers.h"
 #include "harness/shrink/shrink_run.h"
 
 namespace ordeal::harness {

@@ -9,7 +9,7 @@
 #include "harness/cli/program.h"
 #include "harness/report/diagnosis/fingerprint.h"
 #include "harness/report/text/quantities.h"
-#include "harness/run/interruption.h"
+#include "harness/run/process/interruption.h"
 #include "harness/shrink/shrink_run.h"
 
 namespace ordeal::harness {

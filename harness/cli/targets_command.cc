@@ -13,7 +13,7 @@
 #include "harness/cli/target_binary.h"
 #include "harness/config/target.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 #include "harness/targets/check_target.h"
 #include "harness/targets/explain.h"
 

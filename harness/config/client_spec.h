@@ -35,7 +35,7 @@ struct ClientSpec {
   // What the adapter said it can do, and its read modes; empty: it was not asked.
   std::vector<std::string> operations{};
   std::vector<std::string> reads{};
-  std::shared_ptr<Adapter> running{};           // the running adapter (harness/run/run_adapter.h); only during a run
+  std::shared_ptr<Adapter> running{};  // the running adapter (harness/run/load/run_adapter.h); only during a run
   std::shared_ptr<const ClusterGuide> guide{};  // only during a run
   bool operator==(const ClientSpec&) const = default;
 };

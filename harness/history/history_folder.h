@@ -4,7 +4,7 @@
 //                                                              else jepsen.log
 //   a folder with client-1/operations.json, client-2/...       etcd's robustness tests: those of all clients
 //
-// Our own run folders are more than a history: harness/run/run_folder.h.
+// Our own run folders are more than a history: harness/run/directory/run_folder.h.
 
 #pragma once
 

@@ -11,8 +11,8 @@
 #include "harness/config/config_error.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results.h"
-#include "harness/run/run_events.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/record/run_events.h"
 
 namespace ordeal::harness {
 namespace {

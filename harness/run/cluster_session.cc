@@ -18,10 +18,10 @@
 #include "harness/hosts/host_injector.h"
 #include "harness/hosts/hosted_nodes.h"
 #include "harness/report/diagnosis/reason_for_end.h"
-#include "harness/run/cluster_recovery.h"
-#include "harness/run/interruption.h"
-#include "harness/run/run_adapter.h"
-#include "harness/run/run_events.h"
+#include "harness/run/load/cluster_recovery.h"
+#include "harness/run/load/run_adapter.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/record/run_events.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/cluster/log_tail.h"
-#include "harness/run/run_events.h"
+#include "harness/run/record/run_events.h"
 #include "harness/run/status_poller.h"
 
 namespace ordeal::harness {

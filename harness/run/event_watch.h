@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/run/recorder.h"
+#include "harness/run/record/recorder.h"
 #include "nemesis/inject/cluster.h"
 #include "nemesis/inject/network/packet_watch.h"
 #include "nemesis/plan/event.h"

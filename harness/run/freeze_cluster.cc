@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/report/text/quantities.h"
-#include "harness/run/frozen_copies.h"
-#include "harness/run/run_events.h"
+#include "harness/run/directory/frozen_copies.h"
+#include "harness/run/record/run_events.h"
 
 namespace ordeal::harness {
 namespace {

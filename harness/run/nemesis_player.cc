@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "harness/run/event_watch.h"
-#include "harness/run/fault_event.h"
+#include "harness/run/record/fault_event.h"
 #include "harness/run/waiting_faults.h"
 #include "nemesis/inject/network/packet_watch.h"
 #include "nemesis/plan/schedule.h"

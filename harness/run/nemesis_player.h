@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/recorder.h"
+#include "harness/run/record/recorder.h"
 #include "nemesis/inject/cluster.h"
 #include "nemesis/inject/injector.h"
 #include "nemesis/plan/fault.h"

@@ -13,8 +13,8 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/run/fault_event.h"
-#include "harness/run/run_events.h"
+#include "harness/run/record/fault_event.h"
+#include "harness/run/record/run_events.h"
 #include "harness/run/testing/recorded_history.h"
 #include "nemesis/inject/testing/inert_cluster.h"
 

@@ -11,7 +11,7 @@
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 #include "harness/report/model/results.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 

@@ -10,9 +10,9 @@
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results_json.h"
 #include "harness/report/terminal/summary.h"
-#include "harness/run/guarded_sandbox.h"
-#include "harness/run/interruption.h"
-#include "harness/run/small_folder.h"
+#include "harness/run/directory/small_folder.h"
+#include "harness/run/process/guarded_sandbox.h"
+#include "harness/run/process/interruption.h"
 
 namespace ordeal::harness {
 namespace {

@@ -14,8 +14,8 @@
 #include <string>
 
 #include "harness/config/plan.h"
-#include "harness/run/judge.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/verdict/judge.h"
 #include "harness/sandbox/sandbox.h"
 
 namespace ordeal::harness {

@@ -22,7 +22,7 @@
 #include "harness/clients/http_connection.h"
 #include "harness/cluster/node_question.h"
 #include "harness/cluster/reported_status.h"
-#include "harness/run/run_events.h"
+#include "harness/run/record/run_events.h"
 
 namespace ordeal::harness {
 namespace {

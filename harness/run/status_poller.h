@@ -22,8 +22,8 @@
 #include "checker/event.h"
 #include "harness/clients/http_connection.h"
 #include "harness/config/target.h"
-#include "harness/run/load.h"
-#include "harness/run/recorder.h"
+#include "harness/run/load/load.h"
+#include "harness/run/record/recorder.h"
 
 namespace ordeal::harness {
 

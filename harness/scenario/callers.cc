@@ -12,8 +12,8 @@
 #include <thread>
 #include <tuple>
 
-#include "harness/run/recorded_client.h"
-#include "harness/run/reply_check.h"
+#include "harness/run/load/recorded_client.h"
+#include "harness/run/load/reply_check.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "checker/event.h"
 #include "harness/config/target.h"
-#include "harness/run/load.h"
-#include "harness/run/recorder.h"
+#include "harness/run/load/load.h"
+#include "harness/run/record/recorder.h"
 #include "harness/scenario/scenario.h"
 
 namespace ordeal::harness {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/run/fault_event.h"
+#include "harness/run/record/fault_event.h"
 
 namespace ordeal::harness {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/recorder.h"
+#include "harness/run/record/recorder.h"
 #include "harness/scenario/scenario.h"
 #include "nemesis/inject/cluster.h"
 #include "nemesis/inject/injector.h"

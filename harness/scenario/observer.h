@@ -12,7 +12,7 @@
 
 #include "harness/cluster/node_processes.h"
 #include "harness/config/target.h"
-#include "harness/run/recorder.h"
+#include "harness/run/record/recorder.h"
 #include "harness/scenario/condition.h"
 
 namespace ordeal::harness {

@@ -16,7 +16,7 @@
 #include <string>
 
 #include "checker/event.h"
-#include "harness/run/run_events.h"
+#include "harness/run/record/run_events.h"
 #include "harness/scenario/condition.h"
 #include "harness/scenario/scenario.h"
 #include "nemesis/plan/fault.h"

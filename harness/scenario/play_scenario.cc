@@ -12,10 +12,10 @@
 #include "harness/report/model/results.h"
 #include "harness/run/before_start.h"
 #include "harness/run/cluster_session.h"
-#include "harness/run/interruption.h"
-#include "harness/run/online_check.h"
-#include "harness/run/run_events.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/record/run_events.h"
 #include "harness/run/run_life.h"
+#include "harness/run/verdict/online_check.h"
 #include "harness/scenario/player.h"
 
 namespace ordeal::harness {

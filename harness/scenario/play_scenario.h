@@ -24,7 +24,7 @@ struct ScenarioRequest {
   std::filesystem::path store = "store";
   std::filesystem::path folder{};  // empty: a new one is made in the store
   std::string repeat_command;
-  bool compact = false;    // keep only a small folder (harness/run/small_folder.h)
+  bool compact = false;    // keep only a small folder (harness/run/directory/small_folder.h)
   bool say_steps = false;  // prints each step on standard error after it was played
 };
 

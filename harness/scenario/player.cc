@@ -8,7 +8,7 @@
 
 #include "harness/clients/client.h"
 #include "harness/cluster/log_tail.h"
-#include "harness/run/run_events.h"
+#include "harness/run/record/run_events.h"
 
 namespace ordeal::harness {
 namespace {

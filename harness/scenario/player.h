@@ -12,7 +12,7 @@
 
 #include "harness/cluster/node_processes.h"
 #include "harness/cluster/target_control.h"
-#include "harness/run/recorder.h"
+#include "harness/run/record/recorder.h"
 #include "harness/scenario/callers.h"
 #include "harness/scenario/faults.h"
 #include "harness/scenario/observer.h"

@@ -10,7 +10,7 @@
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/report/model/results.h"
 #include "harness/report/testing/text_parts.h"
-#include "harness/run/run_folder.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {

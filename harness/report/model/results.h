@@ -3,7 +3,8 @@
 //
 // Each struct describes itself once: the names of its fields in files, in the order in which they stand there. From
 // that come the writer and the reader of results.json (results_json.h) and, of what the harness notes in the history
-// while the run goes on, the events (harness/run/run_events.h). A field that an older file lacks keeps its default.
+// while the run goes on, the events (harness/run/record/run_events.h). A field that an older file lacks keeps its
+// default.
 
 #pragma once
 

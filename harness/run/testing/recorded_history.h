@@ -6,8 +6,8 @@
 
 #include "checker/event.h"
 #include "harness/cluster/testing/temporary_folder.h"
-#include "harness/run/history_tail.h"
-#include "harness/run/recorder.h"
+#include "harness/run/record/history_tail.h"
+#include "harness/run/record/recorder.h"
 
 namespace ordeal::harness {
 

@@ -1,0 +1,262 @@
+#include "harness/run/load/load.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <cassert>
+#include <cmath>
+#include <mutex>
+#include <thread>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+#include "harness/clients/classify.h"
+#include "harness/run/load/recorded_client.h"
+#include "nemesis/plan/draw.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace asio = boost::asio;
+using checker::Event;
+using checker::EventType;
+using checker::Process;
+using Clock = std::chrono::steady_clock;
+
+// With a given rate, operations that are late by at most this much are still done. Later ones are dropped, so that no
+// burst follows a stall.
+constexpr std::chrono::milliseconds slot_credit{20};
+
+// How long client `slot` waits for an answer. The nodes get their clients in rounds, each more patient than the last.
+std::chrono::nanoseconds patience_of(std::size_t slot, const LoadOptions& options) {
+  const auto& [least, most] = options.timeout;
+  const std::size_t rounds = (static_cast<std::size_t>(options.clients) - 1) / options.endpoints.size();
+  if (rounds == 0 || least == most) return most;
+  const std::size_t round = slot / options.endpoints.size();
+  const double share = static_cast<double>(round) / static_cast<double>(rounds);
+  const double factor = std::pow(static_cast<double>(most.count()) / static_cast<double>(least.count()), share);
+  return std::chrono::nanoseconds(static_cast<std::int64_t>(static_cast<double>(least.count()) * factor));
+}
+
+// Draws when clients work and when they rest, from the begin of the load on.
+class Rhythm {
+ public:
+  Rhythm(const std::optional<Bursts>& bursts, std::uint64_t seed) : bursts_(bursts), draw_(seed) {}
+
+  void begin(Clock::time_point now) { rest_ends_ = now; }
+
+  // When the next operation may begin: now, or at the end of a rest. `now` must never fall.
+  Clock::time_point next(Clock::time_point now) {
+    if (!bursts_) return now;
+    while (rest_ends_ <= now) {
+      burst_ends_ = rest_ends_ + draw_.between(bursts_->lasting.least, bursts_->lasting.most);
+      rest_ends_ = burst_ends_ + draw_.between(bursts_->apart.least, bursts_->apart.most);
+    }
+    return now < burst_ends_ ? now : rest_ends_;
+  }
+
+ private:
+  const std::optional<Bursts> bursts_;
+  nemesis::Draw draw_;
+  Clock::time_point burst_ends_, rest_ends_;
+};
+
+}  // namespace
+
+// Members without a comment are used only by the loop's thread once start() was called.
+struct Load::State {
+  State(LoadOptions given, workloads::Generator& drawn_from, Recorder& written_to);
+
+  asio::awaitable<void> run_client(std::size_t slot, ClientProcess process);
+  asio::awaitable<void> await_burst(asio::steady_timer& timer);
+  asio::awaitable<void> take_slot(asio::steady_timer& timer);
+  void begin_operation(const std::string& key);
+  void end_operation(const Event& completion);
+  void collect_retired_keys(const std::string& returned_key);
+  void begin_stop();
+  void fail(std::exception_ptr reason);
+
+  const LoadOptions options;
+  workloads::Generator& generator;
+  Recorder& recorder;
+
+  asio::io_context io{1};
+  std::vector<RecordedClient> clients;
+  std::vector<asio::steady_timer> timers;  // one for each client, for its pauses
+  bool stopping = false;
+  Rhythm rhythm;
+  Clock::time_point next_slot;
+  std::unordered_map<std::string, std::uint64_t> open_by_key;
+  std::unordered_set<std::string> retired_but_open;
+
+  ProcessNumbers processes;
+  std::atomic<std::uint64_t> ok{0}, failed{0}, info{0}, open{0}, written{0};
+
+  mutable std::mutex mutex;  // guards the next two
+  std::vector<std::string> retired_keys;
+  std::exception_ptr failure;
+
+  std::thread thread;  // used only by the thread that calls start() and stop()
+};
+
+Load::State::State(LoadOptions given, workloads::Generator& drawn_from, Recorder& written_to)
+    : options(std::move(given)),
+      generator(drawn_from),
+      recorder(written_to),
+      rhythm(options.bursts, options.seed),
+      processes(options.first_process) {
+  assert(options.clients > 0 && !options.endpoints.empty() && !options.read_modes.empty());
+  for (std::size_t i = 0; i < static_cast<std::size_t>(options.clients); ++i) {
+    const Endpoint& endpoint = options.endpoints[i % options.endpoints.size()];
+    // The first clients of the nodes use different read modes, so that no mode is used only by patient clients.
+    const std::size_t turn = i / options.endpoints.size() + i % options.endpoints.size();
+    ClientOptions client{.client = options.client,
+                         .node = endpoint.node,
+                         .address = endpoint.address,
+                         .read_mode = options.read_modes[turn % options.read_modes.size()],
+                         .value_bytes = options.value_bytes};
+    for (std::size_t j = 1; j < options.endpoints.size(); ++j) {
+      client.retry_at.push_back(options.endpoints[(i + j) % options.endpoints.size()].address);
+    }
+    // Half of the clients of each node retry what was not answered, the others leave it open.
+    if ((i / options.endpoints.size() + i) % 2 == 1) client.session = fmt::format("client-{}", i);
+    clients.emplace_back(endpoint.node, make_client(client, io), recorder);
+    timers.emplace_back(io);
+  }
+}
+
+asio::awaitable<void> Load::State::run_client(std::size_t slot, ClientProcess process) {
+  asio::steady_timer& timer = timers[slot];
+  const std::chrono::nanoseconds patience = patience_of(slot, options);
+  while (true) {
+    co_await await_burst(timer);
+    co_await take_slot(timer);
+    if (stopping) co_return;
+    workloads::Operation operation = generator.next(process.number());
+    begin_operation(operation.key);
+    Event completion = co_await clients[slot].invoke(process, operation, patience);
+    end_operation(completion);
+    if (was_not_served(completion) && !stopping) {
+      timer.expires_after(pause_when_not_served);
+      co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    }
+  }
+}
+
+asio::awaitable<void> Load::State::await_burst(asio::steady_timer& timer) {
+  while (!stopping) {
+    const Clock::time_point now = Clock::now(), begin = rhythm.next(now);
+    if (begin <= now) co_return;
+    timer.expires_at(begin);
+    co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+  }
+}
+
+asio::awaitable<void> Load::State::take_slot(asio::steady_timer& timer) {
+  if (options.rate <= 0) co_return;
+  Clock::time_point now = Clock::now();
+  Clock::time_point slot = std::max(next_slot, now - slot_credit);
+  next_slot = slot + std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(1 / options.rate));
+  if (slot <= now || stopping) co_return;
+  timer.expires_at(slot);
+  co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+}
+
+void Load::State::begin_operation(const std::string& key) {
+  ++open_by_key[key];
+  ++open;
+}
+
+void Load::State::end_operation(const Event& completion) {
+  if (completion.type == EventType::ok) ++ok;
+  if (completion.type == EventType::ok && operation_kind(completion.f) != OperationKind::read) ++written;
+  if (completion.type == EventType::fail) ++failed;
+  if (completion.type == EventType::info) ++info;
+  --open;
+  generator.returned(completion);
+  collect_retired_keys(completion.key.value_or(""));  // a transaction has no key
+}
+
+void Load::State::collect_retired_keys(const std::string& returned_key) {
+  for (std::string& key : generator.take_retired_keys()) retired_but_open.insert(std::move(key));
+  auto count = open_by_key.find(returned_key);
+  if (--count->second == 0) open_by_key.erase(count);
+  std::erase_if(retired_but_open, [this](const std::string& key) {
+    if (open_by_key.contains(key)) return false;
+    std::lock_guard lock(mutex);
+    retired_keys.push_back(key);
+    return true;
+  });
+}
+
+void Load::State::begin_stop() {
+  stopping = true;
+  for (asio::steady_timer& timer : timers) timer.cancel();
+}
+
+void Load::State::fail(std::exception_ptr reason) {
+  {
+    std::lock_guard lock(mutex);
+    if (!failure) failure = std::move(reason);
+  }
+  begin_stop();
+}
+
+Load::Load(LoadOptions options, workloads::Generator& generator, Recorder& recorder)
+    : state_(std::make_unique<State>(std::move(options), generator, recorder)) {}
+
+Load::~Load() {
+  stop();
+}
+
+void Load::start() {
+  State& state = *state_;
+  assert(!state.thread.joinable());
+  state.next_slot = Clock::now();
+  state.rhythm.begin(state.next_slot);
+  for (std::size_t i = 0; i < state.clients.size(); ++i) {
+    asio::co_spawn(state.io, state.run_client(i, ClientProcess(state.processes)), [&state](std::exception_ptr reason) {
+      if (reason) state.fail(std::move(reason));
+    });
+  }
+  state.thread = std::thread([&state] { state.io.run(); });
+}
+
+void Load::begin_stop() {
+  asio::post(state_->io, [state = state_.get()] { state->begin_stop(); });
+}
+
+void Load::stop() {
+  if (!state_->thread.joinable()) return;
+  begin_stop();
+  state_->thread.join();
+}
+
+LoadCounts Load::counts() const {
+  return {state_->ok, state_->failed, state_->info, state_->open, state_->written};
+}
+
+std::vector<std::string> Load::take_retired_keys() {
+  std::lock_guard lock(state_->mutex);
+  return std::exchange(state_->retired_keys, {});
+}
+
+Process Load::next_process() const {
+  return state_->processes.first_unused();
+}
+
+std::exception_ptr Load::failure() const {
+  std::lock_guard lock(state_->mutex);
+  return state_->failure;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,65 @@
+// Asks after healing whether every node serves again, and what the keys hold. Both functions block the calling thread
+// and run their clients on a loop of their own. They record every read in the history like any other operation, under
+// process numbers that were never used before. The reads are linearizable, whatever the clients asked for under load.
+//
+// They throw what the recorder throws, and std::invalid_argument if an address is invalid.
+
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/run/load/load.h"
+
+namespace ordeal::harness {
+
+struct AskOptions {
+  std::vector<Endpoint> endpoints;  // at least one
+  ClientSpec client{};
+  std::chrono::nanoseconds timeout = std::chrono::seconds(2);  // for each request
+  checker::Process first_process = 0;                          // this number and all larger ones must be unused
+  // Whether nothing runs at the node any more, so that waiting for it is in vain. Empty: nobody knows.
+  std::function<bool(const std::string& node)> has_ended{};
+};
+
+struct NodeRecovery {
+  std::string node;
+  // Time from the call until the node served; nullopt: it did not within the bound.
+  std::optional<std::chrono::nanoseconds> after;
+  std::uint64_t attempts = 0;
+  // The error of the last failed read that the bound did not cut short: "refused", "no_leader"; empty: there was none.
+  std::string last_error;
+  // Why the node need not serve: it refuses to run on damaged files, or only the leader serves, and it does. Empty: it
+  // must serve.
+  std::string excused{};
+  bool ended = false;  // its program had ended, so it was not asked until the bound
+};
+
+struct RecoveryReport {
+  std::vector<NodeRecovery> nodes;    // in the order of the endpoints
+  checker::Process next_process = 0;  // the first number that is still unused
+};
+
+// Does `read` at every node, all at the same time, again and again until the node serves, has ended, or says that
+// another one leads while some node serves. Ends after `within`, or as soon as `enough` nodes have recovered; nullopt:
+// all must.
+RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
+                              std::chrono::nanoseconds within, Recorder& recorder,
+                              std::optional<std::size_t> enough = std::nullopt);
+
+struct FinalReads {
+  std::vector<workloads::Operation> undone;  // no node answered these
+  checker::Process next_process = 0;
+};
+
+// Does each read once, spread over the nodes and several at a time. If a read fails it is tried again at the next node,
+// a few times. So a read that changes something, such as the drain of a queue, may have taken effect before. `progress`
+// is told now and then how many are done; it may be empty.
+FinalReads final_reads(const AskOptions& options, const std::vector<workloads::Operation>& reads, Recorder& recorder,
+                       const std::function<void(std::size_t done)>& progress = {});
+
+}  // namespace ordeal::harness

@@ -1,0 +1,84 @@
+#include "harness/run/load/run_adapter.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <sstream>
+
+#include "harness/clients/adapter_program.h"
+#include "harness/config/config_error.h"
+#include "harness/history/descriptor.h"
+#include "harness/run/process/guarded_sandbox.h"
+#include "harness/sandbox/sandbox.h"
+
+namespace ordeal::harness {
+
+int try_adapter(const Target& target, const workloads::WorkloadSpec& workload) {
+  if (target.client.kind != ClientKind::adapter) return 0;
+  return run_in_guarded_sandbox([&] {
+    try {
+      Adapter adapter({.command = target.client.adapter, .log = {}});
+      const std::string missing = what_is_missing(adapter.start(), workload);
+      if (missing.empty()) return 0;
+      throw ConfigError(fmt::format("target {}: {}", target.name, missing));
+    } catch (const AdapterError& error) {
+      throw ConfigError(fmt::format("target {}: {}", target.name, error.what()));
+    }
+  });
+}
+
+void ask_adapter(Target& target) {
+  ClientSpec& client = target.client;
+  if (client.kind != ClientKind::adapter || !client.operations.empty()) return;
+  OwnedPipe answer;
+  if (!answer.is_open()) return;
+  const int code = run_in_sandbox([&] {
+    try {
+      Adapter adapter({.command = client.adapter, .log = {}});
+      const AdapterAbilities abilities = adapter.start();
+      const std::string words =
+          fmt::format("{}\n{}", fmt::join(abilities.operations, " "), fmt::join(abilities.reads, " "));
+      return ::write(answer.write_end.get(), words.data(), words.size()) > 0 ? 0 : 1;
+    } catch (const AdapterError&) {
+      return 1;
+    }
+  });
+  // A signal that was meant to end this program was passed on to the sandbox, and has ended only that.
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
+    if (code == 128 + signal) ::raise(signal);
+  }
+  answer.write_end.close();
+  std::array<char, 4096> words{};  // fits into a pipe's buffer, so writing it does not block
+  const ssize_t size = ::read(answer.read_end.get(), words.data(), words.size());
+  std::istringstream lines(std::string(words.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))));
+  for (std::vector<std::string>* names : {&client.operations, &client.reads}) {
+    std::string line;
+    std::getline(lines, line);
+    std::istringstream in(line);
+    names->assign(std::istream_iterator<std::string>(in), {});
+  }
+}
+
+void require_abilities(Target& target) {
+  ask_adapter(target);
+  if (target.client.kind != ClientKind::adapter || !target.client.operations.empty()) return;
+  throw ConfigError(fmt::format(
+      "target {}: the adapter did not report its supported operations; run `ordeal adapter check {}` for details",
+      target.name, fmt::join(target.client.adapter, " ")));
+}
+
+Target with_running_adapter(Target target, const RunFolder& folder) {
+  ClientSpec& client = target.client;
+  if (client.kind != ClientKind::adapter) return target;
+  client.running = std::make_shared<Adapter>(
+      AdapterSpec{.command = client.adapter, .log = std::filesystem::absolute(folder.path() / "adapter.log").string()});
+  client.running->start();
+  return target;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,17 @@
+#include "harness/run/load/run_adapter.h"
+
+#include <gtest/gtest.h>
+#include <signal.h>
+
+namespace ordeal::harness {
+namespace {
+
+TEST(AskingAnAdapterDeathTest, LosesNoSignalThatEndsTheQuestion) {
+  Target target;
+  target.client.kind = ClientKind::adapter;
+  target.client.adapter = {"sh", "-c", "kill -TERM $PPID; cat"};
+  EXPECT_EXIT(ask_adapter(target), testing::KilledBySignal(SIGTERM), "");
+}
+
+}  // namespace
+}  // namespace ordeal::harness

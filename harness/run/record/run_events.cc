@@ -1,0 +1,250 @@
+#include "harness/run/record/run_events.h"
+
+#include <array>
+#include <cstdlib>
+#include <type_traits>
+#include <utility>
+
+#include "checker/status/status_check.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::Event;
+using checker::EventType;
+using checker::List;
+using checker::Map;
+using checker::Value;
+
+bool is(const Event& event, std::string_view f) {
+  return event.process == checker::nemesis_process && event.f == f;
+}
+
+std::chrono::nanoseconds duration_at(const Value& map, const std::string& field) {
+  return std::chrono::nanoseconds(map.field_or<std::int64_t>(field));
+}
+
+std::vector<std::string> lines_at(const Value& map, const std::string& field) {
+  std::vector<std::string> lines;
+  for (const Value& line : map.field_or<List>(field)) {
+    if (const std::string* text = line.get_if<std::string>()) lines.push_back(*text);
+  }
+  return lines;
+}
+
+Value field_value(const std::string& text) {
+  return text;
+}
+Value field_value(bool flag) {
+  return flag;
+}
+Value field_value(std::uint64_t number) {
+  return static_cast<std::int64_t>(number);
+}
+Value field_value(const std::vector<std::string>& lines) {
+  return List(lines.begin(), lines.end());
+}
+
+template <typename T>
+void read(const Value& map, const char* name, T& into) {
+  into = map.field_or<T>(name);
+}
+void read(const Value& map, const char* name, std::uint64_t& into) {
+  into = static_cast<std::uint64_t>(map.field_or<std::int64_t>(name));
+}
+void read(const Value& map, const char* name, std::vector<std::string>& into) {
+  into = lines_at(map, name);
+}
+
+// Uses the field names that the structs of results.h declare. Times are left out, since the event has one.
+template <typename T>
+Map map_of(const T& noted) {
+  Map map;
+  auto add = [&](const char* name, auto member) {
+    if constexpr (!std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
+      map.emplace_back(name, field_value(noted.*member));
+    }
+  };
+  T::describe(add);
+  return map;
+}
+template <typename T>
+void read_fields(const Value& map, std::chrono::nanoseconds time, T& into) {
+  auto take = [&](const char* name, auto member) {
+    if constexpr (std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
+      into.*member = time;
+    } else if (map.find(name) != nullptr) {
+      read(map, name, into.*member);
+    }
+  };
+  T::describe(take);
+}
+template <typename T>
+T noted_in(const Event& event) {
+  T noted;
+  read_fields(event.value, event.time, noted);
+  return noted;
+}
+
+constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};  // indexed by StepResult
+
+// An unknown word must not look like a success.
+checker::Verdict verdict_named(const std::string& name) {
+  using checker::Verdict;
+  for (const Verdict verdict : {Verdict::valid, Verdict::not_exercised, Verdict::unavailable, Verdict::invalid}) {
+    if (checker::to_string(verdict) == name) return verdict;
+  }
+  return Verdict::unknown;
+}
+
+}  // namespace
+
+Event harness_event(std::string f, Map value, std::string node) {
+  return {.process = checker::nemesis_process,
+          .type = EventType::info,
+          .f = std::move(f),
+          .value = std::move(value),
+          .node = std::move(node)};
+}
+
+Event stage_event(std::string_view name) {
+  return harness_event("stage", {{"name", std::string(name)}});
+}
+
+Event run_began_event(const RunBegan& began) {
+  // The seed is written as text, since JSON readers of other languages lose the low bits of a 64-bit number.
+  return harness_event("stage", {{"name", std::string(stage::run_began)},
+                                 {"seed", std::to_string(began.seed)},
+                                 {"started", began.started},
+                                 {"command", began.command},
+                                 {"build", map_of(began.build)},
+                                 {"zero_unix_ns", std::int64_t{began.zero_unix.count()}}});
+}
+
+Event violation_event(const SeenViolation& seen) {
+  Map value = map_of(seen);
+  value.insert(value.begin(), {"name", std::string(stage::violation)});
+  return harness_event("stage", std::move(value));
+}
+
+Event frozen_event(const FrozenNode& node) {
+  return harness_event("frozen", map_of(node), node.node);
+}
+
+Event exit_event(const NodeExit& exit) {
+  return harness_event("exit", map_of(exit), exit.node);
+}
+
+Event emptied_event(const std::string& node) {
+  return harness_event(checker::folder_emptied, {{"node", node}}, node);
+}
+
+Event recovery_event(const NodeRecovery& recovery) {
+  Map value{{"node", recovery.node}, {"recovered", recovery.after.has_value()}};
+  if (recovery.after) value.emplace_back("after_ns", std::int64_t{recovery.after->count()});
+  value.emplace_back("attempts", static_cast<std::int64_t>(recovery.attempts));
+  value.emplace_back("last_error", recovery.last_error);
+  if (!recovery.excused.empty()) value.emplace_back("excused", recovery.excused);
+  if (recovery.ended) value.emplace_back("ended", true);
+  return harness_event("recovery", std::move(value), recovery.node);
+}
+
+Event step_event(const PlayedStep& step) {
+  return harness_event("step", {{"line", step.line},
+                                {"text", step.text},
+                                {"result", std::string(words_of_results[static_cast<std::size_t>(step.result)])},
+                                {"verdict", checker::to_string(step.verdict)},
+                                {"detail", step.detail}});
+}
+
+Event machine_event(const Strain& strain) {
+  const bool too_much = is_too_much(strain);
+  return harness_event("machine", {{"id", 0},
+                                   {"fault", "an overloaded machine"},
+                                   {"affects", too_much ? Map{{"everything", true}} : Map()},
+                                   {"overloaded", too_much},
+                                   {"wait_ns", std::int64_t{strain.wait.count()}},
+                                   {"late_ns", std::int64_t{strain.late.count()}},
+                                   {"queued_ns", std::int64_t{strain.queued.count()}},
+                                   {"sync_ns", std::int64_t{strain.sync.count()}}});
+}
+
+std::optional<std::string> stage_of(const Event& event) {
+  if (!is(event, "stage")) return std::nullopt;
+  return event.value.text_at("name");
+}
+
+std::optional<RunBegan> run_began_of(const Event& event) {
+  if (stage_of(event) != std::string(stage::run_began)) return std::nullopt;
+  RunBegan began;
+  const std::string seed = event.value.text_at("seed");
+  if (!seed.empty() && seed.size() <= 20 && seed.find_first_not_of("0123456789") == std::string::npos) {
+    began.seed = std::strtoull(seed.c_str(), nullptr, 10);
+  }
+  began.started = event.value.text_at("started");
+  began.command = event.value.text_at("command");
+  if (const Value* build = event.value.find("build")) read_fields(*build, event.time, began.build);
+  began.zero_unix = duration_at(event.value, "zero_unix_ns");
+  return began;
+}
+
+std::optional<NodeExit> exit_of(const Event& event) {
+  return is(event, "exit") ? std::optional(noted_in<NodeExit>(event)) : std::nullopt;
+}
+
+std::optional<SeenViolation> violation_of(const Event& event) {
+  return stage_of(event) == stage::violation ? std::optional(noted_in<SeenViolation>(event)) : std::nullopt;
+}
+
+std::optional<FrozenNode> frozen_of(const Event& event) {
+  return is(event, "frozen") ? std::optional(noted_in<FrozenNode>(event)) : std::nullopt;
+}
+
+std::optional<PlayedStep> step_of(const Event& event) {
+  if (!is(event, "step")) return std::nullopt;
+  PlayedStep step{.line = static_cast<int>(event.value.field_or<std::int64_t>("line")),
+                  .text = event.value.text_at("text"),
+                  .result = StepResult::failed,
+                  .verdict = verdict_named(event.value.text_at("verdict")),
+                  .detail = event.value.text_at("detail")};
+  for (std::size_t i = 0; i < words_of_results.size(); ++i) {
+    if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
+  }
+  return step;
+}
+
+std::optional<DamagedFiles> damaged_files_of(const Event& event) {
+  if (!is(event, nemesis::CorruptFile::name) || !event.value.field_or<bool>("effect")) {
+    return std::nullopt;
+  }
+  DamagedFiles damaged;
+  const std::vector<std::string> nodes = lines_at(event.value, "nodes");
+  damaged.nodes = {nodes.begin(), nodes.end()};
+  const Value evidence = event.value.field_or<Map>("evidence");
+  damaged.majority = evidence.field_or<std::int64_t>("majority_damaged") > 0;
+  damaged.wiped = evidence.field_or<std::int64_t>("folders_wiped") > 0;
+  damaged.note = event.value.text_at("note");
+  return damaged;
+}
+
+std::optional<NodeRecovery> recovery_of(const Event& event) {
+  if (!is(event, "recovery")) return std::nullopt;
+  NodeRecovery recovery;
+  recovery.node = event.value.text_at("node");
+  if (event.value.field_or<bool>("recovered")) recovery.after = duration_at(event.value, "after_ns");
+  recovery.attempts = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("attempts"));
+  recovery.last_error = event.value.text_at("last_error");
+  recovery.excused = event.value.text_at("excused");
+  recovery.ended = event.value.field_or<bool>("ended");
+  return recovery;
+}
+
+std::optional<Strain> strain_of(const Event& event) {
+  if (!is(event, "machine")) return std::nullopt;
+  return Strain{.wait = duration_at(event.value, "wait_ns"),
+                .late = duration_at(event.value, "late_ns"),
+                .queued = duration_at(event.value, "queued_ns"),
+                .sync = duration_at(event.value, "sync_ns")};
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,54 @@
+// Judges a run from the contents of its folder: plan, history, logs of the nodes. `ordeal run` does so at its end,
+// `ordeal check` and `ordeal report` at any later time, even if the harness was killed. One thread at a time.
+
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checker/event.h"
+#include "checker/status/status_check.h"
+#include "checker/verdict.h"
+#include "harness/config/plan.h"
+#include "harness/config/target.h"
+#include "harness/report/model/history_digest.h"
+#include "harness/report/model/results.h"
+#include "harness/run/directory/run_folder.h"
+#include "harness/run/load/recovery.h"
+#include "harness/run/record/run_events.h"
+#include "harness/run/verdict/stage_findings.h"
+
+namespace ordeal::harness {
+
+struct JudgeInput {
+  const Plan& plan;
+  const Target& target;
+  const RunFolder& folder;
+  // Reports on the linearizability check; may be empty.
+  std::function<void(std::size_t decided, std::size_t total)> progress{};
+  std::function<bool()> cancelled{};  // whether to stop with what is known so far; may be empty
+};
+
+struct Judgement {
+  Results results;
+  HistoryDigest history;              // what the reports show of it
+  std::vector<std::string> warnings;  // about the history, such as a last line that was cut short
+};
+
+// Reads the history piece by piece, and again only if a check must.
+Judgement judge(const JudgeInput& input);
+
+// Throws std::runtime_error if a check itself failed, with its name, or if the online check saw a violation that this
+// judgement does not confirm, so that one of the two is wrong. Both are failures of the harness and not findings about
+// the target. Call it after the reports are written, since they hold what the other checks found.
+void require_agreement(const Results& results, const RunFolder& folder);
+
+// Writes results.json, junit.xml and report.html. The latter shows every operation around the time `at`; nullopt:
+// around the failure.
+void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,
+                   std::optional<std::chrono::nanoseconds> at = std::nullopt);
+
+}  // namespace ordeal::harness
