@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "harness/cluster/node_processes.h"
+#include "harness/config/condition.h"
 #include "harness/config/target.h"
 #include "harness/run/record/recorder.h"
-#include "harness/scenario/condition.h"
 
 namespace ordeal::harness {
 

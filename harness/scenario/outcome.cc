@@ -93,7 +93,7 @@ StepOutcome judge_return(const Expectation& expectation, const Event& completion
   return passed(reported(completion));
 }
 
-StepOutcome judge_assertion(const Judged& judged, const Assert& assertion) {
+StepOutcome judge_assertion(const Observation& judged, const Assert& assertion) {
   if (judged.holds.value_or(false)) return passed(judged.seen);
   if (!judged.lacking.empty()) return {StepEnd::skipped, judged.lacking};
   if (!judged.holds) return {StepEnd::unexpected, judged.silent};
@@ -101,7 +101,7 @@ StepOutcome judge_assertion(const Judged& judged, const Assert& assertion) {
   return {StepEnd::violated, "the invariant does not hold: " + judged.seen};
 }
 
-StepOutcome judge_waiting(const Judged& judged, const Await& await, std::chrono::nanoseconds within) {
+StepOutcome judge_waiting(const Observation& judged, const Await& await, std::chrono::nanoseconds within) {
   if (judged.holds.value_or(false)) return passed(judged.seen);
   if (!judged.lacking.empty()) return {StepEnd::missed, judged.lacking};
   return {await.is_a_stage ? StepEnd::missed : StepEnd::timed_out,
@@ -109,7 +109,7 @@ StepOutcome judge_waiting(const Judged& judged, const Await& await, std::chrono:
                       judged.silent.empty() ? judged.seen : judged.silent)};
 }
 
-Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists) {
+Observation compare_members(const std::map<nemesis::Node, nemesis::Members>& lists) {
   std::map<std::set<std::string>, Names> views;  // with the nodes that hold them
   for (const auto& [node, members] : lists) {
     if (std::ranges::find(members, node, &nemesis::Member::node) == members.end()) continue;

@@ -16,8 +16,8 @@
 #include <string>
 
 #include "checker/event.h"
+#include "harness/config/condition.h"
 #include "harness/run/record/run_events.h"
-#include "harness/scenario/condition.h"
 #include "harness/scenario/scenario.h"
 #include "nemesis/plan/fault.h"
 #include "nemesis/plan/members.h"
@@ -60,13 +60,13 @@ bool is_asked_again(const Expectation& expectation, const checker::Event& comple
 // For the response to an operation. `retried`: it was retried until its time was over.
 StepOutcome judge_return(const Expectation& expectation, const checker::Event& completion, bool retried = false);
 // For conditions that should be true now.
-StepOutcome judge_assertion(const Judged& judged, const Assert& assertion);
+StepOutcome judge_assertion(const Observation& judged, const Assert& assertion);
 // For a state that a step has waited for, at most `within`.
-StepOutcome judge_waiting(const Judged& judged, const Await& await, std::chrono::nanoseconds within);
+StepOutcome judge_waiting(const Observation& judged, const Await& await, std::chrono::nanoseconds within);
 
 // Whether the nodes agree, by the members that each of them lists. A list without its own node is ignored: in some
 // systems only the leader knows the members, and a server that was removed receives no more updates.
-Judged compare_members(const std::map<nemesis::Node, nemesis::Members>& lists);
+Observation compare_members(const std::map<nemesis::Node, nemesis::Members>& lists);
 
 // A majority of the `voters` that excludes the `failed` nodes, and whose nodes all reach each other and the clients in
 // both directions. Empty: there is none, so the cluster owes no service.

@@ -96,7 +96,7 @@ steps: [{assert: now > 9}, {assume: now > 9}, {await: now > 9}, {await: {needs: 
 )";
   const std::vector<Step> steps = parse_scenario(yaml, "x.yaml").steps;
   const struct {
-    Judged judged;
+    Observation judged;
     StepEnd asserted, assumed, awaited, needed;
   } table[] = {
       {{.holds = true}, passed, passed, passed, passed},
@@ -145,7 +145,7 @@ TEST(SameMembers, AreThoseThatAllNodesListWhichListThemselves) {
       {{}, true, "according to n1 the members are n1, n2, n3"},
   };
   for (const auto& row : table) {
-    const Judged judged = compare_members({{"n1", {n1, n2, n3}}, {"n2", row.of_n2}});
+    const Observation judged = compare_members({{"n1", {n1, n2, n3}}, {"n2", row.of_n2}});
     EXPECT_EQ(judged.holds, row.holds) << row.seen;
     EXPECT_EQ(judged.seen, row.seen);
   }

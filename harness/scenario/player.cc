@@ -130,10 +130,10 @@ std::chrono::nanoseconds ScenarioPlayer::default_wait() const {
   return std::max<std::chrono::nanoseconds>(15s, world_.service_bound);
 }
 
-Judged ScenarioPlayer::poll(std::chrono::nanoseconds within, const std::function<Judged()>& look) const {
+Observation ScenarioPlayer::poll(std::chrono::nanoseconds within, const std::function<Observation()>& look) const {
   const Clock::time_point began = Clock::now();
   for (;;) {
-    Judged judged = look();
+    Observation judged = look();
     const bool is_decided = judged.holds.value_or(false) || !judged.lacking.empty();
     if (is_decided || must_end() || Clock::now() > began + within) return judged;
     pause_in_step(began);
@@ -143,7 +143,7 @@ Judged ScenarioPlayer::poll(std::chrono::nanoseconds within, const std::function
 StepOutcome ScenarioPlayer::play_one(const Await& await) {
   const Clock::time_point began = Clock::now();
   const std::chrono::nanoseconds within = await.within.value_or(default_wait());
-  Judged judged =
+  Observation judged =
       poll(within, [&] { return std::visit([&](const auto& what) { return look_for(what, began); }, await.what); });
   if (judged.holds == false && !must_end()) judged = look_for_a_silent_leader(await).value_or(judged);
   return judge_waiting(judged, await, within);
@@ -151,7 +151,7 @@ StepOutcome ScenarioPlayer::play_one(const Await& await) {
 
 // Some servers (Consul's) do not tell their state while they wait for a peer that is stopped, and lead all the same. A
 // search blames a cluster only for what its clients would notice, so it takes a silent node that serves for the leader.
-std::optional<Judged> ScenarioPlayer::look_for_a_silent_leader(const Await& await) {
+std::optional<Observation> ScenarioPlayer::look_for_a_silent_leader(const Await& await) {
   const auto* wanted = std::get_if<AwaitLeader>(&await.what);
   if (!searches_ || wanted == nullptr || wanted->newly_elected) return std::nullopt;
   const std::set<std::string> except = nodes(wanted->except);
@@ -159,7 +159,7 @@ std::optional<Judged> ScenarioPlayer::look_for_a_silent_leader(const Await& awai
     const std::string as = "at " + silent;  // no name in a scenario contains a blank
     send(as, {.by = as, .at = silent, .f = "read"});
     if (callers_.answer(as).type != checker::EventType::ok) continue;
-    Judged judged = bind(*wanted, silent, except);
+    Observation judged = bind(*wanted, silent, except);
     judged.seen += fmt::format("; {} serves reads but does not respond to the leader probe", silent);
     return judged;
   }
@@ -175,7 +175,7 @@ void ScenarioPlayer::pause_in_step(Clock::time_point began) const {
                                         : std::clamp<Clock::duration>(waited / 10, 5ms, 15ms));
 }
 
-Judged ScenarioPlayer::look_for(const AwaitLeader& await, WireTime /*since*/) {
+Observation ScenarioPlayer::look_for(const AwaitLeader& await, WireTime /*since*/) {
   const std::set<std::string> except = nodes(await.except);
   const std::optional<std::string> leader =
       await.newly_elected ? observer_.new_leader(except) : observer_.leader(except);
@@ -187,7 +187,8 @@ Judged ScenarioPlayer::look_for(const AwaitLeader& await, WireTime /*since*/) {
   return {.holds = false, .seen = "no new leader was elected"};
 }
 
-Judged ScenarioPlayer::bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except) {
+Observation ScenarioPlayer::bind(const AwaitLeader& await, const std::string& leader,
+                                 const std::set<std::string>& except) {
   known_.nodes[await.leader] = leader;
   std::string seen = fmt::format("{} is {}", await.leader, leader);
   auto name = await.followers.begin();
@@ -200,7 +201,7 @@ Judged ScenarioPlayer::bind(const AwaitLeader& await, const std::string& leader,
   return {.lacking = fmt::format("too few nodes: none is left to bind to {}", *name)};
 }
 
-Judged ScenarioPlayer::look_for(const AwaitConditions& await, WireTime since) {
+Observation ScenarioPlayer::look_for(const AwaitConditions& await, WireTime since) {
   std::vector<Condition> reported;
   for (const Condition& condition : await.conditions) {
     const std::optional<Stage> stage = stage_for(condition, world_.target);
@@ -208,20 +209,20 @@ Judged ScenarioPlayer::look_for(const AwaitConditions& await, WireTime since) {
       reported.push_back(condition);
       continue;
     }
-    Judged judged = look_for(*stage, since);
+    Observation judged = look_for(*stage, since);
     if (!judged.holds.value_or(false)) return judged;
   }
   look(mentioned_in(reported));
-  Judged judged = decide(reported, known_);
+  Observation judged = decide(reported, known_);
   if (judged.holds.value_or(false) && judged.seen.empty()) judged.seen = "inferred from network traffic";
   return judged;
 }
 
-Judged ScenarioPlayer::look_for(const Stage& stage, WireTime since) {
+Observation ScenarioPlayer::look_for(const Stage& stage, WireTime since) {
   const Names names(stage.nodes.begin(), stage.nodes.end());
   const AwaitedStage awaited{
       .kind = stage.kind, .nodes = nodes(names), .since = stage.since.empty() ? since : noted_.at(stage.since)};
-  Judged judged = decide(awaited, wire_->traffic(), Clock::now());
+  Observation judged = decide(awaited, wire_->traffic(), Clock::now());
   if (stage.kind != Stage::Kind::level || !judged.holds.value_or(false)) return judged;
   // A node that was just started hears the others before it serves.
   for (const auto& [node, view] : observer_.look(awaited.nodes, /*status=*/true, /*metrics=*/false)) {
@@ -230,7 +231,7 @@ Judged ScenarioPlayer::look_for(const Stage& stage, WireTime since) {
   return judged;
 }
 
-Judged ScenarioPlayer::look_for(const AwaitLine& await, WireTime /*since*/) {
+Observation ScenarioPlayer::look_for(const AwaitLine& await, WireTime /*since*/) {
   bool found = false;
   for (const std::filesystem::path& output : world_.cluster.outputs(node(await.node))) {
     found = found || LogTail(output, present_life(output)).wrote(await.line);
@@ -253,7 +254,7 @@ StepOutcome ScenarioPlayer::play_one(const Assert& assertion) {
 
 StepOutcome ScenarioPlayer::play_one(const Note& note) {
   look(mentioned_in(note.value));
-  const Judged judged = evaluate(note.value, known_);
+  const Observation judged = evaluate(note.value, known_);
   if (!judged.lacking.empty()) return {StepEnd::skipped, judged.lacking};  // and so is whatever asks for the note
   if (!judged.value) return {StepEnd::missed, judged.silent};
   known_.notes[note.name] = *judged.value;
@@ -262,7 +263,7 @@ StepOutcome ScenarioPlayer::play_one(const Note& note) {
 
 StepOutcome ScenarioPlayer::play_one(const Report& report) {
   look(mentioned_in(report.value));
-  const Judged judged = evaluate(report.value, known_);
+  const Observation judged = evaluate(report.value, known_);
   if (!judged.value) return {StepEnd::skipped, judged.silent + judged.lacking};
   return passed(fmt::format("{}: {}", report.name, to_string(*judged.value)));
 }

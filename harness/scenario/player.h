@@ -62,16 +62,16 @@ class ScenarioPlayer {
   StepOutcome play_one(const TransferTo& transfer);
 
   // `since`: when the step began.
-  Judged look_for(const AwaitLeader& await, WireTime since);
-  Judged look_for(const AwaitConditions& await, WireTime since);
-  Judged look_for(const AwaitLine& await, WireTime since);
-  Judged look_for(const AwaitSameMembers& await, WireTime since);
-  Judged look_for(const Stage& stage, WireTime since);
+  Observation look_for(const AwaitLeader& await, WireTime since);
+  Observation look_for(const AwaitConditions& await, WireTime since);
+  Observation look_for(const AwaitLine& await, WireTime since);
+  Observation look_for(const AwaitSameMembers& await, WireTime since);
+  Observation look_for(const Stage& stage, WireTime since);
   // Calls `look` until its result holds or cannot be decided, at most for `within`. Returns the last result.
-  Judged poll(std::chrono::nanoseconds within, const std::function<Judged()>& look) const;
+  Observation poll(std::chrono::nanoseconds within, const std::function<Observation()>& look) const;
   std::chrono::nanoseconds default_wait() const;
-  std::optional<Judged> look_for_a_silent_leader(const Await& await);
-  Judged bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except);
+  std::optional<Observation> look_for_a_silent_leader(const Await& await);
+  Observation bind(const AwaitLeader& await, const std::string& leader, const std::set<std::string>& except);
   void pause_in_step(std::chrono::steady_clock::time_point began) const;  // before it looks or asks again
   void look(const Mentioned& mentioned);
   void send(const std::string& as, const Call& call);
@@ -88,8 +88,8 @@ class ScenarioPlayer {
   nemesis::Nodes voters() const;
   nemesis::Nodes failed_nodes() const;
   nemesis::Nodes healthy_voters() const;
-  Judged try_write();
-  Judged await_replication(const nemesis::Nodes& nodes);
+  Observation try_write();
+  Observation await_replication(const nemesis::Nodes& nodes);
 
   bool must_end() const { return world_.interrupted() || world_.has_failed(); }
   std::string node(const std::string& name) const;
@@ -102,7 +102,7 @@ class ScenarioPlayer {
   Observer observer_;
   ScenarioFaults faults_;
   Callers callers_;
-  Known known_;
+  Bindings known_;
   std::optional<Wire> wire_;               // only if the scenario has stages that the target does not tell
   std::map<std::string, WireTime> noted_;  // when each note was taken
   bool on_course_ = true;                  // every step so far has reached its state

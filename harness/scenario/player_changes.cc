@@ -70,7 +70,7 @@ void ScenarioPlayer::depose(const std::string& leader) {
     return;
   }
   faults_.pause(leader);
-  poll(world_.service_bound, [&] { return Judged{.holds = observer_.leader({leader}).has_value()}; });
+  poll(world_.service_bound, [&] { return Observation{.holds = observer_.leader({leader}).has_value()}; });
   faults_.resume(leader);
 }
 
@@ -114,7 +114,7 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
   }
 }
 
-Judged ScenarioPlayer::look_for(const AwaitSameMembers& await, WireTime /*since*/) {
+Observation ScenarioPlayer::look_for(const AwaitSameMembers& await, WireTime /*since*/) {
   std::map<nemesis::Node, nemesis::Members> lists;
   for (const std::string& asked : nodes(await.nodes)) {
     if (auto members = world_.control.members(asked, change_within)) lists[asked] = *std::move(members);
@@ -152,7 +152,7 @@ std::optional<std::string> ScenarioPlayer::await_successor(const std::string& fr
   std::optional<std::string> leader;
   poll(within, [&] {
     leader = observer_.leader({});
-    return Judged{.holds = leader && leader != from};
+    return Observation{.holds = leader && leader != from};
   });
   return leader;
 }

@@ -44,7 +44,7 @@ StepOutcome ScenarioPlayer::after_timeout(const Step& step, const std::string& m
   const std::string no_majority =
       "no majority of the voters is running and connected, so the cluster is not required to serve";
   if (majority().empty()) return outcome(StepEnd::missed, no_majority);
-  if (const Judged write = poll(world_.service_bound, [&] { return try_write(); }); write.holds != true) {
+  if (const Observation write = poll(world_.service_bound, [&] { return try_write(); }); write.holds != true) {
     const nemesis::Nodes still = majority();  // a node may have crashed meanwhile
     if (still.empty()) return outcome(StepEnd::missed, no_majority);
     return outcome(StepEnd::unavailable,
@@ -57,7 +57,7 @@ StepOutcome ScenarioPlayer::after_timeout(const Step& step, const std::string& m
     return outcome(StepEnd::missed, serves);
   }
   const nemesis::Nodes healthy = healthy_voters();
-  const Judged replicated = await_replication(healthy);
+  const Observation replicated = await_replication(healthy);
   if (replicated.holds == false) {
     return outcome(
         StepEnd::unavailable,
@@ -67,7 +67,7 @@ StepOutcome ScenarioPlayer::after_timeout(const Step& step, const std::string& m
   const auto* await = std::get_if<Await>(&step.what);
   if (replicated.holds == true && await != nullptr && std::holds_alternative<AwaitSameMembers>(await->what)) {
     const AwaitSameMembers among{{healthy.begin(), healthy.end()}};
-    const Judged agreed = poll(world_.service_bound, [&] { return look_for(among, {}); });
+    const Observation agreed = poll(world_.service_bound, [&] { return look_for(among, {}); });
     if (agreed.holds == false) {
       return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
     }
@@ -100,7 +100,7 @@ nemesis::Nodes ScenarioPlayer::healthy_voters() const {
 }
 
 // Sends one write to every node, since any of them may lead. Holds if one of the writes succeeds.
-Judged ScenarioPlayer::try_write() {
+Observation ScenarioPlayer::try_write() {
   const bool can_write = why_not_able(world_.target.client, "write", "").empty();
   const std::vector<nemesis::Node> all = world_.cluster.nodes();
   const auto name_of = [](const nemesis::Node& node) { return "probe of " + node; };  // scenarios' names have no space
@@ -125,9 +125,9 @@ Judged ScenarioPlayer::try_write() {
 
 // Waits until each of the nodes has committed what the most advanced one has committed now. Undecided if only nodes
 // that report no commit index are left.
-Judged ScenarioPlayer::await_replication(const nemesis::Nodes& nodes) {
+Observation ScenarioPlayer::await_replication(const nemesis::Nodes& nodes) {
   std::optional<std::int64_t> goal;
-  return poll(world_.service_bound, [&]() -> Judged {
+  return poll(world_.service_bound, [&]() -> Observation {
     if (goal) try_write();  // some leaders send their commit index only together with entries
     std::map<nemesis::Node, std::int64_t> committed;
     std::int64_t largest = 0;
@@ -138,7 +138,7 @@ Judged ScenarioPlayer::await_replication(const nemesis::Nodes& nodes) {
     }
     if (!goal) goal = largest;
     const auto behind = std::ranges::find_if(committed, [&](const auto& one) { return one.second < *goal; });
-    if (behind == committed.end()) return committed.size() == nodes.size() ? Judged{.holds = true} : Judged{};
+    if (behind == committed.end()) return committed.size() == nodes.size() ? Observation{.holds = true} : Observation{};
     return {.holds = false,
             .seen = fmt::format("{} has committed {} of {} entries", behind->first, behind->second, *goal)};
   });

@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "checker/event.h"
+#include "harness/config/condition.h"
 #include "harness/config/target.h"
-#include "harness/scenario/condition.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {

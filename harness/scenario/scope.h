@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
+#include "harness/config/condition.h"
 #include "harness/config/reader.h"
-#include "harness/scenario/condition.h"
 #include "harness/scenario/scenario.h"
 
 namespace ordeal::harness {

@@ -84,7 +84,7 @@ std::optional<Stage> stage_for(const Condition& condition, const Target& target)
   return Stage{.kind = Stage::Kind::level, .nodes = mentioned.asked};
 }
 
-Judged decide(const AwaitedStage& stage, const Traffic& traffic, WireTime now) {
+Observation decide(const AwaitedStage& stage, const Traffic& traffic, WireTime now) {
   for (const nemesis::Node& node : stage.nodes) {
     const std::string missing = missing_at(node, stage, traffic, now);
     if (!missing.empty()) return {.holds = false, .seen = missing};

@@ -20,8 +20,8 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/config/condition.h"
 #include "harness/config/target.h"
-#include "harness/scenario/condition.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -68,6 +68,6 @@ struct AwaitedStage {
   WireTime since{};  // when the note was taken; or else since when it is awaited
 };
 // Decides whether the stage has come. `seen` says what is still missing.
-Judged decide(const AwaitedStage& stage, const Traffic& traffic, WireTime now);
+Observation decide(const AwaitedStage& stage, const Traffic& traffic, WireTime now);
 
 }  // namespace ordeal::harness

@@ -64,7 +64,7 @@ struct Seen {
   std::string from, to;
   std::optional<int> data, entry;
 };
-Judged judge(Kind kind, const std::vector<Seen>& seen, int now) {
+Observation judge(Kind kind, const std::vector<Seen>& seen, int now) {
   const WireTime zero = WireTime() + 1h;
   Traffic traffic;
   for (const Seen& one : seen) {
@@ -98,7 +98,7 @@ TEST(Stage, HasComeWhenTheWireShowsIt) {
       {"too early to tell", Kind::settled, {}, 100, false},
   };
   for (const auto& row : table) {
-    const Judged judged = judge(row.kind, row.seen, row.now);
+    const Observation judged = judge(row.kind, row.seen, row.now);
     EXPECT_EQ(judged.holds, std::optional(row.come)) << row.what;
     EXPECT_THAT(judged.seen, HasSubstr(row.come ? "from network traffic" : "n2")) << row.what;
   }

@@ -83,23 +83,23 @@ struct NodeView {
   std::map<std::string, std::int64_t> metrics{};
 };
 
-struct Known {
+struct Bindings {
   std::map<std::string, std::string> nodes;  // what each name stands for: "L" is "n2"; "n2" is "n2"
   std::map<std::string, Quantity> notes;
   std::map<std::string, NodeView> views;  // by node: "n2"
 };
 
 // The result of an expression or a condition.
-struct Judged {
+struct Observation {
   std::optional<Quantity> value{};  // for an expression
   std::optional<bool> holds{};      // for a condition
   std::string seen{};               // "L.term = 3, term = 2"
   std::string silent{};             // why there is no answer now; there may be one later
   std::string lacking{};            // what the target does not report at all
 };
-Judged evaluate(const Expression& expression, const Known& known);
-Judged decide(const Condition& condition, const Known& known);
+Observation evaluate(const Expression& expression, const Bindings& known);
+Observation decide(const Condition& condition, const Bindings& known);
 // Decides all conditions. The result is that of the first one that is false or cannot be decided.
-Judged decide(const std::vector<Condition>& conditions, const Known& known);
+Observation decide(const std::vector<Condition>& conditions, const Bindings& known);
 
 }  // namespace ordeal::harness

@@ -1,17 +1,15 @@
-#include "harness/scenario/condition.h"
+#include "harness/config/condition.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include "harness/scenario/observer.h"
 
 namespace ordeal::harness {
 namespace {
 
 using ::testing::HasSubstr;
 
-Known known() {
-  Known known;
+Bindings known() {
+  Bindings known;
   known.nodes = {{"L", "n2"}, {"M", "n3"}, {"H", "n3"}};
   known.notes = {{"base", std::int64_t{7}}};
   known.views["n2"].status = {{"term", std::int64_t{3}}, {"role", std::string("follower")}};
@@ -20,7 +18,7 @@ Known known() {
   return known;
 }
 
-Judged judged(const std::string& text) {
+Observation judged(const std::string& text) {
   const auto condition = parse_condition(text);
   EXPECT_TRUE(std::holds_alternative<Condition>(condition)) << text;
   return decide(std::get<Condition>(condition), known());
@@ -71,22 +69,6 @@ TEST(Condition, WhatIsNoneIsRefusedWithTheCure) {
     ASSERT_TRUE(std::holds_alternative<Mistake>(parsed)) << text;
     EXPECT_THAT(std::get<Mistake>(parsed).what, HasSubstr("; use ")) << text;
   }
-}
-
-TEST(StatusFields, AreTheScalarsOfTheAnswer) {
-  const auto fields = status_fields(R"({"term":3,"role":"leader","voter":true,"leader":null,"members":[1]})");
-  ASSERT_TRUE(fields);
-  const std::map<std::string, Quantity> expected{
-      {"term", std::int64_t{3}}, {"role", "leader"}, {"voter", "true"}, {"leader", "null"}};
-  EXPECT_EQ(*fields, expected);
-  EXPECT_EQ(status_fields("no json"), std::nullopt);
-}
-
-TEST(MetricSums, AddTheSamplesOfOneName) {
-  const auto sums =
-      metric_sums("# HELP sent Messages.\nsent{peer=\"2\"} 4\nsent{peer=\"a } b\"} 5.5\nterm 7\nbad\nnan NaN\n");
-  const std::map<std::string, std::int64_t> expected{{"sent", 9}, {"term", 7}};
-  EXPECT_EQ(sums, expected);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "harness/scenario/condition.h"
+#include "harness/config/condition.h"
 
 #include <fmt/format.h>
 
@@ -105,14 +105,14 @@ std::string written(const Operand& operand) {
   return "";
 }
 
-void add_seen(Judged& judged, const std::string& seen) {
+void add_seen(Observation& judged, const std::string& seen) {
   if (judged.seen.find(seen) != std::string::npos) return;
   judged.seen += (judged.seen.empty() ? "" : ", ") + seen;
 }
 
 template <typename Fields>
 std::optional<Quantity> look_up(const Operand& operand, const std::string& node, const NodeView& view,
-                                const Fields& fields, Judged& judged) {
+                                const Fields& fields, Observation& judged) {
   if (!view.silent.empty()) {
     judged.silent = fmt::format("{} ({}) did not respond: {}", operand.name, node, view.silent);
     return std::nullopt;
@@ -125,7 +125,7 @@ std::optional<Quantity> look_up(const Operand& operand, const std::string& node,
   return Quantity(found->second);
 }
 
-std::optional<Quantity> quantity_of(const Operand& operand, const Known& known, Judged& judged) {
+std::optional<Quantity> quantity_of(const Operand& operand, const Bindings& known, Observation& judged) {
   switch (operand.kind) {
     case Kind::number:
       return operand.number;
@@ -236,8 +236,8 @@ std::string to_string(const Quantity& quantity) {
   return std::get<std::string>(quantity);
 }
 
-Judged evaluate(const Expression& expression, const Known& known) {
-  Judged judged;
+Observation evaluate(const Expression& expression, const Bindings& known) {
+  Observation judged;
   std::int64_t sum = 0;
   for (const Term& term : expression) {
     const std::optional<Quantity> value = quantity_of(term.operand, known, judged);
@@ -259,10 +259,10 @@ Judged evaluate(const Expression& expression, const Known& known) {
   return judged;
 }
 
-Judged decide(const Condition& condition, const Known& known) {
-  Judged judged = evaluate(condition.left, known);
+Observation decide(const Condition& condition, const Bindings& known) {
+  Observation judged = evaluate(condition.left, known);
   if (!judged.value) return judged;
-  const Judged right = evaluate(condition.right, known);
+  const Observation right = evaluate(condition.right, known);
   if (!right.seen.empty()) add_seen(judged, right.seen);
   judged.silent = right.silent;
   judged.lacking = right.lacking;
@@ -274,10 +274,10 @@ Judged decide(const Condition& condition, const Known& known) {
   return judged;
 }
 
-Judged decide(const std::vector<Condition>& conditions, const Known& known) {
-  Judged all{.holds = true};
+Observation decide(const std::vector<Condition>& conditions, const Bindings& known) {
+  Observation all{.holds = true};
   for (const Condition& condition : conditions) {
-    Judged one = decide(condition, known);
+    Observation one = decide(condition, known);
     if (!one.holds.value_or(false)) return one;
     if (!one.seen.empty()) add_seen(all, one.seen);
   }
