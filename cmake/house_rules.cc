@@ -54,9 +54,10 @@ const std::vector<Folder> folders = {
 };
 
 // The folders of harness/. Each may include only those before it, so that there are no circles.
-const std::vector<std::string> harness_layers = {
-    "history", "http",  "check",    "config", "sandbox", "report",   "cluster", "clients", "children", "hosts",
-    "run",     "agent", "campaign", "serve",  "mutants", "scenario", "shrink",  "targets", "cli"};
+const std::vector<std::string> harness_layers = {"history", "http",     "check",    "config",  "sandbox",  "report",
+                                                 "cluster", "clients",  "children", "hosts",   "script",   "generate",
+                                                 "run",     "execute",  "agent",    "batch",   "campaign", "serve",
+                                                 "mutants", "scenario", "shrink",   "targets", "cli"};
 
 // Standard headers that would let a pure folder act. <chrono> is allowed for its durations; its clocks are not.
 const std::set<std::string> acting_headers = {

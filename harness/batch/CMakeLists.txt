@@ -1,0 +1,1 @@
+# Runs many runs in parallel.

@@ -1,0 +1,1 @@
+# Makes scripts from plans and seeds. Pure.

@@ -1,0 +1,1 @@
+# The script model, and scenario files. Pure.

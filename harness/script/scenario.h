@@ -1,0 +1,42 @@
+// Scenario files: parses them, compiles them to the script for one target, and prints a script as one. Pure; any
+// thread.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/config/target.h"
+#include "harness/script/script.h"
+
+namespace ordeal::harness::script {
+
+struct Scenario {
+  Script script;                     // for the target that was named to parse_scenario()
+  std::optional<Script> fallback{};  // for targets that do not support `script`
+  bool names_target = true;          // false: the file has arguments only for other targets
+  Names mutants{};                   // the builds that the scenario should detect
+};
+
+// Selects the `only` blocks and the arguments for the target with this name, but validates all of them. Throws
+// ConfigError (file:line:column: ...) for invalid input, and for a name that no earlier step binds.
+Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name);
+
+// One step per line. parse_scenario() returns an equal script for the target `script.settings.target`.
+std::string to_yaml(const Script& script);
+
+struct Compiled {
+  Script script;
+  std::vector<std::string> unsupported{};  // why the target cannot run it; empty: it can
+};
+// Chooses between the script and its fallback, and adapts it: supported read modes, no expectation that is stricter
+// than the target's consistency model, and the checks and time bounds in `settings`.
+Compiled compile(const Scenario& scenario, const Target& target);
+
+// Why the executor skips this step: it only checks or reports what the target does not define. Empty: the step runs.
+std::string why_skipped(const Step& step, const Target& target);
+
+}  // namespace ordeal::harness::script
