@@ -25,54 +25,54 @@ ordeal_library(checker
     models/prefix_machine.cc
     models/multi_register.cc
     models/multi_register_machine.cc
-    linearizability/problem.cc
-    linearizability/compact_problem.cc
-    linearizability/order_result.cc
-    revisions/revision_facts.cc
-    revisions/gap_fillers.cc
-    revisions/open_changes.cc
-    revisions/gap_plan.cc
-    revisions/revision_play.cc
-    revisions/revision_order.cc
-    revisions/partial_store.cc
-    linearizability/useless_optional.cc
-    linearizability/timeline.cc
-    linearizability/prospects.cc
-    linearizability/memo.cc
-    linearizability/open_operations.cc
-    linearizability/frontier_shelf.cc
-    linearizability/frontier_narrowing.cc
-    linearizability/frontier_way_back.cc
-    linearizability/quick_open.cc
-    linearizability/depth_first.cc
-    linearizability/search.cc
-    linearizability/failing_prefix.cc
-    linearizability/brute_force.cc
-    linearizability/linearization.cc
-    linearizability/order_by_blocks.cc
+    linearizability/problem/problem.cc
+    linearizability/problem/compact_problem.cc
+    linearizability/problem/order_result.cc
+    linearizability/revisions/revision_facts.cc
+    linearizability/revisions/gap_fillers.cc
+    linearizability/revisions/open_changes.cc
+    linearizability/revisions/gap_plan.cc
+    linearizability/revisions/revision_play.cc
+    linearizability/revisions/revision_order.cc
+    linearizability/revisions/partial_store.cc
+    linearizability/problem/useless_optional.cc
+    linearizability/search/timeline.cc
+    linearizability/search/prospects.cc
+    linearizability/search/memo.cc
+    linearizability/frontier/open_operations.cc
+    linearizability/frontier/frontier_shelf.cc
+    linearizability/frontier/frontier_narrowing.cc
+    linearizability/frontier/frontier_way_back.cc
+    linearizability/search/quick_open.cc
+    linearizability/search/depth_first.cc
+    linearizability/search/search.cc
+    linearizability/search/failing_prefix.cc
+    linearizability/witness/brute_force.cc
+    linearizability/witness/linearization.cc
+    linearizability/witness/order_by_blocks.cc
     linearizability/orders.cc
-    linearizability/replay.cc
-    linearizability/second_opinion.cc
-    linearizability/blocks.cc
-    linearizability/crop.cc
-    linearizability/unseen_appends.cc
-    linearizability/few_states.cc
-    linearizability/shrink.cc
-    linearizability/some_ends.cc
-    linearizability/last_states.cc
-    linearizability/explain.cc
-    linearizability/witness.cc
-    linearizability/budget.cc
+    linearizability/witness/replay.cc
+    linearizability/witness/second_opinion.cc
+    linearizability/witness/blocks.cc
+    linearizability/witness/crop.cc
+    linearizability/witness/unseen_appends.cc
+    linearizability/witness/few_states.cc
+    linearizability/witness/shrink.cc
+    linearizability/witness/some_ends.cc
+    linearizability/witness/last_states.cc
+    linearizability/witness/explain.cc
+    linearizability/witness/witness.cc
+    linearizability/problem/budget.cc
     linearizability/collection.cc
     linearizability/early_collection.cc
     linearizability/rounds.cc
     linearizability/stream_rounds.cc
-    linearizability/violation_events.cc
-    linearizability/violation_finding.cc
+    linearizability/witness/violation_events.cc
+    linearizability/witness/violation_finding.cc
     linearizability/judge_object.cc
     linearizability/linearizable.cc
-    linearizability/zones.cc
-    linearizability/failed_cas.cc
+    linearizability/zones/zones.cc
+    linearizability/zones/failed_cas.cc
     streaming/open_calls.cc
     streaming/register_stream.cc
     streaming/register_keys_checks.cc
@@ -131,9 +131,9 @@ ordeal_library(checker
 
 # What is called a hundred million times. It and the rest of the checker call each other.
 add_library(checker_inner_loops OBJECT
-  linearizability/outline.cc linearizability/frontier.cc linearizability/quick_walk.cc
-  linearizability/append_first_look.cc linearizability/append_order.cc linearizability/append_eras.cc
-  linearizability/append_values.cc models/machine.cc
+  linearizability/frontier/outline.cc linearizability/frontier/frontier.cc linearizability/search/quick_walk.cc
+  linearizability/appends/append_first_look.cc linearizability/appends/append_order.cc linearizability/appends/append_eras.cc
+  linearizability/appends/append_values.cc models/machine.cc
   streaming/pairing.cc streaming/register_keys.cc streaming/register_keys_fast_path.cc
   transactions/transaction_log.cc transactions/versions.cc transactions/value_numbers.cc
   transactions/dependencies.cc transactions/serial_order.cc)
@@ -205,9 +205,9 @@ ordeal_test(checker_test
   SOURCES
     history_test.cc
     linearizability/collection_test.cc
-    linearizability/search_test.cc
-    linearizability/frontier_test.cc
-    linearizability/quick_walk_test.cc
+    linearizability/search/search_test.cc
+    linearizability/frontier/frontier_test.cc
+    linearizability/search/quick_walk_test.cc
     linearizability/middling_histories_test.cc
     linearizability/linearizable_test.cc
     linearizability/rounds_test.cc
@@ -216,16 +216,16 @@ ordeal_test(checker_test
 
 ordeal_test(witness_test
   SOURCES
-    linearizability/linearization_test.cc
-    linearizability/shrink_test.cc
-    linearizability/some_ends_test.cc
-    linearizability/witness_test.cc
+    linearizability/witness/linearization_test.cc
+    linearizability/witness/shrink_test.cc
+    linearizability/witness/some_ends_test.cc
+    linearizability/witness/witness_test.cc
   LINK checker_testing checker_generator
   TIMEOUT 1800)
 
 ordeal_test(checker_models_test
   SOURCES alike_values_test.cc catalogue_test.cc exercised_test.cc models/model_test.cc models/guess_test.cc
-    models/initial_value_test.cc linearizability/compact_problem_test.cc linearizability/append_order_test.cc revisions/revision_order_test.cc
+    models/initial_value_test.cc linearizability/problem/compact_problem_test.cc linearizability/appends/append_order_test.cc linearizability/revisions/revision_order_test.cc
   LINK checker_testing
   TIMEOUT 600)
 
@@ -233,7 +233,7 @@ ordeal_test(checker_streaming_test
   SOURCES
     streaming/open_calls_test.cc
     streaming/register_stream_test.cc
-    linearizability/zones_test.cc
+    linearizability/zones/zones_test.cc
   LINK checker_testing
   TIMEOUT 1800)
 

@@ -7,10 +7,10 @@
 
 #include "checker/linearizability/collection.h"
 #include "checker/linearizability/judge_object.h"
-#include "checker/linearizability/order_result.h"
-#include "checker/linearizability/quick_walk.h"
-#include "checker/linearizability/search.h"
-#include "checker/linearizability/zones.h"
+#include "checker/linearizability/problem/order_result.h"
+#include "checker/linearizability/search/quick_walk.h"
+#include "checker/linearizability/search/search.h"
+#include "checker/linearizability/zones/zones.h"
 #include "checker/streaming/register_stream.h"
 
 namespace ordeal::checker {

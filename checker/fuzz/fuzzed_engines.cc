@@ -4,15 +4,15 @@
 #include <array>
 
 #include "checker/fuzz/fuzzed_witnesses.h"
-#include "checker/linearizability/append_first_look.h"
-#include "checker/linearizability/append_order.h"
-#include "checker/linearizability/depth_first.h"
-#include "checker/linearizability/failing_prefix.h"
-#include "checker/linearizability/frontier.h"
+#include "checker/linearizability/appends/append_first_look.h"
+#include "checker/linearizability/appends/append_order.h"
+#include "checker/linearizability/frontier/frontier.h"
 #include "checker/linearizability/judge_object.h"
-#include "checker/linearizability/quick_walk.h"
-#include "checker/linearizability/search_workspace.h"
-#include "checker/linearizability/zones.h"
+#include "checker/linearizability/search/depth_first.h"
+#include "checker/linearizability/search/failing_prefix.h"
+#include "checker/linearizability/search/quick_walk.h"
+#include "checker/linearizability/search/search_workspace.h"
+#include "checker/linearizability/zones/zones.h"
 #include "checker/streaming/register_stream.h"
 #include "checker/testing/generator.h"
 

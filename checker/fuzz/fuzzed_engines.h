@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "checker/fuzz/small_history.h"
-#include "checker/linearizability/compact_problem.h"
-#include "checker/linearizability/search_workspace.h"
+#include "checker/linearizability/problem/compact_problem.h"
+#include "checker/linearizability/search/search_workspace.h"
 
 namespace ordeal::checker {
 

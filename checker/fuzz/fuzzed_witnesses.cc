@@ -2,9 +2,9 @@
 
 #include <numeric>
 
-#include "checker/linearizability/second_opinion.h"
-#include "checker/linearizability/unseen_appends.h"
-#include "checker/revisions/partial_store.h"
+#include "checker/linearizability/revisions/partial_store.h"
+#include "checker/linearizability/witness/second_opinion.h"
+#include "checker/linearizability/witness/unseen_appends.h"
 #include "checker/testing/generator.h"
 
 namespace ordeal::checker {

@@ -6,7 +6,7 @@
 #include "checker/fuzz/fuzz_run.h"
 #include "checker/fuzz/small_twin.h"
 #include "checker/history.h"
-#include "checker/linearizability/brute_force.h"
+#include "checker/linearizability/witness/brute_force.h"
 #include "checker/testing/generator.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/sanitizers.h"

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "checker/linearizability/budget.h"
+#include "checker/linearizability/problem/budget.h"
 #include "checker/linearizability/rounds.h"
 
 namespace ordeal::checker {

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "checker/event_source.h"
-#include "checker/linearizability/compact_problem.h"
+#include "checker/linearizability/problem/compact_problem.h"
 #include "checker/linearizable.h"
 #include "checker/streaming/open_calls.h"
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "checker/linearizability/failing_prefix.h"
-#include "checker/linearizability/order_result.h"
-#include "checker/linearizability/quick_walk.h"
-#include "checker/linearizability/search_workspace.h"
-#include "checker/linearizability/zones.h"
+#include "checker/linearizability/problem/order_result.h"
+#include "checker/linearizability/search/failing_prefix.h"
+#include "checker/linearizability/search/quick_walk.h"
+#include "checker/linearizability/search/search_workspace.h"
+#include "checker/linearizability/zones/zones.h"
 
 namespace ordeal::checker {
 namespace {

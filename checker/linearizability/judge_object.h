@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checker/linearizability/compact_problem.h"
-#include "checker/linearizability/search.h"
+#include "checker/linearizability/problem/compact_problem.h"
+#include "checker/linearizability/search/search.h"
 
 namespace ordeal::checker {
 

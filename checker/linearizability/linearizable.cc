@@ -12,7 +12,7 @@
 #include "checker/linearizability/early_collection.h"
 #include "checker/linearizability/judge_object.h"
 #include "checker/linearizability/stream_rounds.h"
-#include "checker/linearizability/violation_finding.h"
+#include "checker/linearizability/witness/violation_finding.h"
 #include "checker/phrases.h"
 
 namespace ordeal::checker {

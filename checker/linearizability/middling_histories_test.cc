@@ -6,9 +6,9 @@
 #include <optional>
 #include <ostream>
 
-#include "checker/linearizability/quick_walk.h"
-#include "checker/linearizability/search.h"
-#include "checker/linearizability/search_workspace.h"
+#include "checker/linearizability/search/quick_walk.h"
+#include "checker/linearizability/search/search.h"
+#include "checker/linearizability/search/search_workspace.h"
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/prepared_key.h"

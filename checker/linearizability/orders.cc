@@ -5,7 +5,7 @@
 #include <unordered_map>
 
 #include "checker/history.h"
-#include "checker/linearizability/linearization.h"
+#include "checker/linearizability/witness/linearization.h"
 
 namespace ordeal::checker {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checker/linearizability/budget.h"
+#include "checker/linearizability/problem/budget.h"
 
 namespace ordeal::checker {
 namespace {

@@ -5,7 +5,8 @@
 #include <array>
 #include <cassert>
 
-#include "checker/linearizability/append_order.h"
+#include "checker/linearizability/appends/append_order.h"
+#include "checker/linearizability/revisions/revision_order.h"
 #include "checker/models/kv.h"
 #include "checker/models/kv_append.h"
 #include "checker/models/kv_revisions.h"
@@ -14,7 +15,6 @@
 #include "checker/models/mutex.h"
 #include "checker/models/prefix_machine.h"
 #include "checker/models/register.h"
-#include "checker/revisions/revision_order.h"
 
 namespace ordeal::checker {
 namespace {

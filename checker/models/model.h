@@ -44,7 +44,7 @@ namespace ordeal::checker {
 
 class Machine;            // checker/models/machine.h
 struct MachineMaterials;  // the same
-struct OrderQuestion;     // checker/linearizability/order_result.h
+struct OrderQuestion;     // checker/linearizability/problem/order_result.h
 struct OrderResult;       // the same
 
 // A call with its completion, without strings.

@@ -6,8 +6,8 @@
 #include <random>
 #include <set>
 
-#include "checker/linearizability/brute_force.h"
-#include "checker/linearizability/zones.h"
+#include "checker/linearizability/witness/brute_force.h"
+#include "checker/linearizability/zones/zones.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/sanitizers.h"
 

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "checker/linearizability/compact_problem.h"
-#include "checker/linearizability/order_result.h"
+#include "checker/linearizability/problem/compact_problem.h"
+#include "checker/linearizability/problem/order_result.h"
 #include "checker/linearizable.h"
 
 namespace ordeal::checker {

@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "checker/linearizability/brute_force.h"
-#include "checker/linearizability/budget.h"
-#include "checker/linearizability/problem.h"
+#include "checker/linearizability/problem/budget.h"
+#include "checker/linearizability/problem/problem.h"
+#include "checker/linearizability/witness/brute_force.h"
 
 namespace ordeal::checker {
 

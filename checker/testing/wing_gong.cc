@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "checker/linearizability/brute_force.h"
+#include "checker/linearizability/witness/brute_force.h"
 
 namespace ordeal::checker {
 namespace {
