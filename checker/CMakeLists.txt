@@ -146,48 +146,48 @@ target_link_libraries(checker PRIVATE checker_inner_loops)
 
 ordeal_library(checker_formats
   SOURCES
-    formats/cursor.cc
+    formats/text/cursor.cc
     formats/event_fields.cc
     formats/unnamed_processes.cc
-    formats/json_value.cc
-    formats/json_lines.cc
-    formats/etcd_request.cc
-    formats/etcd_history.cc
-    formats/json_document.cc
-    formats/text_format.cc
+    formats/json/json_value.cc
+    formats/json/json_lines.cc
+    formats/foreign/etcd_request.cc
+    formats/foreign/etcd_history.cc
+    formats/json/json_document.cc
+    formats/text/text_format.cc
     formats/piece_reader.cc
-    formats/json_scanner.cc
-    formats/json_transactions.cc
-    formats/json_fast_path.cc
-    formats/json_fast_path_parts.cc
-    formats/json_lines_stream.cc
+    formats/json/json_scanner.cc
+    formats/json/json_transactions.cc
+    formats/json/json_fast_path.cc
+    formats/json/json_fast_path_parts.cc
+    formats/json/json_lines_stream.cc
     formats/history_stream.cc
-    formats/order_of_times.cc
+    formats/derived/order_of_times.cc
     formats/history_writer.cc
-    formats/edn_writer.cc
-    formats/crc32c.cc
-    formats/binary_writer.cc
-    formats/binary_stream.cc
-    formats/binary_definitions.cc
-    formats/binary_fast_path.cc
-    formats/edn_number.cc
-    formats/edn_forms.cc
-    formats/edn.cc
-    formats/keyed_values.cc
-    formats/jepsen_log.cc
-    formats/records.cc
-    formats/record_words.cc
-    formats/field_mapping.cc
-    formats/log_fields.cc
-    formats/log_outcomes.cc
-    formats/foreign_history.cc
-    formats/dbcop.cc
-    formats/implied_calls.cc
-    formats/maelstrom_errors.cc
-    formats/derived_stream.cc
+    formats/jepsen/edn_writer.cc
+    formats/binary/crc32c.cc
+    formats/binary/binary_writer.cc
+    formats/binary/binary_stream.cc
+    formats/binary/binary_definitions.cc
+    formats/binary/binary_fast_path.cc
+    formats/jepsen/edn_number.cc
+    formats/jepsen/edn_forms.cc
+    formats/jepsen/edn.cc
+    formats/derived/keyed_values.cc
+    formats/jepsen/jepsen_log.cc
+    formats/foreign/records.cc
+    formats/foreign/record_words.cc
+    formats/foreign/field_mapping.cc
+    formats/foreign/log_fields.cc
+    formats/foreign/log_outcomes.cc
+    formats/foreign/foreign_history.cc
+    formats/foreign/dbcop.cc
+    formats/derived/implied_calls.cc
+    formats/jepsen/maelstrom_errors.cc
+    formats/derived/derived_stream.cc
     formats/input_limits.cc
-    formats/cut_text.cc
-    formats/continued_processes.cc
+    formats/text/cut_text.cc
+    formats/derived/continued_processes.cc
     formats/history_reader.cc
   LINK checker)
 
@@ -265,12 +265,12 @@ ordeal_test(checker_formats_test
   SOURCES
     formats/history_reader_test.cc
     formats/understood_texts_test.cc
-    formats/foreign_history_test.cc
+    formats/foreign/foreign_history_test.cc
     formats/input_limits_test.cc
-    formats/etcd_report_test.cc
-    formats/json_lines_stream_test.cc
-    formats/json_fast_path_test.cc
-    formats/binary_test.cc
+    formats/foreign/etcd_report_test.cc
+    formats/json/json_lines_stream_test.cc
+    formats/json/json_fast_path_test.cc
+    formats/binary/binary_test.cc
     formats/recorded_histories_test.cc
   LINK checker_testing
   DEFINE ORDEAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

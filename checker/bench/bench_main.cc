@@ -10,7 +10,7 @@
 
 #include "checker/bench/engines.h"
 #include "checker/bench/model_histories.h"
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "checker/testing/generator.h"
 
 namespace ordeal::checker {

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cassert>
 
-#include "checker/formats/characters.h"
-#include "checker/formats/edn_forms.h"
+#include "checker/formats/jepsen/edn_forms.h"
+#include "checker/formats/text/characters.h"
 #include "checker/formats/unnamed_processes.h"
 #include "checker/whole_number.h"
 

@@ -16,7 +16,7 @@
 #include <string_view>
 
 #include "checker/event.h"
-#include "checker/formats/cursor.h"
+#include "checker/formats/text/cursor.h"
 
 namespace ordeal::checker {
 

@@ -2,15 +2,15 @@
 
 #include <fmt/format.h>
 
-#include "checker/formats/characters.h"
-#include "checker/formats/cursor.h"
-#include "checker/formats/edn.h"
-#include "checker/formats/edn_forms.h"
-#include "checker/formats/jepsen_log.h"
-#include "checker/formats/json_document.h"
-#include "checker/formats/json_lines.h"
-#include "checker/formats/maelstrom_errors.h"
-#include "checker/formats/text_format.h"
+#include "checker/formats/jepsen/edn.h"
+#include "checker/formats/jepsen/edn_forms.h"
+#include "checker/formats/jepsen/jepsen_log.h"
+#include "checker/formats/jepsen/maelstrom_errors.h"
+#include "checker/formats/json/json_document.h"
+#include "checker/formats/json/json_lines.h"
+#include "checker/formats/text/characters.h"
+#include "checker/formats/text/cursor.h"
+#include "checker/formats/text/text_format.h"
 
 namespace ordeal::checker {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <limits>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "checker/testing/histories.h"
 
 namespace ordeal::checker {

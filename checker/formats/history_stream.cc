@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "checker/formats/binary_stream.h"
-#include "checker/formats/dbcop.h"
-#include "checker/formats/foreign_history.h"
+#include "checker/formats/binary/binary_stream.h"
+#include "checker/formats/derived/keyed_values.h"
+#include "checker/formats/foreign/dbcop.h"
+#include "checker/formats/foreign/foreign_history.h"
 #include "checker/formats/held_history.h"
-#include "checker/formats/json_lines.h"
-#include "checker/formats/json_lines_stream.h"
-#include "checker/formats/keyed_values.h"
-#include "checker/formats/text_format.h"
+#include "checker/formats/json/json_lines.h"
+#include "checker/formats/json/json_lines_stream.h"
+#include "checker/formats/text/text_format.h"
 
 namespace ordeal::checker {
 namespace {

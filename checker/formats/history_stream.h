@@ -22,7 +22,7 @@
 
 #include "checker/event_source.h"
 #include "checker/formats/byte_source.h"
-#include "checker/formats/field_mapping.h"
+#include "checker/formats/foreign/field_mapping.h"
 #include "checker/formats/history_reader.h"
 #include "checker/transactions/plain_transaction.h"
 

@@ -2,9 +2,9 @@
 
 #include <string>
 
-#include "checker/formats/binary_writer.h"
-#include "checker/formats/edn_writer.h"
-#include "checker/formats/json_lines.h"
+#include "checker/formats/binary/binary_writer.h"
+#include "checker/formats/jepsen/edn_writer.h"
+#include "checker/formats/json/json_lines.h"
 
 namespace ordeal::checker {
 namespace {

@@ -1,6 +1,6 @@
 #include "checker/fuzz/middling_history.h"
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "checker/testing/generator.h"
 
 namespace ordeal::checker {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "checker/fuzz/small_history.h"
 #include "checker/models/model.h"
 #include "checker/testing/generator.h"

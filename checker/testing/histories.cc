@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checker/formats/event_fields.h"
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 
 namespace ordeal::checker {
 namespace {

@@ -8,11 +8,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include "checker/formats/continued_processes.h"
-#include "checker/formats/derived_stream.h"
+#include "checker/formats/derived/continued_processes.h"
+#include "checker/formats/derived/derived_stream.h"
+#include "checker/formats/derived/implied_calls.h"
+#include "checker/formats/derived/keyed_values.h"
 #include "checker/formats/held_history.h"
-#include "checker/formats/implied_calls.h"
-#include "checker/formats/keyed_values.h"
 #include "checker/history.h"
 #include "harness/config/config_error.h"
 #include "harness/history/open_bytes.h"

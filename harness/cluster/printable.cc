@@ -4,7 +4,7 @@
 
 #include <iterator>
 
-#include "checker/formats/utf8.h"
+#include "checker/formats/text/utf8.h"
 
 namespace ordeal::harness {
 

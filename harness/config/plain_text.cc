@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "checker/formats/utf8.h"
+#include "checker/formats/text/utf8.h"
 #include "harness/config/document.h"
 
 namespace ordeal::harness {

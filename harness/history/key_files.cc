@@ -8,7 +8,7 @@
 #include <system_error>
 #include <utility>
 
-#include "checker/formats/edn_writer.h"
+#include "checker/formats/jepsen/edn_writer.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <random>
 
 #include "checker/formats/history_stream.h"
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "checker/testing/awkward_events.h"
 #include "harness/history/open_sink.h"
 #include "harness/history/raw_bytes.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "checker/formats/edn_forms.h"
+#include "checker/formats/jepsen/edn_forms.h"
 #include "harness/history/history_folder.h"
 #include "harness/history/open_bytes.h"
 

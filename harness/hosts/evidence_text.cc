@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "checker/formats/json_value.h"
+#include "checker/formats/json/json_value.h"
 #include "harness/report/model/recorded_losses.h"
 
 namespace ordeal::harness {

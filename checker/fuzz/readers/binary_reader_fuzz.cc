@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "checker/formats/binary_stream.h"
+#include "checker/formats/binary/binary_stream.h"
+#include "checker/formats/binary/crc32c.h"
 #include "checker/formats/byte_source.h"
-#include "checker/formats/crc32c.h"
 #include "checker/fuzz/readers/counted_memory.h"
 #include "checker/fuzz/readers/outcome.h"
 

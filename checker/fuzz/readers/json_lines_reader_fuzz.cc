@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "checker/formats/byte_source.h"
-#include "checker/formats/json_lines.h"
-#include "checker/formats/json_lines_stream.h"
-#include "checker/formats/text_format.h"
+#include "checker/formats/json/json_lines.h"
+#include "checker/formats/json/json_lines_stream.h"
+#include "checker/formats/text/text_format.h"
 #include "checker/fuzz/readers/counted_memory.h"
 #include "checker/fuzz/readers/outcome.h"
 

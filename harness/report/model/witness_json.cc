@@ -4,7 +4,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/escape.h"
 #include "harness/report/text/quantities.h"

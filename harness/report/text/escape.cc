@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <functional>
 
-#include "checker/formats/utf8.h"
+#include "checker/formats/text/utf8.h"
 
 namespace ordeal::harness {
 namespace {

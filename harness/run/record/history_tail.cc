@@ -10,7 +10,7 @@
 #include <system_error>
 #include <utility>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "harness/history/open_bytes.h"
 
 namespace ordeal::harness {

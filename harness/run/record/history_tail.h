@@ -12,7 +12,7 @@
 
 #include "checker/event.h"
 #include "checker/formats/byte_source.h"
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "harness/history/descriptor.h"
 
 namespace ordeal::harness {

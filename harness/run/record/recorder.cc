@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "checker/streaming/retired_processes.h"
 #include "harness/history/descriptor.h"
 

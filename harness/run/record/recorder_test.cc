@@ -15,7 +15,7 @@
 #include <thread>
 #include <vector>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/run/testing/recorded_history.h"
 

@@ -4,7 +4,7 @@
 
 #include "checker/availability/affected.h"
 #include "checker/formats/history_reader.h"
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "harness/run/record/fault_event.h"
 
 namespace ordeal::harness {

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <random>
 
-#include "checker/formats/json_lines.h"
+#include "checker/formats/json/json_lines.h"
 #include "harness/cluster/testing/temporary_folder.h"
 
 namespace ordeal::harness {

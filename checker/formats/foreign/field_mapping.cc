@@ -1,0 +1,84 @@
+#include "checker/formats/foreign/field_mapping.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+
+#include "checker/formats/text/characters.h"
+#include "checker/formats/text/cursor.h"
+
+namespace ordeal::checker {
+namespace {
+
+constexpr std::array<std::string_view, 16> names_of_roles = {"client",   "id",    "type",   "op",    "key", "value",
+                                                             "expected", "new",   "result", "start", "end", "node",
+                                                             "outcome",  "error", "found",  "ignore"};
+
+void check_meaning(Role role, std::string_view meaning) {
+  std::vector<std::string_view> allowed;
+  if (role == Role::op && !meaning.empty()) return;
+  if (role == Role::type) allowed = {"invoke", "ok", "fail", "info"};
+  if (role == Role::outcome || role == Role::error) allowed = {"ok", "fail", "info", "absent", "mismatch"};
+  if (role == Role::found) allowed = {"true", "false"};
+  if (allowed.empty()) {
+    throw std::invalid_argument("VALUE=MEANING needs a meaning, and one of the roles op, type, outcome, error, found");
+  }
+  if (std::ranges::find(allowed, meaning) != allowed.end()) return;
+  throw std::invalid_argument(
+      fmt::format("the meaning `{}` is unknown; use one of {}", printable(meaning), fmt::join(allowed, ", ")));
+}
+
+}  // namespace
+
+FieldMapping parse_field_mapping(std::string_view text) {
+  const std::size_t equals = text.find('=');
+  const auto* const role = std::ranges::find(names_of_roles, text.substr(0, equals));
+  if (equals == text.npos || equals + 1 == text.size() || role == names_of_roles.end()) {
+    throw std::invalid_argument(fmt::format("`{}` is not ROLE=FIELD, such as outcome=Output.Ok; the roles are {}",
+                                            printable(text), role_names()));
+  }
+  text.remove_prefix(equals + 1);
+  const std::size_t colon = text.find('=') == text.npos ? text.npos : text.find(':');
+  FieldMapping mapping{.role = static_cast<Role>(role - names_of_roles.begin()),
+                       .path = std::string(text.substr(0, colon))};
+  for (std::size_t at = colon; at < text.size();) {
+    // The value ends at the next '=', so it may contain commas.
+    const std::size_t middle = text.find('=', at), end = text.find(',', middle);
+    if (middle == text.npos) {
+      throw std::invalid_argument(fmt::format("`{}` is not VALUE=MEANING", printable(text.substr(at + 1))));
+    }
+    mapping.meanings.emplace_back(text.substr(at + 1, middle - at - 1), text.substr(middle + 1, end - middle - 1));
+    check_meaning(mapping.role, mapping.meanings.back().second);
+    at = end;
+  }
+  return mapping;
+}
+
+std::string to_string(const FieldMapping& mapping) {
+  std::string text = fmt::format("{}={}", names_of_roles[static_cast<std::size_t>(mapping.role)], mapping.path);
+  char separator = ':';
+  for (const auto& [value, meaning] : mapping.meanings) {
+    text += fmt::format("{}{}={}", std::exchange(separator, ','), value, meaning);
+  }
+  return text;
+}
+
+std::string field_flag(const FieldMapping& mapping) {
+  const std::string text = printable(to_string(mapping));
+  const auto is_plain = [](char c) {
+    return is_letter(c) || is_digit(c) || std::string_view("=:,._-").find(c) != std::string_view::npos;
+  };
+  if (std::ranges::all_of(text, is_plain)) return "--field " + text;
+  std::string quoted = "--field '";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+std::string role_names() {
+  return fmt::format("{}", fmt::join(names_of_roles, ", "));
+}
+
+}  // namespace ordeal::checker

@@ -1,0 +1,68 @@
+// The usual meanings of field names and values in other programs' logs. Pure; any thread.
+//
+// Case and punctuation never matter: clientId is client_id, and NOT_FOUND is not-found. A word that is not listed here
+// needs a mapping (field_mapping.h).
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "checker/event.h"
+#include "checker/formats/foreign/field_mapping.h"
+
+namespace ordeal::checker {
+
+// Where a field is: in the record itself, or in a nested request or response such as Porcupine's Input and Output.
+enum class Side : std::uint8_t { top, input, output };
+
+// What a record reports about its operation. If several fields report something, the last in this order counts.
+enum class ReportedOutcome : std::uint8_t {
+  ok,
+  not_found,    // found: false. Only for reads, because Go also writes it for every other operation
+  not_swapped,  // swapped: false. Only for a cas or an acquire, for the same reason
+  negative,     // a bare `false`: the operation was rejected or timed out, or the key is missing
+  fail,
+  mismatch,
+  absent,
+  info,
+};
+
+struct NameMeaning {
+  std::optional<Role> role = {};
+  std::size_t rank = 0;  // among fields of the same role, the lowest rank is used
+  bool is_flag = false;  // 1 and 0 mean true and false
+  ReportedOutcome if_true = ReportedOutcome::ok, if_false = ReportedOutcome::negative;
+};
+
+NameMeaning meaning_of_name(std::string_view name, Side side);
+NameMeaning meaning_of_role(Role role);
+// The side of the fields within a map of this name; nullopt: such a map is a value.
+std::optional<Side> side_within(std::string_view name);
+
+// For a field of the role outcome, error or found. nullopt: the value is unknown.
+std::optional<ReportedOutcome> outcome_in(const NameMeaning& field, const Value& value);
+// The same for a string that may also be data, such as a result.
+std::optional<ReportedOutcome> outcome_word(const Value& value);
+bool applies_to(ReportedOutcome outcome, std::string_view f);
+
+// The role of an extra field if ignoring the field would misread the event; otherwise nullopt.
+std::optional<Role> role_that_changes(const Event& event, std::string_view name, const Value& value);
+
+std::string plain_word(std::string_view word);                        // lower-case letters and digits only
+bool is_among(std::string_view word, std::string_view spaced_words);  // " a b c "
+
+// "Set" is write. Words that may mean several functions stay as they are, and checker/models/guess.h asks about them.
+std::string function_meant_by(std::string_view word);
+// Whether the function takes no argument and returns a value, as a read does.
+bool only_asks(std::string_view f);
+
+// "call" is invoke, "timeout" is info. nullopt for a word that may mean several, such as "error".
+std::optional<EventType> type_meant_by(std::string_view word);
+
+// A number, or a date and time, as seconds. Only differences matter, so numbers may count anything.
+std::optional<long double> moment_in(const Value& value);
+
+}  // namespace ordeal::checker

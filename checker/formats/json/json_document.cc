@@ -1,0 +1,73 @@
+#include "checker/formats/json/json_document.h"
+
+#include <fmt/format.h>
+
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "checker/formats/foreign/etcd_report.h"
+#include "checker/formats/json/json_lines.h"
+#include "checker/formats/json/json_value.h"
+#include "checker/formats/text/cut_text.h"
+
+namespace ordeal::checker {
+namespace {
+
+// Calls `read()` at each object; it must parse it. Returns where the text was cut short, or nullopt if it is complete.
+std::optional<std::string> for_each_object(Cursor& cursor, const std::function<void()>& read) {
+  skip_json_blanks(cursor);
+  const bool is_array = cursor.take_if('[');
+  for (bool is_first = true;; is_first = false) {
+    skip_json_blanks(cursor);
+    if (!is_first && cursor.take_if(',')) skip_json_blanks(cursor);
+    if (is_array && cursor.take_if(']')) break;
+    if (cursor.at_end()) return is_array ? std::optional("the array is not closed") : std::nullopt;
+    const std::size_t begin = cursor.at();
+    try {
+      read();
+    } catch (const FormatError& error) {
+      if (!cursor.at_end() || !is_cut_json(cursor.text().substr(begin))) throw;
+      return error.what();
+    }
+  }
+  skip_json_blanks(cursor);
+  if (!cursor.at_end()) cursor.fail("nothing after the history's ']'");
+  return std::nullopt;
+}
+
+bool holds_operations(Cursor cursor) {
+  skip_json_blanks(cursor);
+  if (cursor.take_if('[')) skip_json_blanks(cursor);
+  if (!cursor.take_if('{')) return false;
+  skip_json_blanks(cursor);
+  return cursor.text().substr(cursor.at()).starts_with("\"ClientId\"");
+}
+
+}  // namespace
+
+HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory) {
+  Cursor cursor(text, file_name, 0, memory);
+  HistoryFile file{.events = {}, .format = "JSON"};
+  std::optional<std::string> cut;
+  if (holds_operations(cursor)) {
+    std::vector<EtcdRequest> requests;
+    cut = for_each_object(cursor, [&] {
+      const std::size_t at = cursor.at();
+      requests.push_back(etcd_request(parse_json(cursor), cursor, at));
+    });
+    file = etcd_history(std::move(requests), file_name);
+  } else {
+    UnreadFields unread;
+    const auto next_index = [&] { return file.events.empty() ? 0 : file.events.back().index + 1; };
+    cut = for_each_object(cursor, [&] { file.events.push_back(parse_json_event(cursor, next_index(), unread)); });
+    if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
+  }
+  if (cut) {
+    file.warnings.push_back(fmt::format("{}: the file is truncated (events read before the cut: {}): {}", file_name,
+                                        file.events.size(), *cut));
+  }
+  return file;
+}
+
+}  // namespace ordeal::checker

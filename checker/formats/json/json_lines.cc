@@ -1,0 +1,114 @@
+#include "checker/formats/json/json_lines.h"
+
+#include <fmt/format.h>
+
+#include <iterator>
+
+#include "checker/formats/foreign/record_words.h"
+#include "checker/formats/jepsen/maelstrom_errors.h"
+#include "checker/formats/json/json_value.h"
+#include "checker/formats/text/cursor.h"
+#include "checker/formats/text/cut_text.h"
+
+namespace ordeal::checker {
+
+std::string write_json_line(const Event& event) {
+  std::string out;
+  out.reserve(160);
+  fmt::format_to(std::back_inserter(out), R"({{"index":{},"time":{},"process":)", event.index, event.time.count());
+  if (event.process == nemesis_process) {
+    out += R"("nemesis")";
+  } else {
+    fmt::format_to(std::back_inserter(out), "{}", event.process);
+  }
+  out += R"(,"type":")";
+  out += name_of(event.type);
+  out += R"(","f":)";
+  write_json_string(out, event.f);
+  if (event.key) {
+    out += R"(,"key":)";
+    write_json_string(out, *event.key);
+  }
+  if (!event.value.is_nil()) {
+    out += R"(,"value":)";
+    write_json_value(out, event.value);
+  }
+  if (!event.node.empty()) {
+    out += R"(,"node":)";
+    write_json_string(out, event.node);
+  }
+  if (!event.error.empty()) {
+    out += R"(,"error":)";
+    write_json_string(out, event.error);
+  }
+  return out + '}';
+}
+
+Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread) {
+  const std::size_t event_at = cursor.at();
+  EventBuilder builder;
+  Map others;
+  parse_json_fields(cursor, [&](const std::string& name, std::size_t name_at) {
+    const EventField field = event_field_named(name);
+    if (field == EventField::none) {
+      unread.note(name);
+      cursor.expect_document();  // as in {"test": "mine", "history": [...]}, which another reader handles
+      others.emplace_back(name, parse_json(cursor));
+      cursor.expect_document(false);
+      return;
+    }
+    if (builder.has(field)) cursor.fail_at(name_at, fmt::format("\"{}\" a second time", name), "unique field names");
+    const std::size_t value_at = cursor.at();
+    builder.set(field, parse_json(cursor), cursor, value_at);
+  });
+  Event event = builder.finish(cursor, event_at, next_index);
+  for (const auto& [name, value] : others) {
+    const std::optional<Role> role = role_that_changes(event, name, value);
+    if (!role) continue;
+    cursor.fail_at(event_at, fmt::format("an event whose field \"{}\" is {}", printable(name), in_words(value)),
+                   fmt::format("only type and value to describe the operation; to read this field too, pass {}",
+                               field_flag({.role = *role, .path = name})));
+  }
+  // Only Maelstrom's [name, text] form: the plain errors of our own runs keep their meaning.
+  if (event.error.starts_with('[')) interpret_maelstrom_error(event);
+  return event;
+}
+
+Event parse_json_line(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread) {
+  Event event = parse_json_event(cursor, next_index, unread);
+  skip_json_blanks(cursor);
+  if (!cursor.at_end()) cursor.fail("the end of the line after the event's '}'");
+  return event;
+}
+
+std::string cut_line_warning(const FormatError& error, std::size_t line, std::size_t events) {
+  return fmt::format("{} (the file is truncated in its last line, {}; events read before the cut: {})", error.what(),
+                     line, events);
+}
+
+HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const BeforePiece& before,
+                            UnreadFields* unread) {
+  HistoryFile file{.events = {}, .format = "JSON Lines"};
+  UnreadFields ignored;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t newline = text.find('\n', begin);
+    const bool complete = newline != std::string_view::npos;
+    const std::size_t end = complete ? newline : text.size();
+    const std::size_t line_begin = begin;
+    Cursor cursor(text.substr(0, end), file_name, before.lines);
+    cursor.jump(begin);
+    skip_json_blanks(cursor);
+    begin = complete ? end + 1 : end;
+    if (cursor.at_end()) continue;
+    try {
+      const std::uint64_t next_index = file.events.empty() ? before.next_index : file.events.back().index + 1;
+      file.events.push_back(parse_json_line(cursor, next_index, unread == nullptr ? ignored : *unread));
+    } catch (const FormatError& error) {
+      if (complete || !is_cut_json(text.substr(line_begin, end - line_begin))) throw;
+      file.warnings.push_back(cut_line_warning(error, cursor.line(), before.events + file.events.size()));
+    }
+  }
+  return file;
+}
+
+}  // namespace ordeal::checker

@@ -1,0 +1,180 @@
+#include "checker/formats/json/json_lines_stream.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "checker/formats/json/json_lines.h"
+#include "checker/formats/text/cut_text.h"
+#include "checker/formats/text/text_format.h"
+
+namespace ordeal::checker {
+namespace {
+
+constexpr std::size_t largest_batch = 1024;
+
+}  // namespace
+
+JsonLinesStream::JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece, ReadMemory memory)
+    : file_name_(std::move(file_name)), memory_(memory), reader_(bytes, piece), batch_(largest_batch) {}
+
+const std::string& JsonLinesStream::format() const {
+  static const std::string name = "JSON Lines";
+  return name;
+}
+
+void JsonLinesStream::rewind() {
+  reader_.rewind();
+  lines_ = events_ = next_index_ = 0;
+}
+
+bool JsonLinesStream::scan(CompactEvent& event) {
+  const char* const begin = reader_.available().data();
+  const char* const end = scanner_.scan(begin, event);
+  if (end == nullptr) return false;
+  if (event.index == 0) event.index = next_index_;  // 0 stands for a missing index, too
+  reader_.consume(static_cast<std::size_t>(end - begin));
+  ++lines_;
+  ++events_;
+  next_index_ = event.index + 1;
+  return true;
+}
+
+// Takes as many of the next lines as the fast path accepts.
+std::size_t JsonLinesStream::take_by_fast_path(std::span<CompactEvent> out) {
+  const char* const begin = reader_.available().data();
+  const char* end = begin;
+  const std::size_t taken = fast_path_.take(end, out);
+  if (taken == 0) return 0;
+  reader_.consume(static_cast<std::size_t>(end - begin));
+  lines_ += taken;
+  events_ += taken;
+  // All lines that were taken here have indices of the same length, so only one-digit ones can be 0, that is, missing.
+  if (out[taken - 1].index < 10) {
+    for (std::size_t i = 0; i < taken; ++i) {
+      if (out[i].index == 0) out[i].index = i == 0 ? next_index_ : out[i - 1].index + 1;
+    }
+  }
+  next_index_ = out[taken - 1].index + 1;
+  return taken;
+}
+
+// The next line without its newline. Does not consume it.
+std::string_view JsonLinesStream::next_line(bool& complete) {
+  std::size_t searched = 0;
+  while (true) {
+    const std::string_view text = reader_.available();
+    const std::size_t newline = text.find('\n', searched);
+    complete = newline != std::string_view::npos;
+    if (complete) return text.substr(0, newline);
+    searched = text.size();
+    if (searched >= largest_item) reject_large_item(fmt::format("{}:{}", file_name_, lines_ + 1), "line");
+    if (!reader_.more()) return reader_.available();
+  }
+}
+
+Event JsonLinesStream::parse_here(std::string_view line) {
+  Cursor cursor(line, file_name_, lines_, memory_);
+  cursor.take_while([](char c) { return c == ' ' || c == '\t' || c == '\r'; });
+  return parse_json_line(cursor, next_index_, unread_);
+}
+
+std::optional<Event> JsonLinesStream::parse() {
+  while (true) {
+    const std::string_view rest = reader_.available();
+    const std::size_t empty_lines = std::min(rest.find_first_not_of('\n'), rest.size());
+    reader_.consume(empty_lines);
+    lines_ += empty_lines;
+    const bool at_begin = reader_.offset() == 0;
+    bool complete = true;
+    std::string_view line = next_line(complete);
+    const std::size_t size = line.size() + (complete ? 1 : 0);
+    if (size == 0) return std::nullopt;
+    if (at_begin && line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
+    std::optional<Event> event;
+    try {
+      if (line.find_first_not_of(" \t\r") != std::string_view::npos) event = parse_here(line);
+    } catch (const FormatError& error) {
+      if (complete || !is_cut_json(line)) throw;
+      cut_ = cut_line_warning(error, lines_ + 1, events_);
+    }
+    reader_.consume(size);
+    ++lines_;
+    if (!event) continue;
+    ++events_;
+    next_index_ = event->index + 1;
+    return event;
+  }
+}
+
+CompactEvent JsonLinesStream::compacted(const Event& event) {
+  try {
+    return compact(event, vocabulary_);
+  } catch (const std::length_error& error) {
+    throw FormatError(fmt::format("{}:{}:1: {}", file_name_, lines_, error.what()));
+  }
+}
+
+const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary) {
+  const char* const begin = reader_.available().data();
+  const char* const end = transactions_.scan(begin, transaction_, vocabulary);
+  if (end == nullptr) return nullptr;
+  if (transaction_.index == 0) transaction_.index = next_index_;
+  reader_.consume(static_cast<std::size_t>(end - begin));
+  ++lines_;
+  ++events_;
+  next_index_ = transaction_.index + 1;
+  return &transaction_;
+}
+
+std::span<const CompactEvent> JsonLinesStream::next() {
+  std::size_t size = 0;
+  while (size < largest_batch) {
+    size += take_by_fast_path(std::span(batch_).subspan(size));
+    if (size == largest_batch) break;
+    const char* const line = reader_.available().data();
+    if (scan(batch_[size])) {
+      fast_path_.learn(line, batch_[size++]);
+      continue;
+    }
+    const std::optional<Event> event = parse();
+    if (!event) break;
+    if (event->process != nemesis_process) batch_[size++] = compacted(*event);
+  }
+  return {batch_.data(), size};
+}
+
+// Only the lines that are wanted go through the full parser.
+History JsonLinesStream::fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) {
+  History out;
+  rewind();
+  while (true) {
+    const std::string_view before = reader_.available();
+    CompactEvent event;
+    if (scan(event)) {
+      if (event.index > last) break;
+      if (!wanted(event)) continue;
+      --lines_;  // scan() has counted this line already, and a message would name the next one
+      out.push_back(parse_here(before.substr(0, before.find('\n'))));
+      ++lines_;
+    } else {
+      std::optional<Event> full = parse();
+      if (!full || full->index > last) break;
+      if (full->process != nemesis_process && wanted(compacted(*full))) out.push_back(std::move(*full));
+    }
+  }
+  rewind();
+  return out;
+}
+
+std::vector<std::string> JsonLinesStream::warnings() const {
+  std::vector<std::string> out;
+  if (cut_) out.push_back(*cut_);
+  if (const auto warning = unread_.warning(file_name_)) out.push_back(*warning);
+  out.insert(out.end(), noted_.begin(), noted_.end());
+  return out;
+}
+
+}  // namespace ordeal::checker

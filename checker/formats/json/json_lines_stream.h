@@ -1,0 +1,65 @@
+// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonFastPath for lines like earlier
+// ones, JsonScanner for any line that our recorder writes, and the parser of json_lines.h for everything else.  Not
+// thread-safe.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "checker/formats/event_fields.h"
+#include "checker/formats/history_stream.h"
+#include "checker/formats/json/json_fast_path.h"
+#include "checker/formats/json/json_scanner.h"
+#include "checker/formats/json/json_transactions.h"
+#include "checker/formats/piece_reader.h"
+
+namespace ordeal::checker {
+
+class JsonLinesStream final : public HistoryStream {
+ public:
+  // `bytes` must outlive the stream and stand at their start.
+  JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::default_size,
+                  ReadMemory memory = {});
+
+  const std::string& format() const override;
+  std::span<const CompactEvent> next() override;
+  void rewind() override;
+  const Vocabulary& vocabulary() const override { return vocabulary_; }
+  Vocabulary& vocabulary() override { return vocabulary_; }
+  std::optional<Event> next_in_full() override { return parse(); }
+  const PlainTransaction* next_transaction(Vocabulary& vocabulary) override;
+  History fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) override;
+  std::vector<std::string> warnings() const override;
+  // warnings() lists these after the stream's own
+  void warn(std::string warning) { noted_.push_back(std::move(warning)); }
+
+ private:
+  std::size_t take_by_fast_path(std::span<CompactEvent> out);
+  bool scan(CompactEvent& event);  // false: the scanner refuses the next line, or part of it is not in the buffer yet
+  std::optional<Event> parse();    // the next line that is not blank; nullopt at the end
+  CompactEvent compacted(const Event& event);
+  std::string_view next_line(bool& complete);
+  Event parse_here(std::string_view line);  // throws FormatError
+
+  std::string file_name_;
+  ReadMemory memory_;
+  PieceReader reader_;
+  Vocabulary vocabulary_;
+  JsonScanner scanner_{vocabulary_};
+  JsonFastPath fast_path_;
+  JsonTransactions transactions_;
+  PlainTransaction transaction_;
+  std::vector<CompactEvent> batch_;
+  // What was consumed so far; the index for an event without one.
+  std::uint64_t lines_ = 0, events_ = 0, next_index_ = 0;
+  // The warning about a last line that was cut short; kept, as each reading finds it again.
+  std::optional<std::string> cut_;
+  UnreadFields unread_;
+  std::vector<std::string> noted_;
+};
+
+}  // namespace ordeal::checker
