@@ -9,15 +9,15 @@ ordeal_library(checker
     vocabulary.cc
     compact_event.cc
     event_source.cc
-    exercised.cc
+    pipeline/exercised.cc
     history.cc
     models/model.cc
-    models/guess.cc
+    pipeline/guess.cc
     models/initial_value.cc
     models/reported_initial.cc
     models/register.cc
     models/mutex.cc
-    models/reentrant_lock.cc
+    lock/reentrant_lock.cc
     models/kv.cc
     models/kv_append.cc
     models/kv_revisions.cc
@@ -117,10 +117,10 @@ ordeal_library(checker
     sessions/repeated_values.cc
     sessions/fault_words.cc
     sessions/session_check.cc
-    catalogue.cc
+    pipeline/catalogue.cc
     status/leader_claim.cc
     status/status_check.cc
-    availability/affected.cc
+    status/affected.cc
     availability/availability_check.cc
     availability/cluster_health.cc
     availability/lasting_majority.cc
@@ -224,7 +224,7 @@ ordeal_test(witness_test
   TIMEOUT 1800)
 
 ordeal_test(checker_models_test
-  SOURCES alike_values_test.cc catalogue_test.cc exercised_test.cc models/model_test.cc models/guess_test.cc
+  SOURCES alike_values_test.cc pipeline/catalogue_test.cc pipeline/exercised_test.cc models/model_test.cc pipeline/guess_test.cc
     models/initial_value_test.cc linearizability/problem/compact_problem_test.cc linearizability/appends/append_order_test.cc linearizability/revisions/revision_order_test.cc
   LINK checker_testing
   TIMEOUT 600)

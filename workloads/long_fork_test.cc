@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 #include "workloads/testing/played_transactions.h"
 
 namespace ordeal::workloads {

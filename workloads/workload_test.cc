@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 
 namespace ordeal::workloads {
 namespace {

@@ -18,9 +18,9 @@
 #include <string>
 #include <vector>
 
-#include "checker/availability/affected.h"
 #include "checker/availability/lasting_majority.h"
 #include "checker/event.h"
+#include "checker/status/affected.h"
 
 namespace ordeal::checker {
 

@@ -10,9 +10,9 @@
 #include <set>
 #include <utility>
 
-#include "checker/availability/affected.h"
 #include "checker/availability/cluster_health.h"
 #include "checker/phrases.h"
+#include "checker/status/affected.h"
 #include "checker/status/leader_claim.h"
 
 namespace ordeal::checker {

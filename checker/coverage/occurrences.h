@@ -23,9 +23,9 @@
 #include <utility>
 #include <vector>
 
-#include "checker/availability/affected.h"
 #include "checker/availability/cluster_health.h"
 #include "checker/event.h"
+#include "checker/status/affected.h"
 #include "checker/status/leader_claim.h"
 
 namespace ordeal::checker {

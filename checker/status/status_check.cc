@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "checker/availability/affected.h"
 #include "checker/phrases.h"
+#include "checker/status/affected.h"
 
 namespace ordeal::checker {
 namespace {

@@ -7,8 +7,8 @@
 #include <memory>
 #include <string>
 
-#include "checker/catalogue.h"
 #include "checker/formats/foreign/field_mapping.h"
+#include "checker/pipeline/catalogue.h"
 #include "checker/transactions/consistency.h"
 #include "harness/check/machine.h"
 #include "harness/cli/check_history.h"

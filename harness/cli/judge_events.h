@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "checker/catalogue.h"
 #include "checker/formats/history_stream.h"
 #include "checker/linearizable.h"
+#include "checker/pipeline/catalogue.h"
 
 namespace ordeal::harness {
 

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "checker/catalogue.h"
 #include "checker/formats/history_stream.h"
 #include "checker/linearizable.h"
+#include "checker/pipeline/catalogue.h"
 #include "checker/transactions/consistency.h"
 #include "harness/cli/check_history.h"
 

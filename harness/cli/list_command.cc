@@ -12,7 +12,7 @@
 #include <memory>
 #include <sstream>
 
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 #include "harness/cli/fault_list.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/plan_keys.h"

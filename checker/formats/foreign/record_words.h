@@ -54,7 +54,7 @@ std::optional<Role> role_that_changes(const Event& event, std::string_view name,
 std::string plain_word(std::string_view word);                        // lower-case letters and digits only
 bool is_among(std::string_view word, std::string_view spaced_words);  // " a b c "
 
-// "Set" is write. Words that may mean several functions stay as they are, and checker/models/guess.h asks about them.
+// "Set" is write. Words that may mean several functions stay as they are, and checker/pipeline/guess.h asks about them.
 std::string function_meant_by(std::string_view word);
 // Whether the function takes no argument and returns a value, as a read does.
 bool only_asks(std::string_view f);

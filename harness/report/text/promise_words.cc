@@ -5,7 +5,7 @@
 #include <cctype>
 #include <utility>
 
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 
 namespace ordeal::harness {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 
 namespace ordeal::harness {
 namespace {

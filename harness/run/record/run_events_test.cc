@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "checker/availability/affected.h"
 #include "checker/formats/history_reader.h"
 #include "checker/formats/json/json_lines.h"
+#include "checker/status/affected.h"
 #include "harness/run/record/fault_event.h"
 
 namespace ordeal::harness {

@@ -11,9 +11,9 @@
 #include <memory>
 #include <utility>
 
-#include "checker/catalogue.h"
 #include "checker/event_check.h"
 #include "checker/linearizable.h"
+#include "checker/pipeline/catalogue.h"
 #include "harness/check/machine.h"
 #include "harness/run/verdict/history_source.h"
 

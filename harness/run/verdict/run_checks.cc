@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 #include "checker/sessions/session_check.h"
 #include "checker/status/status_check.h"
 #include "checker/transactions/transaction_check.h"

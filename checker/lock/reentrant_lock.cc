@@ -1,4 +1,4 @@
-#include "checker/models/reentrant_lock.h"
+#include "checker/lock/reentrant_lock.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 
 #include <gtest/gtest.h>
 

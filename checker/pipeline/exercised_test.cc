@@ -1,4 +1,4 @@
-#include "checker/exercised.h"
+#include "checker/pipeline/exercised.h"
 
 #include <gtest/gtest.h>
 

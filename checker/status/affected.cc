@@ -1,4 +1,4 @@
-#include "checker/availability/affected.h"
+#include "checker/status/affected.h"
 
 #include <algorithm>
 #include <set>

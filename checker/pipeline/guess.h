@@ -11,8 +11,8 @@
 #include <unordered_set>
 #include <vector>
 
-#include "checker/catalogue.h"
 #include "checker/event_source.h"
+#include "checker/pipeline/catalogue.h"
 
 namespace ordeal::checker {
 

@@ -1,4 +1,4 @@
-#include "checker/catalogue.h"
+#include "checker/pipeline/catalogue.h"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "checker/counter/counter_check.h"
 #include "checker/counter/counter_judge.h"
 #include "checker/lock/lock_check.h"
-#include "checker/models/reentrant_lock.h"
+#include "checker/lock/reentrant_lock.h"
 #include "checker/monotonic/monotonic_check.h"
 #include "checker/queue/queue_check.h"
 #include "checker/sessions/session_check.h"

@@ -1,4 +1,4 @@
-#include "checker/models/guess.h"
+#include "checker/pipeline/guess.h"
 
 #include <gtest/gtest.h>
 
