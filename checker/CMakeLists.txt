@@ -27,7 +27,7 @@ ordeal_library(checker
     models/multi_register_machine.cc
     linearizability/problem/problem.cc
     linearizability/problem/compact_problem.cc
-    linearizability/problem/order_result.cc
+    linearizability/response_order.cc
     linearizability/revisions/revision_facts.cc
     linearizability/revisions/gap_fillers.cc
     linearizability/revisions/open_changes.cc

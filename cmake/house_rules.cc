@@ -2,6 +2,7 @@
 // mistake and the cure. Usage: house-rules SOURCE_DIR
 //
 //   arrows   which folder may include which (the tables below)
+//   layers   within checker/ and harness/, a directory includes only those below it
 //   purity   a pure folder includes nothing that acts: no threads, clocks, sockets, files, logging, global randomness
 //   names    no file or folder called util, common, misc, helpers or base: they attract everything
 //   types    no two headers define types with the same namespace and name: the linker would mix up their vectors
@@ -53,18 +54,40 @@ const std::vector<Folder> folders = {
     {"cmake", {}},
 };
 
-// The folders of harness/. Each may include only those before it, so that there are no circles.
+// Layers: a directory may include only those before it, so that there are no cycles. "." stands for the files that are
+// in no subdirectory.
+const std::vector<std::string> checker_layers = {
+    ".",       "models", "streaming",      "linearizability", "transactions", "sessions", "set",
+    "counter", "bank",   "causal_reverse", "monotonic",       "unique",       "queue",    "lock",
+    "watch",   "status", "availability",   "coverage",        "formats",      "pipeline", "testing",
+    "fuzz",    "bench"};
+const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
+                                                         "frontier", "search",  "witness",   "."};
+
 const std::vector<std::string> harness_layers = {"history", "http",     "check",    "config",  "sandbox",  "report",
                                                  "cluster", "clients",  "children", "hosts",   "script",   "generate",
                                                  "run",     "execute",  "agent",    "batch",   "campaign", "serve",
                                                  "mutants", "scenario", "shrink",   "targets", "cli"};
 
+struct Layering {
+  std::string path;
+  std::vector<std::string> layers;
+  bool binds_tests = false;  // the checker's tests compare its layers with each other
+};
+const std::vector<Layering> layerings = {{"checker", checker_layers},
+                                         {"checker/linearizability", linearizability_layers},
+                                         {"harness", harness_layers, true}};
+
+// Pure directories inside a folder that is not pure. They may hold a std::filesystem::path as a value.
+const std::vector<std::string> pure_layers = {"harness/script", "harness/generate"};
+
 // Standard headers that would let a pure folder act. <chrono> is allowed for its durations; its clocks are not.
 const std::set<std::string> acting_headers = {
     "thread", "mutex",   "shared_mutex", "condition_variable", "future", "atomic",     "stop_token", "semaphore",
     "latch",  "barrier", "fstream",      "iostream",           "cstdio", "filesystem", "ctime",      "csignal"};
-const std::vector<std::string> acting_words = {"steady_clock::now",  "system_clock::now", "high_resolution_clock",
-                                               "std::random_device", "std::rand(",        "getenv("};
+const std::vector<std::string> acting_words = {
+    "steady_clock::now", "system_clock::now", "high_resolution_clock", "std::random_device", "std::rand(",
+    "getenv(",           "std::this_thread",  "std::ifstream",         "std::ofstream",      "fmt::print("};
 const std::set<std::string> banned_names = {"util", "utils", "common", "misc", "helper", "helpers", "base"};
 
 int findings = 0;
@@ -94,18 +117,21 @@ std::string joined(const std::vector<std::string>& names) {
   return text.empty() ? "nothing of ours" : text;
 }
 
-std::ptrdiff_t harness_layer_of(const std::string& path) {
-  const fs::path folder = *std::next(fs::path(path).begin());
-  return std::find(harness_layers.begin(), harness_layers.end(), folder.string()) - harness_layers.begin();
+auto layer_of(const Layering& layering, const std::string& path) {
+  const std::size_t begin = layering.path.size() + 1, end = path.find('/', begin);
+  return std::ranges::find(layering.layers, end == std::string::npos ? "." : path.substr(begin, end - begin));
 }
 
-void check_harness_layers(const std::string& where, const std::string& include) {
-  const std::ptrdiff_t from = harness_layer_of(where), to = harness_layer_of(include);
-  const auto layers = std::ssize(harness_layers);
-  if (from == layers || to == layers) {
-    report(where, "a folder of harness/ is in no layer", "add it to harness_layers in cmake/house_rules.cc");
-  } else if (to > from) {
-    report(where, "includes \"" + include + "\", which stands above it", "move what both need to the lower folder");
+void check_layers(const std::string& where, const std::string& path, const std::string& include) {
+  for (const Layering& layering : layerings) {
+    if (!starts_with_path(path, layering.path) || !starts_with_path(include, layering.path)) continue;
+    if (!layering.binds_tests && path.ends_with("_test.cc")) continue;
+    const auto from = layer_of(layering, path), to = layer_of(layering, include);
+    if (from == layering.layers.end() || to == layering.layers.end()) {
+      report(where, "a directory of " + layering.path + "/ is in no layer", "add it in cmake/house_rules.cc");
+    } else if (to > from) {
+      report(where, "includes \"" + include + "\" from a higher layer", "move what both need to the lower layer");
+    }
   }
 }
 
@@ -116,29 +142,32 @@ void check_our_include(const std::string& where, const Folder& from, const std::
            "write the path from the repository's root");
     return;
   }
-  if (to == &from && from.path == "harness") check_harness_layers(where, include);
   if (to == &from) return;
   if (std::find(from.may_include.begin(), from.may_include.end(), to->path) != from.may_include.end()) return;
   report(where, "forbidden arrow " + from.path + " -> " + to->path,
          from.path + " may include " + joined(from.may_include));
 }
 
+bool is_in_pure_layer(const std::string& path) {
+  return std::ranges::any_of(pure_layers, [&](const std::string& layer) { return starts_with_path(path, layer); });
+}
+
 // The tests and programs of a pure folder may act.
 bool must_be_pure(const Folder& folder, const std::string& path) {
-  return folder.pure && !path.ends_with("_test.cc") && !path.ends_with("_main.cc") &&
+  return (folder.pure || is_in_pure_layer(path)) && !path.ends_with("_test.cc") && !path.ends_with("_main.cc") &&
          path.find("/testing/") == std::string::npos;
 }
 
 void check_library_include(const std::string& where, const Folder& from, const std::string& path,
                            const std::string& include) {
   if (!must_be_pure(from, path)) return;
+  if (is_in_pure_layer(path) && (include == "filesystem" || include.starts_with("yaml-cpp/"))) return;
   const bool json_in_formats = starts_with_path(path, "checker/formats") && include.rfind("boost/json", 0) == 0;
   const bool container = include.rfind("boost/container", 0) == 0 || include.rfind("boost/unordered", 0) == 0;
   const bool foreign =
       include.find('/') != std::string::npos && include.rfind("fmt/", 0) != 0 && !container && !json_in_formats;
   if (foreign || acting_headers.contains(include)) {
-    report(where, from.path + " is pure and must not include <" + include + ">",
-           "let the harness act and pass values in");
+    report(where, "pure code must not include <" + include + ">", "let the caller act and pass values in");
   }
 }
 
@@ -164,6 +193,14 @@ std::optional<Include> include_of(std::string_view line) {
   return Include{.ours = ours, .path = std::string(line.substr(1, end - 1))};
 }
 
+bool uses_file_system(std::string_view line) {
+  constexpr std::string_view library = "std::filesystem";
+  for (auto at = line.find(library); at != line.npos; at = line.find(library, at + 1)) {
+    if (!line.substr(at + library.size()).starts_with("::path")) return true;
+  }
+  return false;
+}
+
 void check_lines(const fs::path& file, const std::string& path, const Folder& folder) {
   std::ifstream in(file);
   std::string line;
@@ -172,15 +209,17 @@ void check_lines(const fs::path& file, const std::string& path, const Folder& fo
     if (const std::optional<Include> include = include_of(line)) {
       if (include->ours) {
         check_our_include(where, folder, include->path);
+        check_layers(where, path, include->path);
       } else {
         check_library_include(where, folder, path, include->path);
       }
       continue;
     }
     if (!must_be_pure(folder, path)) continue;
+    if (uses_file_system(line)) report(where, "pure code must not use the file system", "only paths are values");
     for (const std::string& word : acting_words) {
       if (line.find(word) != std::string::npos) {
-        report(where, folder.path + " is pure and must not use " + word, "take the value as an argument");
+        report(where, "pure code must not use " + word, "take the value as an argument");
       }
     }
   }

@@ -8,6 +8,7 @@
 #include "checker/linearizability/collection.h"
 #include "checker/linearizability/judge_object.h"
 #include "checker/linearizability/problem/order_result.h"
+#include "checker/linearizability/response_order.h"
 #include "checker/linearizability/search/quick_walk.h"
 #include "checker/linearizability/search/search.h"
 #include "checker/linearizability/zones/zones.h"

@@ -8,6 +8,7 @@
 #include "checker/linearizability/appends/append_order.h"
 #include "checker/linearizability/frontier/frontier.h"
 #include "checker/linearizability/judge_object.h"
+#include "checker/linearizability/response_order.h"
 #include "checker/linearizability/search/depth_first.h"
 #include "checker/linearizability/search/failing_prefix.h"
 #include "checker/linearizability/search/quick_walk.h"
@@ -176,7 +177,7 @@ OrderQuestion question_of(FuzzedHistory& history) {
 }
 
 FuzzedAnswer by_order(FuzzedHistory& history) {
-  if (history.model().order == nullptr) return {};
+  if (history.model().order == OrderShownBy::nothing) return {};
   const OrderQuestion question = question_of(history);
   const OrderResult result = judge_by_order(question);
   if (result.answer == OrderResult::Answer::not_applicable) return {};
@@ -191,12 +192,12 @@ FuzzedAnswer answer_of(const OrderResult& result) {
 
 // The two parts of the order of appends are tested separately.
 FuzzedAnswer by_appends_at_first_sight(FuzzedHistory& history) {
-  if (history.model().order != append_order) return {};
+  if (history.model().order != OrderShownBy::appends) return {};
   return answer_of(append_first_look(question_of(history)));
 }
 
 FuzzedAnswer by_appends_in_full(FuzzedHistory& history) {
-  if (history.model().order != append_order) return {};
+  if (history.model().order != OrderShownBy::appends) return {};
   return answer_of(append_order_in_full(question_of(history)));
 }
 

@@ -10,7 +10,7 @@ namespace ordeal::checker {
 // than the whole history does, so the only certain answer is "invalid".
 FuzzedAnswer by_partial_store(FuzzedHistory& history);
 
-// Tries every order after the appends that no read shows were left out (linearizability/unseen_appends.h).
+// Tries every order after the appends that no read shows were left out (witness/unseen_appends.h).
 FuzzedAnswer by_seen_appends(FuzzedHistory& history);
 
 }  // namespace ordeal::checker

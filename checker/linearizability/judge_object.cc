@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checker/linearizability/problem/order_result.h"
+#include "checker/linearizability/response_order.h"
 #include "checker/linearizability/search/failing_prefix.h"
 #include "checker/linearizability/search/quick_walk.h"
 #include "checker/linearizability/search/search_workspace.h"

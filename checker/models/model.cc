@@ -5,8 +5,6 @@
 #include <array>
 #include <cassert>
 
-#include "checker/linearizability/appends/append_order.h"
-#include "checker/linearizability/revisions/revision_order.h"
 #include "checker/models/kv.h"
 #include "checker/models/kv_append.h"
 #include "checker/models/kv_revisions.h"
@@ -65,7 +63,7 @@ constexpr std::array<Model, 9> models = {{
      .fast_path_needs_texts = true,
      .step = kv_append_step,
      .machine = prefix_machine,
-     .order = append_order},
+     .order = OrderShownBy::appends},
     {.name = ModelName::list_append,
      .text = "list-append",
      .noun = "list",
@@ -74,7 +72,7 @@ constexpr std::array<Model, 9> models = {{
      .fast_path = {{verb::append, appends}},
      .step = list_append_step,
      .machine = prefix_machine,
-     .order = append_order},
+     .order = OrderShownBy::appends},
     {.name = ModelName::multi_register,
      .text = "multi-register",
      .noun = "store",
@@ -92,7 +90,7 @@ constexpr std::array<Model, 9> models = {{
      .has_cas = true,
      .keys_are_independent = false,
      .step = kv_revisions_step,
-     .order = revision_order,
+     .order = OrderShownBy::revisions,
      .state_text = kv_revisions_state_text},
 }};
 

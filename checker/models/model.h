@@ -44,8 +44,6 @@ namespace ordeal::checker {
 
 class Machine;            // checker/models/machine.h
 struct MachineMaterials;  // the same
-struct OrderQuestion;     // checker/linearizability/problem/order_result.h
-struct OrderResult;       // the same
 
 // A call with its completion, without strings.
 struct CompactOperation {
@@ -114,6 +112,9 @@ class FastPathEffects {
   std::array<FastPathEffect, verbs> effects_ = {};
 };
 
+// What in the responses shows the order of the writes, so that no search is needed.
+enum class OrderShownBy : std::uint8_t { nothing, appends, revisions };
+
 struct Model {
   ModelName name;
   std::string_view text;  // its name on the command line
@@ -131,8 +132,7 @@ struct Model {
   std::optional<Value> (*step)(const Value& state, const FullEffect& effect) = nullptr;  // for effects with `steps`
   // Makes smaller states and faster steps than `step` on values; nullptr: not needed.
   std::unique_ptr<Machine> (*machine)(const MachineMaterials& materials) = nullptr;
-  // The model's fast path, if it has one: derives an order from the answers instead of searching for one.
-  OrderResult (*order)(const OrderQuestion& question) = nullptr;
+  OrderShownBy order = OrderShownBy::nothing;
   std::string (*state_text)(const Value& state) = nullptr;  // words for a state; nullptr: to_string
 };
 

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "checker/linearizability/appends/append_first_look.h"
+#include "checker/linearizability/response_order.h"
 #include "checker/linearizability/witness/brute_force.h"
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"

@@ -1,12 +1,16 @@
-#include "checker/linearizability/problem/order_result.h"
+#include "checker/linearizability/response_order.h"
 
 #include <algorithm>
+
+#include "checker/linearizability/appends/append_order.h"
+#include "checker/linearizability/revisions/revision_order.h"
 
 namespace ordeal::checker {
 
 OrderResult judge_by_order(const OrderQuestion& question) {
-  if (question.model.order == nullptr) return {.why = "the model has no fast path"};
-  return question.model.order(question);
+  if (question.model.order == OrderShownBy::appends) return append_order(question);
+  if (question.model.order == OrderShownBy::revisions) return revision_order(question);
+  return {.why = "the model has no fast path"};
 }
 
 namespace {
