@@ -210,6 +210,12 @@ std::variant<Condition, Mistake> parse_condition(std::string_view text) {
   return Mistake{fmt::format("\"{}\" is not a comparison; use spaces around the operator, as in L.term > 3", text)};
 }
 
+std::string to_string(const Expression& expression) {
+  std::string text;
+  for (const Term& term : expression) text += (text.empty() ? "" : term.minus ? " - " : " + ") + written(term.operand);
+  return text;
+}
+
 Mentioned mentioned_in(const Expression& expression) {
   Mentioned mentioned;
   mention(expression, mentioned);

@@ -24,6 +24,8 @@ namespace ordeal::harness {
 
 // A note that always exists: the number of milliseconds since the run began.
 inline constexpr std::string_view now_note = "now";
+// In the condition of a trigger: the current leader.
+inline constexpr std::string_view current_leader_name = "Leader";
 
 // Whether the name of a node, note or field may contain it: a letter, a digit or _.
 bool is_name_letter(char c);
@@ -61,6 +63,7 @@ struct Mistake {
 };
 std::variant<Expression, Mistake> parse_expression(std::string_view text);
 std::variant<Condition, Mistake> parse_condition(std::string_view text);
+std::string to_string(const Expression& expression);  // parse_expression() reads it back
 
 // The names that occur in an expression or in conditions.
 struct Mentioned {

@@ -92,7 +92,7 @@ TEST(ScheduleFile, RefusesWhatWasNotWrittenSo) {
        "s.jsonl:1: clock: the monotonic clock cannot go backward; use the wall clock for strobes and backward jumps"},
       {clock("drift", "wall", 0, -1, 0), "s.jsonl:1: rate-ppm: expected a non-negative integer"},
       {clock("strobe", "wall", 5, 1'000'000, 0),
-       "s.jsonl:1: period: must be greater than 0 for a strobe; specify the time between two flips in nanoseconds"},
+       "s.jsonl:1: period: must be greater than 0 for a strobe; specify the time between two flips"},
       {clock("jump", "wall", std::int64_t{1} << 61, 1'000'000, 0),
        "s.jsonl:1: by: expected an integer number of nanoseconds between -2^60 and 2^60"},
       {good + "\n" + good, "s.jsonl:2: id: unexpected ID 1; faults must be numbered 1, 2, 3, ..."},

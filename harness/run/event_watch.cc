@@ -231,6 +231,8 @@ std::unique_ptr<EventSource> watch_for(const nemesis::Event& event, std::uint64_
       return std::make_unique<Synced>(event, id, world, std::move(wake));
     case EventKind::append:
       return std::make_unique<Appended>(event, id, world, std::move(wake));
+    case EventKind::condition:
+      return nullptr;
   }
   return nullptr;
 }

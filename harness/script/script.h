@@ -108,6 +108,7 @@ struct FaultInjected {  // a scheduled fault has been injected
 };
 struct Elapsed {  // since this step began
   Duration duration{0};
+  int election_timeouts = 0;  // of the target; compile() converts them to `duration`
   bool operator==(const Elapsed&) const = default;
 };
 

@@ -42,6 +42,7 @@
 //
 //   text()           its text: "partition halves peers"
 //   mistake()        finds a mistake that no single field of a schedule shows
+//   required()       the settings that a scenario's step must specify, each with a hint
 //   aim()            chooses what it strikes, if that is not the nodes of its `selector`
 //   hurts            says which nodes need not make progress
 //   heals_last       true: at the end of a run it heals after all others

@@ -13,6 +13,7 @@ const Words<EventKind>& words(EventKind) {
       {EventKind::fsync, "fsync", "A node is about to sync; the call blocks until the fault is injected"},
       {EventKind::synced, "synced", "A sync has completed; the call does not return until the fault is injected"},
       {EventKind::append, "append", "A packet from the leader reaches a peer; it is held until the fault is injected"},
+      {EventKind::condition, "that", "A condition on the nodes' status or metrics is true, such as Leader.term > 2"},
   };
   return table;
 }
@@ -31,6 +32,7 @@ std::string place_of(const Event& event) {
 }
 
 std::string to_string(const Event& event) {
+  if (event.kind == EventKind::condition) return event.text;
   std::string text = fmt::format("{} {}", name_of(event.kind), event.count);
   if (event.kind == EventKind::line) text = "line";
   if (!event.text.empty()) text += fmt::format(" \"{}\"", event.text);

@@ -20,9 +20,10 @@ enum class EventKind : std::uint8_t {
   acknowledged,  // a write returned ok
   line,          // a node writes a line that contains `text`
   behind,        // a node has applied at least `count` entries fewer than are committed
-  fsync,   // a node is about to sync a file with `text` in its path; the call is held up until the fault has struck
-  synced,  // such a sync is done, but the node learns of it only after the fault has struck
-  append,  // the leader sends a packet with payload to a peer; it is held up until the fault has struck
+  fsync,      // a node is about to sync a file with `text` in its path; the call is held up until the fault has struck
+  synced,     // such a sync is done, but the node learns of it only after the fault has struck
+  append,     // the leader sends a packet with payload to a peer; it is held up until the fault has struck
+  condition,  // the condition in `text` is true (harness/config/condition.h)
 };
 
 const Words<EventKind>& words(EventKind);

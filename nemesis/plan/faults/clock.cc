@@ -57,9 +57,19 @@ std::optional<Mistake> ClockChange::mistake() const {
   }
   if (kind == ClockKind::strobe && period.count() == 0) {
     return Mistake{.setting = "period",
-                   .what = "must be greater than 0 for a strobe; specify the time between two flips in nanoseconds"};
+                   .what = "must be greater than 0 for a strobe; specify the time between two flips"};
   }
   return std::nullopt;
+}
+
+std::vector<Mistake> ClockChange::required() const {
+  std::vector<Mistake> settings{{"kind", {}, "specify jump, drift, strobe or freeze"}};
+  if (kind == ClockKind::jump || kind == ClockKind::strobe) {
+    settings.push_back({"by", {}, "specify the size of the jump, such as 60s"});
+  }
+  if (kind == ClockKind::strobe) settings.push_back({"period", {}, "specify the time between jumps, such as 100ms"});
+  if (kind == ClockKind::drift) settings.push_back({"rate", {}, "specify the clock rate, such as 0.5 for half speed"});
+  return settings;
 }
 
 std::vector<ClockChange> ClockSpec::choices() const {

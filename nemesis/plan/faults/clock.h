@@ -41,6 +41,7 @@ struct ClockChange {
   bool strikes_monotonic() const { return clock != AffectedClock::wall; }
   std::string text() const;
   std::optional<Mistake> mistake() const;
+  std::vector<Mistake> required() const;
 };
 std::string amount_of(const ClockChange& change);  // "by -60 s", "at 1.5 times normal speed"; empty for a freeze
 

@@ -24,6 +24,8 @@ struct IoError {
   DiskCall call = DiskCall::fsync;
   DiskError error = DiskError::eio;
   bool operator==(const IoError&) const = default;
+
+  std::vector<Mistake> required() const { return {{"call", {}, "specify the failing call: write, fsync or rename"}}; }
 };
 
 struct IoErrorSpec {

@@ -93,7 +93,8 @@ struct PacketsSpec {  // every kind is equally likely with every choice of links
       settings.same(about, of, of);
     };
     same({.name = "delay", .help = "Added latency, for the kinds delay and reorder"}, &PacketSettings::delay);
-    same({.name = "jitter", .help = "Variation of the latency, for the kind delay"}, &PacketSettings::jitter);
+    same({.name = "jitter", .help = "Variation of the latency, for the kind delay", .least = 0},
+         &PacketSettings::jitter);
     same({.name = "distribution", .help = "Distribution of the latency, for the kind delay"},
          &PacketSettings::distribution);
     same({.name = "delay-correlation",

@@ -16,6 +16,8 @@ struct SlowDisk {
   Selector selector;
   std::chrono::nanoseconds delay = std::chrono::milliseconds(100);
   bool operator==(const SlowDisk&) const = default;
+
+  std::vector<Mistake> required() const { return {{"delay", {}, "specify the delay of each sync, such as 200ms"}}; }
 };
 
 struct SlowDiskSpec {
