@@ -1,0 +1,16 @@
+// Compiles a plan to a script. Pure; any thread.
+
+#pragma once
+
+#include "harness/config/plan.h"
+#include "harness/script/script.h"
+
+namespace ordeal::harness {
+
+// The faults that the plan's seed generates.
+nemesis::Schedule schedule_of(const Plan& plan);
+
+// The plan's load, one scheduled Inject per fault in the schedule's order, and a wait for the plan's duration.
+script::Script from_plan(const Plan& plan, const nemesis::Schedule& schedule);
+
+}  // namespace ordeal::harness
