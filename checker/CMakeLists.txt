@@ -191,6 +191,11 @@ ordeal_library(checker_formats
     formats/history_reader.cc
   LINK checker)
 
+# From a history to its verdict.
+ordeal_library(checker_pipeline
+  SOURCES pipeline/assumptions.cc pipeline/check.cc pipeline/check_file.cc pipeline/online_checks.cc pipeline/other_keys.cc
+  LINK checker_formats)
+
 # Histories drawn from a seed, for benchmarks and tests.
 ordeal_library(checker_generator SOURCES testing/generator.cc testing/generator_class.cc LINK checker)
 

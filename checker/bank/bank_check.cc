@@ -129,8 +129,4 @@ std::string BankCheck::initially() const {
   return rules_.total ? fmt::format("a total of {}", *rules_.total) : "unknown";
 }
 
-std::unique_ptr<ObjectCheck> bank_judge(const BankRules& rules) {
-  return std::make_unique<BankCheck>(rules);
-}
-
 }  // namespace ordeal::checker

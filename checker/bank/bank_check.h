@@ -49,6 +49,4 @@ class BankCheck final : public ObjectCheck {
   std::uint64_t reads_ = 0, wrong_ = 0;
 };
 
-std::unique_ptr<ObjectCheck> bank_judge(const BankRules& rules);
-
 }  // namespace ordeal::checker

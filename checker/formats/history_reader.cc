@@ -19,7 +19,7 @@ HistoryFile read_as(TextFormat format, std::string_view text, const std::string&
   switch (format) {
     case TextFormat::json_lines: {
       UnreadFields unread;
-      HistoryFile file = read_json_lines(text, file_name, {}, &unread);
+      HistoryFile file = read_json_lines(text, file_name, &unread);
       if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
       return file;
     }

@@ -150,10 +150,7 @@ std::unique_ptr<HistoryStream> held(HistoryFile file) {
 
 HistoryFile read_in_full(HistoryStream& history) {
   HistoryFile file{.events = {}, .format = history.format(), .nil_reads_say_nothing = history.nil_reads_say_nothing()};
-  history.for_each([&](const Event& event) {
-    file.events.push_back(event);
-    return true;
-  });
+  history.for_all([&](const Event& event) { file.events.push_back(event); });
   file.warnings = history.warnings();
   file.notes = history.notes();
   return file;
@@ -169,6 +166,13 @@ void HistoryStream::for_each(const std::function<bool(const Event&)>& visit) {
   for (auto event = next_in_full(); event && visit(*event); event = next_in_full()) {
   }
   rewind();
+}
+
+void HistoryStream::for_all(const std::function<void(const Event&)>& visit) {
+  for_each([&](const Event& event) {
+    visit(event);
+    return true;
+  });
 }
 
 History HistoryStream::fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) {

@@ -37,6 +37,7 @@ class HistoryStream : public EventSource {
   // Visits every event in full and in order, also those of the nemesis, until `visit` returns false. Rewinds before and
   // afterwards.
   void for_each(const std::function<bool(const Event&)>& visit);
+  void for_all(const std::function<void(const Event&)>& visit);
 
   // Gives the same events one by one; nullopt at the end. To be used only after rewind_in_full(), and without any other
   // call until the next rewind().

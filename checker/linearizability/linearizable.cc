@@ -25,9 +25,9 @@ using Exceeded = Budget::Exceeded;
 // this is less often than batches come, but often enough to keep the limits.
 constexpr std::size_t events_between_looks = 8192;
 
-class Check {
+class LinearizabilityCheck {
  public:
-  Check(EventSource& source, const LinearizableOptions& options)
+  LinearizabilityCheck(EventSource& source, const LinearizableOptions& options)
       : source_(source), options_(options), model_(model_of(options.model)) {}
 
   LinearizableResult run() {
@@ -252,7 +252,7 @@ class Check {
 }  // namespace
 
 LinearizableResult check_linearizable(EventSource& source, const LinearizableOptions& options) {
-  return Check(source, options).run();
+  return LinearizabilityCheck(source, options).run();
 }
 
 LinearizableResult check_linearizable(const History& history, const LinearizableOptions& options) {

@@ -26,6 +26,12 @@ TransactionPromise no_forks() {
   return {.model = Consistency::snapshot_isolation, .options = {}};
 }
 
+std::unique_ptr<EventCheck> free_lock_check() {
+  auto check = std::make_unique<LockCheck>();
+  check->begin_with("free");
+  return check;
+}
+
 std::vector<Judge> table() {
   std::vector<Judge> all{
       {.name = "register", .operations = "read -> v, write v", .promise = at_one_moment, .model = ModelName::register_},
@@ -54,11 +60,8 @@ std::vector<Judge> table() {
        .operations = "acquire -> fencing token, release, read -> the last token",
        .promise = "linearizable: one process at a time holds the lock, and fencing tokens increase",
        .event_check = [] { return std::make_unique<LockCheck>(); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> {
-         auto check = std::make_unique<LockCheck>();
-         check->begin_with("free");
-         return check;
-       }},
+       .check_of_run = free_lock_check,
+       .keys_are_independent = true},
       {.name = "kv-append",
        .operations = "get -> \"ab\", put \"a\", append \"b\"",
        .promise = at_one_moment,
@@ -78,29 +81,27 @@ std::vector<Judge> table() {
       {.name = "txn",
        .operations = "txn [[\"append\", x, 1], [\"r\", x, [1]]] or txn [[\"w\", x, 1], [\"r\", x, 1]]",
        .promise = "transactions are strict-serializable, or satisfy the model given by --consistency-model",
-       .event_check = [] { return transaction_judge({}); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<TransactionCheck>(); }},
+       .event_check = [] { return std::make_unique<TransactionCheck>(); },
+       .family = ModelFamily::transactions},
       {.name = "bank",
        .operations = "read -> {account: balance}, transfer {from, to, amount}",
        .promise = "the balances in every read add up to the same total, and no balance is negative",
-       .event_check = [] { return bank_judge({}); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<BankCheck>(); }},
+       .event_check = [] { return std::make_unique<BankCheck>(); },
+       .family = ModelFamily::bank},
       {.name = "long-fork",
        .operations = "txn [[\"w\", x, 1]], txn [[\"r\", x, 1], [\"r\", y, nil]]",
        .promise = "snapshot-isolation: no two transactions observe writes in conflicting orders; reads may be stale",
-       .event_check = [] { return transaction_judge(no_forks()); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<TransactionCheck>(no_forks()); }},
+       .event_check = [] { return std::make_unique<TransactionCheck>(no_forks()); },
+       .family = ModelFamily::long_fork},
       {.name = "causal-reverse",
        .operations = "write v, read -> [v, ...]",
        .promise = "a read that observes a write also observes all writes that completed before that write began; reads "
                   "may be stale",
-       .event_check = [] { return std::make_unique<CausalReverseCheck>(); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<CausalReverseCheck>(); }},
+       .event_check = [] { return std::make_unique<CausalReverseCheck>(); }},
       {.name = "monotonic",
        .operations = "inc -> n or [time, n], read; add -> {val, sts}, read -> [{val, sts}, ...]",
        .promise = "the values that a process observes never decrease, and no value is issued twice",
-       .event_check = [] { return std::make_unique<MonotonicCheck>(); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<MonotonicCheck>(); }},
+       .event_check = [] { return std::make_unique<MonotonicCheck>(); }},
       {.name = "unique-ids",
        .operations = "generate -> id",
        .promise = "no id is generated twice",
@@ -114,29 +115,36 @@ std::vector<Judge> table() {
        .promise = "linearizable: a read returns every element known to be present when it began, and only elements "
                   "that were added",
        .event_check = [] { return set_judge(SetPromise::linearizable); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return set_check(); },
-       .weaker = "eventual-set"},
+       .check_of_run = [] { return set_check(); },
+       .weaker = "eventual-set",
+       .empty = Value(List()),
+       .keys_are_independent = true},
       {.name = "eventual-set",
        .operations = "add v, read -> [v, ...]",
        .promise = "nothing is lost: every element known to be present is still present at the end, and no unexpected "
                   "element appears",
-       .event_check = [] { return set_judge(SetPromise::eventual); }},
+       .event_check = [] { return set_judge(SetPromise::eventual); },
+       .empty = Value(List())},
       {.name = "counter",
        .operations = "add n, read -> n; or increment -> n",
        .promise = "linearizable: a read returns the sum of the preceding adds, each applied exactly once",
        .event_check = [] { return counter_judge(CounterPromise::linearizable); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return counter_check(); },
-       .weaker = "eventual-counter"},
+       .check_of_run = [] { return counter_check(); },
+       .weaker = "eventual-counter",
+       .empty = Value(0),
+       .keys_are_independent = true},
       {.name = "eventual-counter",
        .operations = "add n, read -> n; or increment -> n",
        .promise = "nothing is lost: after all adds have completed, the last read of each process returns their sum",
-       .event_check = [] { return counter_judge(CounterPromise::eventual); }},
+       .event_check = [] { return counter_judge(CounterPromise::eventual); },
+       .empty = Value(0)},
       {.name = "queue",
        .operations = "enqueue v, dequeue -> v or nil, drain -> [v, ...]",
        .promise = "linearizable: each enqueued value is dequeued once, in FIFO order",
        .event_check = [] { return queue_judge(QueuePromise::fifo); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<QueueCheck>(); },
-       .weaker = "total-queue"},
+       .check_of_run = [] { return std::make_unique<QueueCheck>(); },
+       .weaker = "total-queue",
+       .keys_are_independent = true},
       {.name = "total-queue",
        .operations = "enqueue v, dequeue -> v or nil, drain -> [v, ...]",
        .promise =
@@ -146,15 +154,14 @@ std::vector<Judge> table() {
        .operations = "change {k: v} -> revision, watch {from} -> [[revision, k, v, previous], ...]",
        .promise =
            "watchers receive every change exactly once, in order, in whole revisions, with the correct previous value",
-       .event_check = [] { return std::make_unique<WatchCheck>(); },
-       .check_of_run = []() -> std::unique_ptr<EventCheck> { return std::make_unique<WatchCheck>(); }},
+       .event_check = [] { return std::make_unique<WatchCheck>(); }},
   };
   for (const SessionPromise& promise : session_promises()) {
     all.push_back({.name = promise.name,
                    .operations = "read -> v, write v, cas [expected, new]",
                    .promise = promise.meaning,
                    .event_check = [&promise] { return session_judge({&promise}); },
-                   .stronger = "cas-register"});
+                   .stronger = ModelName::cas_register});
   }
   return all;
 }
@@ -167,13 +174,13 @@ const std::vector<Judge>& judges() {
 }
 
 const Judge* judge_named(std::string_view name) {
-  const auto found =
-      std::find_if(judges().begin(), judges().end(), [&](const Judge& judge) { return judge.name == name; });
+  const auto found = std::ranges::find(judges(), name, &Judge::name);
   return found == judges().end() ? nullptr : &*found;
 }
 
 const Judge* judge_of_check(std::string_view check) {
-  return judge_named(check == "linearizable" ? "cas-register" : check);
+  const auto found = std::ranges::find(judges(), check, &Judge::name_in_plans);
+  return found == judges().end() ? nullptr : &*found;
 }
 
 }  // namespace ordeal::checker

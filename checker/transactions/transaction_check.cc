@@ -279,8 +279,4 @@ std::string TransactionCheck::initially() const {
   return state_->initially;
 }
 
-std::unique_ptr<ObjectCheck> transaction_judge(const TransactionPromise& promise) {
-  return std::make_unique<TransactionCheck>(promise);
-}
-
 }  // namespace ordeal::checker

@@ -43,6 +43,4 @@ class TransactionCheck final : public ObjectCheck {
   std::unique_ptr<State> state_;
 };
 
-std::unique_ptr<ObjectCheck> transaction_judge(const TransactionPromise& promise);
-
 }  // namespace ordeal::checker

@@ -13,8 +13,8 @@
 #include "checker/formats/history_stream.h"
 #include "checker/linearizability/orders.h"
 #include "checker/phrases.h"
+#include "checker/pipeline/check_file.h"
 #include "harness/cli/client_names.h"
-#include "harness/cli/history_answers.h"
 #include "harness/history/open_bytes.h"
 #include "harness/report/html/witness_timeline.h"
 #include "harness/report/model/exit_code.h"
@@ -35,10 +35,10 @@ ClientNames escaped_names(ClientNames names, std::string (*escape)(std::string_v
   return names;
 }
 
-boost::json::object answer_json(const HistoryAnswer& answer) {
+boost::json::object answer_json(const checker::CheckedPart& answer, const std::string& format) {
   const auto& [assumed, result] = answer;
   boost::json::object object{{"verdict", checker::to_string(result.finding.verdict)},
-                             {"read_as", assumed.read_as},
+                             {"read_as", format},
                              {"model", assumed.judge.name},
                              {"promise", assumed.judge.promise},
                              {"initial", assumed.initial},
@@ -57,11 +57,12 @@ boost::json::object answer_json(const HistoryAnswer& answer) {
 }
 
 // The fields describe the worst part.
-void print_json(const CheckFlags& flags, const HistoryAnswers& answers, const Orders& orders) {
-  boost::json::object object = answer_json(answers.parts.front());
+void print_json(const CheckFlags& flags, const checker::CheckedFile& answers, const Orders& orders) {
+  boost::json::object object = answer_json(answers.parts.front(), answers.history->format());
   if (answers.parts.size() > 1) {
     boost::json::array parts;
-    for (const HistoryAnswer& part : answers.parts) parts.push_back(answer_json(part));
+    for (const checker::CheckedPart& part : answers.parts)
+      parts.push_back(answer_json(part, answers.history->format()));
     object["parts"] = std::move(parts);
   }
   boost::json::object clients;
@@ -73,7 +74,7 @@ void print_json(const CheckFlags& flags, const HistoryAnswers& answers, const Or
 }
 
 // The same summary as that of a run, but from a history alone.
-std::string answers_text(const HistoryAnswers& answers) {
+std::string answers_text(const checker::CheckedFile& answers) {
   Results results;
   results.verdict = answers.verdict();
   std::size_t operations = 0, keys = 0;
@@ -89,7 +90,7 @@ std::string answers_text(const HistoryAnswers& answers) {
                           assumed.why.empty() ? "" : "\nassumed      ", assumed.why, assumed.judge.promise);
   }
   // Counting reads the history again: not a large one, and not after a limit has ended the check.
-  if (operations <= most_read_again && results.verdict != checker::Verdict::unknown) {
+  if (operations <= 100'000 && results.verdict != checker::Verdict::unknown) {
     HistoryDigest digest;
     answers.history->for_each([&](const checker::Event& event) {
       digest.observe(event);
@@ -121,11 +122,11 @@ Orders orders_of(checker::HistoryStream& history, const checker::LinearizableOpt
 
 int check_history(const CheckFlags& flags) {
   const std::unique_ptr<checker::ByteSource> bytes = open_bytes(flags.path);
-  HistoryAnswers answers = answers_to(flags, *bytes);
+  checker::CheckedFile answers = checker::check_file(file_request(flags), *bytes);
   checker::HistoryStream& history = *answers.history;
   for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
   const ClientNames names = escaped_names(history.notes().clients, for_terminal);
-  for (HistoryAnswer& part : answers.parts) name_clients(part.result.finding, names);
+  for (checker::CheckedPart& part : answers.parts) name_clients(part.result.finding, names);
   const auto& [assumptions, result] = answers.parts.front();
   const bool has_orders = flags.explain && answers.verdict() == checker::Verdict::valid && answers.parts.size() == 1 &&
                           assumptions.judge.model;

@@ -2,36 +2,9 @@
 
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-#include <optional>
-#include <string>
-#include <vector>
+#include "harness/cli/check_flags.h"
 
 namespace ordeal::harness {
-
-struct CheckFlags {
-  std::string path;  // "-" is standard input
-  std::string model = "auto";
-  std::string initial;  // empty: the model's initial value, or one that the history shows
-  std::string failed_cas = "by-error";
-  std::string keyed = "auto";
-  std::string nil_reads = "auto";
-  std::vector<std::string> fields;  // "ROLE=FIELD"
-  double time_limit = 300;          // seconds
-  std::size_t memory_limit = 0;     // MiB
-  bool json = false;
-  bool explain = false;
-  std::string svg;
-  // For transactions.
-  std::string consistency_model;  // empty: the strongest
-  bool linearizable_keys = false, sequential_keys = false, wfr_keys = false;
-  std::vector<std::string> transaction_order;  // "EVENT=PLACE"
-  // For a bank.
-  std::optional<std::int64_t> total_amount;
-  std::vector<std::string> accounts;
-  bool negative_balances = false;
-};
 
 // Judges the history and prints the verdict. Returns the exit code.
 int check_history(const CheckFlags& flags);

@@ -9,8 +9,8 @@
 #include "checker/formats/history_stream.h"
 #include "checker/formats/history_writer.h"
 #include "checker/phrases.h"
+#include "harness/cli/check_flags.h"
 #include "harness/cli/given_path.h"
-#include "harness/cli/history_answers.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
@@ -86,12 +86,8 @@ int convert(const ConvertFlags& flags) {
   must_exist(flags.from);
   refuse_same_file(flags);
   const auto bytes = open_bytes(flags.from);
-  CheckFlags reading;
-  reading.path = flags.from;
-  reading.keyed = flags.keyed;
-  reading.fields = flags.fields;
-  reading.memory_limit = SIZE_MAX >> 20;
-  const auto history = open_given_history(*bytes, reading);
+  const auto history = checker::open_history(*bytes, shown_name(flags.from), *checker::keyed_named(flags.keyed),
+                                             field_mappings(flags.fields));
   warn_about_lost_notes(history->notes(), shown_name(flags.from));
   if (flags.by_key) return convert_by_key(flags, *history);
   const auto sink = open_sink(flags.to);

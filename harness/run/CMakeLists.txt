@@ -2,7 +2,7 @@
 
 # The recorder, the load, and the reads after healing.
 ordeal_library(harness_load PART_OF harness_busy
-  SOURCES record/history_tail.cc load/load.cc load/recorded_client.cc record/recorder.cc load/recovery.cc load/reply_check.cc
+  SOURCES load/load.cc load/recorded_client.cc record/recorder.cc load/recovery.cc load/reply_check.cc
   LINK harness_clients harness_history checker checker_formats workloads boost_io)
 
 # A correct raftd of one node; only tests and the benchmark link it.
@@ -11,19 +11,19 @@ ordeal_library(harness_load_testing
   LINK boost_io)
 
 ordeal_test(harness_load_test
-  SOURCES record/history_tail_test.cc load/load_test.cc record/recorder_test.cc load/recovery_test.cc
+  SOURCES load/load_test.cc record/recorder_test.cc load/recovery_test.cc
   LINK harness_load harness_load_testing harness_clients_testing)
 
 ordeal_program(load-bench SOURCES load/load_bench.cc LINK harness_load harness_load_testing)
 
 # The run itself: folder, nemesis, online check, judgement.
 ordeal_library(harness_run PART_OF harness_waiting
-  SOURCES load/cluster_recovery.cc machine/disk_probe.cc event_watch.cc verdict/failing_keys.cc verdict/find_suspects.cc process/failure.cc record/fault_event.cc directory/frozen_copies.cc process/guarded_sandbox.cc verdict/history_source.cc process/interruption.cc verdict/judge.cc verdict/log_finding.cc machine/machine_strain.cc machine/machine_watch.cc nemesis_player.cc verdict/online_check.cc process/outlive_readers.cc run.cc load/run_adapter.cc verdict/run_checks.cc verdict/run_coverage.cc record/run_events.cc directory/run_folder.cc
+  SOURCES load/cluster_recovery.cc machine/disk_probe.cc event_watch.cc verdict/find_suspects.cc process/failure.cc record/fault_event.cc directory/frozen_copies.cc process/guarded_sandbox.cc process/interruption.cc verdict/judge.cc verdict/log_finding.cc machine/machine_strain.cc machine/machine_watch.cc nemesis_player.cc verdict/online_check.cc process/outlive_readers.cc run.cc load/run_adapter.cc verdict/run_checks.cc verdict/run_coverage.cc record/run_events.cc directory/run_folder.cc
           verdict/stage_findings.cc directory/small_folder.cc directory/sparse_file.cc status_poller.cc directory/struck_schedule.cc
           waiting_faults.cc
           before_start.cc cluster_session.cc freeze_cluster.cc run_display.cc run_life.cc
   LINK harness_load harness_check harness_cluster harness_config harness_hosts harness_report harness_sandbox nemesis_inject nemesis_plan workloads
-       checker checker_formats spdlog::spdlog ${CMAKE_DL_LIBS})
+       checker_pipeline spdlog::spdlog ${CMAKE_DL_LIBS})
 ordeal_test(harness_run_test
   SOURCES directory/frozen_copies_test.cc verdict/history_source_test.cc verdict/judge_test.cc machine/machine_watch_test.cc nemesis_player_test.cc load/run_adapter_test.cc record/run_events_test.cc directory/run_folder_test.cc
           verdict/online_check_test.cc directory/small_folder_test.cc verdict/stage_findings_test.cc status_poller_test.cc directory/struck_schedule_test.cc

@@ -53,7 +53,7 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   if (reporting.compact) make_small(input.folder, verdict);
   write_reports(judged.results, judged.history, input.folder);
   if (reporting.tell) reporting.tell(judged);
-  require_agreement(judged.results, input.folder);
+  require_agreement(judged, input.folder);
   if (const auto log = spdlog::get("ordeal")) log->info("verdict: {}", checker::to_string(verdict));
   return static_cast<int>(exit_code_of(verdict));
 }

@@ -86,8 +86,7 @@ std::string cut_line_warning(const FormatError& error, std::size_t line, std::si
                      line, events);
 }
 
-HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const BeforePiece& before,
-                            UnreadFields* unread) {
+HistoryFile read_json_lines(std::string_view text, const std::string& file_name, UnreadFields* unread) {
   HistoryFile file{.events = {}, .format = "JSON Lines"};
   UnreadFields ignored;
   for (std::size_t begin = 0; begin < text.size();) {
@@ -95,17 +94,17 @@ HistoryFile read_json_lines(std::string_view text, const std::string& file_name,
     const bool complete = newline != std::string_view::npos;
     const std::size_t end = complete ? newline : text.size();
     const std::size_t line_begin = begin;
-    Cursor cursor(text.substr(0, end), file_name, before.lines);
+    Cursor cursor(text.substr(0, end), file_name);
     cursor.jump(begin);
     skip_json_blanks(cursor);
     begin = complete ? end + 1 : end;
     if (cursor.at_end()) continue;
     try {
-      const std::uint64_t next_index = file.events.empty() ? before.next_index : file.events.back().index + 1;
+      const std::uint64_t next_index = file.events.empty() ? 0 : file.events.back().index + 1;
       file.events.push_back(parse_json_line(cursor, next_index, unread == nullptr ? ignored : *unread));
     } catch (const FormatError& error) {
       if (complete || !is_cut_json(text.substr(line_begin, end - line_begin))) throw;
-      file.warnings.push_back(cut_line_warning(error, cursor.line(), before.events + file.events.size()));
+      file.warnings.push_back(cut_line_warning(error, cursor.line(), file.events.size()));
     }
   }
   return file;

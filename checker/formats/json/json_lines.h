@@ -29,15 +29,7 @@ Event parse_json_line(Cursor& cursor, std::uint64_t next_index, UnreadFields& un
 // The warning for a last line that was cut short and is left out.
 std::string cut_line_warning(const FormatError& error, std::size_t line, std::size_t events);
 
-// What precedes this piece in the file: needed for messages, and for events without an index.
-struct BeforePiece {
-  std::size_t lines = 0;
-  std::size_t events = 0;
-  std::uint64_t next_index = 0;
-};
-
 // Names of ignored fields are added to `unread`, if it is given.
-HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const BeforePiece& before = {},
-                            UnreadFields* unread = nullptr);
+HistoryFile read_json_lines(std::string_view text, const std::string& file_name, UnreadFields* unread = nullptr);
 
 }  // namespace ordeal::checker

@@ -81,7 +81,7 @@ Event JsonLinesStream::parse_here(std::string_view line) {
   return parse_json_line(cursor, next_index_, unread_);
 }
 
-std::optional<Event> JsonLinesStream::parse() {
+std::optional<Event> JsonLinesStream::parse(bool may_grow) {
   while (true) {
     const std::string_view rest = reader_.available();
     const std::size_t empty_lines = std::min(rest.find_first_not_of('\n'), rest.size());
@@ -91,7 +91,7 @@ std::optional<Event> JsonLinesStream::parse() {
     bool complete = true;
     std::string_view line = next_line(complete);
     const std::size_t size = line.size() + (complete ? 1 : 0);
-    if (size == 0) return std::nullopt;
+    if (size == 0 || (may_grow && !complete)) return std::nullopt;
     if (at_begin && line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
     std::optional<Event> event;
     try {

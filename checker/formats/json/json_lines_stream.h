@@ -31,6 +31,8 @@ class JsonLinesStream final : public HistoryStream {
   const Vocabulary& vocabulary() const override { return vocabulary_; }
   Vocabulary& vocabulary() override { return vocabulary_; }
   std::optional<Event> next_in_full() override { return parse(); }
+  // For a file that is still growing: leaves a line without its newline for a later call.
+  std::optional<Event> next_complete() { return parse(/*may_grow=*/true); }
   const PlainTransaction* next_transaction(Vocabulary& vocabulary) override;
   History fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) override;
   std::vector<std::string> warnings() const override;
@@ -40,7 +42,7 @@ class JsonLinesStream final : public HistoryStream {
  private:
   std::size_t take_by_fast_path(std::span<CompactEvent> out);
   bool scan(CompactEvent& event);  // false: the scanner refuses the next line, or part of it is not in the buffer yet
-  std::optional<Event> parse();    // the next line that is not blank; nullopt at the end
+  std::optional<Event> parse(bool may_grow = false);  // the next line that is not blank; nullopt at the end
   CompactEvent compacted(const Event& event);
   std::string_view next_line(bool& complete);
   Event parse_here(std::string_view line);  // throws FormatError

@@ -70,7 +70,7 @@ Outcome in_pieces(const std::string& text, std::size_t piece) {
 Outcome whole(const std::string& text) {
   try {
     UnreadFields unread;
-    HistoryFile file = read_json_lines(text, "h", {}, &unread);
+    HistoryFile file = read_json_lines(text, "h", &unread);
     if (const auto warning = unread.warning("h")) file.warnings.push_back(*warning);
     return {reduced(file.events), file.warnings, ""};
   } catch (const FormatError& error) {

@@ -54,7 +54,7 @@ class Scanners {
 // Includes the warnings about fields that nobody reads.
 Outcome read_whole(std::string_view text) {
   UnreadFields unread;
-  Outcome whole = held(read_json_lines(text, "h", {}, &unread));
+  Outcome whole = held(read_json_lines(text, "h", &unread));
   if (const auto warning = unread.warning("h")) whole.warnings.push_back(*warning);
   return whole;
 }

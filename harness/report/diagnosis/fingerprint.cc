@@ -6,11 +6,14 @@
 #include <string_view>
 #include <utility>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/report/diagnosis/reason_for_end.h"
 
 namespace ordeal::harness {
 namespace {
 
+using checker::check_kind;
+using checker::CheckKind;
 using checker::Event;
 using checker::EventType;
 using checker::Finding;
@@ -105,8 +108,9 @@ const Finding* decisive(const Results& results) {
   const Finding* first = nullptr;
   for (const Finding& finding : results.findings) {
     if (finding.verdict != results.verdict) continue;
-    if (finding.check == "log-alarms" || finding.check == "status") return &finding;
-    if (first == nullptr || first->check == "steps") first = &finding;
+    if (check_kind(finding.check) == CheckKind::log_alarms || check_kind(finding.check) == CheckKind::status)
+      return &finding;
+    if (first == nullptr || check_kind(first->check) == CheckKind::steps) first = &finding;
   }
   return first;
 }
@@ -115,9 +119,10 @@ std::string anomaly_of(const Finding& finding, const Results& results, const Ano
   if (const auto said = anomalies.find(finding.check); said != anomalies.end()) return stable_words(said->second);
   if (finding.witness) return shape_of(*finding.witness);
   // The first alarm, with the file that holds it.
-  if (finding.check == "log-alarms" && !finding.details.empty()) return stable_words(finding.details.front());
+  if (check_kind(finding.check) == CheckKind::log_alarms && !finding.details.empty())
+    return stable_words(finding.details.front());
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
-  if (finding.check != "exits" || crash == results.exits.end()) return "";
+  if (check_kind(finding.check) != CheckKind::exits || crash == results.exits.end()) return "";
   // What a node wrote last before a signal ended it is chance, unless it says why.
   const bool is_wordless =
       crash->last_lines.empty() || (crash->status.starts_with("signal") && !line_that_says_why(crash->last_lines));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
@@ -18,8 +19,9 @@ std::string coverage_words(const Results& results) {
   if (hidden > 0) text += fmt::format("; {} of the others not observable", hidden);
   const SituationSeen& first = coverage.situations.front();
   // A violation is one, however short the run, and a scenario proves what its steps say.
-  const bool proves = results.verdict == checker::Verdict::invalid ||
-                      std::ranges::count(results.findings, "steps", &checker::Finding::check) > 0;
+  const bool proves =
+      results.verdict == checker::Verdict::invalid ||
+      std::ranges::count(results.findings, check_name(checker::CheckKind::steps), &checker::Finding::check) > 0;
   if (first.times == 0 && first.visible && !proves) return "weak coverage: no leader was elected under load; " + text;
   return text;
 }

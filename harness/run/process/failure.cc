@@ -8,6 +8,7 @@
 
 #include "checker/formats/history_reader.h"
 #include "checker/history.h"
+#include "checker/pipeline/assumptions.h"
 #include "harness/config/config_error.h"
 #include "harness/report/model/exit_code.h"
 
@@ -25,6 +26,8 @@ int report_failure(const std::function<int()>& body) {
   try {
     return body();
   } catch (const ConfigError& error) {
+    return fail(ExitCode::usage, error);
+  } catch (const checker::BadRequest& error) {
     return fail(ExitCode::usage, error);
   } catch (const checker::FormatError& error) {
     return fail(ExitCode::usage, error);

@@ -6,23 +6,20 @@
 
 #include "checker/event.h"
 #include "harness/cluster/testing/temporary_folder.h"
-#include "harness/run/record/history_tail.h"
 #include "harness/run/record/recorder.h"
+#include "harness/run/verdict/history_source.h"
 
 namespace ordeal::harness {
 
-inline checker::History rest_of(HistoryTail& tail) {
+inline checker::History rest_of(RunHistory& history) {
   checker::History all;
-  while (true) {
-    const checker::History& piece = tail.next();
-    if (piece.empty()) return all;
-    all.insert(all.end(), piece.begin(), piece.end());
-  }
+  while (const auto event = history.events.next_complete()) all.push_back(*event);
+  return all;
 }
 
 inline checker::History recorded(const Recorder& recorder) {
-  HistoryTail tail(recorder.file());
-  return rest_of(tail);
+  RunHistory history(recorder.file());
+  return rest_of(history);
 }
 
 class RecordingTest : public ::testing::Test {

@@ -4,15 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
 #include <stdexcept>
 #include <utility>
 
 #include "checker/availability/availability_check.h"
 #include "checker/availability/steady_leader_check.h"
 #include "checker/coverage/coverage.h"
-#include "checker/linearizable.h"
-#include "checker/sessions/session_check.h"
+#include "checker/pipeline/check_kind.h"
+#include "checker/pipeline/other_keys.h"
 #include "harness/check/machine.h"
 #include "harness/cluster/log_excerpt.h"
 #include "harness/config/nemesis_section.h"
@@ -22,9 +21,7 @@
 #include "harness/report/junit.h"
 #include "harness/report/model/operation_window.h"
 #include "harness/report/model/results_json.h"
-#include "harness/run/load/reply_check.h"
 #include "harness/run/verdict/check_of_load.h"
-#include "harness/run/verdict/failing_keys.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/log_finding.h"
@@ -34,89 +31,15 @@
 namespace ordeal::harness {
 namespace {
 
+using checker::CheckKind;
 using checker::Event;
 using checker::Finding;
 using checker::Verdict;
-
-bool asked(const Plan& plan, std::string_view check) {
-  return std::ranges::find(plan.checks, check) != plan.checks.end();
-}
-
-// Adds each key that is not linearizable to `refused`.
-Finding judge_linearizable(const JudgeInput& input, const SearchedCheck& check, std::set<std::string>& refused) {
-  checker::LinearizableOptions options;
-  options.model = check.model;
-  options.time_limit = input.plan.check_time_limit;
-  options.memory_limit = input.plan.check_memory_limit;
-  options.progress = input.progress;
-  options.refused = [&](const std::string& key) { refused.insert(key); };
-  options.cancelled = input.cancelled;
-  lend_machine(options);
-  HistoryFileSource source(input.folder.history(), [&](const Event& event) { return judges(check.name, event); });
-  return checker::check_linearizable(source, options).finding;
-}
-
-// Judges registers by what was promised, which may be less than linearizability.
-Finding judge_registers(const JudgeInput& input, const SearchedCheck& check, std::set<std::string>& refused) {
-  Finding linearizable = finding_or_failure(check.name, [&] { return judge_linearizable(input, check, refused); });
-  const std::vector<std::string> names = promised_in(input.plan, input.target).registers;
-  if (names.empty() || check.name != workloads::RegisterSpec::check || is_failure(linearizable)) return linearizable;
-  const std::string shown = shown_promise(names);
-  if (linearizable.verdict == Verdict::valid) {
-    Finding finding = checker::implied_by(linearizable, fmt::format("{}", fmt::join(names, " and ")));
-    finding.check = shown;
-    return finding;
-  }
-  IncrementalCheck reported = check_of_promises(names);
-  for_each_event(input.folder.history(), [&](const Event& event) { reported.observe(event); });
-  Finding finding = reported.finding(input.folder);
-  finding.check = shown;
-  if (!is_failure(finding)) checker::tell_stronger(finding, linearizable);
-  return finding;
-}
 
 // How long a healed cluster may need until it is stable. Slow systems, which have a longer bound, get more time.
 std::chrono::nanoseconds settled_within(const Plan& plan) {
   return std::max<std::chrono::nanoseconds>(plan.availability_within / 3, std::chrono::seconds(2));
 }
-
-// Everything that one pass over the history collects.
-struct Pass {
-  RunStages stages;
-  HistoryDigest digest;
-  std::vector<IncrementalCheck> checks;
-  checker::StatusCheck status;  // for the suspects, also where the plan does not judge it
-  IncrementalCheck availability;
-  OfLoad<checker::SteadyLeaderCheck> steady_leader;
-  OfLoad<checker::Coverage> coverage;
-  std::vector<std::string> warnings;
-
-  explicit Pass(const JudgeInput& input)
-      : checks(incremental_checks(input.plan.checks, promised_in(input.plan, input.target))),
-        availability("availability",
-                     std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(checker::AvailabilityOptions{
-                         .nodes = node_names(input.plan.nodes), .within = input.plan.availability_within})),
-        steady_leader(
-            checker::SteadyLeaderOptions{.nodes = node_names(input.plan.nodes), .settled = settled_within(input.plan)}),
-        coverage(node_names(input.plan.nodes)) {
-    warnings = for_each_event(input.folder.history(), [&](const Event& event) {
-      digest.observe(event);
-      status.observe(event);
-      availability.observe(event);
-      steady_leader.observe(event);
-      coverage.observe(event);
-      for (IncrementalCheck& check : checks) check.observe(event);
-      if (event.process == checker::nemesis_process) observe_stage(event);
-    });
-  }
-
-  void observe_stage(const Event& event) {
-    stages.observe(event);
-    const auto name = stage_of(event);
-    if (name == stage::load_began) digest.load_began(event.time);
-    if (name == stage::load_ended) digest.load_ended(event.time);
-  }
-};
 
 // Without PreVote it is by design that healthy leaders are deposed. So unless the plan asks for this check, the result
 // is reported but does not affect the verdict.
@@ -148,120 +71,162 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
   results.overloaded = std::chrono::seconds(stages.overload_under_load.seconds);
 }
 
-Anomalies anomalies_in(const Pass& pass) {
-  Anomalies anomalies;
-  for (const IncrementalCheck& check : pass.checks) {
-    if (std::string anomaly = check.anomaly(); !anomaly.empty()) anomalies.emplace(check.name(), std::move(anomaly));
+// Reads the history once for all checks, and then collects their findings in the order of the report.
+class FinalCheck {
+ public:
+  explicit FinalCheck(const JudgeInput& input)
+      : input_(input),
+        plan_(input.plan),
+        history_(input.folder.history()),
+        availability_({.name = check_name(CheckKind::availability), .event_check = [this] { return availability(); }}),
+        steady_leader_(
+            checker::SteadyLeaderOptions{.nodes = node_names(plan_.nodes), .settled = settled_within(plan_)}),
+        coverage_(node_names(plan_.nodes)) {
+    for (auto& spec : history_checks(plan_.checks, promised_in(plan_, input.target))) checks_.emplace_back(spec);
   }
-  const std::vector<PlayedStep>& steps = pass.stages.steps;
-  const auto failed = std::ranges::find_if(steps.rbegin(), steps.rend(), [](const PlayedStep& step) {
-    return step.result == StepResult::failed;  // the last one, since a step that blames the target ends the scenario
-  });
-  if (failed != steps.rend()) anomalies.emplace("steps", failed->text);
-  return anomalies;
-}
 
-// Adds the findings about what the nodes wrote to their logs and how they exited.
-void judge_nodes(const JudgeInput& input, const RunStages& stages, std::vector<Finding>& findings) {
-  if (asked(input.plan, "log-alarms")) {
-    findings.push_back(
-        finding_or_failure("log-alarms", [&] { return judge_logs(input.target, input.folder, stages.damaged); }));
+  Judgement run() && {
+    history_.events.for_all([this](const Event& event) { observe(event); });
+    out_.warnings = history_.events.warnings();
+    Results& results = out_.results;
+    results.plan = plan_.name;
+    results.target = input_.target.name;
+    results.folder = std::filesystem::weakly_canonical(input_.folder.path()).string();
+    tell_stages(stages_, out_.history, results);
+    if (plan_.seed) results.seed = *plan_.seed;
+    out_.history.count_into(results);
+    if (stages_.setup_crashed) {
+      add(Finding{.check = check_name(CheckKind::setup),
+                  .verdict = Verdict::not_exercised,
+                  .summary = "a node crashed while the cluster was being set up, so no load ran"});
+      check_nodes();
+    } else {
+      check_load();
+    }
+    results.coverage = coverage_of_run(coverage_.judged(), is_scenario() ? nullptr : &plan_, input_.target,
+                                       results.load_ended - results.load_began);
+    compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
+    permit_data_loss(stages_, results.findings);
+    results.suspects = find_suspects(results, out_.history, status_.conflict(), input_.folder.history());
+    for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
+    if (results.verdict != Verdict::invalid) results.other_keys.clear();
+    results.fingerprint = fingerprint_of(results, out_.history.faults(), anomalies_);
+    return std::move(out_);
   }
-  findings.push_back(judge_exits(stages.exits));
-}
 
-// The findings of a run whose cluster was set up. Adds each key that is not linearizable to `refused`.
-std::vector<Finding> judge_load(const JudgeInput& input, const Pass& pass, std::set<std::string>& refused) {
-  const Plan& plan = input.plan;
-  const RunStages& stages = pass.stages;
-  const bool scenario = !stages.steps.empty();
-  std::vector<Finding> findings;
-  if (auto cut_short = judge_completeness(plan, stages)) findings.push_back(std::move(*cut_short));
-  if (scenario) findings.push_back(judge_steps(plan, stages));
-  if (const auto searched = searched_check(plan.checks)) findings.push_back(judge_registers(input, *searched, refused));
-  for (const IncrementalCheck& check : pass.checks) {
+ private:
+  bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
+  bool is_scenario() const { return !stages_.steps.empty(); }
+
+  std::unique_ptr<checker::EventCheck> availability() const {
+    return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
+        checker::AvailabilityOptions{.nodes = node_names(plan_.nodes), .within = plan_.availability_within});
+  }
+
+  void observe(const Event& event) {
+    out_.history.observe(event);
+    status_.observe(event);
+    availability_.observe(event);
+    steady_leader_.observe(event);
+    coverage_.observe(event);
+    for (checker::Check& check : checks_) check.observe(event);
+    if (event.process != checker::nemesis_process) return;
+    stages_.observe(event);
+    const auto name = stage_of(event);
+    if (name == stage::load_began) out_.history.load_began(event.time);
+    if (name == stage::load_ended) out_.history.load_ended(event.time);
+  }
+
+  void add(std::optional<Finding> finding) {
+    if (finding) out_.results.findings.push_back(std::move(*finding));
+  }
+
+  void add_result(const checker::CheckResult& result) {
+    const Finding& finding = result.finding;
+    if (result.failure) out_.internal_errors.push_back(fmt::format("{}: {}", finding.check, finding.summary));
+    if (!result.anomaly.empty()) anomalies_.emplace(finding.check, result.anomaly);
+    add(finding);
+  }
+
+  checker::LinearizableOptions options_from_now(std::chrono::nanoseconds time_limit) const {
+    checker::LinearizableOptions options{
+        .time_limit = time_limit, .memory_limit = plan_.check_memory_limit, .cancelled = input_.cancelled};
+    lend_machine(options);
+    return options;
+  }
+
+  void conclude(const checker::Check& check) {
+    const CheckKind kind = checker::check_kind(check.spec().name);
+    if (kind == CheckKind::status && input_.target.status_path.empty()) return add(status_untold(input_.target));
+    checker::LinearizableOptions options = options_from_now(plan_.check_time_limit);
+    options.progress = input_.progress;
+    const checker::CheckResult result = check.conclude(history_.events, options);
+    const Finding& finding = result.finding;
     // Many clients cannot recognize an impossible reply, so the absence of one is not worth a line.
-    if (check.name() == ReplyCheck::name && !check.violation()) continue;
-    const bool untold = check.name() == "status" && input.target.status_path.empty();
-    findings.push_back(untold ? status_untold(input.target) : check.finding(input.folder));
+    if (kind == CheckKind::replies && finding.verdict == Verdict::valid) return;
+    add_result(result);
+    const bool names_key = finding.verdict == Verdict::invalid && finding.witness && finding.witness->key;
+    if (!names_key || !check.spec().keys_are_independent || std::exchange(has_other_keys_, true)) return;
+    out_.results.other_keys =
+        findings_of_other_keys(check.spec(), result, history_.events, options_from_now(std::chrono::seconds(5)));
   }
-  if (asked(plan, "liveness")) findings.push_back(judge_liveness(plan, stages));
-  if (asked(plan, "availability")) findings.push_back(pass.availability.finding(input.folder));
-  judge_nodes(input, stages, findings);
-  // In a scenario, the steps themselves say whether they had an effect.
-  if (!scenario) {
-    if (auto steady = judge_steady_leader(asked(plan, "steady-leader"), pass.steady_leader.judged())) {
-      findings.push_back(std::move(*steady));
-    }
-    findings.push_back(judge_exercise(plan, pass.digest.under_load(), stages));
-  }
-  return findings;
-}
 
-// A check's finding names only the key that failed first. This explains the other failing keys, for the first such
-// check that can judge each key by itself. `refused`: the keys that are not linearizable.
-std::vector<Finding> judge_other_keys(const JudgeInput& input, const std::vector<Finding>& findings,
-                                      std::set<std::string>& refused) {
-  const auto searched = searched_check(input.plan.checks);
-  for (const Finding& first : findings) {
-    if (first.verdict != Verdict::invalid || !first.witness || !first.witness->key) continue;
-    const std::string& key = *first.witness->key;
-    if (searched && first.check == searched->name) {
-      refused.erase(key);
-      return findings_of_keys(refused, *searched, input.folder, input.cancelled);
-    }
-    if (judges_keys_alone(first.check)) return findings_of_other_keys(key, first.check, input.folder, input.cancelled);
+  void check_nodes() {
+    const auto logs = [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; };
+    if (is_enabled(CheckKind::log_alarms)) add_result(checker::guarded_result(check_name(CheckKind::log_alarms), logs));
+    add(judge_exits(stages_.exits));
   }
-  return {};
-}
+
+  void check_load() {
+    add(judge_completeness(plan_, stages_));
+    if (is_scenario()) add(judge_steps(plan_, stages_));
+    for (const PlayedStep& step : stages_.steps) {  // the last counts: a step that blames the target ends the scenario
+      if (step.result == StepResult::failed) anomalies_[check_name(CheckKind::steps)] = step.text;
+    }
+    for (const checker::Check& check : checks_) conclude(check);
+    if (is_enabled(CheckKind::liveness)) add(judge_liveness(plan_, stages_));
+    if (is_enabled(CheckKind::availability)) conclude(availability_);
+    check_nodes();
+    const bool demands_steady_leader = is_enabled(CheckKind::steady_leader);
+    if (demands_steady_leader || !is_scenario())
+      add(judge_steady_leader(demands_steady_leader, steady_leader_.judged()));
+    const UnderLoad done = out_.history.under_load();
+    add(is_scenario() ? judge_background_load(plan_, done) : judge_exercise(plan_, done, stages_));
+  }
+
+  void compare_with_online_check() {
+    const std::optional<Finding> conflict = judge_agreement(stages_.seen_online, out_.results.findings);
+    add(conflict);
+    // The status check is the same code in both places. It disagrees only with what an earlier version recorded.
+    if (!conflict || checker::check_kind(stages_.seen_online->check) == CheckKind::status) return;
+    out_.internal_errors.push_back(fmt::format("{} ({})", conflict->summary, fmt::join(conflict->details, "; ")));
+  }
+
+  const JudgeInput& input_;
+  const Plan& plan_;
+  RunHistory history_;
+  RunStages stages_;
+  std::vector<checker::Check> checks_;
+  checker::StatusCheck status_;  // for the suspects, even if the plan does not enable it
+  checker::Check availability_;
+  OfLoad<checker::SteadyLeaderCheck> steady_leader_;
+  OfLoad<checker::Coverage> coverage_;
+  Anomalies anomalies_;
+  bool has_other_keys_ = false;  // they are reported for the first failing check only
+  Judgement out_;
+};
 
 }  // namespace
 
-void require_agreement(const Results& results, const RunFolder& folder) {
-  const std::string cure = fmt::format(
-      "This is a bug in ordeal, not in the target: please report it with the run directory {}", folder.path().string());
-  for (const Finding& finding : results.findings) {
-    if (is_failure(finding)) throw std::runtime_error(fmt::format("{}: {}. {}", finding.check, finding.summary, cure));
-  }
-  const auto disagreement = judge_agreement(results.seen_online, results.findings);
-  // The status check is the same code in both places. It disagrees only with what an earlier version recorded.
-  if (!disagreement || results.seen_online->check == "status") return;
-  throw std::runtime_error(
-      fmt::format("{} ({}; {}). {}", disagreement->summary, disagreement->details[0], disagreement->details[1], cure));
+Judgement judge(const JudgeInput& input) {
+  return FinalCheck(input).run();
 }
 
-Judgement judge(const JudgeInput& input) {
-  const Plan& plan = input.plan;
-  Pass pass(input);
-  const RunStages& stages = pass.stages;
-  Results results;
-  results.plan = plan.name;
-  results.target = input.target.name;
-  results.folder = std::filesystem::weakly_canonical(input.folder.path()).string();
-  const bool scenario = !stages.steps.empty();
-  tell_stages(stages, pass.digest, results);
-  if (plan.seed) results.seed = *plan.seed;
-  pass.digest.count_into(results);
-
-  std::vector<Finding>& findings = results.findings;
-  std::set<std::string> refused;
-  if (stages.setup_crashed) {
-    findings.push_back({.check = "setup",
-                        .verdict = Verdict::not_exercised,
-                        .summary = "a node crashed while the cluster was being set up, so no load ran"});
-    judge_nodes(input, stages, findings);
-  } else {
-    findings = judge_load(input, pass, refused);
-  }
-  results.coverage = coverage_of_run(pass.coverage.judged(), scenario ? nullptr : &plan, input.target,
-                                     results.load_ended - results.load_began);
-  if (auto disagreement = judge_agreement(results.seen_online, findings)) findings.push_back(std::move(*disagreement));
-  permit_data_loss(stages, findings);
-  results.suspects = find_suspects(results, pass.digest, pass.status.conflict(), input.folder.history());
-  for (const Finding& finding : findings) results.verdict = checker::worse(results.verdict, finding.verdict);
-  results.other_keys = judge_other_keys(input, findings, refused);
-  results.fingerprint = fingerprint_of(results, pass.digest.faults(), anomalies_in(pass));
-  return {.results = std::move(results), .history = std::move(pass.digest), .warnings = std::move(pass.warnings)};
+void require_agreement(const Judgement& judged, const RunFolder& folder) {
+  if (judged.internal_errors.empty()) return;
+  throw std::runtime_error(
+      fmt::format("{}. This is a bug in ordeal, not in the target: please report it with the run directory {}",
+                  judged.internal_errors.front(), folder.path().string()));
 }
 
 void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,

@@ -34,8 +34,9 @@ struct JudgeInput {
 
 struct Judgement {
   Results results;
-  HistoryDigest history;              // what the reports show of it
-  std::vector<std::string> warnings;  // about the history, such as a last line that was cut short
+  HistoryDigest history;                       // what the reports show of it
+  std::vector<std::string> warnings;           // about the history, such as a last line that was cut short
+  std::vector<std::string> internal_errors{};  // see require_agreement()
 };
 
 // Reads the history piece by piece, and again only if a check must.
@@ -44,7 +45,7 @@ Judgement judge(const JudgeInput& input);
 // Throws std::runtime_error if a check itself failed, with its name, or if the online check saw a violation that this
 // judgement does not confirm, so that one of the two is wrong. Both are failures of the harness and not findings about
 // the target. Call it after the reports are written, since they hold what the other checks found.
-void require_agreement(const Results& results, const RunFolder& folder);
+void require_agreement(const Judgement& judged, const RunFolder& folder);
 
 // Writes results.json, junit.xml and report.html. The latter shows every operation around the time `at`; nullopt:
 // around the failure.

@@ -8,6 +8,7 @@
 
 #include "checker/status/leader_claim.h"
 #include "harness/cluster/testing/temporary_folder.h"
+#include "harness/run/record/fault_event.h"
 #include "harness/run/record/recorder.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/status_poller.h"
@@ -43,25 +44,8 @@ TEST(Agreement, IsMissingWhenTheJudgementDoesNotConfirmWhatWasSeenOnline) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    Results results;
-    results.seen_online = c.seen;
-    results.findings = c.judged;
     EXPECT_EQ(!judge_agreement(c.seen, c.judged), c.agree);
-    const auto demand = [&] { require_agreement(results, RunFolder("store/x")); };
-    if (c.agree) {
-      EXPECT_NO_THROW(demand());
-    } else {
-      EXPECT_THROW(demand(), std::runtime_error);
-    }
   }
-}
-
-TEST(Agreement, IsNotRequiredOfAStatusAlarmThatAnEarlierVersionRecorded) {
-  Results results;
-  results.seen_online = SeenViolation{.time = 3s, .check = "status", .summary = "fell to 0", .ended_load = true};
-  results.findings = {{.check = "status", .verdict = Verdict::valid}};
-  EXPECT_EQ(judge_agreement(results.seen_online, results.findings)->verdict, Verdict::unknown);
-  EXPECT_NO_THROW(require_agreement(results, RunFolder("store/x")));
 }
 
 // A run folder whose history the test writes.
@@ -83,6 +67,64 @@ struct WrittenRun {
 
 checker::Finding finding_of(const Results& results, const std::string& check) {
   return *std::ranges::find(results.findings, check, &checker::Finding::check);
+}
+
+TEST(Agreement, IsRequiredUnlessTheViolationIsPermittedOrAnEarlierVersionRecordedAStatusAlarm) {
+  struct Case {
+    const char* seen_by;
+    int read;
+    bool wiped, is_our_bug;
+    Verdict verdict;
+  };
+  const checker::Event wipe =
+      fault_event({.id = 1, .at = 1s, .lasting = 1s, .fault = nemesis::CorruptFile{}}, "injected", {.nodes = {"n2"}},
+                  {.effect = true, .counts = {{"folders_wiped", 1}}, .note = "n2: emptied"});
+  const Case cases[] = {{"linearizable", 2, false, false, Verdict::invalid},
+                        {"linearizable", 1, false, true, Verdict::unknown},
+                        {"linearizable", 2, true, false, Verdict::unknown},
+                        {"status", 1, false, false, Verdict::unknown}};
+  for (const Case& c : cases) {
+    SCOPED_TRACE(&c - cases);
+    WrittenRun run;
+    if (c.wiped) run.recorder.record(wipe);
+    run.operation("0", "write", 1, 1);
+    run.operation("0", "read", {}, c.read);
+    run.recorder.record(violation_event({.time = 3s, .check = c.seen_by, .summary = "seen", .ended_load = true}));
+    run.end();
+    const Judgement judgement = judge({.plan = plan_of_three(), .target = {}, .folder = run.folder});
+    EXPECT_EQ(judgement.results.verdict, c.verdict);
+    if (c.is_our_bug) {
+      EXPECT_THROW(require_agreement(judgement, run.folder), std::runtime_error);
+    } else {
+      EXPECT_NO_THROW(require_agreement(judgement, run.folder));
+    }
+  }
+}
+
+TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {
+  struct Case {
+    int clients;
+    std::optional<checker::List> read;  // after adding 1; nullopt: no operation succeeds
+    Verdict verdict;
+  };
+  const Case cases[] = {{5, checker::List{1}, Verdict::valid},
+                        {5, checker::List(), Verdict::invalid},
+                        {5, std::nullopt, Verdict::not_exercised},
+                        {1, std::nullopt, Verdict::valid}};
+  for (const Case& c : cases) {
+    SCOPED_TRACE(&c - cases);
+    WrittenRun run;
+    run.recorder.record(stage_event(stage::load_began));
+    run.recorder.record(step_event(PlayedStep()));
+    if (c.read) run.operation("0", "add", 1, 1);
+    if (c.read) run.operation("0", "read", {}, *c.read);
+    run.recorder.record(stage_event(stage::load_ended));
+    run.end();
+    Plan plan;
+    plan.clients = c.clients;
+    plan.checks = {c.read ? "set" : "linearizable"};
+    EXPECT_EQ(run.judged(plan).verdict, c.verdict);
+  }
 }
 
 // Its history has an operation that the register model does not know.
@@ -108,9 +150,9 @@ TEST_F(BrokenHistory, CostsTheCheckThatThrowsItsVerdictAndNoOther) {
 }
 
 TEST_F(BrokenHistory, IsAFailureOfOrdealByTheNameOfTheCheck) {
-  const Results results = judged(plan_of_three(), target_);
+  const Judgement judgement = judge({.plan = plan_of_three(), .target = target_, .folder = folder});
   EXPECT_THAT(
-      [&] { require_agreement(results, folder); },
+      [&] { require_agreement(judgement, folder); },
       ::testing::ThrowsMessage<std::runtime_error>(testing::StartsWith("linearizable: the check itself failed: ")));
 }
 

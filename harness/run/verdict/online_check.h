@@ -1,17 +1,8 @@
-// Judges a run while it goes on, so that a violation ends the load early. It uses the checks that take events one by
-// one (run_checks.h), and judges registers event by event. A key that cannot be judged like that (a value was written
-// twice, or it is no register) is searched once it has retired. If it had too many events to keep them, it is left to
-// the judge at the end. Owns one thread with low priority. Its functions may be called from any thread.
+// Checks a run while it goes on, so that a violation ends the load early (checker/pipeline/online_checks.h). Owns one
+// thread with low priority, which reads the history file behind the recorder. Its memory does not grow however far it
+// falls behind. Its functions may be called from any thread.
 //
-// It reads the history from the file, behind the recorder, as fast as it can. However far it falls behind, its memory
-// does not grow: it holds a piece of the file, the events of keys that are still in use (except keys with too many
-// events), and what the checks remember.
-//
-// Some violations can only be seen by judging all events so far: those of transactions and of weaker promises. That is
-// done again whenever the history has grown by half.
-//
-// It never needs to know the future: a history that is not linearizable stays so, whatever follows. But the verdict
-// that counts is the one at the end, over the whole history (judge.h). If the two disagree, ordeal has a bug.
+// The verdict that counts is the final one (judge.h). If the two disagree, ordeal has a bug.
 
 #pragma once
 
@@ -47,7 +38,7 @@ inline constexpr std::chrono::milliseconds online_look_interval{250};  // betwee
 
 class OnlineCheck {
  public:
-  OnlineCheck(const Recorder& recorder, OnlineOptions options);
+  OnlineCheck(const Recorder& recorder, const OnlineOptions& options);
   ~OnlineCheck();  // drops whatever is not judged yet
   OnlineCheck(const OnlineCheck&) = delete;
   OnlineCheck& operator=(const OnlineCheck&) = delete;

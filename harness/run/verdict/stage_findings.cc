@@ -6,11 +6,13 @@
 #include <string>
 #include <utility>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/report/diagnosis/reason_for_end.h"
 #include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 
+using checker::CheckKind;
 using checker::Event;
 using checker::Finding;
 using checker::Verdict;
@@ -100,13 +102,13 @@ std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& sta
   } else if (stages.load_began) {
     when = "under load";
   }
-  return Finding{.check = "complete",
+  return Finding{.check = check_name(CheckKind::complete),
                  .verdict = Verdict::unknown,
                  .summary = fmt::format("{} {}; only the history up to that point was checked", by, when)};
 }
 
 Finding judge_liveness(const Plan& plan, const RunStages& stages) {
-  Finding finding{.check = "liveness", .verdict = Verdict::valid};
+  Finding finding{.check = check_name(CheckKind::liveness), .verdict = Verdict::valid};
   std::chrono::nanoseconds slowest{0};
   std::vector<std::string> missing, excused;
   for (const NodeRecovery& recovery : stages.recoveries) {
@@ -148,7 +150,7 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
 }
 
 Finding status_untold(const Target& target) {
-  return {.check = "status",
+  return {.check = check_name(CheckKind::status),
           .verdict = Verdict::valid,
           .summary = fmt::format("skipped: target {} does not define `status`", target.name)};
 }
@@ -156,10 +158,8 @@ Finding status_untold(const Target& target) {
 std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
   if (!seen || seen->check.empty()) return std::nullopt;
   const auto same = std::ranges::find(judged, seen->check, &Finding::check);
-  if (same != judged.end() && (same->verdict == Verdict::invalid || same->summary.starts_with(nothing_proven))) {
-    return std::nullopt;
-  }
-  return Finding{.check = "online",
+  if (same != judged.end() && same->verdict == Verdict::invalid) return std::nullopt;
+  return Finding{.check = check_name(CheckKind::online),
                  .verdict = Verdict::unknown,
                  .summary = fmt::format("at {}, the online {} check reported a violation that the final check does not "
                                         "confirm; one of them is wrong, so the verdicts of this run are unreliable",
@@ -172,7 +172,7 @@ std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen,
 }
 
 Finding judge_steps(const Plan& plan, const RunStages& stages) {
-  Finding finding{.check = "steps", .verdict = Verdict::valid};
+  Finding finding{.check = check_name(CheckKind::steps), .verdict = Verdict::valid};
   std::size_t skipped = 0;
   for (const PlayedStep& step : stages.steps) {
     const std::string where = step.line > 0 ? fmt::format("line {}, ", step.line) : "";
@@ -219,7 +219,7 @@ void permit_data_loss(const RunStages& stages, std::vector<Finding>& findings) {
 }
 
 Finding judge_exits(const std::vector<NodeExit>& exits) {
-  Finding finding{.check = "exits", .verdict = Verdict::valid};
+  Finding finding{.check = check_name(CheckKind::exits), .verdict = Verdict::valid};
   for (const NodeExit& exit : exits) {
     if (exit.expected) continue;
     const std::string reason = reason_for_end(exit.last_lines);
@@ -237,8 +237,15 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
   return finding;
 }
 
+std::optional<Finding> judge_background_load(const Plan& plan, const UnderLoad& done) {
+  if (plan.clients == 1 || done.ok > 0) return std::nullopt;  // a scenario without load has one client
+  return Finding{.check = check_name(CheckKind::exercised),
+                 .verdict = Verdict::not_exercised,
+                 .summary = "no operation succeeded during the steps: look at the client errors"};
+}
+
 Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages) {
-  Finding finding{.check = "exercised", .verdict = Verdict::valid};
+  Finding finding{.check = check_name(CheckKind::exercised), .verdict = Verdict::valid};
   finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", done.ok,
                                 done.faults.with_effect, done.faults.injected);
   const bool ended_by_violation = stages.seen_online && stages.seen_online->ended_load;

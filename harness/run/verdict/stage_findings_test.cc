@@ -222,8 +222,6 @@ TEST(Damage, OfAMajorityPermitsDataLossAndOfAMinorityDoesNot) {
     EXPECT_EQ(findings[0].verdict, majority ? Verdict::unknown : Verdict::invalid);
     EXPECT_EQ(findings[1].verdict, majority ? Verdict::unknown : Verdict::unavailable);
     EXPECT_EQ(findings[2].verdict, Verdict::valid);
-    const SeenViolation seen{.time = 3s, .check = "set", .summary = "7 is lost", .ended_load = true};
-    EXPECT_EQ(judge_agreement(seen, findings), std::nullopt) << "what was seen is permitted, not denied";
   }
 }
 

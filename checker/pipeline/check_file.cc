@@ -1,0 +1,233 @@
+#include "checker/pipeline/check_file.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "checker/formats/derived/continued_processes.h"
+#include "checker/formats/derived/derived_stream.h"
+#include "checker/formats/derived/implied_calls.h"
+#include "checker/formats/derived/keyed_values.h"
+#include "checker/formats/derived/order_of_times.h"
+#include "checker/formats/held_history.h"
+#include "checker/history.h"
+#include "checker/pipeline/exercised.h"
+
+namespace ordeal::checker {
+namespace {
+
+void make_unknown(Finding& finding, std::string why) {
+  finding.verdict = Verdict::unknown;
+  finding.details.insert(finding.details.begin(), std::move(why));
+}
+
+// An exception is about the user's input here, so it is passed on.
+CheckResult check_as(const Judge& judge, const Assumptions& assumed, HistoryStream& history) {
+  CheckSpec spec{.model = judge.first_model(), .weaker_guarantee = std::string(judge.stronger ? judge.name : "")};
+  if (judge.event_check) {
+    spec.object_check = [&] {
+      std::unique_ptr<ObjectCheck> check = judge.event_check();
+      check->keep_to(assumed.options);
+      if (assumed.known_initial) check->begin_with(*assumed.known_initial);
+      return check;
+    };
+  }
+  CheckResult result = Check(std::move(spec)).conclude(history, assumed.options);
+  if (result.failure) std::rethrow_exception(result.failure);
+  return result;
+}
+
+std::string depends_on_guarantee(const Judge& stricter, const Judge& weaker) {
+  return fmt::format(
+      "Whether this is a violation depends on what the system guarantees, which the history does not record. It "
+      "violates --model {} ({}), but not --model {} ({}). Pass one of the two to get a definite verdict.",
+      stricter.name, stricter.promise, weaker.name, weaker.promise);
+}
+
+void compare_with_weaker(Finding& finding, const Assumptions& assumed, HistoryStream& history) {
+  if (assumed.why.empty() || assumed.judge.weaker.empty()) return;
+  const Judge& weaker = *judge_named(assumed.judge.weaker);
+  const Finding other = check_as(weaker, assumed, history).finding;
+  if (other.verdict != Verdict::invalid) {
+    make_unknown(finding, depends_on_guarantee(assumed.judge, weaker));
+  } else if (other.summary != finding.summary) {  // such as a causal reverse, which a set reports as a missing element
+    finding.details.push_back(fmt::format("The history also violates {}: {}", weaker.name, other.summary));
+  }
+}
+
+// The history may suggest a stricter guarantee, such as increasing fencing tokens.
+void compare_with_stricter(Finding& finding, Assumptions assumed, HistoryStream& history) {
+  if (assumed.stricter.empty()) return;
+  const Judge& stricter = *judge_named(assumed.stricter);
+  assumed.known_initial.reset();
+  try {
+    Finding other = check_as(stricter, assumed, history).finding;
+    if (other.verdict != Verdict::invalid) return;
+    finding = std::move(other);
+    make_unknown(finding, depends_on_guarantee(stricter, assumed.judge));
+  } catch (const MalformedHistory& error) {
+    finding.details.push_back(fmt::format("The model {} was not checked: {}", stricter.name, error.what()));
+  }
+}
+
+CheckedPart check_in_line_order(const FileRequest& request, const Background& background, HistoryStream& history) {
+  Assumptions assumed = assumptions_for(request, background, history);
+  CheckResult result = check_as(assumed.judge, assumed, history);
+  if (result.initially) assumed.initial = *result.initially;
+  Finding& finding = result.finding;
+  if (finding.verdict == Verdict::invalid) compare_with_weaker(finding, assumed, history);
+  if (finding.verdict == Verdict::invalid && assumed.begins_differ) {
+    make_unknown(finding,
+                 "This may not be a violation: the first reads suggest that the keys had different initial values, but "
+                 "the check assumes one initial value for all keys. Check the keys separately, or specify their common "
+                 "initial value with --initial.");
+  }
+  if (finding.verdict == Verdict::valid) compare_with_stricter(finding, assumed, history);
+  if (std::string why = finding.verdict == Verdict::valid ? why_nothing_is_proven(history) : ""; !why.empty()) {
+    finding.verdict = Verdict::not_exercised;
+    finding.summary = std::move(why);
+  }
+  return {.assumptions = std::move(assumed), .result = std::move(result)};
+}
+
+CheckedPart check_part(const FileRequest& request, const Background& background, HistoryStream& history) {
+  constexpr std::size_t most_sorted = 100'000;  // operations of a valid history; sorting holds them all in memory
+  CheckedPart part = check_in_line_order(request, background, history);
+  Finding& finding = part.result.finding;
+  const bool valid = finding.verdict == Verdict::valid;
+  if (valid ? part.result.operations > most_sorted : finding.verdict != Verdict::invalid) return part;
+  std::optional<std::string> contradiction = contradiction_of_times(history);
+  if (!contradiction) return part;
+  try {
+    const CheckedPart sorted = check_in_line_order(request, background, *in_order_of_times(history));
+    if (sorted.result.finding.verdict == finding.verdict) return part;
+  } catch (const MalformedHistory&) {  // a completion before its invocation, or the like
+  }
+  if (valid) finding.summary = "valid in the order of the lines, but not in the order of their timestamps";
+  make_unknown(finding, std::move(*contradiction));
+  return part;
+}
+
+// The models of the workloads in a mixed run of ours, by the name of their check; empty: this is not such a run.
+std::map<std::string_view, const Judge*> models_of_mixture(const FileRequest& request, HistoryStream& history) {
+  constexpr std::size_t sample = 10'000;  // invocations, so that a single workload is not read an extra time
+  std::map<std::string_view, const Judge*> models;
+  if (request.model != nullptr || !request.model_of_event) return models;
+  const Judge* last = nullptr;
+  std::size_t seen = 0;
+  history.for_each([&](const Event& event) {
+    if (event.process == nemesis_process || event.type != EventType::invoke) return true;
+    last = request.model_of_event(event);
+    if (last != nullptr) models.emplace(last->name_in_plans(), last);
+    return last != nullptr && (++seen < sample || models.size() > 1);
+  });
+  if (last == nullptr || models.size() < 2) models.clear();
+  return models;
+}
+
+CheckedPart check_workload(const Judge* model, FileRequest request, HistoryStream& history) {
+  if (model->family != ModelFamily::transactions) request.consistency.reset();
+  // A completion need not repeat what identifies its workload, so it goes with its invocation.
+  std::set<Process> open;
+  const auto part = selected_events(history, [&](const Event& event) {
+    if (event.type != EventType::invoke) return open.contains(event.process);
+    open.erase(event.process);
+    return request.model_of_event(event) == model && open.insert(event.process).second;
+  });
+  const Background mixed{
+      .model = model, .reason = "the history is from a mixed run", .may_guarantee_less = true, .starts_empty = true};
+  return check_part(request, mixed, *part);
+}
+
+std::vector<CheckedPart> check_parts(const FileRequest& request, HistoryStream& history) {
+  std::vector<CheckedPart> parts;
+  for (const auto& [name, model] : models_of_mixture(request, history))
+    parts.push_back(check_workload(model, request, history));
+  if (parts.empty()) {
+    for (const Background& background : request.backgrounds) {
+      parts.push_back(check_part(request, background, history));
+      if (parts.back().assumptions.judge.family != ModelFamily::transactions || request.consistency) break;
+    }
+  }
+  std::ranges::stable_sort(parts, std::greater(), [](const CheckedPart& part) { return part.result.finding.verdict; });
+  return parts;
+}
+
+CheckedFile check_reading(const FileRequest& request, std::unique_ptr<HistoryStream> history) {
+  CheckedFile checked{.history = std::move(history), .parts = {}};
+  try {
+    checked.parts = check_parts(request, *checked.history);
+  } catch (const MalformedHistory&) {  // clients of other programs keep their number after a timeout
+    checked.history = with_new_processes_after_info(*checked.history);
+    if (checked.history == nullptr) throw;
+    checked.parts = check_parts(request, *checked.history);
+  } catch (const std::invalid_argument& error) {
+    if (!request.initial) throw;
+    throw BadRequest(fmt::format("--initial: {}", error.what()));
+  }
+  return checked;
+}
+
+void make_violations_unknown(CheckedFile& checked, const std::string& why) {
+  for (CheckedPart& part : checked.parts) {
+    if (part.result.finding.verdict == Verdict::invalid) make_unknown(part.result.finding, why);
+  }
+}
+
+CheckedFile check_completions(const FileRequest& request, const HistoryFile& completions) {
+  const auto with_calls = [&](CallTime time) {
+    HistoryFile file = completions;
+    file.events = with_implied_calls(completions.events, time);
+    file.format += ", completions only";
+    return check_reading(request, with_keys(held(std::move(file)), request.keyed, request.name));
+  };
+  CheckedFile sequential = with_calls(CallTime::latest);
+  if (sequential.verdict() != Verdict::invalid) return sequential;
+  CheckedFile concurrent = with_calls(CallTime::earliest);
+  if (concurrent.verdict() == Verdict::invalid) return concurrent;
+  make_violations_unknown(sequential,
+                          "The history has no invocations. This is a violation if the operations ran one after the "
+                          "other, but they may have overlapped. Record the invocations, or choose a model without "
+                          "real-time order, such as --consistency-model serializable for transactions.");
+  return sequential;
+}
+
+CheckedFile check_bytes(const FileRequest& request, ByteSource& bytes) {
+  bytes.rewind();
+  auto history =
+      open_history(bytes, request.name, request.keyed, request.fields, ReadMemory(request.options.memory_limit));
+  if (has_only_completions(*history)) return check_completions(request, read_in_full(*history));
+  return check_reading(request, std::move(history));
+}
+
+}  // namespace
+
+CheckedFile check_file(const FileRequest& request, ByteSource& bytes) {
+  CheckedFile checked = check_bytes(request, bytes);
+  const HistoryNotes& notes = checked.history->notes();
+  if (checked.verdict() == Verdict::invalid && !notes.unread_outcome.empty()) throw BadRequest(notes.unread_outcome);
+  if (checked.verdict() != Verdict::valid || notes.mappings_for_failure.empty()) return checked;
+  FileRequest strict = request;
+  std::vector<std::string> as_failed, as_indeterminate;
+  for (const std::string& text : notes.mappings_for_failure) {
+    FieldMapping mapping = parse_field_mapping(text);
+    std::erase_if(strict.fields, [&](const FieldMapping& one) { return one.path == mapping.path; });
+    strict.fields.push_back(mapping);
+    as_failed.push_back(field_flag(mapping));
+    mapping.meanings.back().second = "info";
+    as_indeterminate.push_back(field_flag(mapping));
+  }
+  CheckedFile if_failed = check_bytes(strict, bytes);
+  if (if_failed.verdict() != Verdict::invalid) return checked;
+  make_violations_unknown(if_failed,
+                          fmt::format("This is a violation if an operation that is reported as unsuccessful had no "
+                                      "effect ({}), but not if it may have timed out ({}).",
+                                      fmt::join(as_failed, " "), fmt::join(as_indeterminate, " ")));
+  return if_failed;
+}
+
+}  // namespace ordeal::checker

@@ -1,0 +1,132 @@
+#include "harness/cli/check_flags.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <charconv>
+#include <csignal>
+#include <map>
+#include <sstream>
+
+#include "harness/check/machine.h"
+#include "harness/config/config_error.h"
+#include "harness/history/open_bytes.h"
+#include "harness/history/recorded_test.h"
+#include "workloads/mixed.h"
+
+namespace ordeal::harness {
+namespace {
+
+// Time of the first interrupt, in nanoseconds of the monotonic clock; 0: none yet.
+std::atomic<std::int64_t> interrupted_at{0};
+
+// The first interrupt ends the check with what is known by then; another one ends the program. Interrupts that come at
+// the same time count as one, because timeout(1) and other programs signal both the process and its group.
+void on_interrupt(int) {
+  constexpr std::int64_t at_once = 500'000'000;
+  timespec time{};
+  ::clock_gettime(CLOCK_MONOTONIC, &time);
+  const std::int64_t now = std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
+  std::int64_t first = 0;
+  if (!interrupted_at.compare_exchange_strong(first, now) && now - first > at_once) {
+    ::signal(SIGINT, SIG_DFL);
+    ::raise(SIGINT);
+  }
+}
+
+void begin_interruptible_check(checker::LinearizableOptions& options) {
+  struct sigaction action = {};
+  action.sa_handler = on_interrupt;
+  ::sigaction(SIGINT, &action, nullptr);
+  options.cancelled = [] { return interrupted_at.load() != 0; };
+  lend_machine(options);
+}
+
+// Reads "4=1" or, as Elle prints its map, "{4 1, 5 2}": the transaction of event 4 took effect first.
+std::map<std::uint64_t, std::int64_t> given_order(const std::vector<std::string>& texts) {
+  std::vector<std::int64_t> numbers;
+  for (std::string text : texts) {
+    std::replace_if(
+        text.begin(), text.end(), [](char c) { return c == '=' || c == ',' || c == '{' || c == '}'; }, ' ');
+    std::istringstream words(text);
+    for (std::string word; words >> word;) {
+      std::int64_t number = 0;
+      const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
+      if (error != std::errc() || end != word.data() + word.size()) {
+        throw ConfigError(fmt::format(
+            "--transaction-order: `{}` is not an integer; expected EVENT=POSITION pairs, such as 4=1,9=2", word));
+      }
+      numbers.push_back(number);
+    }
+  }
+  if (numbers.size() % 2 != 0)
+    throw ConfigError(
+        "--transaction-order: the last event has no position; expected EVENT=POSITION pairs, such as 4=1,9=2");
+  std::map<std::uint64_t, std::int64_t> order;
+  for (std::size_t i = 0; i < numbers.size(); i += 2) order[static_cast<std::uint64_t>(numbers[i])] = numbers[i + 1];
+  return order;
+}
+
+// Maelstrom's workloads, whose objects all start empty, and the model that each is checked with.
+constexpr std::pair<std::string_view, std::string_view> maelstrom_workloads[] = {
+    {"lin-kv", "cas-register"},        {"broadcast", "eventual-set"},      {"g-set", "eventual-set"},
+    {"g-counter", "eventual-counter"}, {"pn-counter", "eventual-counter"}, {"txn-list-append", "txn"},
+    {"txn-rw-register", "txn"},        {"unique-ids", "unique-ids"}};
+
+std::vector<checker::Background> recorded_backgrounds(RecordedTest test) {
+  checker::Background background{.bank = {.total = test.total_amount, .may_be_negative = test.negative_balances}};
+  for (const auto& [workload, model] : maelstrom_workloads) {
+    if (workload != test.workload) continue;
+    background.model = checker::judge_named(model);
+    background.reason = fmt::format("the store directory records Maelstrom's workload {}", workload);
+    background.starts_empty = true;
+  }
+  if (test.consistency_models.empty())
+    test.consistency_models = {checker::consistency_named(test.isolation) ? test.isolation : ""};
+  std::vector<checker::Background> all;
+  for (const std::string& model : test.consistency_models) all.emplace_back(background).consistency_model = model;
+  return all;
+}
+
+}  // namespace
+
+std::vector<checker::FieldMapping> field_mappings(const std::vector<std::string>& fields) {
+  std::vector<checker::FieldMapping> mappings;
+  try {
+    for (const std::string& field : fields) mappings.push_back(checker::parse_field_mapping(field));
+  } catch (const std::invalid_argument& error) {
+    throw ConfigError(fmt::format("--field: {}", error.what()));
+  }
+  return mappings;
+}
+
+checker::FileRequest file_request(const CheckFlags& flags) {
+  checker::FileRequest request;
+  request.name = shown_name(flags.path);
+  request.keyed = *checker::keyed_named(flags.keyed);
+  request.fields = field_mappings(flags.fields);
+  request.model = checker::judge_named(flags.model == "rw-register" ? "txn" : flags.model);  // Elle's name
+  if (!flags.initial.empty()) request.initial = checker::parse_value(flags.initial);
+  if (flags.nil_reads != "auto") request.ignores_nil_reads = flags.nil_reads == "ignored";
+  if (!flags.consistency_model.empty()) request.consistency = checker::consistency_named(flags.consistency_model);
+  if (flags.linearizable_keys || flags.sequential_keys || flags.wfr_keys || !flags.transaction_order.empty()) {
+    request.claims = checker::OrderSources{.sequential_keys = flags.sequential_keys,
+                                           .linearizable_keys = flags.linearizable_keys,
+                                           .given = given_order(flags.transaction_order)};
+  }
+  request.bank = {.total = flags.total_amount,
+                  .accounts = {flags.accounts.begin(), flags.accounts.end()},
+                  .may_be_negative = flags.negative_balances};
+  if (flags.failed_cas == "observes") request.options.failed_cas = checker::FailedCas::observes;
+  if (flags.failed_cas == "ignored") request.options.failed_cas = checker::FailedCas::ignored;
+  request.options.time_limit =
+      std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(flags.time_limit));
+  request.options.memory_limit = flags.memory_limit << 20;
+  request.backgrounds = recorded_backgrounds(recorded_test(flags.path));
+  request.model_of_event = [](const auto& event) { return checker::judge_of_check(workloads::check_of_event(event)); };
+  request.begin_check = begin_interruptible_check;
+  return request;
+}
+
+}  // namespace ordeal::harness
