@@ -125,6 +125,7 @@ ordeal_library(checker
     availability/cluster_health.cc
     availability/lasting_majority.cc
     availability/steady_leader_check.cc
+    statistics/quantiles.cc
     coverage/coverage.cc
     coverage/occurrences.cc
     coverage/situations.cc)
@@ -268,6 +269,7 @@ ordeal_test(checker_sessions_test
 
 ordeal_test(checker_formats_test
   SOURCES
+    statistics/quantiles_test.cc
     formats/history_reader_test.cc
     formats/understood_texts_test.cc
     formats/foreign/foreign_history_test.cc

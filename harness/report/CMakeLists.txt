@@ -20,7 +20,6 @@ ordeal_library(harness_report PART_OF harness_waiting
     model/operation_window.cc
     model/operations.cc
     text/promise_words.cc
-    model/quantiles.cc
     text/quantities.cc
     diagnosis/reason_for_end.cc
     model/recorded_losses.cc
@@ -71,7 +70,6 @@ ordeal_test(harness_report_test
     html/operation_explorer_test.cc
     model/operation_window_test.cc
     model/operations_test.cc
-    model/quantiles_test.cc
     text/quantities_test.cc
     html/report_html_test.cc
     model/results_json_test.cc

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "checker/event.h"
+#include "checker/statistics/quantiles.h"
 #include "harness/report/diagnosis/snapshots_seen.h"
 #include "harness/report/diagnosis/suspects.h"
 #include "harness/report/model/fault_spans.h"
-#include "harness/report/model/quantiles.h"
 #include "harness/report/model/results.h"
 #include "harness/report/model/time_slices.h"
 
@@ -72,7 +72,7 @@ class HistoryDigest {
   std::unordered_map<checker::Process, Call> open_;
   std::map<std::string, OutcomeCounts> operations_;
   std::map<std::string, std::uint64_t> errors_;
-  Durations latencies_{100'000, 10};
+  checker::Durations latencies_{100'000, 10};
   TimeSlicer slicer_;
   FaultSpans faults_;
   std::vector<Leadership> leaders_;

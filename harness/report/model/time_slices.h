@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "harness/report/model/quantiles.h"
+#include "checker/statistics/quantiles.h"
 
 namespace ordeal::harness {
 
@@ -38,7 +38,7 @@ class TimeSlicer {
  private:
   struct Step {
     std::uint64_t ok = 0, fail = 0, info = 0;
-    Durations latencies{256, 6};
+    checker::Durations latencies{256, 6};
     void add(const Step& other);
   };
 

@@ -1,11 +1,11 @@
-#include "harness/report/model/quantiles.h"
+#include "checker/statistics/quantiles.h"
 
 #include <algorithm>
 #include <bit>
 #include <cassert>
 #include <cmath>
 
-namespace ordeal::harness {
+namespace ordeal::checker {
 namespace {
 
 using std::chrono::nanoseconds;
@@ -92,4 +92,4 @@ nanoseconds Durations::quantile(double quantile) const {
   return std::min(max_, largest_of(first_class_ + at));
 }
 
-}  // namespace ordeal::harness
+}  // namespace ordeal::checker

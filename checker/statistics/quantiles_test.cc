@@ -1,10 +1,10 @@
-#include "harness/report/model/quantiles.h"
+#include "checker/statistics/quantiles.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 
-namespace ordeal::harness {
+namespace ordeal::checker {
 namespace {
 
 using std::chrono::nanoseconds;
@@ -68,4 +68,4 @@ TEST(Durations, HaveEndsLikeOthers) {
 }
 
 }  // namespace
-}  // namespace ordeal::harness
+}  // namespace ordeal::checker

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace ordeal::harness {
+namespace ordeal::checker {
 
 // The smallest value that at least the share `quantile` (0..1) of all does not exceed: always one of the values, never
 // a number between two. `values` is reordered; it must not be empty.
@@ -44,4 +44,4 @@ class Durations {
   std::size_t first_class_ = 0;                   // ... from this one on
 };
 
-}  // namespace ordeal::harness
+}  // namespace ordeal::checker
