@@ -125,6 +125,7 @@ ordeal_library(checker
     availability/cluster_health.cc
     availability/lasting_majority.cc
     availability/steady_leader_check.cc
+    statistics/history_statistics.cc
     statistics/quantiles.cc
     coverage/coverage.cc
     coverage/occurrences.cc
@@ -269,6 +270,7 @@ ordeal_test(checker_sessions_test
 
 ordeal_test(checker_formats_test
   SOURCES
+    statistics/history_statistics_test.cc
     statistics/quantiles_test.cc
     formats/history_reader_test.cc
     formats/understood_texts_test.cc

@@ -104,6 +104,7 @@ class FormatTrials {
     if (whole_lines.starts_with(byte_order_mark)) whole_lines.remove_prefix(byte_order_mark.size());
     note_events(read_json_lines(whole_lines, file_name_).events);
     auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_);
+    lines->count_while_reading();
     if (whole_lines.empty()) lines->for_each([](const Event&) { return false; });
     is_certain_ = is_certain_ || !has_events_;
     if (auto warning = code_page_warning(head_, file_name_)) lines->warn(std::move(*warning));
@@ -173,6 +174,17 @@ void HistoryStream::for_all(const std::function<void(const Event&)>& visit) {
     visit(event);
     return true;
   });
+}
+
+const HistoryStatistics& HistoryStream::statistics() {
+  if (!statistics_) statistics_ = read_statistics();
+  return *statistics_;
+}
+
+HistoryStatistics HistoryStream::read_statistics() {
+  HistoryStatistics counted;
+  for_all([&](const Event& event) { counted.observe(event); });
+  return counted;
 }
 
 History HistoryStream::fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) {

@@ -24,6 +24,7 @@
 #include "checker/formats/byte_source.h"
 #include "checker/formats/foreign/field_mapping.h"
 #include "checker/formats/history_reader.h"
+#include "checker/statistics/history_statistics.h"
 #include "checker/transactions/plain_transaction.h"
 
 namespace ordeal::checker {
@@ -48,6 +49,15 @@ class HistoryStream : public EventSource {
   virtual const PlainTransaction* next_transaction(Vocabulary& /*vocabulary*/) { return nullptr; }
 
   History fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) override;
+
+  // Covers the whole history. Reads it and rewinds, unless an earlier pass has collected the statistics.
+  const HistoryStatistics& statistics();
+
+ protected:
+  virtual HistoryStatistics read_statistics();
+
+ private:
+  std::optional<HistoryStatistics> statistics_;
 };
 
 // Whether values are [key value]: see keyed_values.h. `automatic`: if the history looks like it.

@@ -89,15 +89,8 @@ std::string answers_text(const checker::CheckedFile& answers) {
     models += fmt::format("model        {}, initially {}{}{}\nguarantee    {}\n", assumed.judge.name, assumed.initial,
                           assumed.why.empty() ? "" : "\nassumed      ", assumed.why, assumed.judge.promise);
   }
-  // Counting reads the history again: not a large one, and not after a limit has ended the check.
-  if (operations <= 100'000 && results.verdict != checker::Verdict::unknown) {
-    HistoryDigest digest;
-    answers.history->for_each([&](const checker::Event& event) {
-      digest.observe(event);
-      return true;
-    });
-    digest.count_into(results);
-  }
+  // After a limit has ended the check, the rest of the history must stay unread.
+  if (results.verdict != checker::Verdict::unknown) HistoryDigest(answers.history->statistics()).count_into(results);
   return fmt::format("{}read as      {}; {} on {}\n{}", to_summary(results, "", colour_on_standard_output()),
                      answers.history->format(), checker::quantity(operations, "operation"),
                      checker::quantity(keys, "object"), models);

@@ -362,6 +362,20 @@ History BinaryStream::fetch(const std::function<bool(const CompactEvent&)>& want
   return out;
 }
 
+HistoryStatistics BinaryStream::read_statistics() {
+  HistoryStatistics counted;
+  rewind_in_full();
+  while (advance_in_full()) {
+    if (slot_->process == nemesis_process) {
+      counted.observe(full_event());
+    } else {
+      counted.observe(compact_event(), vocabulary_, std::chrono::nanoseconds(last_time_), names_[shape_->error]);
+    }
+  }
+  rewind();
+  return counted;
+}
+
 std::vector<std::string> BinaryStream::warnings() const {
   if (cut_) return {*cut_};
   return {};

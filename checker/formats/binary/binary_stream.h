@@ -84,6 +84,7 @@ class BinaryStream final : public HistoryStream {
     Atom atom;
   };
 
+  HistoryStatistics read_statistics() override;
   void begin_again(bool in_full, bool with_atoms);
   void begin_file();
   bool begin_block();  // false: the end

@@ -80,6 +80,8 @@ class KeyedStream final : public DerivedStream {
   }
 
  private:
+  HistoryStatistics read_statistics() override { return history_->statistics(); }
+
   std::unique_ptr<HistoryStream> history_;
   ValueForm form_;
   std::string file_name_, format_;

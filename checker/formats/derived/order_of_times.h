@@ -18,7 +18,7 @@
 
 namespace ordeal::checker {
 
-// The first such operation, as a sentence with its cure. Reads the history up to there.
+// The first such operation, as a sentence with its cure.
 std::optional<std::string> contradiction_of_times(HistoryStream& history);
 
 // The same events in the order of their times, held in memory and numbered anew.

@@ -241,7 +241,8 @@ ORDEAL_WIDE_INLINE const char* take_line(const JsonFastPathParts& parts, const F
 }
 
 // Needs a front: numbers are loaded with the eight bytes before their end, which lie in the front for short numbers.
-ORDEAL_WIDE std::size_t take_lines(const JsonFastPathParts& parts, const char*& at, std::span<CompactEvent> out) {
+ORDEAL_WIDE std::size_t take_lines(const JsonFastPathParts& parts, const char*& at, std::span<CompactEvent> out,
+                                   const char** ends) {
   const Front front = front_in(parts);
   const char* line = at;
   CompactEvent* event = out.data();
@@ -251,6 +252,7 @@ ORDEAL_WIDE std::size_t take_lines(const JsonFastPathParts& parts, const char*& 
     if (next == nullptr) [[unlikely]]
       break;
     line = next;
+    if (ends != nullptr) *ends++ = next;
   }
   at = line;
   return static_cast<std::size_t>(event - out.data());
@@ -267,7 +269,7 @@ bool JsonFastPath::possible() {
 #else
 namespace ordeal::checker {
 namespace {
-std::size_t take_lines(const JsonFastPathParts&, const char*&, std::span<CompactEvent>) {
+std::size_t take_lines(const JsonFastPathParts&, const char*&, std::span<CompactEvent>, const char**) {
   return 0;
 }
 }  // namespace
@@ -280,12 +282,12 @@ bool JsonFastPath::possible() {
 
 namespace ordeal::checker {
 
-std::size_t JsonFastPath::take(const char*& at, std::span<CompactEvent> out) {
+std::size_t JsonFastPath::take(const char*& at, std::span<CompactEvent> out, const char** ends) {
   constexpr std::size_t debt_of_a_stop = 4, most_debt = 8192;
   constexpr unsigned try_again = 256;
   stopped_ = false;
   if (!possible() || (debt_ >= most_debt && ++let_alone_ % try_again != 0)) return 0;
-  const std::size_t taken = parts_.front.length == 0 ? 0 : take_lines(parts_, at, out);
+  const std::size_t taken = parts_.front.length == 0 ? 0 : take_lines(parts_, at, out, ends);
   stopped_ = taken < out.size();
   debt_ -= std::min(debt_, taken);
   if (stopped_) debt_ = std::min(debt_ + debt_of_a_stop, most_debt);

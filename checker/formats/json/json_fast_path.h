@@ -26,8 +26,9 @@ class JsonFastPath {
   static bool possible();
 
   // Reads lines into the front of `out` until one is refused. Returns their number and moves `at` past them. The text
-  // must end with a zero byte, with `reach` readable bytes from there on.
-  std::size_t take(const char*& at, std::span<CompactEvent> out);
+  // must end with a zero byte, with `reach` readable bytes from there on. `ends`, if given, receives the end of each
+  // line.
+  std::size_t take(const char*& at, std::span<CompactEvent> out, const char** ends = nullptr);
 
   // Learns the line at which take() stopped, which JsonScanner has read as `event`. At other times it does nothing.
   void learn(const char* line, const CompactEvent& event);

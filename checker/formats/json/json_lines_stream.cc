@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <stdexcept>
 #include <utility>
 
@@ -30,11 +31,21 @@ void JsonLinesStream::rewind() {
   lines_ = events_ = next_index_ = 0;
 }
 
+HistoryStatistics JsonLinesStream::read_statistics() {
+  return counted_ && reached_end_ ? *counted_ : HistoryStream::read_statistics();
+}
+
+void JsonLinesStream::count_scanned(const CompactEvent& event, std::string_view line) {
+  const bool may_have_error = event.type == EventType::fail || event.type == EventType::info;
+  counted_->observe(event, vocabulary_, JsonScanner::time_in(line), may_have_error ? JsonScanner::error_in(line) : "");
+}
+
 bool JsonLinesStream::scan(CompactEvent& event) {
   const char* const begin = reader_.available().data();
   const char* const end = scanner_.scan(begin, event);
   if (end == nullptr) return false;
   if (event.index == 0) event.index = next_index_;  // 0 stands for a missing index, too
+  if (is_uncounted(events_)) count_scanned(event, {begin, end});
   reader_.consume(static_cast<std::size_t>(end - begin));
   ++lines_;
   ++events_;
@@ -46,17 +57,21 @@ bool JsonLinesStream::scan(CompactEvent& event) {
 std::size_t JsonLinesStream::take_by_fast_path(std::span<CompactEvent> out) {
   const char* const begin = reader_.available().data();
   const char* end = begin;
-  const std::size_t taken = fast_path_.take(end, out);
+  std::array<const char*, largest_batch> ends;
+  const std::size_t taken = fast_path_.take(end, out, ends.data());
   if (taken == 0) return 0;
   reader_.consume(static_cast<std::size_t>(end - begin));
   lines_ += taken;
-  events_ += taken;
   // All lines that were taken here have indices of the same length, so only one-digit ones can be 0, that is, missing.
   if (out[taken - 1].index < 10) {
     for (std::size_t i = 0; i < taken; ++i) {
       if (out[i].index == 0) out[i].index = i == 0 ? next_index_ : out[i - 1].index + 1;
     }
   }
+  for (std::size_t i = 0; i < taken; ++i) {
+    if (is_uncounted(events_ + i)) count_scanned(out[i], {i == 0 ? begin : ends[i - 1], ends[i]});
+  }
+  events_ += taken;
   next_index_ = out[taken - 1].index + 1;
   return taken;
 }
@@ -91,6 +106,7 @@ std::optional<Event> JsonLinesStream::parse(bool may_grow) {
     bool complete = true;
     std::string_view line = next_line(complete);
     const std::size_t size = line.size() + (complete ? 1 : 0);
+    if (size == 0) reached_end_ = true;
     if (size == 0 || (may_grow && !complete)) return std::nullopt;
     if (at_begin && line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
     std::optional<Event> event;
@@ -103,6 +119,7 @@ std::optional<Event> JsonLinesStream::parse(bool may_grow) {
     reader_.consume(size);
     ++lines_;
     if (!event) continue;
+    if (is_uncounted(events_)) counted_->observe(*event);
     ++events_;
     next_index_ = event->index + 1;
     return event;
@@ -122,6 +139,11 @@ const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary
   const char* const end = transactions_.scan(begin, transaction_, vocabulary);
   if (end == nullptr) return nullptr;
   if (transaction_.index == 0) transaction_.index = next_index_;
+  if (is_uncounted(events_)) {
+    const CompactEvent event{
+        .index = transaction_.index, .process = transaction_.process, .f = verb::txn, .type = transaction_.type};
+    counted_->observe(event, vocabulary_, std::chrono::nanoseconds(transactions_.time()), transactions_.error());
+  }
   reader_.consume(static_cast<std::size_t>(end - begin));
   ++lines_;
   ++events_;

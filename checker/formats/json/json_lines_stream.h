@@ -38,8 +38,13 @@ class JsonLinesStream final : public HistoryStream {
   std::vector<std::string> warnings() const override;
   // warnings() lists these after the stream's own
   void warn(std::string warning) { noted_.push_back(std::move(warning)); }
+  // From the first pass on, each event is counted when it is first read, so that statistics() needs no pass of its own.
+  void count_while_reading() { counted_.emplace(); }
 
  private:
+  HistoryStatistics read_statistics() override;
+  bool is_uncounted(std::uint64_t event) const { return counted_ && counted_->events() == event; }
+  void count_scanned(const CompactEvent& event, std::string_view line);
   std::size_t take_by_fast_path(std::span<CompactEvent> out);
   bool scan(CompactEvent& event);  // false: the scanner refuses the next line, or part of it is not in the buffer yet
   std::optional<Event> parse(bool may_grow = false);  // the next line that is not blank; nullopt at the end
@@ -60,6 +65,8 @@ class JsonLinesStream final : public HistoryStream {
   std::uint64_t lines_ = 0, events_ = 0, next_index_ = 0;
   // The warning about a last line that was cut short; kept, as each reading finds it again.
   std::optional<std::string> cut_;
+  std::optional<HistoryStatistics> counted_;
+  bool reached_end_ = false;
   UnreadFields unread_;
   std::vector<std::string> noted_;
 };

@@ -162,4 +162,18 @@ const char* JsonScanner::scan(const char* at, CompactEvent& event) {
   return at[0] == '}' && at[1] == '\n' ? at + 2 : nullptr;
 }
 
+std::chrono::nanoseconds JsonScanner::time_in(std::string_view line) {
+  constexpr std::string_view before_index = "{\"index\":", before_time = ",\"time\":";
+  std::uint64_t time = 0;
+  scan_digits(skip_digits(line.data() + before_index.size()) + before_time.size(), time);
+  return std::chrono::nanoseconds(time);
+}
+
+// The error is the last field, and no string contains a quote.
+std::string_view JsonScanner::error_in(std::string_view line) {
+  line = line.substr(0, line.rfind('"'));
+  const std::size_t quote = line.rfind('"');
+  return line.substr(0, quote).ends_with("\"error\":") ? line.substr(quote + 1) : "";
+}
+
 }  // namespace ordeal::checker

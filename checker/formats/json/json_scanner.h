@@ -11,7 +11,9 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
+#include <string_view>
 
 #include "checker/compact_event.h"
 
@@ -25,6 +27,10 @@ class JsonScanner {
   // Parses the line at `at` and returns where the next one begins; nullptr: refused, and `event` is undefined. A zero
   // byte must end the text, and PieceReader::padding bytes from there on must be readable.
   const char* scan(const char* at, CompactEvent& event);
+
+  // The fields that a CompactEvent lacks, from a line that scan() accepts.
+  static std::chrono::nanoseconds time_in(std::string_view line);
+  static std::string_view error_in(std::string_view line);
 
  private:
   // Remembers the numbers of short words. A word of at most seven bytes fits into an integer, which is hash and key.

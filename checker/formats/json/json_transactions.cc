@@ -134,6 +134,8 @@ const char* JsonTransactions::scan_accesses(const char* at, Vocabulary& vocabula
   lists_.clear();
   elements_.clear();
   transaction = {};
+  time_ = 0;
+  error_ = {};
   unsigned seen = 0;  // one bit for each field
   if (*at != '{') return nullptr;
   ++at;
@@ -151,7 +153,7 @@ const char* JsonTransactions::scan_accesses(const char* at, Vocabulary& vocabula
         if (!take_number(at, transaction.index)) return nullptr;
         break;
       case EventField::time:
-        if (!take_number(at, number)) return nullptr;
+        if (!take_number(at, time_)) return nullptr;
         break;
       case EventField::process:
         if (!take_number(at, number)) return nullptr;
@@ -172,7 +174,7 @@ const char* JsonTransactions::scan_accesses(const char* at, Vocabulary& vocabula
         break;
       case EventField::node:
       case EventField::error:
-        if (!take_string(at, text)) return nullptr;
+        if (!take_string(at, field == EventField::error ? error_ : text)) return nullptr;
         break;
       default:
         return nullptr;

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string_view>
 #include <vector>
 
 #include "checker/transactions/plain_transaction.h"
@@ -22,6 +23,9 @@ class JsonTransactions {
   // next call; its index is 0 if the line has none. New words go into `vocabulary`. A zero byte must end the text, and
   // PieceReader::padding bytes from there on must be readable.
   const char* scan(const char* at, PlainTransaction& transaction, Vocabulary& vocabulary);
+  // Further fields of the line that was scanned last.
+  std::uint64_t time() const { return time_; }
+  std::string_view error() const { return error_; }
 
  private:
   const char* scan_accesses(const char* at, Vocabulary& vocabulary);
@@ -34,6 +38,8 @@ class JsonTransactions {
   std::vector<PlainAccess> accesses_;
   std::vector<Part> lists_;  // the lists that each access read
   std::vector<Atom> elements_;
+  std::uint64_t time_ = 0;
+  std::string_view error_;
 };
 
 }  // namespace ordeal::checker

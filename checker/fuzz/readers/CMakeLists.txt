@@ -12,7 +12,8 @@ set(what_must_hold outcome.cc counted_memory.cc)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # The readers and writers once more, instrumented, with the plain values that they need.
   get_target_property(sources checker_formats SOURCES)
-  list(APPEND sources value.cc vocabulary.cc compact_event.cc event_source.cc)
+  list(APPEND sources value.cc vocabulary.cc compact_event.cc event_source.cc statistics/history_statistics.cc
+       statistics/quantiles.cc)
   list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/checker/)
   set(sanitizers -fsanitize=address,undefined -fno-sanitize-recover=all -g1)
   add_library(checker_readers_fuzzed STATIC EXCLUDE_FROM_ALL ${sources} ${what_must_hold})

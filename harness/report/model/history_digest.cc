@@ -14,15 +14,10 @@ using std::chrono::nanoseconds;
 
 constexpr std::size_t most_nodes = 250;
 
-void count(OutcomeCounts& counts, EventType outcome) {
-  ++(outcome == EventType::ok ? counts.ok : outcome == EventType::fail ? counts.fail : counts.info);
-}
-
 }  // namespace
 
-void HistoryDigest::Stall::ok(nanoseconds time) {
-  longest = std::max(longest, time - last_ok);
-  last_ok = time;
+HistoryDigest::HistoryDigest(checker::HistoryStatistics statistics) : statistics_(std::move(statistics)) {
+  for (const Event& event : statistics_.fault_events()) faults_.observe(event);
 }
 
 void HistoryDigest::load_began(nanoseconds time) {
@@ -66,26 +61,13 @@ void HistoryDigest::observe_leader(const Event& event) {
 }
 
 void HistoryDigest::observe_client(const Event& event) {
-  if (!std::exchange(any_client_, true)) all_.last_ok = event.time;
-  last_client_ = event.time;
-  if (event.type == EventType::invoke) {
-    const auto [call, idle] = open_.try_emplace(event.process);
-    // Called again before it returned: the former call stays open for ever.
-    if (!idle) operation_ended(call->second.f, EventType::info, call->second.time, std::nullopt);
-    call->second = {.time = event.time, .f = event.f};
-    return;
+  const std::optional<nanoseconds> invoked = statistics_.observe(event);
+  if (event.type != EventType::invoke) {
+    slicer_.add(event.time, event.type, invoked ? std::optional(event.time - *invoked) : std::nullopt);
+  } else if (invoked) {  // the earlier operation of this process never completes
+    slicer_.add(*invoked, EventType::info, std::nullopt);
   }
-  if (event.type != EventType::ok && !event.error.empty()) ++errors_[event.error];
-  const auto call = open_.find(event.process);
-  if (call == open_.end()) {
-    operation_ended(event.f, event.type, event.time, std::nullopt);
-  } else {
-    operation_ended(call->second.f, event.type, event.time, event.time - call->second.time);
-    open_.erase(call);
-  }
-  if (event.type != EventType::ok) return;
-  if (event.time > all_.last_ok) all_.ok(event.time);
-  if (!is_under_load(event.time)) return;
+  if (event.type != EventType::ok || !is_under_load(event.time)) return;
   under_load_.ok(event.time);
   ++ok_under_load_;
 }
@@ -102,29 +84,21 @@ UnderLoad HistoryDigest::under_load() const {
   return done;
 }
 
-void HistoryDigest::operation_ended(const std::string& f, EventType outcome, nanoseconds time,
-                                    std::optional<nanoseconds> latency) {
-  count(operations_[f], outcome);
-  slicer_.add(time, outcome, latency);
-  if (outcome == EventType::ok && latency) latencies_.add(*latency);
-}
-
 void HistoryDigest::count_into(Results& results) const {
-  results.operations = operations_;
-  for (const auto& [process, call] : open_) count(results.operations[call.f], EventType::info);
-  results.errors = errors_;
-  results.latencies = {.p50 = latencies_.quantile(0.50), .p99 = latencies_.quantile(0.99), .max = latencies_.max()};
+  results.operations.clear();
+  for (const auto& [f, counts] : statistics_.outcomes()) results.operations[f] = {counts.ok, counts.fail, counts.info};
+  results.errors = {statistics_.errors().begin(), statistics_.errors().end()};
+  const checker::Durations& latencies = statistics_.latencies();
+  results.latencies = {.p50 = latencies.quantile(0.50), .p99 = latencies.quantile(0.99), .max = latencies.max()};
   results.faults.clear();
   for (const FaultSpan& span : faults()) results.faults[span.fault].count(span.effect);
   const nanoseconds ended = ended_.value_or(end_);
-  const bool reported = began_ && ended > *began_;
-  const Stall& stall = reported ? under_load_ : all_;
-  results.longest_stall = std::max(stall.longest, (reported ? ended : last_client_) - stall.last_ok);
+  results.longest_stall = began_ && ended > *began_ ? under_load_.until(ended) : statistics_.longest_stall();
 }
 
 TimeSlices HistoryDigest::slices(nanoseconds end, std::size_t most) const {
   TimeSlicer slicer = slicer_;
-  for (const auto& [process, call] : open_) slicer.add(call.time, EventType::info, std::nullopt);
+  for (const nanoseconds time : statistics_.open_invocations()) slicer.add(time, EventType::info, std::nullopt);
   return slicer.slices(end, most);
 }
 

@@ -6,15 +6,13 @@
 
 #include <chrono>
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "checker/event.h"
-#include "checker/statistics/quantiles.h"
+#include "checker/statistics/history_statistics.h"
 #include "harness/report/diagnosis/snapshots_seen.h"
 #include "harness/report/diagnosis/suspects.h"
 #include "harness/report/model/fault_spans.h"
@@ -31,6 +29,9 @@ struct UnderLoad {
 
 class HistoryDigest {
  public:
+  HistoryDigest() = default;
+  explicit HistoryDigest(checker::HistoryStatistics statistics);  // supports only count_into() and faults()
+
   void observe(const checker::Event& event);
   // Progress is expected between these two times. If they are not called: between the first event of a client and the
   // last.
@@ -51,39 +52,21 @@ class HistoryDigest {
   TimeSlices slices(std::chrono::nanoseconds end, std::size_t most) const;
 
  private:
-  struct Call {
-    std::chrono::nanoseconds time{0};
-    std::string f;
-  };
-  // The longest time without an ok return.
-  struct Stall {
-    std::chrono::nanoseconds last_ok{0}, longest{0};
-    void ok(std::chrono::nanoseconds time);
-  };
-
   void observe_client(const checker::Event& event);
   void observe_leader(const checker::Event& event);
   bool is_under_load(std::chrono::nanoseconds time) const;
-  void operation_ended(const std::string& f, checker::EventType outcome, std::chrono::nanoseconds time,
-                       std::optional<std::chrono::nanoseconds> latency);
 
   std::uint64_t events_ = 0;
   std::chrono::nanoseconds end_{0};
-  std::unordered_map<checker::Process, Call> open_;
-  std::map<std::string, OutcomeCounts> operations_;
-  std::map<std::string, std::uint64_t> errors_;
-  checker::Durations latencies_{100'000, 10};
+  checker::HistoryStatistics statistics_;
   TimeSlicer slicer_;
   FaultSpans faults_;
   std::vector<Leadership> leaders_;
   SnapshotsSeen snapshots_;
   std::set<std::string> nodes_;
 
-  bool any_client_ = false;
-  std::chrono::nanoseconds last_client_{0};
-  Stall all_;                                              // of all clients' events
   std::optional<std::chrono::nanoseconds> began_, ended_;  // of the load
-  Stall under_load_;
+  checker::Stall under_load_;
   std::uint64_t ok_under_load_ = 0;
 };
 

@@ -273,7 +273,7 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   Page page(colour);
   write_verdict(page, results);
   write_run(page, results);
-  // A bare history may be too long to be counted.
+  // A bare history is not counted if its verdict is unknown.
   if (!results.operations.empty() || !results.plan.empty()) {
     write_operations(page, results);
     write_speed(page, results);
