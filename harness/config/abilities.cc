@@ -1,11 +1,13 @@
+#include "harness/config/abilities.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cassert>
 
 #include "harness/config/config_error.h"
+#include "harness/config/event_section.h"
 #include "harness/config/suggestion.h"
-#include "harness/config/target.h"
 
 namespace ordeal::harness {
 namespace {
@@ -65,19 +67,19 @@ const AbilityRow& row_of(Ability ability) {
   return *row;
 }
 
-void require_programs(const nemesis::FaultSpec& fault, const Target& target, const std::string& plan_file) {
-  const std::vector<std::string> names = names_of_programs(target);
-  const std::vector<std::string_view> known(names.begin(), names.end());
-  const auto require_known = [&]<typename Spec>(const Spec& spec) {
+std::string unknown_program(const nemesis::FaultSpec& fault, const Target& target) {
+  const std::vector<std::string> known = names_of_programs(target);
+  const auto check = [&]<typename Spec>(const Spec& spec) -> std::string {
     if constexpr (requires { spec.programs; }) {
       for (const std::string& program : spec.programs) {
         if (target.programs.contains(program)) continue;
-        throw ConfigError(fmt::format("{}: nemesis.faults: {}: programs: target {} has no program \"{}\"; {}",
-                                      plan_file, Spec::Fault::name, target.name, program, suggestion(program, known)));
+        return fmt::format("{}: programs: target {} has no program \"{}\"; {}", Spec::Fault::name, target.name, program,
+                           suggestion(program, {known.begin(), known.end()}));
       }
     }
+    return "";
   };
-  std::visit(require_known, fault.what);
+  return std::visit(check, fault.what);
 }
 
 }  // namespace
@@ -107,16 +109,48 @@ bool offers(const Target& target, const nemesis::FaultSpec& fault) {
   return what_is_missing_for(fault, target).empty();
 }
 
+bool reports(const Target& target, const std::string& field) {
+  if (target.status_path.empty()) return false;
+  if (!target.status_reading) return true;
+  return target.status_reading->fields.contains(field) || (field == "role" && target.status_reading->leader);
+}
+
+std::string missing_for(const Mentioned& mentioned, const Target& target) {
+  for (const std::string& field : mentioned.fields) {
+    const bool is_derived =
+        (field == "state_hash" && reports(target, "applied_index")) || (field == "role" && target.leader);
+    if (!is_derived && !reports(target, field)) return target.status_path.empty() ? "status" : "status." + field;
+  }
+  return mentioned.metrics && target.metrics_path.empty() ? "metrics" : "";
+}
+
+std::string why_unsupported(const nemesis::Trigger& trigger, const Target& target) {
+  for (const nemesis::Event& event : trigger.events) {
+    const Mentioned mentioned = mentioned_in(event);
+    std::string key = missing_for(mentioned, target).append(missing_for(event.kind, target));
+    if (!target.leader && mentioned.nodes.contains(std::string(current_leader_name))) key = "leader";
+    if (key.empty()) continue;
+    return fmt::format("target {}: the event {} cannot be detected without {}; add it to the target file", target.name,
+                       event.kind == nemesis::EventKind::condition ? event.text : nemesis::name_of(event.kind), key);
+  }
+  return "";
+}
+
+std::string why_unsupported(const nemesis::FaultSpec& fault, const Target& target) {
+  for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
+    const AbilityRow& row = row_of(demand.ability);
+    if (row.reported(target)) continue;
+    return fmt::format("the fault \"{}\" needs {}, which is missing from target {}; {}", demand.whose, row.missing,
+                       target.name, row.cure);
+  }
+  const std::string why = unknown_program(fault, target);
+  return why.empty() && fault.when ? why_unsupported(*fault.when, target) : why;
+}
+
 void require_abilities(const nemesis::NemesisSpec& faults, const Target& target, const std::string& plan_file) {
   for (const nemesis::FaultSpec& fault : faults.faults) {
-    for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
-      const AbilityRow& row = row_of(demand.ability);
-      if (row.reported(target)) continue;
-      throw ConfigError(
-          fmt::format("{0}: nemesis.faults: the fault \"{1}\" needs {3}, which is missing from target {2}; {4}",
-                      plan_file, demand.whose, target.name, row.missing, row.cure));
-    }
-    require_programs(fault, target, plan_file);
+    const std::string why = why_unsupported(fault, target);
+    if (!why.empty()) throw ConfigError(fmt::format("{}: nemesis.faults: {}", plan_file, why));
   }
 }
 

@@ -79,19 +79,24 @@ std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, 
   return modes;
 }
 
-void require_client_for(const workloads::WorkloadSpec& workload, const Target& target, const std::string& plan_file,
-                        std::uint64_t value_bytes) {
+std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes) {
   if (value_bytes > 0 && target.client.kind == ClientKind::adapter) {
-    throw ConfigError(fmt::format(
-        "{}: value-bytes: target {} uses an adapter, and adapters do not support padded values; remove this key",
-        plan_file, target.name));
+    return fmt::format(
+        "value-bytes: target {} uses an adapter, and adapters do not support padded values; remove this key",
+        target.name);
   }
   for (const std::string& f : workloads::requests_of(workload)) {
     const std::string why = why_not_able(target.client, f, read_modes_of(workload, target.client).front());
     if (why.empty()) continue;
-    throw ConfigError(fmt::format("{}: workload {}: the client for {} {}", plan_file, workloads::name_of(workload),
-                                  target.name, why));
+    return fmt::format("workload {}: the client for {} {}", workloads::name_of(workload), target.name, why);
   }
+  return "";
+}
+
+void require_client_for(const workloads::WorkloadSpec& workload, const Target& target, const std::string& plan_file,
+                        std::uint64_t value_bytes) {
+  const std::string why = why_unsupported(workload, target, value_bytes);
+  if (!why.empty()) throw ConfigError(fmt::format("{}: {}", plan_file, why));
 }
 
 }  // namespace ordeal::harness

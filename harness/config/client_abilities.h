@@ -20,8 +20,9 @@ std::string why_not_able(const ClientSpec& client, const std::string& f, const s
 // that such clients support. For an adapter that was not asked (ClientSpec::reads) only the strictest mode is known.
 std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, const ClientSpec& client);
 
-// Throws ConfigError for a workload that the target's clients cannot do.
-// `value_bytes`: what the plan pads values to.
+// Why the target's clients cannot run the workload with values that are padded to `value_bytes`; empty: they can.
+std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes);
+// Throws that reason as a ConfigError.
 void require_client_for(const workloads::WorkloadSpec& workload, const Target& target, const std::string& plan_file,
                         std::uint64_t value_bytes = 0);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/config/nemesis_section.h"
+#include "harness/config/plain_text.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -12,7 +13,6 @@ namespace {
 
 using nemesis::EventKind;
 
-constexpr std::int64_t most_events = 1'000'000;
 constexpr std::size_t longest_chain = 8;
 // Holding a call makes the target wait. A new term may need two syncs, but counts as durable after 2 s (see slow-disk).
 constexpr std::chrono::milliseconds longest_hold{500};
@@ -25,28 +25,11 @@ bool has_place(EventKind kind) {
   return kind == EventKind::line || kind == EventKind::behind || has_file(kind);
 }
 
-void read_place(const Setting& at, const nemesis::RunSize& size, nemesis::Event& event) {
-  if (!has_place(event.kind)) {
-    refuse(at, fmt::format("does not apply to the {} event; remove it", nemesis::name_of(event.kind)));
-  }
-  if (const auto place = nemesis::value_named<nemesis::Place>(at.node.text)) {
-    event.at = *place;
-    return;
-  }
-  event.at = nemesis::Place::named;
-  event.node = node_of(at, size.nodes);
+bool has_count(EventKind kind) {
+  return kind != EventKind::line && kind != EventKind::condition;
 }
 
-// Refuses control characters, which would break the line in the schedule.
-std::string plain_text_of(const Setting& setting) {
-  std::string text = text_of(setting);
-  if (std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
-    refuse(setting, "must not contain control characters; use a substring without them");
-  }
-  return text;
-}
-
-nemesis::Event event_of(const Setting& setting, const nemesis::RunSize& size) {
+nemesis::Event event_of(const Setting& setting, std::optional<int> nodes) {
   std::vector<std::string_view> keys{"at", "file"};
   for (const auto& kind : words(EventKind{})) keys.push_back(kind.name);
   const Section section(setting, keys);
@@ -56,41 +39,71 @@ nemesis::Event event_of(const Setting& setting, const nemesis::RunSize& size) {
     if (!given) continue;
     if (event) refuse(*given, "only one event is allowed per entry; use a list for a sequence of events");
     event = nemesis::Event{.kind = kind.value};
-    if (kind.value == EventKind::line) {
-      event->text = plain_text_of(*given);
+    if (!has_count(kind.value)) {
+      event->text = event_text_of(*given, kind.value, nodes);
     } else {
       event->count = whole_number_of(*given, 1, most_events, "the value is a count, as in {elected: 1}");
     }
   }
   if (!event) refuse(setting, "no event is specified; add one, such as {elected: 1} (see `ordeal list faults`)");
-  if (const auto at = section.find("at")) read_place(*at, size, *event);
+  if (const auto at = section.find("at")) {
+    if (!has_place(event->kind)) {
+      refuse(*at, fmt::format("does not apply to the {} event; remove it", nemesis::name_of(event->kind)));
+    }
+    read_place(*at, nodes, *event);
+  }
   if (const auto file = section.find("file")) {
     if (!has_file(event->kind)) refuse(*file, "applies only to the fsync and synced events; remove it");
-    event->text = plain_text_of(*file);
+    event->text = event_text_of(*file, event->kind, nodes);
   }
   return *event;
 }
 
-std::string in_quotes(const std::string& text) {
-  std::string result = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') result += '\\';
-    result += c;
-  }
-  return result + '"';
-}
-
 std::string event_yaml(const nemesis::Event& event) {
-  std::string text = event.kind == EventKind::line ? fmt::format("line: {}", in_quotes(event.text))
-                                                   : fmt::format("{}: {}", nemesis::name_of(event.kind), event.count);
+  std::string text = fmt::format("{}: {}", nemesis::name_of(event.kind),
+                                 has_count(event.kind) ? std::to_string(event.count) : yaml_scalar(event.text));
   if (event.at != nemesis::Place::any) text += ", at: " + nemesis::place_of(event);
-  if (has_file(event.kind) && !event.text.empty()) text += ", file: " + in_quotes(event.text);
+  if (has_file(event.kind) && !event.text.empty()) text += ", file: " + yaml_scalar(event.text);
   return "{" + text + "}";
 }
 
 }  // namespace
 
-std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemesis::RunSize& size) {
+void read_place(const Setting& at, std::optional<int> nodes, nemesis::Event& event) {
+  event.at = nemesis::value_named<nemesis::Place>(at.node.text).value_or(nemesis::Place::named);
+  if (event.at == nemesis::Place::named) event.node = nodes ? node_of(at, *nodes) : text_of(at);
+}
+
+std::string event_text_of(const Setting& setting, EventKind kind, std::optional<int> nodes) {
+  std::string text = text_of(setting);
+  // They would break the line in the schedule.
+  if (std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
+    refuse(setting, "must not contain control characters; use a substring without them");
+  }
+  if (kind != EventKind::condition) return text;
+  const Mentioned mentioned = mentioned_in(condition_of(setting));
+  for (const std::string& node : mentioned.nodes) {
+    if (nodes && node != current_leader_name) require_node(setting, node, *nodes);
+  }
+  for (const std::string& variable : mentioned.notes) {
+    if (!nodes || variable == now_note) continue;
+    refuse(setting, fmt::format("unknown variable \"{}\"; a plan has only the variable now", variable));
+  }
+  return text;
+}
+
+Condition condition_of(const Setting& setting) {
+  const auto parsed = parse_condition(text_of(setting));
+  if (const auto* mistake = std::get_if<Mistake>(&parsed)) refuse(setting, mistake->what);
+  return std::get<Condition>(parsed);
+}
+
+Mentioned mentioned_in(const nemesis::Event& event) {
+  if (event.kind != EventKind::condition) return {};
+  return mentioned_in(std::get<Condition>(parse_condition(event.text)));
+}
+
+std::optional<nemesis::Trigger> read_trigger(const Section& section, std::optional<int> nodes) {
   const auto when = section.find("when");
   const auto hold = section.find("hold"), within = section.find("within");
   if (!when) {
@@ -101,7 +114,7 @@ std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemes
   }
   nemesis::Trigger trigger;
   for (const Setting& item : one_or_list_of(*when, "[{elected: 1}, {append: 2}]")) {
-    trigger.events.push_back(event_of(item, size));
+    trigger.events.push_back(event_of(item, nodes));
   }
   if (trigger.events.size() > longest_chain) {
     refuse(*when, fmt::format("a trigger can have at most {} events; remove some", longest_chain));
@@ -112,10 +125,6 @@ std::optional<nemesis::Trigger> read_trigger(const Section& section, const nemes
                               plan_duration(longest_hold)));
   }
   if (within) trigger.within = duration_of(*within);
-  if (trigger.within > size.duration) {
-    if (within) refuse(*within, fmt::format("must not be longer than the run ({})", plan_duration(size.duration)));
-    trigger.within = size.duration;
-  }
   return trigger;
 }
 

@@ -20,21 +20,34 @@ using nemesis::FaultSpec;
 using nemesis::Repeat;
 using nemesis::RunSize;
 
-// The keys that are allowed below a kind of fault.
-struct Keys {
-  std::vector<std::string_view> names{};
+// Calls visit(about, value) for each setting of a plan's entry.
+template <typename Spec, typename Visit>
+struct EntrySettings {
+  Spec& spec;
+  Visit visit;
 
-  void choice(const About& about, auto, auto) { names.push_back(about.name); }
-  void drawn(const About& about, auto, auto) { names.push_back(about.name); }
-  void same(const About& about, auto, auto) { names.push_back(about.name); }
-  void plan_only(const About& about, auto) {
-    names.push_back(about.name);  // for a fault with repetitions, also their settings
-    names.insert(names.end(), {"down", "up"});
-  }
+  void choice(const About& about, auto list, auto) { visit(about, std::invoke(list, spec)); }
+  void drawn(const About& about, auto range, auto) { visit(about, std::invoke(range, spec)); }
+  void same(const About& about, auto value, auto) { visit(about, std::invoke(value, spec)); }
+  void plan_only(const About& about, auto repeat) { visit(about, std::invoke(repeat, spec)); }
 };
 
-void read_repeat(const Section& section, const About& about, Repeat& repeat) {
-  if (const auto times = section.find(about.name)) read_value(*times, about, 0, repeat.times);
+template <typename Visit>
+void for_each_entry_setting(auto& entry, Visit visit) {
+  std::visit(
+      [&]<typename Spec>(Spec& spec) {
+        EntrySettings<Spec, Visit> settings{spec, visit};
+        Spec::describe(settings);
+      },
+      entry.what);
+}
+
+void read_setting(const Section& section, const About& about, int nodes, auto& value) {
+  if (const auto given = section.find(about.name)) read_value(*given, about, nodes, value);
+}
+
+void read_setting(const Section& section, const About& about, int nodes, Repeat& repeat) {
+  read_setting(section, about, nodes, repeat.times);
   for (const auto& [key, range] : {std::pair{"down", &repeat.down}, std::pair{"up", &repeat.up}}) {
     const auto given = section.find(key);
     if (!given) continue;
@@ -43,77 +56,16 @@ void read_repeat(const Section& section, const About& about, Repeat& repeat) {
   }
 }
 
-template <typename Spec>
-struct Reader {
-  Spec& spec;
-  const Section& section;
-  int nodes;
-
-  void choice(const About& about, auto list, auto) { read(about, std::invoke(list, spec)); }
-  void drawn(const About& about, auto range, auto) { read(about, std::invoke(range, spec)); }
-  void same(const About& about, auto value, auto) { read(about, std::invoke(value, spec)); }
-  void plan_only(const About& about, auto repeat) { read_repeat(section, about, std::invoke(repeat, spec)); }
-
- private:
-  void read(const About& about, auto& value) {
-    if (const auto given = section.find(about.name)) read_value(*given, about, nodes, value);
-  }
-};
-
-// Writes each setting, preceded by a comma.
-template <typename Spec>
-struct Writer {
-  const Spec& spec;
-  std::string text{};
-
-  void choice(const About& about, auto list, auto) {
-    if (!std::invoke(list, spec).empty()) write(about, std::invoke(list, spec));
-  }
-  void drawn(const About& about, auto range, auto) { write(about, std::invoke(range, spec)); }
-  void same(const About& about, auto value, auto) { write(about, std::invoke(value, spec)); }
-  void plan_only(const About& about, auto member) {
-    const Repeat& repeat = std::invoke(member, spec);
-    if (repeat.times == 1) return;
-    write(about, repeat.times);
-    text += fmt::format(", down: {}, up: {}", value_text(repeat.down), value_text(repeat.up));
-  }
-
- private:
-  void write(const About& about, const auto& value) { text += fmt::format(", {}: {}", about.name, value_text(value)); }
-};
-
-// Whether the fault strikes the node of an event.
-bool strikes_event(const FaultSpec& fault) {
-  const auto is_event = [](const nemesis::Selector& one) { return one.target == nemesis::NodeChoice::event; };
-  return std::visit(
-      [&](const auto& spec) {
-        if constexpr (requires { spec.targets; }) {
-          return std::ranges::any_of(spec.targets, is_event);
-        } else {
-          return false;
-        }
-      },
-      fault.what);
+// Begins with a comma. Empty for an empty list.
+std::string setting_yaml(const About& about, const auto& value) {
+  const std::string text = value_text(value);
+  return text == "[]" ? "" : fmt::format(", {}: {}", about.name, text);
 }
 
-bool repeats(const FaultSpec& fault) {
-  return std::visit(
-      [](const auto& spec) {
-        if constexpr (requires { spec.repeat; }) {
-          return spec.repeat.times > 1;
-        } else {
-          return false;
-        }
-      },
-      fault.what);
-}
-
-void refuse_event_mistakes(const Setting& setting, const FaultSpec& fault) {
-  if (!fault.when && strikes_event(fault)) {
-    refuse(setting,
-           "the target \"event\" requires a trigger; add one, such as when: {elected: 1}, or choose other targets");
-  }
-  if (fault.when && repeats(fault)) refuse(setting, "when cannot be combined with repeat; remove one of them");
+std::string setting_yaml(const About& about, const Repeat& repeat) {
+  if (repeat.times == 1) return "";
+  return fmt::format(", {}: {}, down: {}, up: {}", about.name, repeat.times, value_text(repeat.down),
+                     value_text(repeat.up));
 }
 
 // Throws with the place of the setting that the mistake is about. `whole` is the fault's entry.
@@ -124,32 +76,34 @@ void refuse_event_mistakes(const Setting& setting, const FaultSpec& fault) {
   refuse({about->node.items[*mistake.item], fmt::format("{}[{}]", about->path, *mistake.item)}, mistake.what);
 }
 
-template <typename Spec>
-Spec read_spec(const Section& section, const Setting& whole, const RunSize& size) {
-  Spec spec;
-  Reader<Spec> reader{spec, section, size.nodes};
-  Spec::describe(reader);
-  if constexpr (requires { spec.mistake(size); }) {
-    if (const auto mistake = spec.mistake(size)) refuse_mistake(*mistake, section, whole);
-  }
-  return spec;
+FaultSpec default_entry(std::string_view kind, const RunSize& size) {
+  FaultSpec fault;
+  nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    if (Spec::Fault::name != kind) return;
+    fault.what.emplace<Spec>();
+    if constexpr (requires { Spec::usual_lasting; }) {
+      const std::chrono::nanoseconds lasting = std::min<std::chrono::nanoseconds>(Spec::usual_lasting, size.duration);
+      fault.lasting = {{lasting, lasting}};
+    }
+  });
+  return fault;
 }
 
 // Reads the settings of the kind. If there are none, the defaults apply.
-template <typename Spec>
-FaultSpec read_settings(const std::optional<Setting>& setting, const Setting& entry, const RunSize& size) {
+FaultSpec read_kind(std::string_view kind, const std::optional<Setting>& setting, const Setting& entry,
+                    const RunSize& size) {
   static const YamlNode empty = make_node(YamlNode::Kind::map, {});
   const bool plain = !setting || setting->node.kind == YamlNode::Kind::null;
-  const Setting& whole = plain ? entry : *setting;
-  Keys keys;
-  Spec::describe(keys);
-  keys.names.insert(keys.names.end(), {"duration", "at", "when", "hold", "within"});
-  const Section section(plain ? Setting{empty, ""} : *setting, keys.names);
-  FaultSpec fault{.what = read_spec<Spec>(section, whole, size)};
-  if constexpr (requires { Spec::usual_lasting; }) {
-    const std::chrono::nanoseconds lasting = std::min<std::chrono::nanoseconds>(Spec::usual_lasting, size.duration);
-    fault.lasting = {{lasting, lasting}};
-  }
+  FaultSpec fault = default_entry(kind, size);
+  std::vector<std::string_view> keys;
+  for_each_entry_setting(fault, [&](const About& about, const auto&) {
+    keys.push_back(about.name);
+    if (about.name == nemesis::repeated.name) keys.insert(keys.end(), {"down", "up"});
+  });
+  keys.insert(keys.end(), {"duration", "at", "when", "hold", "within"});
+  const Section section(plain ? Setting{empty, ""} : *setting, keys);
+  for_each_entry_setting(fault,
+                         [&](const About& about, auto& value) { read_setting(section, about, size.nodes, value); });
   if (const auto lasting = section.find("duration")) {
     fault.lasting = duration_range_of(*lasting);
     refuse_too_long(*lasting, *fault.lasting, size.duration);
@@ -161,27 +115,40 @@ FaultSpec read_settings(const std::optional<Setting>& setting, const Setting& en
              fmt::format("must be before the end of the run ({}); use an earlier time", plan_duration(size.duration)));
     }
   }
-  fault.when = read_trigger(section, size);
-  refuse_event_mistakes(whole, fault);
-  return fault;
-}
-
-// Nullopt: there is no such kind.
-std::optional<FaultSpec> read_kind(std::string_view kind, const std::optional<Setting>& setting, const Setting& entry,
-                                   const RunSize& size) {
-  std::optional<FaultSpec> fault;
-  nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    if (Spec::Fault::name == kind) fault = read_settings<Spec>(setting, entry, size);
-  });
+  fault.when = read_trigger(section, size.nodes);
+  if (fault.when && fault.when->within > size.duration) {
+    const auto within = section.find("within");
+    if (within) refuse(*within, fmt::format("must not be longer than the run ({})", plan_duration(size.duration)));
+    fault.when->within = size.duration;
+  }
+  validate_fault(fault, section, plain ? entry : *setting, size);
   return fault;
 }
 
 }  // namespace
 
+void validate_fault(const FaultSpec& fault, const Section& section, const Setting& whole, const RunSize& size) {
+  const auto validate = [&](const auto& spec) {
+    if constexpr (requires { spec.mistake(size); }) {
+      if (const auto mistake = spec.mistake(size)) refuse_mistake(*mistake, section, whole);
+    }
+    if constexpr (requires { spec.targets; }) {
+      if (!fault.when && std::ranges::count(spec.targets, nemesis::NodeChoice::event, &nemesis::Selector::target) > 0) {
+        refuse(whole,
+               "the target \"event\" requires a trigger; add one, such as when: {elected: 1}, or choose other targets");
+      }
+    }
+    if constexpr (requires { spec.repeat; }) {
+      if (fault.when && spec.repeat.times > 1) refuse(whole, "when cannot be combined with repeat; remove one of them");
+    }
+  };
+  std::visit(validate, fault.what);
+}
+
 FaultSpec read_fault(const Setting& setting, const RunSize& size) {
   const std::vector<std::string_view> kinds = nemesis::kinds_of_faults();
   if (setting.node.kind != YamlNode::Kind::map) {
-    return *read_kind(one_of(setting, "fault", kinds), std::nullopt, setting, size);
+    return read_kind(one_of(setting, "fault", kinds), std::nullopt, setting, size);
   }
   if (setting.node.entries.size() != 1) {
     std::vector<std::string> keys;
@@ -191,18 +158,15 @@ FaultSpec read_fault(const Setting& setting, const RunSize& size) {
                        keys.size(), fmt::join(keys, ", ")));
   }
   const Entry& entry = setting.node.entries.front();
-  if (const auto fault = read_kind(entry.key, setting_of(setting, entry), setting, size)) return *fault;
+  if (std::ranges::count(kinds, entry.key) > 0) return read_kind(entry.key, setting_of(setting, entry), setting, size);
   refuse(entry.place, setting.path,
          fmt::format("unknown fault \"{}\"; {}", quotable(entry.key), suggestion(entry.key, kinds)));
 }
 
 std::string fault_yaml(const FaultSpec& fault) {
-  const auto write = []<typename Spec>(const Spec& spec) {
-    Writer<Spec> settings{spec};
-    Spec::describe(settings);
-    return std::pair{Spec::Fault::name, settings.text};
-  };
-  auto [kind, settings] = std::visit(write, fault.what);
+  const std::string_view kind = nemesis::kinds_of_faults()[fault.what.index()];
+  std::string settings;
+  for_each_entry_setting(fault, [&](const About& about, const auto& value) { settings += setting_yaml(about, value); });
   if (fault.lasting) settings += fmt::format(", duration: {}", value_text(*fault.lasting));
   if (fault.at) settings += fmt::format(", at: {}", plan_duration(*fault.at));
   if (fault.when) settings += ", " + trigger_yaml(*fault.when);

@@ -12,6 +12,10 @@ namespace ordeal::harness {
 // Accepts `kill`, `kill:` or `kill: {targets: [leader]}`.
 nemesis::FaultSpec read_fault(const Setting& setting, const nemesis::RunSize& size);
 
+// Rejects settings that do not fit each other or the cluster. `section` has the keys of the map `whole`.
+void validate_fault(const nemesis::FaultSpec& fault, const Section& section, const Setting& whole,
+                    const nemesis::RunSize& size);
+
 // Writes the entry again, with all defaults.
 std::string fault_yaml(const nemesis::FaultSpec& fault);
 

@@ -61,8 +61,7 @@ void read_value(const Setting& setting, const About& about, int nodes, Selector&
     value = named_nodes_of(setting, nodes);
     return;
   }
-  const std::vector<nemesis::Node> all = node_names(nodes);
-  if (std::ranges::find(all, setting.node.text) != all.end()) {
+  if (setting.node.text.starts_with('n') && parse_decimal<int>(setting.node.text.substr(1))) {
     refuse(setting,
            fmt::format("the node name {} must be in a nested list; use [{}]", described(setting), setting.node.text));
   }

@@ -6,6 +6,7 @@
 
 #include "harness/config/fault_section.h"
 #include "harness/config/fault_values.h"
+#include "harness/config/plain_text.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -120,14 +121,16 @@ std::vector<nemesis::Node> node_names(int nodes) {
   return names;
 }
 
+void require_node(const Setting& setting, const std::string& name, int nodes) {
+  const int number = name.empty() ? 0 : parse_decimal<int>(name.substr(1)).value_or(0);
+  if (number >= 1 && number <= nodes && name == fmt::format("n{}", number)) return;
+  const std::string range = nodes == 1 ? "the only node is n1" : fmt::format("the nodes are n1 to n{}", nodes);
+  refuse(setting, fmt::format("unknown node \"{}\"; {}", quotable(name), range));
+}
+
 nemesis::Node node_of(const Setting& setting, int nodes) {
-  const std::string name = text_of(setting);
-  const std::vector<nemesis::Node> all = node_names(nodes);
-  if (std::ranges::find(all, name) == all.end()) {
-    const std::string range = nodes == 1 ? "the only node is n1" : fmt::format("the nodes are n1 to n{}", nodes);
-    refuse(setting, fmt::format("unknown node {}; {}", described(setting), range));
-  }
-  return name;
+  require_node(setting, text_of(setting), nodes);
+  return setting.node.text;
 }
 
 }  // namespace ordeal::harness

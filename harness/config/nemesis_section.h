@@ -14,6 +14,7 @@ std::vector<nemesis::Node> node_names(int nodes);
 
 // The node that `setting` names; refuses one that the plan does not have.
 nemesis::Node node_of(const Setting& setting, int nodes);
+void require_node(const Setting& setting, const std::string& name, int nodes);  // for a name within `setting`
 
 // Writes the section again, as lines that are indented below `nemesis:`.
 std::string nemesis_yaml(const nemesis::NemesisSpec& spec);

@@ -60,4 +60,28 @@ std::string quotable_path(const std::filesystem::path& path) {
   return quotable_up_to(std::string::npos, text);
 }
 
+std::string yaml_scalar(const std::string& text) {
+  constexpr std::string_view harmless = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/_.-+<=>! ";
+  const bool letter_first = !text.empty() && harmless.find(text.front()) < 52;
+  const bool null = text == "null" || text == "Null" || text == "NULL";
+  if (letter_first && !null && text.back() != ' ' && text.find_first_not_of(harmless) == std::string::npos) return text;
+  std::string quoted;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte < 0x20 || byte == 0x7F) {
+      quoted += fmt::format("\\x{:02x}", byte);
+    } else {
+      if (c == '"' || c == '\\') quoted += '\\';
+      quoted += c;
+    }
+  }
+  return '"' + quoted + '"';
+}
+
+std::string yaml_list(const std::vector<std::string>& texts) {
+  std::string list;
+  for (const std::string& text : texts) list += (list.empty() ? "" : ", ") + yaml_scalar(text);
+  return fmt::format("[{}]", list);
+}
+
 }  // namespace ordeal::harness

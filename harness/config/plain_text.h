@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal::harness {
 
@@ -20,5 +21,9 @@ std::string quotable(std::string_view text);
 
 // For messages: writes control characters as \xNN, but never shortens, since a shortened path would be useless.
 std::string quotable_path(const std::filesystem::path& path);
+
+// YAML that is read back as the same text. Quotes everything that is not obviously safe.
+std::string yaml_scalar(const std::string& text);
+std::string yaml_list(const std::vector<std::string>& texts);
 
 }  // namespace ordeal::harness

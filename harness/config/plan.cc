@@ -10,6 +10,7 @@
 #include "harness/config/nemesis_section.h"
 #include "harness/config/path_setting.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/plan_sections.h"
 #include "harness/config/promise_section.h"
 #include "harness/config/reader.h"
 #include "harness/config/timeouts.h"
@@ -18,26 +19,9 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::int64_t most_nodes = 250;  // the sandbox has one address block of 254
 constexpr std::int64_t most_clients = 10'000;
 constexpr std::int64_t most_value_bytes = 1'000'000;
 constexpr const char* steady_leader = "steady-leader";  // a check that affects the verdict only if the plan names it
-
-// The name is also that of the folder in the store, so it must have no slash, not be hidden, and not be `latest`, which
-// is a link.
-std::string name_of(const Setting& setting) {
-  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
-  constexpr std::size_t longest = 100;
-  const std::string name = text_of(setting);
-  const std::string shown = described(setting);
-  constexpr std::string_view cure = "use up to 100 letters, digits, '-', '_' and '.', and do not start with '.'";
-  if (name.find_first_not_of(allowed) != std::string::npos || name.front() == '.' || name.size() > longest) {
-    refuse(setting, fmt::format("{} is not a valid directory name for the store; {}", shown, cure));
-  }
-  if (name == "latest")
-    refuse(setting, fmt::format("{} is reserved for the store's link to the latest run; choose another name", shown));
-  return name;
-}
 
 // Accepts [user@a, b, "ssh://c:2222"]: any destinations of ssh, each only once.
 std::vector<std::string> hosts_of(const Setting& setting) {
@@ -71,7 +55,96 @@ void read_nodes(const Setting& setting, Plan& plan) {
   if (range.most > range.least) plan.most_nodes = range.most;
 }
 
-void read_nodes_and_spares(const Section& section, Plan& plan) {
+std::vector<std::string> checks_of(const Setting& setting, const std::vector<std::string>& known) {
+  std::vector<std::string> checks;
+  for (const Setting& item : items_of(setting, "[linearizable, liveness]")) {
+    const std::string check = one_of(item, "check", {known.begin(), known.end()});
+    if (std::ranges::find(checks, check) != checks.end()) {
+      refuse(item, fmt::format("duplicate entry \"{}\"; remove one of them", check));
+    }
+    checks.push_back(check);
+  }
+  return checks;
+}
+
+// Accepts 12, or 2n, which means two for each node.
+int clients_of(const Setting& setting, int nodes) {
+  YamlNode number = setting.node;
+  const bool for_each_node = number.text.size() > 1 && number.text.ends_with('n');
+  if (for_each_node) number.text.pop_back();
+  const int factor = for_each_node ? nodes : 1;
+  return factor * static_cast<int>(whole_number_of({number, setting.path}, 1, most_clients / factor));
+}
+
+std::map<std::string, std::string> knobs_of(const Setting& setting) {
+  std::map<std::string, std::string> knobs;
+  if (setting.node.kind == YamlNode::Kind::null) return knobs;
+  if (setting.node.kind != YamlNode::Kind::map)
+    refuse(setting, "expected a map from the target's knobs to choices, such as {snapshots: often}");
+  for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
+  return knobs;
+}
+
+Plan read_plan(const Setting& setting) {
+  const Section section(setting, {"name",    "target", "hosts",  "nodes",       "spares",       "duration", "seed",
+                                  "clients", "rate",   "bursts", "value-bytes", "timeout",      "pin",      "workload",
+                                  "nemesis", "knobs",  "checks", "consistency", "availability", "recovery", "check"});
+  Plan plan;
+  plan.name = run_name_of(
+      section.require("name", "specify a name for the plan's directory in the store, such as name: quickstart"));
+  if (const auto target = section.find("target")) plan.target = name_or_path_of(*target);
+  read_cluster(section, plan);
+  if (const auto duration = section.find("duration")) plan.duration = duration_of(*duration);
+  if (const auto seed = section.find("seed")) plan.seed = seed_of(*seed);
+  read_load(section, plan);
+  const auto nemesis = section.find("nemesis");
+  if (nemesis && nemesis->node.kind != YamlNode::Kind::null) {
+    plan.nemesis = read_nemesis(*nemesis, {plan.duration, plan.nodes, plan.spares});
+  }
+  if (!section.find("timeout")) {
+    const std::chrono::nanoseconds usual = usual_timeout(plan.nemesis);
+    plan.timeout = {usual, usual};
+  }
+  if (const auto knobs = section.find("knobs")) plan.knobs = knobs_of(*knobs);
+  for (const nemesis::FaultSpec& fault : plan.nemesis.faults) require_sound_leases(*nemesis, plan, fault);
+  read_checks(section, plan);
+  return plan;
+}
+
+// Recognises other kinds of files by a key that only they have, to say so.
+void refuse_other_files(const YamlNode& root, const std::string& file) {
+  const std::string shown = quotable_path(file);
+  const std::pair<std::string_view, std::string> others[] = {
+      {"binary", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
+      {"extends", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
+      {"steps", "this is a scenario, not a plan; run it with: ordeal scenario " +
+                    quotable_path(std::filesystem::path(file).stem())},
+      {"verdict", "this is the result of a run, not a plan; use plan.yaml in the same directory"},
+  };
+  for (const auto& [key, what] : others) {
+    if (find(root, key) != nullptr && find(root, "nemesis") == nullptr) refuse({file, 0, 0}, "", what);
+  }
+}
+
+}  // namespace
+
+// The name is also that of the folder in the store, so it must have no slash, not be hidden, and not be `latest`, which
+// is a link.
+std::string run_name_of(const Setting& setting) {
+  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+  constexpr std::size_t longest = 100;
+  const std::string name = text_of(setting);
+  const std::string shown = described(setting);
+  constexpr std::string_view cure = "use up to 100 letters, digits, '-', '_' and '.', and do not start with '.'";
+  if (name.find_first_not_of(allowed) != std::string::npos || name.front() == '.' || name.size() > longest) {
+    refuse(setting, fmt::format("{} is not a valid directory name for the store; {}", shown, cure));
+  }
+  if (name == "latest")
+    refuse(setting, fmt::format("{} is reserved for the store's link to the latest run; choose another name", shown));
+  return name;
+}
+
+void read_cluster(const Section& section, Plan& plan) {
   const auto hosts = section.find("hosts"), nodes = section.find("nodes"), spares = section.find("spares");
   if (hosts) plan.hosts = hosts_of(*hosts);
   if (nodes) read_nodes(*nodes, plan);
@@ -92,19 +165,25 @@ void read_nodes_and_spares(const Section& section, Plan& plan) {
                      plan.spares > 0 ? " (including spares)" : "", count, std::max(count - plan.spares, 1)));
 }
 
-std::vector<std::string> checks_of(const Setting& setting, const std::vector<std::string>& known) {
-  std::vector<std::string> checks;
-  for (const Setting& item : items_of(setting, "[linearizable, liveness]")) {
-    const std::string check = one_of(item, "check", {known.begin(), known.end()});
-    if (std::ranges::find(checks, check) != checks.end()) {
-      refuse(item, fmt::format("duplicate entry \"{}\"; remove one of them", check));
-    }
-    checks.push_back(check);
+void read_load(const Section& section, Plan& plan) {
+  if (const auto clients = section.find("clients")) plan.clients = clients_of(*clients, plan.nodes);
+  if (const auto rate = section.find("rate")) plan.rate = rate_of(*rate);
+  if (const auto bursts = section.find("bursts")) plan.bursts = bursts_of(*bursts);
+  if (const auto bytes = section.find("value-bytes")) {
+    plan.value_bytes = static_cast<std::uint64_t>(whole_number_of(*bytes, 0, most_value_bytes));
   }
-  return checks;
+  if (const auto timeout = section.find("timeout")) plan.timeout = duration_range_of(*timeout);
+  const auto pin = section.find("pin");
+  // null or an empty text: the clients are spread over all nodes.
+  const bool spread = !pin || pin->node.kind == YamlNode::Kind::null || is_the_word(*pin, "");
+  if (!spread) plan.pin = node_of(*pin, plan.nodes);
+  if (const auto workload = section.find("workload")) {
+    plan.any_workload = is_any_workload(*workload);
+    if (!plan.any_workload) plan.workload = read_workload(*workload, plan.clients);
+  }
 }
 
-void read_judging(const Section& section, Plan& plan) {
+void read_checks(const Section& section, Plan& plan) {
   plan.checks = workloads::checks_of(plan.workload);
   if (const auto checks = section.find("checks")) {
     std::vector<std::string> known = plan.checks;
@@ -135,97 +214,15 @@ void read_judging(const Section& section, Plan& plan) {
   }
 }
 
-// Accepts 12, or 2n, which means two for each node.
-int clients_of(const Setting& setting, int nodes) {
-  YamlNode number = setting.node;
-  const bool for_each_node = number.text.size() > 1 && number.text.ends_with('n');
-  if (for_each_node) number.text.pop_back();
-  const int factor = for_each_node ? nodes : 1;
-  return factor * static_cast<int>(whole_number_of({number, setting.path}, 1, most_clients / factor));
-}
-
-void read_load(const Section& section, Plan& plan) {
-  if (const auto clients = section.find("clients")) plan.clients = clients_of(*clients, plan.nodes);
-  if (const auto rate = section.find("rate")) plan.rate = rate_of(*rate);
-  if (const auto bursts = section.find("bursts")) plan.bursts = bursts_of(*bursts);
-  if (const auto bytes = section.find("value-bytes")) {
-    plan.value_bytes = static_cast<std::uint64_t>(whole_number_of(*bytes, 0, most_value_bytes));
-  }
-  if (const auto timeout = section.find("timeout")) plan.timeout = duration_range_of(*timeout);
-  const auto pin = section.find("pin");
-  // null or an empty text: the clients are spread over all nodes.
-  const bool spread = !pin || pin->node.kind == YamlNode::Kind::null || is_the_word(*pin, "");
-  if (!spread) plan.pin = node_of(*pin, plan.nodes);
-  if (const auto workload = section.find("workload")) {
-    plan.any_workload = is_any_workload(*workload);
-    if (!plan.any_workload) plan.workload = read_workload(*workload, plan.clients);
-  }
-}
-
-std::map<std::string, std::string> knobs_of(const Setting& setting) {
-  std::map<std::string, std::string> knobs;
-  if (setting.node.kind == YamlNode::Kind::null) return knobs;
-  if (setting.node.kind != YamlNode::Kind::map)
-    refuse(setting, "expected a map from the target's knobs to choices, such as {snapshots: often}");
-  for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
-  return knobs;
-}
-
-// Leases assume correct clocks. If clocks are changed, the target may return an old value without being wrong.
-void require_sound_leases(const Setting& setting, const Plan& plan) {
+void require_sound_leases(const Setting& setting, const Plan& plan, const nemesis::FaultSpec& fault) {
   const std::string& mode = workloads::read_mode_of(plan.workload);
+  const auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
   if (mode != "lease" && mode != "any") return;
-  for (const nemesis::FaultSpec& fault : plan.nemesis.faults) {
-    const auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
-    if (clock == nullptr || clock->clocks == std::vector{nemesis::AffectedClock::wall}) continue;
-    refuse(setting,
-           "lease reads rely on the monotonic clock, so this clock fault could cause stale reads in a correct system; "
-           "set clocks: [wall] in the clock fault, or workload.read: linearizable");
-  }
+  if (clock == nullptr || clock->clocks == std::vector{nemesis::AffectedClock::wall}) return;
+  refuse(setting,
+         "lease reads rely on the monotonic clock, so this clock fault could cause stale reads in a correct system; "
+         "set clocks: [wall] in the clock fault, or workload.read: linearizable");
 }
-
-Plan read_plan(const Setting& setting) {
-  const Section section(setting, {"name",    "target", "hosts",  "nodes",       "spares",       "duration", "seed",
-                                  "clients", "rate",   "bursts", "value-bytes", "timeout",      "pin",      "workload",
-                                  "nemesis", "knobs",  "checks", "consistency", "availability", "recovery", "check"});
-  Plan plan;
-  plan.name = name_of(
-      section.require("name", "specify a name for the plan's directory in the store, such as name: quickstart"));
-  if (const auto target = section.find("target")) plan.target = name_or_path_of(*target);
-  read_nodes_and_spares(section, plan);
-  if (const auto duration = section.find("duration")) plan.duration = duration_of(*duration);
-  if (const auto seed = section.find("seed")) plan.seed = seed_of(*seed);
-  read_load(section, plan);
-  const auto nemesis = section.find("nemesis");
-  if (nemesis && nemesis->node.kind != YamlNode::Kind::null) {
-    plan.nemesis = read_nemesis(*nemesis, {plan.duration, plan.nodes, plan.spares});
-  }
-  if (!section.find("timeout")) {
-    const std::chrono::nanoseconds usual = usual_timeout(plan.nemesis);
-    plan.timeout = {usual, usual};
-  }
-  if (const auto knobs = section.find("knobs")) plan.knobs = knobs_of(*knobs);
-  if (nemesis) require_sound_leases(*nemesis, plan);
-  read_judging(section, plan);
-  return plan;
-}
-
-// Recognises other kinds of files by a key that only they have, to say so.
-void refuse_other_files(const YamlNode& root, const std::string& file) {
-  const std::string shown = quotable_path(file);
-  const std::pair<std::string_view, std::string> others[] = {
-      {"binary", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
-      {"extends", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
-      {"steps", "this is a scenario, not a plan; run it with: ordeal scenario " +
-                    quotable_path(std::filesystem::path(file).stem())},
-      {"verdict", "this is the result of a run, not a plan; use plan.yaml in the same directory"},
-  };
-  for (const auto& [key, what] : others) {
-    if (find(root, key) != nullptr && find(root, "nemesis") == nullptr) refuse({file, 0, 0}, "", what);
-  }
-}
-
-}  // namespace
 
 Plan parse_plan(std::string_view yaml, const std::string& file, const std::vector<std::string>& overrides) {
   YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::plan);

@@ -3,7 +3,10 @@
 
 #include <random>
 
+#include "harness/config/config_error.h"
 #include "harness/config/plan.h"
+#include "harness/config/schedule_file.h"
+#include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
 namespace {
@@ -174,6 +177,22 @@ TEST(Plan, WrittenAsYamlReadsBackAsTheSamePlan) {
     const std::string yaml = to_yaml(plan);
     SCOPED_TRACE(fmt::format("seed {}:\n{}", seed, yaml));
     ASSERT_EQ(parse_plan(yaml, "plan.yaml", {}), plan);
+  }
+}
+
+TEST(ConditionEvent, IsValidatedAndSurvivesThePlanAndTheSchedule) {
+  const auto plan_with = [](const std::string& condition) {
+    return parse_plan("name: x\nnemesis: {faults: [kill: {when: {that: " + condition + "}}]}", "x.yaml", {});
+  };
+  for (const char* condition : {"Leader.term > n5.term + now", "n1.role == \"candidate\""}) {
+    const Plan plan = plan_with(condition);
+    EXPECT_EQ(plan.nemesis.faults.at(0).when->events.at(0).text, condition);
+    EXPECT_EQ(parse_plan(to_yaml(plan), "x.yaml", {}), plan);
+    const nemesis::Schedule schedule = nemesis::draw_schedule(plan.nemesis, plan.duration, 1);
+    EXPECT_EQ(schedule_from_json_lines(nemesis::to_json_lines(schedule), "s.jsonl"), schedule);
+  }
+  for (const char* condition : {"L.term > 1", "n6.term > 1", "n1.term > base", "n1.term", "now > 1, at: n1"}) {
+    EXPECT_THROW(plan_with(condition), ConfigError) << condition;
   }
 }
 

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <concepts>
-#include <functional>
+#include <optional>
+
+#include "nemesis/plan/settings.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -45,30 +47,10 @@ std::string json_of(std::chrono::nanoseconds duration) {
 std::string json_of(const DurationRange& range) {
   return fmt::format("[{},{}]", range.least.count(), range.most.count());
 }
-
-// Writes the fields of a fault, each preceded by a comma.
-template <typename One>
-struct FieldsText : PassOver {
-  const One& fault;
-  std::string text{};
-
-  void choice(const About& about, auto, auto one) { add(about, std::invoke(one, fault)); }
-  void drawn(const About& about, auto, auto amount) { add(about, std::invoke(amount, fault)); }
-  void same(const About& about, auto, auto copy) {
-    const One usual{};
-    const auto& value = std::invoke(copy, fault);
-    if (!about.often_unsaid || value != std::invoke(copy, usual)) add(about, value);
-  }
-
- private:
-  template <typename T>
-  void add(const About& about, const std::optional<T>& value) {
-    if (value) add(about, *value);
-  }
-  void add(const About& about, const auto& value) {
-    text += fmt::format(",\"{}\":{}", about.in_schedule, json_of(value));
-  }
-};
+template <typename T>
+std::string json_of(const std::optional<T>& value) {
+  return json_of(*value);
+}
 
 // The events for which it waits, preceded by a comma; empty if it comes at its time.
 std::string when_of(const ScheduledFault& fault) {
@@ -91,28 +73,26 @@ std::string json_of(const Grudge& rows) {
   return "{" + text + "}";
 }
 
-// The nodes or links that it strikes, preceded by a comma; empty if they are still to be chosen.
-std::string strikes_of(const ScheduledFault& fault) {
-  if (!fault.aim) return "";
-  const Aim& aim = *fault.aim;
-  if (!aim.grudge.empty()) return fmt::format(R"(,"strikes":{{"grudge":{}}})", json_of(aim.grudge));
-  if (!aim.links.empty()) return fmt::format(R"(,"strikes":{{"links":{}}})", json_of(aim.links));
-  return fmt::format(R"(,"strikes":{{"nodes":{}}})", json_of(aim.nodes));
-}
-
 }  // namespace
 
+std::string to_json(const Aim& aim) {
+  if (!aim.grudge.empty()) return fmt::format(R"({{"grudge":{}}})", json_of(aim.grudge));
+  if (!aim.links.empty()) return fmt::format(R"({{"links":{}}})", json_of(aim.links));
+  return fmt::format(R"({{"nodes":{}}})", json_of(aim.nodes));
+}
+
 std::string to_json_line(const ScheduledFault& fault) {
-  const std::string aim = std::visit(
-      []<typename One>(const One& one) {
-        FieldsText<One> fields{{}, one};
-        One::Spec::describe(fields);
-        return fields.text;
-      },
-      fault.fault);
+  std::string settings;
+  for_each_setting(fault.fault, [&](const About& about, const auto& value, const auto& default_value) {
+    const bool is_optional = about.often_unsaid || requires {
+      value.has_value();
+    };
+    if (!is_optional || value != default_value)
+      settings += fmt::format(",\"{}\":{}", about.in_schedule, json_of(value));
+  });
   return fmt::format("{{\"id\":{},\"at\":{},\"lasting\":{},\"f\":\"{}\"{},\"draw\":{}{}{}}}", fault.id,
-                     fault.at.count(), fault.lasting.count(), kind_of(fault.fault), aim, fault.draw, when_of(fault),
-                     strikes_of(fault));
+                     fault.at.count(), fault.lasting.count(), kind_of(fault.fault), settings, fault.draw,
+                     when_of(fault), fault.aim ? ",\"strikes\":" + to_json(*fault.aim) : "");
 }
 
 std::string to_json_lines(const Schedule& schedule) {

@@ -36,6 +36,7 @@
 
 namespace ordeal::nemesis {
 
+std::string to_json(const Aim& aim);
 std::string to_json_line(const ScheduledFault& fault);  // without the line break
 std::string to_json_lines(const Schedule& schedule);    // each line with its line break
 

@@ -1,0 +1,22 @@
+// What faults, triggers and conditions need from a target file, for plans and scenarios. Pure; any thread.
+
+#pragma once
+
+#include <string>
+
+#include "harness/config/condition.h"
+#include "harness/config/target.h"
+
+namespace ordeal::harness {
+
+// Whether the target's status has a value for this field of raftd's status.
+bool reports(const Target& target, const std::string& field);
+
+// The key without which a condition cannot be evaluated, such as "status.term"; empty: the target file has all.
+std::string missing_for(const Mentioned& mentioned, const Target& target);
+
+// What the target file lacks, with a hint; empty: nothing. A fault's trigger is included.
+std::string why_unsupported(const nemesis::FaultSpec& fault, const Target& target);
+std::string why_unsupported(const nemesis::Trigger& trigger, const Target& target);
+
+}  // namespace ordeal::harness
