@@ -57,4 +57,4 @@ ordeal_test(check_history_test SOURCES check_history_test.cc LINK fmt::fmt RUNS 
 ordeal_test(harness_config_names_test
   DEFINE CONFIG_TESTDATA="${PROJECT_SOURCE_DIR}/harness/config/testdata"
   SOURCES aliases_test.cc reference_test.cc
-  LINK harness_config harness_scenario harness_campaign)
+  LINK harness_config harness_script harness_campaign)

@@ -16,7 +16,7 @@
 #include "harness/config/testing/flow_yaml.h"
 #include "harness/config/testing/refusal.h"
 #include "harness/config/testing/renamed_examples.h"
-#include "harness/scenario/scenario.h"
+#include "harness/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {
@@ -92,7 +92,7 @@ TEST_F(OldNames, GiveTheSameScenarioAlsoInNestedSteps) {
   const std::string current = in_current_names(renamed_scenario);
   for (const std::string& yaml : old_spellings(renamed_scenario)) {
     EXPECT_EQ(as_renamed(yaml, AliasScope::scenario), as_written(current));
-    EXPECT_EQ(parse_scenario(yaml, "x.yaml").steps.size(), 14U);
+    EXPECT_EQ(script::parse_scenario(yaml, "x.yaml", "raftd").script.steps.size(), 14U);
   }
 }
 
@@ -155,7 +155,7 @@ TEST_F(OldNames, AreRejectedBesideTheCurrentName) {
               EndsWith("keep only gap"));
   EXPECT_THAT(refusal_by([&] { target_of("extends: raftd\npeer-port: 1\npeer_port: 2"); }),
               EndsWith("keep only peer-port"));
-  EXPECT_THAT(refusal_by([] { parse_scenario("teaches: a\ndescription: b", "x.yaml"); }),
+  EXPECT_THAT(refusal_by([] { script::parse_scenario("teaches: a\ndescription: b", "x.yaml", "raftd"); }),
               EndsWith("keep only description"));
   EXPECT_THAT(refusal_by([] { parse_campaign("jobs: 1\nat-once: 2", "x.yaml", ORDEAL_CONFIGS); }),
               EndsWith("keep only jobs"));

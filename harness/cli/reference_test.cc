@@ -19,7 +19,7 @@
 #include "harness/config/testing/refusal.h"
 #include "harness/config/testing/renamed_examples.h"
 #include "harness/config/workload_section.h"
-#include "harness/scenario/scenario.h"
+#include "harness/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {
@@ -146,10 +146,21 @@ TEST(Reference, HasEveryKeyOfATarget) {
 }
 
 TEST(Reference, HasEveryKeyOfAScenario) {
-  KeyFinder finder([](const std::string& yaml) { parse_scenario(yaml, "x.yaml"); });
+  KeyFinder finder([](const std::string& yaml) { script::parse_scenario(yaml, "x.yaml", "raftd"); });
   finder.explore(in_current_names(renamed_scenario));
   EXPECT_THAT(finder.paths(), testing::Contains(testing::EndsWith(".steps.clock.period")));
-  expect_documented(finder.paths(), "scenario.md");
+  // The load, the settings of faults and the events are those of a plan, and have their own pages.
+  KeyFinder plan([](const std::string& yaml) { parse_plan(yaml, "x.yaml", {}); });
+  plan.explore("{name: x, spares: 1}");
+  KeyPaths own = finder.paths();
+  std::erase_if(own, [&](const std::string& path) {
+    if (path.starts_with(".load.")) return plan.paths().contains(path.substr(path.find('.', 1)));
+    const std::size_t when = path.rfind(".when."), step = path.rfind(".steps.");
+    if (when != std::string::npos) return plan.paths().contains(".nemesis.faults.kill" + path.substr(when));
+    return step != std::string::npos &&
+           plan.paths().contains(".nemesis.faults" + path.substr(path.find('.', step + 1)));
+  });
+  expect_documented(own, "scenario.md");
 }
 
 TEST(Reference, HasEveryKeyOfACampaign) {

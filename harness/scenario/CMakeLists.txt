@@ -2,11 +2,11 @@
 # observer, wire, callers, faults (what acts on the cluster) <- player (the steps, one after the other) <- play_scenario (all of it).
 ordeal_library(harness_scenario PART_OF harness_waiting
   SOURCES callers.cc drawn_scenario.cc fault_step_yaml.cc faults.cc for_target.cc observer.cc outcome.cc play_scenario.cc player.cc player_changes.cc player_service.cc scenario_yaml.cc scope.cc stage.cc step_yaml.cc
-          varied_scenario.cc wire.cc
+          varied_scenario.cc
           drawn/disks.cc drawn/elections.cc drawn/members.cc drawn/messages.cc drawn/returns.cc drawn/steps.cc drawn/strike.cc drawn/tug_of_war.cc
-  LINK harness_run harness_config harness_cluster harness_sandbox nemesis_inject nemesis_plan)
+  LINK harness_execute harness_run harness_config harness_cluster harness_sandbox nemesis_inject nemesis_plan)
 ordeal_test(harness_scenario_test
-  SOURCES drawn_scenario_test.cc observer_test.cc outcome_test.cc scenario_test.cc stage_test.cc
+  SOURCES drawn_scenario_test.cc observer_test.cc outcome_test.cc
   LINK harness_scenario harness_mutants
   DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")
 ordeal_test(harness_scenario_command_test

@@ -51,7 +51,8 @@ ScenarioPlayer::ScenarioPlayer(World world)
 
 bool ScenarioPlayer::play(const Scenario& scenario) {
   searches_ = scenario.searches();
-  if (watches_wire(scenario, world_.target)) wire_.emplace(world_.cluster, world_.cluster.all_nodes());
+  if (watches_wire(scenario, world_.target))
+    wire_.emplace(world_.cluster, world_.cluster.all_nodes(), [] { return Clock::now().time_since_epoch(); });
   for (const Step& step : scenario.steps) {
     const std::string skip = why_skipped(step, world_.target);
     if (!scenario.demands) bind_anyone(step);

@@ -12,6 +12,7 @@
 
 #include "harness/cluster/node_processes.h"
 #include "harness/cluster/target_control.h"
+#include "harness/execute/wire.h"
 #include "harness/run/record/recorder.h"
 #include "harness/scenario/callers.h"
 #include "harness/scenario/faults.h"
@@ -19,7 +20,6 @@
 #include "harness/scenario/outcome.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/stage.h"
-#include "harness/scenario/wire.h"
 
 namespace ordeal::harness {
 

@@ -26,10 +26,10 @@ Newest newest_of(const nemesis::Node& node, const Traffic& traffic) {
   Newest newest;
   for (const auto& [link, seen] : traffic) {
     const auto& [from, to] = link;
-    if (to == node) newest.entry = std::max(newest.entry, seen.entry);
+    if (to == node) newest.entry = std::max(newest.entry, WireTime(seen.entry));
     if (from == nemesis::clients_name || to == nemesis::clients_name) continue;
-    if (to == node) newest.received = std::max(newest.received, seen.data);
-    if (from == node) newest.sent = std::max(newest.sent, seen.data);
+    if (to == node) newest.received = std::max(newest.received, WireTime(seen.data));
+    if (from == node) newest.sent = std::max(newest.sent, WireTime(seen.data));
   }
   return newest;
 }
@@ -52,12 +52,6 @@ std::string missing_at(const nemesis::Node& node, const AwaitedStage& stage, con
 }
 
 }  // namespace
-
-bool has_marked_key(std::string_view data) {
-  // Base64 turns three bytes into four letters, and the marked part has a multiple of three bytes.
-  constexpr std::string_view in_base64 = "c2NlbmFyaW8t";
-  return data.find(marked_keys) != std::string_view::npos || data.find(in_base64) != std::string_view::npos;
-}
 
 bool scenarios_may_ask(const Target& target, const std::string& field) {
   return tells(target, field) || (field == "state_hash" && tells(target, "applied_index")) ||

@@ -22,6 +22,7 @@
 
 #include "harness/config/condition.h"
 #include "harness/config/target.h"
+#include "harness/execute/progress.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -29,8 +30,6 @@ namespace ordeal::harness {
 // All keys of a scenario begin with this text if its stages are seen on the wire, so that packets with entries can be
 // told from heartbeats.
 inline constexpr std::string_view marked_keys = "scenario-";
-// Whether a packet's data contains such a key, as it is or in base64.
-bool has_marked_key(std::string_view data);
 
 struct Stage {
   enum class Kind : std::uint8_t {
@@ -54,12 +53,6 @@ bool shown_by_wire(const Mentioned& mentioned);
 std::optional<Stage> stage_for(const Condition& condition, const Target& target);
 
 using WireTime = std::chrono::steady_clock::time_point;
-// What was last seen on a link in one direction; the epoch: nothing.
-struct LinkSeen {
-  WireTime data{};   // any data
-  WireTime entry{};  // data with a marked key
-};
-using Traffic = std::map<std::pair<nemesis::Node, nemesis::Node>, LinkSeen>;  // by sender and receiver
 
 // A stage with the nodes that its names stand for, and the times from which packets count.
 struct AwaitedStage {

@@ -29,6 +29,9 @@ struct StepNames {
 };
 StepNames names_in(const Step& step);
 
+// The fields of the step that refer to a node, except for those within conditions and expressions.
+std::vector<std::string*> node_references(Step& step);
+
 struct NameError {
   std::string name;
   std::string message;

@@ -1,4 +1,4 @@
-#include "harness/scenario/wire.h"
+#include "harness/execute/wire.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -79,7 +79,7 @@ struct Wire::State {
     if (sender == senders.end() || sender->second == receiver) return;
     const auto data = packet.subspan(view->payload, view->end - view->payload);
     const bool entry = has_marked_key({reinterpret_cast<const char*>(data.data()), data.size()});
-    const WireTime now = std::chrono::steady_clock::now();
+    const script::Duration now = clock();
     const std::lock_guard lock(mutex);
     LinkSeen& seen = traffic[{sender->second, receiver}];
     seen.data = now;
@@ -87,6 +87,7 @@ struct Wire::State {
   }
 
   std::map<std::uint32_t, nemesis::Node> senders;  // by their addresses
+  std::function<script::Duration()> clock;
   std::vector<Listener> listeners;
   std::vector<std::uint8_t> buffer = std::vector<std::uint8_t>(longest_packet);
   const OwnedDescriptor wake{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
@@ -95,8 +96,10 @@ struct Wire::State {
   std::thread thread;
 };
 
-Wire::Wire(const nemesis::Cluster& cluster, const std::vector<nemesis::Node>& nodes)
+Wire::Wire(const nemesis::Cluster& cluster, const std::vector<nemesis::Node>& nodes,
+           std::function<script::Duration()> now)
     : state_(std::make_unique<State>()) {
+  state_->clock = std::move(now);
   const auto number_of = [&](const nemesis::Node& node) { return nemesis::ipv4_number(cluster.address(node).c_str()); };
   const nemesis::Node clients(nemesis::clients_name);
   state_->senders[number_of(clients)] = clients;

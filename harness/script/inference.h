@@ -1,0 +1,44 @@
+// Decides which waits use the target's status, and which are inferred from packets (harness/execute/progress.h). Pure;
+// any thread.
+//
+// Packets show nearly the same as log indexes: an entry contains the key that a client writes, and a node that has
+// received it responds. A wrong inference makes a later step miss its state, which does not blame the target.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "harness/config/target.h"
+#include "harness/script/script.h"
+
+namespace ordeal::harness::script {
+
+// compile() prefixes the steps' keys with this, to distinguish their entries from heartbeats and from the load.
+inline constexpr std::string_view key_marker = "scenario-";
+
+struct PacketPattern {
+  enum class Kind : std::uint8_t {
+    received,  // the nodes have received an entry
+    quiet,     // no more entries arrive at the nodes
+    in_sync    // quiet, and the nodes exchange messages with the others, so they know what is committed
+  };
+  Kind kind = Kind::in_sync;
+  std::set<std::string> nodes;  // as the script names them
+  std::string variable{};       // packets count from the step that sets it; empty: from the start of the wait
+  bool operator==(const PacketPattern&) const = default;
+};
+
+// Whether all these fields grow with the log, so that packets can stand in for them.
+bool is_inferable(const Mentioned& mentioned);
+
+// The pattern for a condition such as `F.last_log_index > base`; nullopt: there is none, or the status suffices.
+std::optional<PacketPattern> packet_pattern(const Condition& condition, const Target& target);
+
+// The status field that shows this kind of progress; empty: only packets do.
+std::string index_field(Progress::Kind kind, const Target& target);
+
+}  // namespace ordeal::harness::script
