@@ -51,6 +51,7 @@ find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
+find_library(NETTLE_LIBRARY nettle REQUIRED)
 
 include(cmake/folders.cmake)
 
@@ -82,6 +83,7 @@ add_subdirectory(cmake)
 add_subdirectory(checker)
 add_subdirectory(workloads)
 add_subdirectory(nemesis/plan)
+add_subdirectory(os)
 add_subdirectory(nemesis/inject)
 add_subdirectory(target-raftd)
 add_subdirectory(harness)  # last, since its last groups take equally long, so that no processor waits for the other

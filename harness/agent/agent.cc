@@ -78,25 +78,25 @@ AgentTask prepare(const Frame& hello, const Login& login) {
 int be_agent() {
   outlive_readers();
   // From here on standard output is standard error: nothing that is printed may get between the frames.
-  const OwnedDescriptor to_harness(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
+  const os::Descriptor to_harness(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   FrameReader from_harness(STDIN_FILENO);
   const std::optional<Frame> hello = from_harness.next(hello_within);
   if (!hello) return 1;
   AgentTask task;
-  OwnedDescriptor lock;
+  os::Descriptor lock;
   try {
     lock = lock_host(lock_within);
     undo_host();
     const Login found = login();
     task = prepare(*hello, found);
-    write_frame(to_harness.get(), {{{"address", found.address}, {"port", found.port}}});
+    write_frame(to_harness, {{{"address", found.address}, {"port", found.port}}});
   } catch (const std::runtime_error& error) {
-    write_frame(to_harness.get(), {{{"error", error.what()}}});
+    write_frame(to_harness, {{{"error", error.what()}}});
     return 1;
   }
   const int code =
-      run_in_sandbox([&]() -> int { do_agent_work(task, from_harness, to_harness.get()); }, SandboxNetwork::of_machine);
+      run_in_sandbox([&]() -> int { do_agent_work(task, from_harness, to_harness); }, SandboxNetwork::of_machine);
   undo_host();
   return code;
 }

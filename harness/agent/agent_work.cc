@@ -61,7 +61,7 @@ class NodesOfHost final : public NodeProcesses {
 
 class Agent {
  public:
-  Agent(const AgentTask& task, FrameReader& from_harness, int to_harness)
+  Agent(const AgentTask& task, FrameReader& from_harness, const os::Descriptor& to_harness)
       : task_(task), from_harness_(from_harness), to_harness_(to_harness) {
     task_.target.leader.reset();  // the harness asks who leads
   }
@@ -289,7 +289,7 @@ class Agent {
 
   AgentTask task_;
   FrameReader& from_harness_;  // used only by the thread of listen()
-  const int to_harness_;
+  const os::Descriptor& to_harness_;
   std::mutex telling_;
 
   nemesis::Node node_;
@@ -307,7 +307,7 @@ class Agent {
 
 }  // namespace
 
-void do_agent_work(const AgentTask& task, FrameReader& from_harness, int to_harness) {
+void do_agent_work(const AgentTask& task, FrameReader& from_harness, const os::Descriptor& to_harness) {
   Agent(task, from_harness, to_harness).work();
 }
 

@@ -20,6 +20,6 @@ struct AgentTask {
 };
 
 // Works until the connection ends, and then ends this process.
-[[noreturn]] void do_agent_work(const AgentTask& task, FrameReader& from_harness, int to_harness);
+[[noreturn]] void do_agent_work(const AgentTask& task, FrameReader& from_harness, const os::Descriptor& to_harness);
 
 }  // namespace ordeal::harness

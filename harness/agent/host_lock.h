@@ -5,12 +5,12 @@
 
 #include <chrono>
 
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
 // The lock is held until this process and all that it forks have ended, and leaves nothing on disk. Throws ClusterError
 // when another run still holds it after `within`.
-OwnedDescriptor lock_host(std::chrono::milliseconds within);
+os::Descriptor lock_host(std::chrono::milliseconds within);
 
 }  // namespace ordeal::harness

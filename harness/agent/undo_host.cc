@@ -12,9 +12,9 @@
 #include <string>
 
 #include "harness/cluster/cluster_error.h"
-#include "harness/history/descriptor.h"
 #include "nemesis/inject/network/iptables.h"
 #include "nemesis/inject/network/iptables_rules.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -34,7 +34,7 @@ class HostRules {
  private:
   nemesis::InNode in_host(const std::string& rules) const { return {"this host", network_.get(), rules}; }
 
-  const OwnedDescriptor network_{::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)};
+  const os::Descriptor network_{::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)};
   nemesis::Iptables iptables_;
 };
 

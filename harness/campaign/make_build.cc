@@ -6,10 +6,11 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "harness/children/crew.h"
+#include <cerrno>
+#include <system_error>
 #include "harness/children/last_words.h"
-#include "harness/cluster/child_status.h"
 #include "harness/run/directory/run_folder.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -17,13 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr auto longest_build = std::chrono::hours(2);
-
-// Runs the words unchanged in that folder; the shell only changes into it.
-std::vector<std::string> in_folder(const fs::path& folder, const std::vector<std::string>& words) {
-  std::vector<std::string> all{"/bin/sh", "-c", "cd \"$0\" && exec \"$@\"", folder.string()};
-  all.insert(all.end(), words.begin(), words.end());
-  return all;
-}
 
 class Maker {
  public:
@@ -35,7 +29,7 @@ class Maker {
     const fs::path folder = is_revision ? checkout() : fs::current_path();
     const fs::path binary = build_.binary.empty() ? fs::path() : folder / build_.binary;
     if (!build_.command.empty() && !(is_revision && fs::exists(binary))) {
-      run(in_folder(folder, {"/bin/sh", "-c", build_.command}));
+      run({"/bin/sh", "-c", build_.command}, folder);
     }
     if (!binary.empty() && ::access(binary.c_str(), X_OK) != 0) {
       throw std::runtime_error(fmt::format("build {}: {} is missing or not executable", build_.name, as_typed(binary)));
@@ -56,31 +50,35 @@ class Maker {
     const std::string repository = fs::absolute(build_.repository).string();
     fs::create_directories(builds_);
     fs::remove(log());
-    run({"/usr/bin/env", "git", "-C", repository, "rev-parse", "--verify", "--end-of-options",
-         build_.revision + "^{commit}"});
+    run({"git", "-C", repository, "rev-parse", "--verify", "--end-of-options", build_.revision + "^{commit}"});
     const std::string commit = last_words(log());
     const fs::path folder = builds_ / commit;
     if (fs::exists(folder)) return folder;
     const std::string fresh = folder.string() + ".new";
     fs::remove_all(fresh);
-    run({"/usr/bin/env", "git", "clone", "--quiet", "--no-checkout", repository, fresh});
-    run({"/usr/bin/env", "git", "-C", fresh, "checkout", "--quiet", "--detach", commit});
+    run({"git", "clone", "--quiet", "--no-checkout", repository, fresh});
+    run({"git", "-C", fresh, "checkout", "--quiet", "--detach", commit});
     fs::rename(fresh, folder);
     return folder;
   }
 
-  void run(const std::vector<std::string>& words) {
+  void run(const std::vector<std::string>& command, const fs::path& directory = {}) {
     fs::create_directories(builds_);
-    ChildCrew crew;
-    crew.start({.id = 0, .words = words, .output = log(), .patience = longest_build});
-    while (crew.size() > 0) {
+    const os::Descriptor output = os::open_file(log(), O_WRONLY | O_CREAT | O_APPEND);
+    if (!output.is_open()) throw std::system_error(errno, std::generic_category(), "cannot write " + as_typed(log()));
+    os::Process process({.arguments = command,
+                         .directory = directory,
+                         .output = output.get(),
+                         .errors = output.get(),
+                         .dies_with_thread = true});
+    const auto deadline = std::chrono::steady_clock::now() + longest_build;
+    do {
       if (interrupted_()) throw std::runtime_error(fmt::format("build {}: interrupted", build_.name));
-      for (const ChildCrew::Ended& ended : crew.wait()) {
-        if (ended.wait_status == 0) continue;
-        throw std::runtime_error(fmt::format("build {}: {}: {} (full log: {})", build_.name,
-                                             describe_status(ended.wait_status), last_words(log()), as_typed(log())));
-      }
-    }
+      if (std::chrono::steady_clock::now() > deadline) process.kill();
+    } while (!process.await_exit(std::chrono::milliseconds(250)));
+    if (process.wait() == 0) return;
+    throw std::runtime_error(fmt::format("build {}: {}: {} (full log: {})", build_.name,
+                                         os::describe_status(process.wait()), last_words(log()), as_typed(log())));
   }
 
   const CampaignBuild& build_;

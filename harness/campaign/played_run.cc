@@ -9,10 +9,10 @@
 #include <fstream>
 
 #include "harness/children/last_words.h"
-#include "harness/cluster/child_status.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 
@@ -60,7 +60,7 @@ std::string abort_message(const std::filesystem::path& output) {
 std::string why_no_verdict(int wait_status, const std::filesystem::path& output) {
   const int signal = signal_of_run(wait_status);
   const char* name = signal == 0 ? nullptr : ::sigabbrev_np(signal);
-  const std::string end = name != nullptr ? fmt::format("SIG{}", name) : describe_status(wait_status);
+  const std::string end = name != nullptr ? fmt::format("SIG{}", name) : os::describe_status(wait_status);
   // After a signal the last line is only progress output. Otherwise it is the error.
   const std::string reason = signal != 0 ? abort_message(output) : last_words(output);
   return fmt::format("ordeal ended with {}{}{}", end, reason.empty() ? "" : ": ", reason);
@@ -115,7 +115,7 @@ PlayedRun read_played_run(const std::filesystem::path& path, int wait_status, co
     const bool was_skipped = code == static_cast<int>(ExitCode::inconclusive);
     return {.outcome = was_stopped || was_skipped ? RunStatus::silent : RunStatus::harness_failure,
             .why = why_no_verdict(wait_status, output),
-            .crashed = is_crash(W_EXITCODE(0, signal))};
+            .crashed = os::is_crash(W_EXITCODE(0, signal))};
   }
   PlayedRun run{.results = results_in(folder)};
   run.outcome = counted_as(*run.results);

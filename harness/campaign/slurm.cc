@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,11 +9,8 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/children/crew.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
-#include "harness/history/descriptor.h"
-#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 namespace {
@@ -57,19 +53,12 @@ Slurm::Slurm(const std::vector<std::string>& sbatch) : clusters_(clusters_in(sba
   if (clusters_.empty() && from_environment != nullptr) clusters_ = from_environment;
 }
 
-Slurm::Said Slurm::run(const std::string& program, const std::vector<std::string>& arguments) const {
+os::Completed Slurm::run(const std::string& program, const std::vector<std::string>& arguments) const {
   std::vector<std::string> words = without_user_defaults();
   words.push_back(program);
   if (!clusters_.empty()) words.push_back("--clusters=" + clusters_);
   words.insert(words.end(), arguments.begin(), arguments.end());
-  const OwnedDescriptor memory(::memfd_create("ordeal-slurm", MFD_CLOEXEC));
-  const std::filesystem::path output = fmt::format("/proc/self/fd/{}", memory.get());
-  ChildCrew crew;
-  crew.start({.id = 0, .words = words, .output = output, .patience = longest_command});
-  while (true) {
-    for (const ChildCrew::Ended& ended : crew.wait())
-      return {.wait_status = ended.wait_status, .text = read_file(output)};
-  }
+  return os::run({words}, longest_command);
 }
 
 std::string Slurm::submit(ArrayJob array) const {
@@ -78,15 +67,15 @@ std::string Slurm::submit(ArrayJob array) const {
   }
   std::vector<std::string> words = array_words(array);
   words.insert(words.begin(), "--parsable");
-  const Said said = run("sbatch", words);
+  const os::Completed result = run("sbatch", words);
   std::string job;  // "1234", or "1234;cluster", after warnings if there are any
-  std::istringstream lines(said.text);
+  std::istringstream lines(result.output);
   for (std::string line; std::getline(lines, line);) {
     if (const std::size_t digits = line.find_first_not_of("0123456789"); digits != 0) job = line.substr(0, digits);
   }
-  if (said.wait_status != 0 || job.empty()) {
-    std::string message = "sbatch rejected the job: " + on_one_line(said.text);
-    if (said.text.find("Invalid job array specification") != std::string::npos) {
+  if (result.wait_status != 0 || job.empty()) {
+    std::string message = "sbatch rejected the job: " + on_one_line(result.output);
+    if (result.output.find("Invalid job array specification") != std::string::npos) {
       message += fmt::format("; --shards {} must be less than the cluster's MaxArraySize (see `scontrol show config`)",
                              array.of);
     }
@@ -96,19 +85,20 @@ std::string Slurm::submit(ArrayJob array) const {
 }
 
 std::optional<std::map<std::pair<std::string, int>, Element>> Slurm::queue(const std::set<std::string>& jobs) const {
-  const Said said = run("squeue", {"--noheader", "--all", "--array", "--states=all",
-                                   fmt::format("--jobs={}", fmt::join(jobs, ",")), queue_format});
-  const bool forgotten = said.text.find("Invalid job id") != std::string::npos;
-  if (said.wait_status != 0 && !forgotten) return std::nullopt;
-  return parse_queue(said.text);
+  const os::Completed result = run("squeue", {"--noheader", "--all", "--array", "--states=all",
+                                              fmt::format("--jobs={}", fmt::join(jobs, ",")), queue_format});
+  const bool forgotten = result.output.find("Invalid job id") != std::string::npos;
+  if (result.wait_status != 0 && !forgotten) return std::nullopt;
+  return parse_queue(result.output);
 }
 
 std::optional<std::set<std::string>> Slurm::jobs_below(const std::filesystem::path& folder) const {
-  const Said said = run("squeue", {"--noheader", "--all", fmt::format("--user={}", ::getuid()), "--format=%F|%o"});
-  if (said.wait_status != 0) return std::nullopt;
+  const os::Completed result =
+      run("squeue", {"--noheader", "--all", fmt::format("--user={}", ::getuid()), "--format=%F|%o"});
+  if (result.wait_status != 0) return std::nullopt;
   const std::string below = "|" + (folder / "").string();
   std::set<std::string> jobs;
-  std::istringstream lines(said.text);
+  std::istringstream lines(result.output);
   for (std::string line; std::getline(lines, line);) {
     const std::size_t bar = line.find('|');
     if (bar != std::string::npos && line.substr(bar).starts_with(below)) jobs.insert(line.substr(0, bar));

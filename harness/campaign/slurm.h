@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/campaign/shards.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 
@@ -38,11 +39,7 @@ class Slurm {
   bool cancel(const std::set<std::string>& jobs) const;
 
  private:
-  struct Said {
-    int wait_status;
-    std::string text;
-  };
-  Said run(const std::string& program, const std::vector<std::string>& arguments) const;
+  os::Completed run(const std::string& program, const std::vector<std::string>& arguments) const;
 
   std::string clusters_;  // empty: the default cluster
 };

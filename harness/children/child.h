@@ -4,33 +4,20 @@
 
 #pragma once
 
-#include <sys/types.h>
-
+#include <csignal>
 #include <filesystem>
-#include <optional>
 #include <string>
 #include <vector>
+#include "os/process.h"
 
 namespace ordeal::harness {
 
-class Child {
+class Child : public os::Process {
  public:
-  // `words` is the command, starting with the program; its output is appended to `output`. The child is a process group
-  // of its own, so that Ctrl-C reaches only this process. Throws std::system_error.
-  Child(const std::vector<std::string>& words, const std::filesystem::path& output);
-  ~Child();  // kills it when it still runs
-  Child(const Child&) = delete;
-  Child& operator=(const Child&) = delete;
+  // `command` starts with the program; its output is appended to `output`. Throws std::system_error.
+  Child(const std::vector<std::string>& command, const std::filesystem::path& output);
 
-  int pollable() const { return pollable_; }  // a descriptor that is readable once the child has ended
-  std::optional<int> wait_status();           // nullopt: it still runs
-  void ask_to_end();                          // SIGTERM
-  void kill();                                // SIGKILL
-
- private:
-  pid_t pid_ = -1;
-  int pollable_ = -1;
-  std::optional<int> status_;
+  void ask_to_end() const { signal(SIGTERM); }
 };
 
 }  // namespace ordeal::harness

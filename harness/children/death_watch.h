@@ -4,22 +4,19 @@
 
 #pragma once
 
-#include <sys/types.h>
-
 #include <functional>
+#include "os/process.h"
 
 namespace ordeal::harness {
 
 class DeathWatch {
  public:
-  explicit DeathWatch(const std::function<void()>& on_death);  // throws std::system_error
-  ~DeathWatch();                                               // ends the watch without calling the function
-  DeathWatch(const DeathWatch&) = delete;
-  DeathWatch& operator=(const DeathWatch&) = delete;
+  // Throws std::system_error. The destructor ends the watch without calling the function.
+  explicit DeathWatch(const std::function<void()>& on_death);
 
  private:
-  pid_t watcher_ = -1;
-  int alive_ = -1;  // the write end of a pipe, which the kernel closes when this process ends
+  os::Pipe alive_;       // the kernel closes its write end when this process ends
+  os::Process watcher_;  // killed before the pipe is closed
 };
 
 }  // namespace ordeal::harness

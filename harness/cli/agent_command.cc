@@ -13,7 +13,7 @@ namespace ordeal::harness {
 namespace {
 
 int undo() {
-  const OwnedDescriptor lock = lock_host(std::chrono::seconds(15));  // until the last process of the agent has ended
+  const os::Descriptor lock = lock_host(std::chrono::seconds(15));  // until the last process of the agent has ended
   undo_host();
   return 0;
 }

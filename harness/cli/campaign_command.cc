@@ -29,10 +29,10 @@
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
-#include "harness/history/descriptor.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -45,10 +45,10 @@ std::string today() {
 
 // Two campaigns of the same name at the same time would share their folders. The lock is held until the process ends.
 // An interrupted campaign may take up to `patience` to end.
-OwnedDescriptor locked(const fs::path& folder, std::chrono::seconds patience) {
+os::Descriptor locked(const fs::path& folder, std::chrono::seconds patience) {
   fs::create_directories(folder);
   const fs::path file = folder / "lock";
-  OwnedDescriptor lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  os::Descriptor lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!lock.is_open()) throw std::system_error(errno, std::generic_category(), "cannot open " + file.string());
   for (const auto until = std::chrono::steady_clock::now() + patience; ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0;) {
     if (const int error = errno; error != EWOULDBLOCK && error != EINTR) {
@@ -226,7 +226,7 @@ Night play_night(const CampaignFlags& flags) {
                           .say = say,
                           .interrupted = interrupted};
   remember_interruptions();
-  const OwnedDescriptor lock =
+  const os::Descriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));
   const std::vector<Problem> failed_builds = make_builds(flags, campaign, options);
   options.patience = try_plans(campaign, options);

@@ -1,7 +1,6 @@
 #include "harness/cli/campaign_report.h"
 
 #include <fmt/format.h>
-#include <signal.h>
 
 #include <cstdio>
 #include <optional>
@@ -15,6 +14,7 @@
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/outlive_readers.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -23,11 +23,17 @@ namespace fs = std::filesystem;
 
 void notify(const std::string& command, const std::string& text) {
   if (command.empty()) return;
-  std::FILE* pipe = ::popen(command.c_str(), "we");
-  ::signal(SIGPIPE, SIG_IGN);  // the command need not read the text; not before it starts, since it would inherit this
-  if (pipe != nullptr) std::fwrite(text.data(), 1, text.size(), pipe);
-  if (pipe == nullptr || ::pclose(pipe) != 0)
-    print_progress(fmt::format("ordeal: warning: the --notify command failed: {}", command));
+  try {
+    const os::Descriptor input = os::memory_file(text);
+    os::Process shell({.arguments = {"/bin/sh", "-c", command},
+                       .input = input.get(),
+                       .output = STDOUT_FILENO,
+                       .errors = STDERR_FILENO,
+                       .own_session = false});
+    if (shell.wait() == 0) return;
+  } catch (const std::system_error&) {  // must not change the campaign's outcome
+  }
+  print_progress(fmt::format("ordeal: warning: the --notify command failed: {}", command));
 }
 
 // A campaign of which only the problem is known. It is named as on the command line, and has no directory.

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include <boost/asio/as_tuple.hpp>
@@ -44,11 +43,9 @@ constexpr int most_fruitless_lives = 5;
 constexpr auto pause_before_restart = 200ms;
 constexpr auto ends_within = 2s;  // after its standard input was closed
 
-OwnedDescriptor open_log(const std::string& file) {
-  OwnedDescriptor log(file.empty() ? ::memfd_create("adapter.log", MFD_CLOEXEC)
-                                   : ::open(file.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+os::Descriptor open_log(const std::string& file) {
+  os::Descriptor log = file.empty() ? os::memory_file() : os::open_file(file, O_RDWR | O_CREAT | O_APPEND);
   if (log.get() < 0) throw AdapterError(fmt::format("{}: {}", file, std::strerror(errno)));
-  if (file.empty()) ::fcntl(log.get(), F_SETFL, O_APPEND);
   return log;
 }
 
@@ -84,7 +81,7 @@ struct Adapter::State {
 
   const AdapterSpec spec;
   const std::string name;
-  const OwnedDescriptor log;
+  const os::Descriptor log;
   asio::io_context io{1};
   std::unique_ptr<AdapterProgram> program;
   stream_descriptor input{io}, output{io};
@@ -165,8 +162,7 @@ asio::awaitable<AdapterAbilities> Adapter::State::introduce() {
   const std::string why = impatient ? fmt::format("handshake timed out after {:g} s",
                                                   std::chrono::duration<double>(spec.introduced_within).count())
                                     : fmt::format("exited before the handshake ({})", program->end());
-  throw AdapterError(
-      fmt::format("{}: {}; see docs/reference/adapter-protocol.md{}", name, why, last_lines_of(log.get())));
+  throw AdapterError(fmt::format("{}: {}; see docs/reference/adapter-protocol.md{}", name, why, last_lines_of(log)));
 }
 
 // Starts the adapter again and again until it is stopped.
@@ -193,7 +189,7 @@ asio::awaitable<void> Adapter::State::live() {
     fruitless_lives = answers_in_this_life > 0 ? 0 : fruitless_lives + 1;
     if (fruitless_lives == most_fruitless_lives) {
       throw AdapterError(fmt::format("{}: exited {} times in a row without sending a response; last exit: {}{}", name,
-                                     fruitless_lives, how, last_lines_of(log.get())));
+                                     fruitless_lives, how, last_lines_of(log)));
     }
     {
       const std::lock_guard lock(mutex);

@@ -3,10 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/mman.h>
 #include <unistd.h>
-
-#include <algorithm>
 
 #include "harness/cluster/printable.h"
 
@@ -19,23 +16,10 @@ using Clock = std::chrono::steady_clock;
 constexpr auto introduced_within = 10s;
 constexpr auto reads_within = 5s;
 
-// Waits until the descriptor is ready. False: it was not before `until`.
-bool await(int descriptor, short events, Clock::time_point until) {
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
-  pollfd wait{.fd = descriptor, .events = events, .revents = 0};
-  return ::poll(&wait, 1, static_cast<int>(std::max<std::int64_t>(0, left.count()))) > 0;
-}
-
-int file_in_memory() {
-  const int file = ::memfd_create("errors", MFD_CLOEXEC);
-  ::fcntl(file, F_SETFL, O_APPEND);
-  return file;
-}
-
 }  // namespace
 
 AdapterDialogue::AdapterDialogue(const std::vector<std::string>& command)
-    : errors_(file_in_memory()),
+    : errors_(os::memory_file()),
       program_(command, errors_.get()),
       input_(program_.release_input()),
       output_(program_.release_output()) {
@@ -44,7 +28,7 @@ AdapterDialogue::AdapterDialogue(const std::vector<std::string>& command)
   const auto line = read(Clock::now() + introduced_within);
   if (!line) {
     throw BrokenPromise(
-        fmt::format("handshake timed out after {} s{}", introduced_within.count(), last_lines_of(errors_.get())));
+        fmt::format("handshake timed out after {} s{}", introduced_within.count(), last_lines_of(errors_)));
   }
   auto parsed = parse_abilities(*line);
   if (const auto* wrong = std::get_if<std::string>(&parsed)) {
@@ -56,13 +40,12 @@ AdapterDialogue::AdapterDialogue(const std::vector<std::string>& command)
 void AdapterDialogue::ended() {
   const bool by_itself = program_.await_end(1000ms);
   throw BrokenPromise(fmt::format("the adapter exited ({}){}",
-                                  by_itself ? program_.end() : "standard output was closed",
-                                  last_lines_of(errors_.get())));
+                                  by_itself ? program_.end() : "standard output was closed", last_lines_of(errors_)));
 }
 
 void AdapterDialogue::write(std::string_view lines) {
   while (!lines.empty()) {
-    if (!await(input_.get(), POLLOUT, Clock::now() + reads_within)) {
+    if (!os::await_ready(input_.get(), POLLOUT, Clock::now() + reads_within)) {
       throw BrokenPromise(fmt::format("the adapter did not read its standard input for {} s", reads_within.count()));
     }
     const ssize_t size = ::write(input_.get(), lines.data(), lines.size());
@@ -79,7 +62,7 @@ std::optional<std::string> AdapterDialogue::read(Time until) {
       received_.erase(0, end + 1);
       return line;
     }
-    if (!await(output_.get(), POLLIN, until)) return std::nullopt;
+    if (!os::await_ready(output_.get(), POLLIN, until)) return std::nullopt;
     char bytes[65536];
     const ssize_t size = ::read(output_.get(), bytes, sizeof bytes);
     if (size == 0) ended();

@@ -40,9 +40,9 @@ class AdapterDialogue {
  private:
   [[noreturn]] void ended();
 
-  OwnedDescriptor errors_;  // a file in memory
+  os::Descriptor errors_;  // a file in memory
   AdapterProgram program_;
-  OwnedDescriptor input_, output_;
+  os::Descriptor input_, output_;
   std::string received_;
   AdapterAbilities abilities_;
 };

@@ -54,7 +54,7 @@ void OddNode::serve() {
     pollfd wait[] = {{socket_.get(), POLLIN, 0}, {stop_.get(), POLLIN, 0}};
     if (::poll(wait, 2, -1) < 0 && errno != EINTR) return;
     if (wait[1].revents != 0) return;
-    const OwnedDescriptor connection(::accept4(socket_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    const os::Descriptor connection(::accept4(socket_.get(), nullptr, nullptr, SOCK_CLOEXEC));
     if (connection.get() < 0) continue;
     if (oddity_ == Oddity::babbles) ::send(connection.get(), nonsense, sizeof nonsense, MSG_NOSIGNAL);
     pollfd heard[] = {{connection.get(), POLLIN, 0}, {stop_.get(), POLLIN, 0}};

@@ -6,7 +6,7 @@
 #include <string>
 #include <thread>
 
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -29,7 +29,7 @@ class OddNode {
   void serve();
 
   const Oddity oddity_;
-  OwnedDescriptor socket_, stop_;
+  os::Descriptor socket_, stop_;
   std::thread thread_;  // not used by a node that refuses
 };
 

@@ -1,12 +1,12 @@
 # Node processes of a target: start, ready, leader, exits, logs.
 # sources are listed one by one, never globbed
 ordeal_library(harness_cluster PART_OF harness_waiting
-  SOURCES bring_up.cc child_status.cc find_binary.cc first_start.cc json_field.cc launch.cc leader_poller.cc log_alarms.cc log_excerpt.cc
+  SOURCES bring_up.cc find_binary.cc first_start.cc json_field.cc launch.cc leader_poller.cc log_alarms.cc log_excerpt.cc
           log_limit.cc log_tail.cc log_time.cc
           node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc
           probe.cc process_table.cc
-          readiness.cc target_control.cc reported_status.cc version.cc
-  LINK harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json ${RE2_LIBRARY})
+          readiness.cc target_control.cc reported_status.cc sha256.cc version.cc
+  LINK harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json ${RE2_LIBRARY} ${NETTLE_LIBRARY})
 
 if(ORDEAL_TESTS)
   add_executable(fake_node testing/fake_node.cc)

@@ -1,9 +1,6 @@
 #include "harness/cluster/launch.h"
 
-#include <fcntl.h>
 #include <gtest/gtest.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <string>
 #include <thread>
@@ -32,18 +29,10 @@ TEST(Launch, StartsProgramsWhileAnotherThreadAllocates) {
     std::vector<std::string> texts;
     for (unsigned number = 0; !stop.stop_requested(); ++number) allocate_by_way_of(number, texts);
   });
-  const int nowhere = ::open("/dev/null", O_WRONLY | O_CLOEXEC);
-  const Launch program{.executable = "/bin/sh",
-                       .arguments = {"-c", "exit 7"},
-                       .working_folder = "/",
-                       .output = {nowhere, nowhere},
-                       .node = {.name = "n1", .address = "127.0.0.1", .network_namespace = -1}};
   for (int start = 0; start < 20; ++start) {
-    int status = 0;
-    ASSERT_GT(::waitpid(launch(program), &status, 0), 0);
-    ASSERT_EQ(WEXITSTATUS(status), 7);
+    os::Process process = launch({.arguments = {"/bin/sh", "-c", "exit 7"}}, {.name = "n1", .address = "127.0.0.1"});
+    ASSERT_EQ(os::describe_status(process.wait()), "exit status 7");
   }
-  ::close(nowhere);
 }
 
 }  // namespace

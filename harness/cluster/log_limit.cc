@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "harness/cluster/node_log.h"
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -26,13 +26,6 @@ std::uint64_t size_of_log(const std::filesystem::path& file) {
   std::error_code missing;
   const std::uintmax_t size = std::filesystem::file_size(file, missing);
   return missing ? 0 : size;
-}
-
-std::string read_at(int file, std::uint64_t offset, std::size_t size) {
-  std::string bytes(size, '\0');
-  const ssize_t got = ::pread(file, bytes.data(), size, static_cast<off_t>(offset));
-  bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
-  return bytes;
 }
 
 // Where the next line about an unexpected exit begins; npos: there is none.
@@ -89,8 +82,8 @@ LogTrimmer::LogTrimmer(std::filesystem::path file, const AlarmMatcher& alarms, s
 bool LogTrimmer::trim_some() {
   constexpr std::size_t window = trim_step + 2 * before_exit;
   if (size_of_log(file_) < next_ + window + end_bytes_) return false;
-  const OwnedDescriptor file(::open(file_.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW));
-  const std::string bytes = read_at(file.get(), next_, window);
+  const os::Descriptor file(::open(file_.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW));
+  const std::string bytes = file.read_at(next_, window);
   if (bytes.size() < window) return false;
   const std::string_view text = bytes;
   std::size_t at = 0, exit = find_exit_mark(text, 0);
@@ -144,8 +137,8 @@ bool copy_trimmed_log(const std::filesystem::path& file, const std::filesystem::
   const std::uint64_t size = size_of_log(file);
   if (size <= 2 * end_bytes) return false;
   const std::filesystem::path fresh = to.string() + ".new";
-  const OwnedDescriptor in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-  const OwnedDescriptor out(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  const os::Descriptor in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  const os::Descriptor out(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
   HoleReplacer replacer;
   bool copied = true;
   for (std::uint64_t at = 0; copied && at < size;) {
@@ -153,7 +146,7 @@ bool copy_trimmed_log(const std::filesystem::path& file, const std::filesystem::
       replacer.add_zeros(static_cast<std::uint64_t>(data) - at);
       at = static_cast<std::uint64_t>(data);
     }
-    const std::string bytes = read_at(in.get(), at, before_exit);
+    const std::string bytes = in.read_at(at, before_exit);
     copied = !bytes.empty() && out.write_all(replacer.convert(bytes));
     at += bytes.size();
   }

@@ -7,7 +7,7 @@
 #include <system_error>
 
 #include "harness/cluster/node_log.h"
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -19,7 +19,7 @@ void read_new_lines(const std::filesystem::path& file, std::uint64_t& next, std:
   std::error_code error;
   const std::uint64_t size = std::filesystem::file_size(file, error);
   if (error || size <= next) return;
-  const OwnedDescriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  const os::Descriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
   std::string block(std::min(size - next, block_bytes), '\0');
   while (next < size) {
     const off_t data = ::lseek(input.get(), static_cast<off_t>(next), SEEK_DATA);

@@ -4,22 +4,20 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 #include <signal.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/system/system_error.hpp>
 #include <cassert>
 #include <tuple>
 #include <utility>
 
-#include "harness/cluster/child_status.h"
 #include "harness/cluster/exit_watch.h"
 #include "harness/cluster/leader_poller.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
 #include "nemesis/inject/process/program_seen.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 
@@ -31,27 +29,22 @@ using std::chrono::steady_clock;
 
 }  // namespace
 
-void NodeProcesses::watch(Node& node, pid_t pid) {
-  try {
-    ExitWatch handle(monitor_->loop.get_executor(), pid);
-    {
-      const std::lock_guard lock(mutex_);
-      node.session = pid;
-      node.starting = false;
-      node.running = true;
-      node.ready.reset();
-    }
-    if (listeners_.began) listeners_.began(node.name(), pid);
-    const auto await_end = [](NodeProcesses& cluster, Node& watched, ExitWatch child) -> asio::awaitable<void> {
-      const int status = co_await child.wait();
-      cluster.record_end(watched, child.pid(), status);
-    };
-    asio::co_spawn(monitor_->loop, await_end(*this, node, std::move(handle)), asio::detached);
-  } catch (const boost::system::system_error& error) {  // no file descriptors are left
-    ::kill(pid, SIGKILL);
-    ::waitpid(pid, nullptr, 0);
-    throw ClusterError(fmt::format("cannot monitor the process: {}", error.code().message()));
+void NodeProcesses::watch(Node& node, os::Process process) {
+  const pid_t pid = process.pid();
+  ExitWatch handle(monitor_->loop.get_executor(), std::move(process));
+  {
+    const std::lock_guard lock(mutex_);
+    node.session = pid;
+    node.starting = false;
+    node.running = true;
+    node.ready.reset();
   }
+  if (listeners_.began) listeners_.began(node.name(), pid);
+  const auto await_end = [](NodeProcesses& cluster, Node& watched, ExitWatch exit) -> asio::awaitable<void> {
+    const int status = co_await exit.wait();
+    cluster.record_end(watched, exit.child().pid(), status);
+  };
+  asio::co_spawn(monitor_->loop, await_end(*this, node, std::move(handle)), asio::detached);
 }
 
 // Runs on the monitor thread. The node counts as running until everything is recorded, so that whoever waits for the
@@ -60,10 +53,10 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   NodeExit exit;
   exit.node = node.name();
   exit.time = clock_();
-  exit.status = describe_status(wait_status);
+  exit.status = os::describe_status(wait_status);
   {
     const std::lock_guard lock(mutex_);
-    exit.expected = (node.exit_wanted || node.may_end || node.joining) && !is_crash(wait_status);
+    exit.expected = (node.exit_wanted || node.may_end || node.joining) && !os::is_crash(wait_status);
   }
   if (!exit.expected) exit.last_lines = node.log.last_lines();
   node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
@@ -112,7 +105,7 @@ void NodeProcesses::emptied_elsewhere(const nemesis::Node& node) const {
 void NodeProcesses::expect_exit(const nemesis::Node& name) {
   Node& node = at(name);
   const std::lock_guard lock(mutex_);
-  const bool lives = node.starting || (node.running && !has_ended(node.session));
+  const bool lives = node.starting || (node.running && !os::has_ended(node.session));
   if (lives) node.exit_wanted = true;  // otherwise it has already ended by itself
 }
 
@@ -120,7 +113,7 @@ void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why)
   Node& node = at(name);
   {
     const std::lock_guard lock(mutex_);
-    const bool lives = node.starting || (node.running && !has_ended(node.session));
+    const bool lives = node.starting || (node.running && !os::has_ended(node.session));
     if (!lives || std::exchange(node.may_end, true)) return;
   }
   node.log.mark(fmt::format("from {:.3f} s on {}{}{}", in_seconds(clock_()), node.name(), may_end_mark, why));

@@ -1,9 +1,6 @@
 #include "harness/cluster/node_log.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -19,39 +16,22 @@ namespace {
 
 constexpr std::array<const char*, 2> log_files = {standard_output, standard_error};
 
-off_t length_of_file(int file) {
-  struct stat status {};
-  return ::fstat(file, &status) == 0 ? status.st_size : 0;
-}
-
 // Writes a separate line, even after one that the node left unfinished. One write, since the node may write as well.
-void append_mark(int file, std::string_view text) {
-  char last = '\n';
-  if (const off_t size = length_of_file(file); size > 0 && ::pread(file, &last, 1, size - 1) != 1) last = '\n';
-  const std::string line = fmt::format("{}{}{}\n", last == '\n' ? "" : "\n", harness_mark, text);
-  [[maybe_unused]] const ssize_t written = ::write(file, line.data(), line.size());
+os::Descriptor append_mark(const std::filesystem::path& path, std::string_view text) {
+  os::Descriptor file = os::open_file(path, O_RDWR | O_CREAT | O_APPEND);
+  if (!file.is_open()) return file;
+  const std::uint64_t size = file.size();
+  file.write_all(
+      fmt::format("{}{}{}\n", size == 0 || file.read_at(size - 1, 1) == "\n" ? "" : "\n", harness_mark, text));
+  return file;
 }
 
-int open_to_append(const std::filesystem::path& path) {
-  const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (file < 0 || file > STDERR_FILENO) return file;
-  // If the harness itself runs without 0, 1 or 2, it could get one of these.
-  const int higher = ::fcntl(file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-  ::close(file);
-  return higher;
-}
-
-std::vector<std::string> tail(const std::filesystem::path& path, off_t begin, std::size_t at_most) {
+std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t begin, std::size_t at_most) {
+  constexpr std::uint64_t farthest = 64 * 1024;  // so that the stacks of a hundred goroutines don't hide their cause
+  const os::Descriptor file = os::open_file(path);
+  const std::uint64_t from = std::max(begin + farthest, file.size()) - farthest;
+  const std::string bytes = file.read_at(from, farthest);
   std::vector<std::string> lines;
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return lines;
-  constexpr off_t farthest = 64 * 1024;  // so that the stacks of a hundred goroutines don't hide why they are there
-  const off_t size = length_of_file(file);
-  const off_t from = std::max(begin, size - farthest);
-  std::string bytes(static_cast<std::size_t>(std::max<off_t>(size - from, 0)), '\0');
-  const ssize_t got = ::pread(file, bytes.data(), bytes.size(), from);
-  ::close(file);
-  bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   std::string_view rest = bytes;
   // Leaves out the rest of a line that began before `from`.
   if (from > begin && rest.find('\n') < rest.size()) rest.remove_prefix(rest.find('\n') + 1);
@@ -69,29 +49,20 @@ std::vector<std::string> tail(const std::filesystem::path& path, off_t begin, st
 
 }  // namespace
 
-std::array<int, 2> NodeLog::open_for_start(std::string_view mark) {
-  std::array<int, 2> files = {-1, -1};
+std::array<os::Descriptor, 2> NodeLog::open_for_start(std::string_view mark) {
+  std::array<os::Descriptor, 2> files;
   for (std::size_t i = 0; i < log_files.size(); ++i) {
-    files[i] = open_to_append(folder_ / log_files[i]);
-    if (files[i] < 0) {
-      const int error = errno;
-      if (i > 0) ::close(files[0]);
-      throw ClusterError(
-          fmt::format("{}: cannot be opened: {}", (folder_ / log_files[i]).native(), std::strerror(error)));
-    }
-    append_mark(files[i], mark);
-    begin_[i] = length_of_file(files[i]);
+    const std::filesystem::path path = folder_ / log_files[i];
+    files[i] = append_mark(path, mark);
+    if (!files[i].is_open())
+      throw ClusterError(fmt::format("{}: cannot be opened: {}", path.native(), std::strerror(errno)));
+    begin_[i] = files[i].size();
   }
   return files;
 }
 
 void NodeLog::mark(std::string_view text) const {
-  for (const char* name : log_files) {
-    const int file = open_to_append(folder_ / name);
-    if (file < 0) continue;
-    append_mark(file, text);
-    ::close(file);
-  }
+  for (const char* name : log_files) append_mark(folder_ / name, text);
 }
 
 std::vector<std::string> NodeLog::last_lines(std::size_t at_most) const {

@@ -2,14 +2,14 @@
 
 #pragma once
 
-#include <sys/types.h>
-
 #include <array>
 #include <atomic>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <string_view>
 #include <vector>
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -28,9 +28,9 @@ class NodeLog {
  public:
   explicit NodeLog(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
-  // Opens standard output and error for a node that is about to start: appending, closed on exec, never 0 to 2. The
-  // caller closes them. Writes `mark` into both files; last_lines() begins after it. Throws ClusterError.
-  std::array<int, 2> open_for_start(std::string_view mark);
+  // Opens standard output and error for appending by a node that is about to start. Writes `mark` into both files;
+  // last_lines() begins after it. Throws ClusterError.
+  std::array<os::Descriptor, 2> open_for_start(std::string_view mark);
 
   // Writes a line of the harness into both files. Errors are ignored, since a full disk must not end the run.
   void mark(std::string_view text) const;
@@ -42,7 +42,7 @@ class NodeLog {
 
  private:
   std::filesystem::path folder_;
-  std::array<std::atomic<off_t>, 2> begin_{};  // for each file: where the present life begins
+  std::array<std::atomic<std::uint64_t>, 2> begin_{};  // for each file: where the present life begins
 };
 
 }  // namespace ordeal::harness

@@ -19,9 +19,7 @@ using ::testing::SizeIs;
 
 class NodeLogTest : public ::testing::Test {
  protected:
-  void start() {
-    for (const int file : log.open_for_start("starting n1")) ::close(file);
-  }
+  void start() { log.open_for_start("starting n1"); }
   void append(const std::string& file, const std::string& text) const {
     std::ofstream(folder.path() / file, std::ios::app | std::ios::binary) << text;
   }

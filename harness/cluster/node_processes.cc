@@ -1,8 +1,6 @@
 #include "harness/cluster/node_processes.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <system_error>
 #include <utility>
@@ -29,7 +27,7 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
                              bool watch_disks)
     : target_(target),
       other_(target.upgrade ? std::optional(other_version_of(target)) : std::nullopt),
-      own_namespace_(open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)),
+      own_namespace_(os::open_file("/proc/thread-self/ns/net")),
       descriptions_(describe_nodes(target, nodes, binary, run_folder, static_cast<std::size_t>(spares))),
       clock_(std::move(clock)),
       listeners_(std::move(listeners)),
@@ -57,7 +55,6 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
 
 NodeProcesses::~NodeProcesses() {
   stop_all(std::chrono::milliseconds(0));
-  close(own_namespace_);
 }
 
 NodeProcesses::Node& NodeProcesses::at(const nemesis::Node& name) const {
@@ -107,7 +104,7 @@ std::string NodeProcesses::address(const nemesis::Node& node) const {
 }
 
 int NodeProcesses::network_namespace(const nemesis::Node& node) const {
-  return node == nemesis::clients_name ? own_namespace_ : at(node).description.sandbox.network_namespace;
+  return node == nemesis::clients_name ? own_namespace_.get() : at(node).description.sandbox.network_namespace;
 }
 
 std::filesystem::path NodeProcesses::hosts_file(const nemesis::Node& node) const {

@@ -31,6 +31,7 @@
 #include "harness/report/model/results.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/cluster.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 
@@ -161,7 +162,7 @@ class NodeProcesses : public nemesis::Cluster {
   void launch_one(Node& node);
   std::uintmax_t empty_data(Node& node);
   void require_startable(Node& node);
-  void watch(Node& node, pid_t pid);
+  void watch(Node& node, os::Process process);
   void record_end(Node& node, pid_t pid, int wait_status);
   void tell_end(Node& node, const NodeExit& exit);
   pid_t life_of(const Node& node) const;
@@ -169,8 +170,8 @@ class NodeProcesses : public nemesis::Cluster {
   bool kill_all_of(const Node& node);
 
   const Target target_;
-  const std::optional<Target> other_;  // the target with the settings of its other version
-  const int own_namespace_;            // the network namespace of the harness, where the clients run
+  const std::optional<Target> other_;   // the target with the settings of its other version
+  const os::Descriptor own_namespace_;  // the network namespace of the harness, where the clients run
   const std::vector<NodeDescription> descriptions_;
   const RunClock clock_;
   const Listeners listeners_;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <re2/re2.h>
-#include <signal.h>
 
 #include <algorithm>
 #include <array>
@@ -19,16 +18,13 @@
 #include <boost/beast/core/error.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/system/system_error.hpp>
-#include <cerrno>
-#include <cstring>
 #include <exception>
 
-#include "harness/cluster/child_status.h"
-#include "harness/cluster/cluster_error.h"
 #include "harness/cluster/exit_watch.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/printable.h"
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 
@@ -74,21 +70,15 @@ asio::awaitable<ProbeAnswer> ask_by_tcp(Question question, milliseconds within) 
 
 // --- commands
 
-struct Started {
-  pid_t pid = 0;
-  int output = -1;  // the reading end of the pipe for its output
-};
-
-Started start_command(const NodeQuestion& question) {
-  OwnedPipe pipe;
-  if (!pipe.is_open()) throw ClusterError(fmt::format("cannot create a pipe: {}", std::strerror(errno)));
-  const pid_t pid = launch({.executable = question.executable,
-                            .arguments = {question.question.command.begin() + 1, question.question.command.end()},
-                            .working_folder = question.folder,
-                            .output = {pipe.write_end.get(), pipe.write_end.get()},
-                            .node = question.node,
-                            .environment = question.environment});
-  return {.pid = pid, .output = pipe.read_end.release()};
+os::Process start_command(const NodeQuestion& question, os::Descriptor output) {
+  std::vector<std::string> arguments = question.question.command;
+  arguments.front() = question.executable;
+  return launch({.arguments = arguments,
+                 .environment = question.environment,
+                 .directory = question.folder,
+                 .output = output.get(),
+                 .errors = output.get()},
+                question.node);
 }
 
 // What a program said last is why it failed: "ValueError: 7", below the calls that led there.
@@ -101,15 +91,15 @@ std::string end_of(std::string_view output) {
 asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, milliseconds within) {
   const auto executor = co_await asio::this_coro::executor;
   ProbeAnswer answer;
-  const Started started = start_command(question);
-  ExitWatch process(executor, started.pid);
-  asio::posix::stream_descriptor output(executor, started.output);
+  os::Pipe pipe;
+  ExitWatch process(executor, start_command(question, std::move(pipe.write_end)));
+  asio::posix::stream_descriptor output(executor, pipe.read_end.release());
   asio::steady_timer timer(executor, within);
   bool late = false;
-  timer.async_wait([&late, &output, pid = started.pid](const error_code& cancelled) {
+  timer.async_wait([&late, &output, &process](const error_code& cancelled) {
     if (cancelled) return;
     late = true;
-    ::kill(-pid, SIGKILL);  // it leads a process group, since launch() made it the leader of a session
+    process.child().kill();
     output.cancel();
   });
   error_code error;
@@ -126,7 +116,7 @@ asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, millis
   if (late) {
     answer.error = fmt::format("timed out after {} ms", within.count());
   } else if (status != 0) {
-    answer.error = describe_status(status);
+    answer.error = os::describe_status(status);
   } else {
     answer.status = 200;
   }

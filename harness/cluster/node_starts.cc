@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <array>
 #include <boost/asio/co_spawn.hpp>
@@ -10,13 +9,13 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/cluster/child_status.h"
 #include "harness/cluster/first_start.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
 #include "harness/cluster/readiness.h"
 #include "nemesis/inject/clock/clock_control.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 
@@ -58,15 +57,14 @@ void NodeProcesses::launch_one(Node& node) {
   prepare_start(target, description, variables, !prepared);
   const std::string mark = fmt::format("{}{} at {:.3f} s: {} {}", starting_mark, node.name(), in_seconds(clock_()),
                                        executable.native(), fmt::join(arguments, " "));
-  const std::array<int, 2> output = node.log.open_for_start(mark);
-  const int disk_socket = node.disk ? node.disk->begin_life() : -1;
-  Launch program{.executable = executable,
-                 .arguments = arguments,
-                 .working_folder = description.folder,
-                 .output = output,
-                 .node = description.sandbox,
-                 .disk_socket = disk_socket,
-                 .environment = environment_of(target, variables)};
+  const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);
+  const os::Descriptor disk_socket(node.disk ? node.disk->begin_life() : -1);
+  os::Command program{.arguments = arguments,
+                      .environment = environment_of(target, variables),
+                      .directory = description.folder,
+                      .output = logs[0].get(),
+                      .errors = logs[1].get()};
+  program.arguments.insert(program.arguments.begin(), executable);
   program.environment[std::string(node_mark)] = description.folder.native();
   std::uintptr_t clock_page = 0;
   if (controls_clocks_) {
@@ -87,29 +85,24 @@ void NodeProcesses::launch_one(Node& node) {
   if (removing) permit_exit(node.name(), being_removed);
   if (node.disk && node.disk->damaged()) permit_exit(node.name(), "one of its files was corrupted");
   try {
-    watch(node, launch(program));
+    watch(node, launch(program, description.sandbox, disk_socket.get()));
     const bool joining = [&] {
       const std::lock_guard lock(mutex_);
       node.clock_page = clock_page;
       return node.joining;
     }();
     if (joining) watch_readiness(node.name());
-  } catch (const ClusterError& error) {
-    {
-      const std::lock_guard lock(mutex_);
-      node.starting = false;
-    }
-    for (const int file : output) ::close(file);
+  } catch (const std::runtime_error& error) {
+    const std::lock_guard lock(mutex_);
+    node.starting = false;
     throw ClusterError(fmt::format("{}: cannot be started: {}", node.name(), error.what()));
   }
-  for (const int file : output) ::close(file);
-  if (disk_socket >= 0) ::close(disk_socket);
 }
 
 void NodeProcesses::require_startable(Node& node) {
   if (closed_) throw ClusterError(fmt::format("{}: cannot be started: the cluster was stopped", node.name()));
   std::unique_lock lock(mutex_);
-  if (node.running && has_ended(node.session)) ended_.wait(lock, [&] { return !node.running; });
+  if (node.running && os::has_ended(node.session)) ended_.wait(lock, [&] { return !node.running; });
   if (node.running) throw ClusterError(fmt::format("{}: is already running (pid {})", node.name(), node.session));
 }
 

@@ -9,9 +9,9 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/cluster/find_binary.h"
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/printable.h"
+#include "harness/cluster/sha256.h"
 #include "harness/config/config_error.h"
 
 namespace ordeal::harness {
@@ -85,10 +85,7 @@ void require_version(const Target& target, const std::filesystem::path& binary) 
 Build build_of(const Target& target, const std::filesystem::path& binary) {
   Build build{.program = std::filesystem::absolute(binary).string()};
   if (target.version) build.version = ask_version(target, binary).version;
-  if (const auto sha256sum = find_binary("sha256sum", {})) {
-    // sha256sum prints a backslash before the sum if the file's name has unusual characters.
-    re2::RE2::PartialMatch(output_of({"sha256sum", binary}, *sha256sum).body, R"(^\\?([0-9a-f]{64}) )", &build.sha256);
-  }
+  build.sha256 = sha256_of_file(binary);
   return build;
 }
 

@@ -16,10 +16,10 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/history/descriptor.h"
 #include "nemesis/inject/network/ipv4_packet.h"
 #include "nemesis/inject/network/namespace_visit.h"
 #include "nemesis/plan/links.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -28,7 +28,7 @@ constexpr std::size_t longest_packet = 65536;
 constexpr int room_for_packets = 8 << 20;  // bytes in the kernel, for when this thread has to wait for a processor
 
 // A socket that gets a copy of every IPv4 packet that comes to the node.
-OwnedDescriptor listen_to(int network_namespace, const nemesis::Node& node) {
+os::Descriptor listen_to(int network_namespace, const nemesis::Node& node) {
   const nemesis::NamespaceVisit visit(network_namespace, node);
   const int opened = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_IP));
   if (opened < 0) {
@@ -38,7 +38,7 @@ OwnedDescriptor listen_to(int network_namespace, const nemesis::Node& node) {
   if (setsockopt(opened, SOL_SOCKET, SO_RCVBUFFORCE, &room_for_packets, sizeof room_for_packets) != 0) {
     setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &room_for_packets, sizeof room_for_packets);
   }
-  return OwnedDescriptor(opened);
+  return os::Descriptor(opened);
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ OwnedDescriptor listen_to(int network_namespace, const nemesis::Node& node) {
 struct Wire::State {
   struct Listener {
     nemesis::Node node;
-    OwnedDescriptor socket;
+    os::Descriptor socket;
   };
 
   void run() {
@@ -90,7 +90,7 @@ struct Wire::State {
   std::function<script::Duration()> clock;
   std::vector<Listener> listeners;
   std::vector<std::uint8_t> buffer = std::vector<std::uint8_t>(longest_packet);
-  const OwnedDescriptor wake{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  const os::Descriptor wake{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   mutable std::mutex mutex;
   Traffic traffic;  // guarded by mutex
   std::thread thread;

@@ -12,6 +12,6 @@ ordeal_library(harness_history PART_OF harness_busy
     open_bytes.cc
     open_sink.cc
     recorded_test.cc
-  LINK checker_formats ZLIB::ZLIB ${ZSTD_LIBRARY})
+  LINK os checker_formats ZLIB::ZLIB ${ZSTD_LIBRARY})
 
 ordeal_test(harness_history_test SOURCES open_bytes_test.cc history_folder_test.cc LINK harness_history checker_testing)

@@ -107,7 +107,7 @@ TEST_F(Bytes, OfAPipeAreKeptInMemoryOrInAFile) {
   for (const std::size_t memory : {std::size_t{0}, text.size() / 2, text.size(), SpooledBytes::usual_memory}) {
     const std::unique_ptr<FILE, int (*)(FILE*)> pipe(::popen(("cat '" + file("p") + "'").c_str(), "r"), ::pclose);
     ASSERT_TRUE(pipe);
-    SpooledBytes bytes(OwnedDescriptor(::dup(::fileno(pipe.get()))), "pipe", memory);
+    SpooledBytes bytes(os::Descriptor(::dup(::fileno(pipe.get()))), "pipe", memory);
     std::string begin(100, '\0');
     begin.resize(bytes.read(begin));
     EXPECT_EQ(begin, text.substr(0, begin.size()));

@@ -7,14 +7,14 @@
 #include <system_error>
 
 #include "harness/history/compressed_bytes.h"
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
 
 class FileSink final : public checker::ByteSink {
  public:
-  FileSink(OwnedDescriptor file, std::string name) : file_(std::move(file)), name_(std::move(name)) {}
+  FileSink(os::Descriptor file, std::string name) : file_(std::move(file)), name_(std::move(name)) {}
 
   void write(std::string_view bytes) override {
     if (file_.write_all(bytes)) return;
@@ -23,7 +23,7 @@ class FileSink final : public checker::ByteSink {
   }
 
  private:
-  OwnedDescriptor file_;
+  os::Descriptor file_;
   std::string name_;
 };
 
@@ -31,8 +31,8 @@ class FileSink final : public checker::ByteSink {
 
 std::unique_ptr<checker::ByteSink> open_sink(const std::string& path) {
   const std::string name = path == "-" ? "standard output" : path;
-  OwnedDescriptor file(path == "-" ? ::dup(STDOUT_FILENO)
-                                   : ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  os::Descriptor file(path == "-" ? ::dup(STDOUT_FILENO)
+                                  : ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
   if (!file.is_open()) {
     throw std::system_error(
         errno, std::generic_category(),

@@ -25,12 +25,12 @@ std::size_t read_at(int file, std::span<char> into, std::uint64_t at, const std:
 }
 
 // A file without a name, which disappears when it is closed.
-OwnedDescriptor unnamed_file() {
+os::Descriptor unnamed_file() {
   std::string path = (std::filesystem::temp_directory_path() / "ordeal-input-XXXXXX").string();
   const int file = ::mkostemp(path.data(), O_CLOEXEC);
   if (file < 0) refuse_input(path, "cannot create a temporary file; set TMPDIR to a writable directory");
   ::unlink(path.c_str());
-  return OwnedDescriptor(file);
+  return os::Descriptor(file);
 }
 
 }  // namespace

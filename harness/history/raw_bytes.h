@@ -9,19 +9,19 @@
 #include <vector>
 
 #include "checker/formats/byte_source.h"
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
 // A file that can be read again from its beginning.
 class FileBytes final : public checker::ByteSource {
  public:
-  FileBytes(OwnedDescriptor file, std::string name) : file_(std::move(file)), name_(std::move(name)) {}
+  FileBytes(os::Descriptor file, std::string name) : file_(std::move(file)), name_(std::move(name)) {}
   std::size_t read(std::span<char> into) override;
   void rewind() override { at_ = 0; }
 
  private:
-  OwnedDescriptor file_;
+  os::Descriptor file_;
   std::string name_;
   std::uint64_t at_ = 0;
 };
@@ -43,7 +43,7 @@ class SpooledBytes final : public checker::ByteSource {
  public:
   static constexpr std::size_t usual_memory = std::size_t{1} << 20;
 
-  SpooledBytes(OwnedDescriptor pipe, std::string name, std::size_t memory = usual_memory)
+  SpooledBytes(os::Descriptor pipe, std::string name, std::size_t memory = usual_memory)
       : pipe_(std::move(pipe)), name_(std::move(name)), memory_(memory) {}
   std::size_t read(std::span<char> into) override;
   void rewind() override { at_ = 0; }
@@ -52,11 +52,11 @@ class SpooledBytes final : public checker::ByteSource {
   void keep(std::string_view bytes);
   std::size_t read_kept(std::span<char> into);
 
-  OwnedDescriptor pipe_;
+  os::Descriptor pipe_;
   std::string name_;
   std::size_t memory_;
-  std::string kept_;       // the bytes, until there are more than memory_
-  OwnedDescriptor spool_;  // then holds all of them
+  std::string kept_;      // the bytes, until there are more than memory_
+  os::Descriptor spool_;  // then holds all of them
   std::uint64_t size_ = 0, at_ = 0;
 };
 

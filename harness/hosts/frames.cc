@@ -41,9 +41,7 @@ std::int64_t Frame::number(std::string_view field) const {
 }
 
 bool FrameReader::read_more(steady_clock::time_point deadline) {
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
-  pollfd polled{.fd = descriptor_, .events = POLLIN, .revents = 0};
-  if (::poll(&polled, 1, static_cast<int>(std::max<std::int64_t>(left.count(), 0))) <= 0) return false;
+  if (!os::await_ready(descriptor_, POLLIN, deadline)) return false;
   std::array<char, 65536> part;
   const ssize_t size = ::read(descriptor_, part.data(), part.size());
   if (size < 0 && errno == EINTR) return true;
@@ -83,18 +81,14 @@ std::optional<Frame> FrameReader::next(std::chrono::milliseconds within) {
   return std::exchange(begun_, std::nullopt);
 }
 
-void write_bytes(int descriptor, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t size = ::write(descriptor, bytes.data(), bytes.size());
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) throw std::system_error(errno, std::generic_category(), "cannot write to the agent connection");
-    bytes.remove_prefix(static_cast<std::size_t>(size));
-  }
+void write_bytes(const os::Descriptor& to, std::string_view bytes) {
+  if (!to.write_all(bytes))
+    throw std::system_error(errno, std::generic_category(), "cannot write to the agent connection");
 }
 
-void write_frame(int descriptor, Frame frame) {
+void write_frame(const os::Descriptor& to, Frame frame) {
   if (!frame.bytes.empty()) frame.fields["bytes"] = frame.bytes.size();
-  write_bytes(descriptor, json::serialize(frame.fields) + '\n' + frame.bytes);
+  write_bytes(to, json::serialize(frame.fields) + '\n' + frame.bytes);
 }
 
 }  // namespace ordeal::harness

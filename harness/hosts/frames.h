@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -48,7 +49,7 @@ class FrameReader {
 };
 
 // Throws std::system_error when the other side is gone.
-void write_bytes(int descriptor, std::string_view bytes);
-void write_frame(int descriptor, Frame frame);
+void write_bytes(const os::Descriptor& to, std::string_view bytes);
+void write_frame(const os::Descriptor& to, Frame frame);
 
 }  // namespace ordeal::harness

@@ -20,17 +20,17 @@ struct Wire {
   Wire() {
     std::array<int, 2> ends{};
     EXPECT_EQ(::pipe2(ends.data(), O_CLOEXEC), 0);
-    out = OwnedDescriptor(ends[0]);
-    in = OwnedDescriptor(ends[1]);
+    out = os::Descriptor(ends[0]);
+    in = os::Descriptor(ends[1]);
   }
-  OwnedDescriptor out, in;
+  os::Descriptor out, in;
 };
 
 TEST(Frames, ArriveAsTheyWereWrittenWithWhateverBytes) {
   const Wire wire;
-  write_bytes(wire.in.get(), "a login greets\n");
-  write_frame(wire.in.get(), {{{"event", "output"}}, std::string("{\n\0}", 4)});
-  write_frame(wire.in.get(), {{{"reply", 7}}});
+  write_bytes(wire.in, "a login greets\n");
+  write_frame(wire.in, {{{"event", "output"}}, std::string("{\n\0}", 4)});
+  write_frame(wire.in, {{{"reply", 7}}});
   FrameReader reader(wire.out.get());
   EXPECT_EQ(reader.next_line(milliseconds(0)), "a login greets");
   const auto first = reader.next(milliseconds(0)), second = reader.next(milliseconds(0));
@@ -44,12 +44,12 @@ TEST(Frames, ArriveAsTheyWereWrittenWithWhateverBytes) {
 TEST(Frames, ThatHaveComeInPartAreAwaited) {
   Wire wire;
   FrameReader reader(wire.out.get());
-  write_bytes(wire.in.get(), R"({"bytes":)");
+  write_bytes(wire.in, R"({"bytes":)");
   EXPECT_FALSE(reader.next(milliseconds(0)));
-  write_bytes(wire.in.get(), "3}\nab");
+  write_bytes(wire.in, "3}\nab");
   EXPECT_FALSE(reader.next(milliseconds(0)));
   EXPECT_FALSE(reader.closed());
-  write_bytes(wire.in.get(), "c");
+  write_bytes(wire.in, "c");
   EXPECT_EQ(reader.next(milliseconds(0)).value().bytes, "abc");
   wire.in.close();
   EXPECT_FALSE(reader.next(milliseconds(0)));
@@ -58,7 +58,7 @@ TEST(Frames, ThatHaveComeInPartAreAwaited) {
 
 TEST(Frames, OfNobodyWeKnowAreRefused) {
   const Wire wire;
-  write_bytes(wire.in.get(), "Welcome to Debian\n");
+  write_bytes(wire.in, "Welcome to Debian\n");
   EXPECT_THROW(FrameReader(wire.out.get()).next(milliseconds(0)), std::runtime_error);
 }
 

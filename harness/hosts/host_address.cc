@@ -10,8 +10,10 @@
 #include <chrono>
 #include <cstring>
 
+#include <sstream>
 #include "harness/cluster/cluster_error.h"
 #include "harness/hosts/host_connection.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -25,14 +27,11 @@ struct SshDestination {
 SshDestination destination_of(const std::string& host) {
   std::vector<std::string> command = ssh_with_config();
   command.insert(command.end(), {"-G", host});
-  const OwnedDescriptor nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
-  AdapterProgram ssh(command, nowhere.get());
-  const OwnedDescriptor output(ssh.release_output());
-  FrameReader reader(output.get());
+  std::istringstream lines(os::run({command}, std::chrono::seconds(15)).output);
   SshDestination destination;
-  while (const std::optional<std::string> line = reader.next_line(std::chrono::seconds(15))) {
-    if (line->starts_with("hostname ")) destination.hostname = line->substr(line->find(' ') + 1);
-    if (line->starts_with("proxyjump ") || line->starts_with("proxycommand ")) destination.is_proxied = true;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("hostname ")) destination.hostname = line.substr(line.find(' ') + 1);
+    if (line.starts_with("proxyjump ") || line.starts_with("proxycommand ")) destination.is_proxied = true;
   }
   return destination;
 }
@@ -52,7 +51,7 @@ bool resolves_to(const std::string& hostname, in_addr address) {
 
 // Returns 0 if the address responds, even by refusing the connection, and otherwise the errno.
 int connect_error(const sockaddr_in& address) {
-  const OwnedDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const os::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const timeval timeout{.tv_sec = 5, .tv_usec = 0};
   ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return 0;

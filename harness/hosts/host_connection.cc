@@ -1,7 +1,6 @@
 #include "harness/hosts/host_connection.h"
 
 #include <fmt/format.h>
-#include <sys/mman.h>
 
 #include <algorithm>
 #include <chrono>
@@ -61,7 +60,7 @@ std::vector<std::string> ssh_with_config() {
 
 HostConnection::HostConnection(std::string host)
     : host_(std::move(host)),
-      errors_(::memfd_create("ordeal-ssh", MFD_CLOEXEC)),
+      errors_(os::memory_file()),
       ssh_(start_ssh(host_, errors_.get())),
       to_agent_(ssh_.release_input()),
       from_agent_(ssh_.release_output()),
@@ -74,7 +73,7 @@ HostConnection::~HostConnection() {
 }
 
 void HostConnection::refuse(const std::string& what) const {
-  std::string said = last_lines_of(errors_.get());
+  std::string said = last_lines_of(errors_);
   constexpr std::string_view end_of_line = "\\x0d";  // the carriage return with which ssh ends its lines, escaped
   for (std::size_t at = 0; (at = said.find(end_of_line)) != std::string::npos;) said.erase(at, end_of_line.size());
   throw ClusterError(fmt::format("host {}: {}; {}{}", host_, what, cure_of(said, host_), said));
@@ -90,7 +89,7 @@ void HostConnection::send(const CopiedProgram& program) {
   std::ifstream in(program.file, std::ios::binary);
   std::string block(1 << 20, '\0');
   while (in.read(block.data(), std::ssize(block)), in.gcount() > 0) {
-    write_bytes(to_agent_.get(), std::string_view(block.data(), static_cast<std::size_t>(in.gcount())));
+    write_bytes(to_agent_, std::string_view(block.data(), static_cast<std::size_t>(in.gcount())));
   }
 }
 
@@ -99,8 +98,8 @@ Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const 
     while (next_line() != "ordeal host") continue;
     std::string lacking;
     for (const CopiedProgram& program : programs) {
-      write_bytes(to_agent_.get(), fmt::format("{} {} {}\n", program.sha256, std::filesystem::file_size(program.file),
-                                               program.file.native()));
+      write_bytes(to_agent_, fmt::format("{} {} {}\n", program.sha256, std::filesystem::file_size(program.file),
+                                         program.file.native()));
       std::string line = next_line();
       for (; !line.starts_with("have "); line = next_line()) {
         if (line == "send") send(program);
@@ -114,8 +113,8 @@ Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const 
                       "`dpkg -S LIBRARY` on this machine to find them){}",
                       host_, lacking));
     }
-    write_bytes(to_agent_.get(), "run\n");
-    write_frame(to_agent_.get(), {hello});
+    write_bytes(to_agent_, "run\n");
+    write_frame(to_agent_, {hello});
     const std::optional<Frame> answer = reader_.next(agent_answers_within);
     if (!answer) refuse("the ordeal agent did not start");
     if (answer->has("error")) throw ClusterError(fmt::format("host {}: {}", host_, answer->text("error")));
@@ -177,7 +176,7 @@ void HostConnection::give_up(const std::exception_ptr& why) {
 void HostConnection::write(const boost::json::object& fields) {
   const std::lock_guard lock(writing_);
   try {
-    write_frame(to_agent_.get(), {fields});
+    write_frame(to_agent_, {fields});
   } catch (const std::system_error&) {
   }
 }

@@ -71,9 +71,9 @@ class HostConnection {
   void give_up(const std::exception_ptr& why);
 
   const std::string host_;
-  OwnedDescriptor errors_;  // what ssh and the agent write to standard error
+  os::Descriptor errors_;  // what ssh and the agent write to standard error
   AdapterProgram ssh_;
-  OwnedDescriptor to_agent_, from_agent_;
+  os::Descriptor to_agent_, from_agent_;
   FrameReader reader_;
   std::vector<std::filesystem::path> programs_;
 

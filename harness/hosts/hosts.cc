@@ -14,11 +14,8 @@ namespace {
 
 CopiedProgram program_at(const std::filesystem::path& file) {
   const std::string sum = build_of(Target(), file).sha256;
-  if (sum.empty()) {
-    throw ClusterError(fmt::format(
-        "{}: cannot compute its checksum; check that sha256sum is installed: sudo apt-get install coreutils",
-        file.native()));
-  }
+  if (sum.empty())
+    throw ClusterError(fmt::format("{}: cannot be read, so it cannot be copied to the hosts", file.native()));
   return {.file = std::filesystem::absolute(file), .sha256 = sum};
 }
 

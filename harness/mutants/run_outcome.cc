@@ -7,12 +7,12 @@
 
 #include "harness/campaign/campaign_index.h"
 #include "harness/children/last_words.h"
-#include "harness/cluster/child_status.h"
 #include "harness/config/config_error.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/record/run_events.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -35,7 +35,7 @@ RunOutcome outcome_without_results(const EndedRun& run, const fs::path& history)
   RunOutcome outcome;
   if (!WIFEXITED(run.wait_status) || under_load(history)) {
     outcome.end = RunEnd::failed;
-    outcome.detail = fmt::format("ordeal itself ended with {}: {}", describe_status(run.wait_status), words);
+    outcome.detail = fmt::format("ordeal itself ended with {}: {}", os::describe_status(run.wait_status), words);
   } else {
     outcome.end = RunEnd::broken;
     outcome.verdict = checker::Verdict::unavailable;

@@ -18,8 +18,8 @@
 #include <exception>
 #include <string>
 
-#include "harness/history/descriptor.h"
 #include "harness/sandbox/refusal.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,7 +37,7 @@ void check(bool done, SandboxStep step) {
 }
 
 bool write_text(const char* path, const std::string& text, int flags = 0) {
-  const OwnedDescriptor file(open(path, O_WRONLY | O_CLOEXEC | flags, 0644));
+  const os::Descriptor file(open(path, O_WRONLY | O_CLOEXEC | flags, 0644));
   return file.is_open() && file.write_all(text);
 }
 
@@ -61,7 +61,7 @@ void make_mounts() {
 }
 
 void raise_loopback() {
-  const OwnedDescriptor udp(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const os::Descriptor udp(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   check(udp.is_open(), SandboxStep::raise_loopback);
   ifreq request{};
   std::strcpy(request.ifr_name, "lo");

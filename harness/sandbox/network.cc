@@ -4,7 +4,6 @@
 // A network namespace belongs to a thread. So to create one, this thread unshares, configures the new namespace, keeps
 // its file descriptor, and returns to the old one.
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -16,10 +15,15 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/history/descriptor.h"
+#include <arpa/inet.h>
+#include <linux/rtnetlink.h>
+#include <linux/veth.h>
+#include <net/if.h>
+#include <system_error>
 #include "harness/sandbox/init.h"
-#include "harness/sandbox/netlink.h"
 #include "harness/sandbox/sandbox.h"
+#include "nemesis/inject/network/namespace_visit.h"
+#include "os/netlink.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,32 +40,60 @@ void forbid_ipv6_on_new_links() {
   std::ofstream("/proc/sys/net/ipv6/conf/default/disable_ipv6") << "1\n";
 }
 
-int open_own_namespace() {
-  const int own = open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
-  if (own < 0)
+os::Descriptor open_own_namespace() {
+  os::Descriptor own = os::open_file("/proc/thread-self/ns/net");
+  if (!own.is_open())
     throw SandboxError(fmt::format("network: cannot open the network namespace: {}", std::strerror(errno)),
                        "raise the open file limit: ulimit -n 4096");
   return own;
 }
 
-// Puts the thread into a new namespace, and always returns it to the old one.
-class InNewNamespace {
- public:
-  explicit InNewNamespace(int home) : home_(home) {
-    if (unshare(CLONE_NEWNET) != 0)
-      throw SandboxError(fmt::format("network: cannot create a network namespace: {}", std::strerror(errno)),
-                         "raise the limit: sudo sysctl -w user.max_net_namespaces=15000");
-  }
-  ~InNewNamespace() {
-    const int returned = setns(home_, CLONE_NEWNET);
-    assert(returned == 0);  // in the wrong namespace, everything that follows would be wrong
-  }
-  InNewNamespace(const InNewNamespace&) = delete;
-  InNewNamespace& operator=(const InNewNamespace&) = delete;
+// Requests of rtnetlink. Starting `ip` instead would take ten times as long, and it would have to be installed.
 
- private:
-  int home_;
-};
+ifinfomsg link_header(int index, unsigned flags = 0) {
+  ifinfomsg link{};
+  link.ifi_index = index;
+  link.ifi_flags = link.ifi_change = flags;
+  return link;
+}
+
+nlmsghdr* bring_link_up(os::Netlink& netlink, int index) {
+  return netlink.add(RTM_NEWLINK, 0, link_header(index, IFF_UP));
+}
+
+// Creates a link with an address, and brings it up. `describe` adds the attributes of its kind.
+void add_link(os::Netlink& netlink, const char* name, int index, const std::string& address, const auto& describe) {
+  nlmsghdr* request = netlink.add(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, link_header(index));
+  mnl_attr_put_strz(request, IFLA_IFNAME, name);
+  os::nest(request, IFLA_LINKINFO, [&] { describe(request); });
+  request = netlink.add(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL,
+                        ifaddrmsg{AF_INET, prefix, 0, RT_SCOPE_UNIVERSE, static_cast<unsigned>(index)});
+  mnl_attr_put_u32(request, IFA_LOCAL, inet_addr(address.c_str()));
+  bring_link_up(netlink, index);
+}
+
+// Returns a new namespace, whose eth0 is connected to the link `port` in the namespace `home`.
+os::Descriptor make_node_namespace(const SandboxNode& node, int port, int home) {
+  const nemesis::NamespaceVisit returns_home(home, "the harness");
+  if (unshare(CLONE_NEWNET) != 0)
+    throw SandboxError(fmt::format("network: cannot create a network namespace: {}", std::strerror(errno)),
+                       "raise the limit: sudo sysctl -w user.max_net_namespaces=15000");
+  forbid_ipv6_on_new_links();
+  os::Netlink netlink(NETLINK_ROUTE);
+  bring_link_up(netlink, loopback);
+  add_link(netlink, "eth0", eth0, node.address, [&](nlmsghdr* request) {
+    mnl_attr_put_strz(request, IFLA_INFO_KIND, "veth");
+    os::nest(request, IFLA_INFO_DATA, [&] {
+      os::nest(request, VETH_INFO_PEER, [&] {
+        *static_cast<ifinfomsg*>(mnl_nlmsg_put_extra_header(request, sizeof(ifinfomsg))) = link_header(port);
+        mnl_attr_put_strz(request, IFLA_IFNAME, ("to-" + node.name).c_str());
+        mnl_attr_put_u32(request, IFLA_NET_NS_FD, static_cast<unsigned>(home));
+      });
+    });
+  });
+  netlink.commit("cannot create the veth pair of " + node.name);
+  return open_own_namespace();
+}
 
 // Writes to the existing file, since it is mounted over /etc/hosts, and a new file would not be.
 void write_names(const std::vector<SandboxNode>& nodes) {
@@ -82,45 +114,28 @@ Network::Network(int node_count) {
   assert(node_count >= 1 && node_count <= most_nodes);
   try {
     forbid_ipv6_on_new_links();
-    Netlink here;
-    here.add_bridge("ordeal", bridge);
-    here.add_address(bridge, harness_address(), prefix);
-    here.set_up(bridge);
-    here.commit();
-    const OwnedDescriptor home(open_own_namespace());
+    os::Netlink here(NETLINK_ROUTE);
+    add_link(here, "ordeal", bridge, harness_address(),
+             [](nlmsghdr* request) { mnl_attr_put_strz(request, IFLA_INFO_KIND, "bridge"); });
+    here.commit("cannot create the bridge");
+    const os::Descriptor home = open_own_namespace();
     for (int number = 1; number <= node_count; ++number) {
-      add_node(number, home.get());
-      here.plug_into(first_port + number, bridge);  // after its other end is up, so that it forwards packets at once
-      here.commit();
+      SandboxNode node{.name = fmt::format("n{}", number), .address = fmt::format("10.77.0.{}", number)};
+      node.hosts = "/run/hosts-" + node.name;
+      node.network_namespace =
+          namespaces_.emplace_back(make_node_namespace(node, first_port + number, home.get())).get();
+      nodes_.push_back(node);
+      // The other end is up already, so the port forwards packets at once.
+      mnl_attr_put_u32(bring_link_up(here, first_port + number), IFLA_MASTER, bridge);
+      here.commit(fmt::format("cannot attach {} to the bridge", node.name));
     }
-    write_names(nodes_);
-  } catch (...) {
-    close_namespaces();
-    throw;
+  } catch (const std::system_error& error) {
+    const bool lacks_module = error.code().value() == EOPNOTSUPP || error.code().value() == ENODEV;
+    throw SandboxError(fmt::format("network: {}", error.what()),
+                       lacks_module ? "load the kernel modules: sudo modprobe -a bridge veth"
+                                    : "run `ordeal doctor` to test each requirement separately");
   }
-}
-
-void Network::add_node(int number, int harness_namespace) {
-  SandboxNode node{.name = fmt::format("n{}", number), .address = fmt::format("10.77.0.{}", number)};
-  node.hosts = "/run/hosts-" + node.name;
-  const InNewNamespace inside(harness_namespace);
-  node.network_namespace = open_own_namespace();
-  nodes_.push_back(node);
-  forbid_ipv6_on_new_links();
-  Netlink in_node;
-  in_node.add_veth("eth0", eth0, "to-" + node.name, first_port + number, harness_namespace);
-  in_node.set_up(loopback);
-  in_node.add_address(eth0, node.address, prefix);
-  in_node.set_up(eth0);
-  in_node.commit();
-}
-
-Network::~Network() {
-  close_namespaces();
-}
-
-void Network::close_namespaces() noexcept {
-  for (const SandboxNode& node : nodes_) close(node.network_namespace);
+  write_names(nodes_);
 }
 
 int enter_node(const SandboxNode& node) noexcept {

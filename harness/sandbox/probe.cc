@@ -1,7 +1,6 @@
 // The tests of `ordeal doctor`. Version numbers and lists of modules prove nothing; everything is tried, in a child.
 
 #include <arpa/inet.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <netdb.h>
 #include <poll.h>
@@ -12,7 +11,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -20,7 +18,6 @@
 #include <system_error>
 #include <thread>
 
-#include "harness/history/descriptor.h"
 #include "harness/sandbox/init.h"
 #include "harness/sandbox/refusal.h"
 #include "harness/sandbox/sandbox.h"
@@ -31,6 +28,7 @@
 #include "nemesis/inject/network/packet_delays.h"
 #include "nemesis/inject/network/queue_rules.h"
 #include "nemesis/inject/process/process_state.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -39,82 +37,48 @@ constexpr int patience_ms = 3000;  // for a packet between two namespaces of thi
 
 using ProbeAttempt = std::function<std::string()>;  // returns how it works, or throws
 
-// Sends the result of a child process to its parent.
-class ProbeResultPipe {
- public:
-  explicit ProbeResultPipe(const std::string& what) : what_(what) {
-    if (!pipe_.is_open()) throw std::system_error(errno, std::generic_category(), "doctor: pipe");
+// "+how it works", or "-why it does not" with the hint on a second line.
+std::string result_of(const ProbeAttempt& attempt) {
+  try {
+    return fmt::format("+{}\n", attempt());
+  } catch (const SandboxError& error) {
+    return fmt::format("-{}\n{}", error.why(), error.cure());
+  } catch (const std::exception& error) {  // the messages of the nemesis end with "; " and the hint
+    std::string text = fmt::format("-{}", error.what());
+    const std::size_t hint = text.rfind("; ");
+    return hint == std::string::npos ? text + "\ncheck the kernel log: dmesg" : text.replace(hint, 2, "\n");
   }
-
-  // The text is at most a page long, so writing it does not block even if nobody reads yet.
-  void say(bool works, const std::string& detail, const std::string& cure = "") {
-    const std::string said = fmt::format("{}{}\n{}", works ? '+' : '-', detail, cure).substr(0, 4000);
-    pipe_.write_end.write_all(said);
-  }
-  void say_how(const ProbeAttempt& attempt) {
-    try {
-      say(true, attempt());
-    } catch (const SandboxError& error) {
-      say(false, error.why(), error.cure());
-    } catch (const std::exception& error) {  // the messages of the nemesis end with "; " and the cure
-      const std::string said = error.what();
-      const std::size_t end = std::min(said.rfind("; "), said.size());
-      say(false, said.substr(0, end), end == said.size() ? "check the kernel log: dmesg" : said.substr(end + 2));
-    }
-  }
-  Probe hear(pid_t child) {
-    if (child < 0) return {what_, false, fmt::format("cannot fork: {}", std::strerror(errno)), "raise `ulimit -u`"};
-    int status = 0;
-    waitpid(child, &status, 0);
-    fcntl(pipe_.read_end.get(), F_SETFL, O_NONBLOCK);
-    std::array<char, 4096> buffer;
-    const ssize_t length = pipe_.read_end.read_some(buffer);
-    if (length <= 0) {
-      return {what_, false, fmt::format("the probe exited with code {} and no result", exit_code_of(status)),
-              "check the kernel log (dmesg); if it shows no cause, report this as a bug in ordeal", /*crashed=*/true};
-    }
-    const std::string said(buffer.data(), static_cast<std::size_t>(length));
-    const std::size_t end = said.find('\n');
-    return {what_, said.front() == '+', said.substr(1, end - 1), said.substr(end + 1)};
-  }
-
- private:
-  std::string what_;
-  OwnedPipe pipe_;
-};
-
-// Runs the attempt in a child process, which may change its namespaces.
-Probe in_child(const std::string& what, const ProbeAttempt& attempt) {
-  ProbeResultPipe answer(what);
-  const pid_t child = fork();
-  if (child == 0) {
-    answer.say_how(attempt);
-    _exit(0);
-  }
-  return answer.hear(child);
 }
 
-// Runs the attempt in the harness of a sandbox.
-Probe in_sandbox(const std::string& what, const ProbeAttempt& attempt) {
-  ProbeResultPipe answer(what);
-  const pid_t child = fork();
-  if (child == 0) {
-    try {
-      _exit(run_in_sandbox([&] { return answer.say_how(attempt), 0; }));
-    } catch (const SandboxError& error) {
-      answer.say(false, error.why(), error.cure());
-    }
-    _exit(0);
+// Runs the attempt in a child process, which may change its namespaces.
+Probe in_child(const std::string& what, const ProbeAttempt& attempt, bool sandboxed = false) {
+  try {
+    const os::Descriptor result = os::memory_file();
+    const auto report = [&](const ProbeAttempt& action) { return result.write_all(result_of(action)) ? 0 : 1; };
+    os::Process child = os::Process::fork([&] {
+      try {
+        return sandboxed ? run_in_sandbox([&] { return report(attempt); }) : report(attempt);
+      } catch (const SandboxError& error) {
+        return report([&]() -> std::string { throw error; });
+      }
+    });
+    const int code = exit_code_of(child.wait());
+    const std::string text = result.read_at(0, result.size());
+    const std::size_t end = text.rfind('\n');
+    if (!text.empty()) return {what, text.front() == '+', text.substr(1, end - 1), text.substr(end + 1)};
+    return {what, false, fmt::format("the probe exited with code {} and no result", code),
+            "check the kernel log (dmesg); if it shows no cause, report this as a bug in ordeal", /*crashed=*/true};
+  } catch (const std::system_error& error) {
+    return {what, false, error.what(), "raise `ulimit -u` and `ulimit -n`"};
   }
-  return answer.hear(child);
+}
+
+Probe in_sandbox(const std::string& what, const ProbeAttempt& attempt) {
+  return in_child(what, attempt, /*sandboxed=*/true);
 }
 
 bool may_create_namespaces_itself() {
-  const auto attempt = [] {
-    if (unshare(CLONE_NEWUTS) != 0) throw std::runtime_error("no");
-    return std::string();
-  };
-  return in_child("", attempt).works;
+  return os::Process::fork([] { return unshare(CLONE_NEWUTS); }).wait() == 0;
 }
 
 // Uses clone, like run_in_sandbox. unshare would refuse a user namespace to a process with threads.
@@ -207,10 +171,8 @@ std::string try_disk_filter() {
 
 // Stops and resumes a child process, and reads how much processor time it used.
 std::string try_starvation() {
-  const pid_t process = fork();
-  if (process == 0) {
-    for (;;) pause();
-  }
+  const os::Process child = os::Process::fork(pause);
+  const pid_t process = child.pid();
   kill(process, SIGSTOP);
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
   while (nemesis::state_of(process) != nemesis::ProcessState::stopped && std::chrono::steady_clock::now() < deadline)
@@ -219,8 +181,6 @@ std::string try_starvation() {
   kill(process, SIGCONT);
   const bool resumed = nemesis::state_of(process) == nemesis::ProcessState::running;
   const bool reported = nemesis::cpu_time_of(process).has_value() && nemesis::age_of(process).has_value();
-  kill(process, SIGKILL);
-  waitpid(process, nullptr, 0);
   if (!stopped || !resumed || !reported)
     throw SandboxError("cannot pause and resume a process and read its CPU time", "mount /proc");
   return "paused and resumed a process with SIGSTOP and SIGCONT (needs neither root nor cgroups)";

@@ -8,11 +8,10 @@
 #include <cassert>
 #include <cerrno>
 #include <cstdio>
-#include <system_error>
 
-#include "harness/history/descriptor.h"
 #include "harness/sandbox/init.h"
 #include "harness/sandbox/refusal.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -98,7 +97,7 @@ int supervise(pid_t init) {
 }
 
 // Returns when the harness runs, or throws what stopped init before that.
-void await_set_up(pid_t init, const OwnedDescriptor& report) {
+void await_set_up(pid_t init, const os::Descriptor& report) {
   Refusal refusal;
   const ssize_t length = report.read_some({reinterpret_cast<char*>(&refusal), sizeof refusal});
   if (length != sizeof refusal) return;  // EOF: the harness runs, or init was killed, which supervise() will notice
@@ -109,10 +108,7 @@ void await_set_up(pid_t init, const OwnedDescriptor& report) {
 }  // namespace
 
 int run_in_sandbox(const std::function<int()>& inside, SandboxNetwork network) {
-  OwnedPipe supervisor_lives, report;
-  if (!supervisor_lives.is_open() || !report.is_open()) {
-    throw std::system_error(errno, std::generic_category(), "sandbox: pipe");
-  }
+  os::Pipe supervisor_lives, report;
   const SignalScope signals;
   std::fflush(nullptr);  // otherwise the harness would write buffered output a second time
   InitStart start{.supervisor_lives = supervisor_lives.read_end.get(),

@@ -19,12 +19,11 @@
 
 #pragma once
 
-#include <sys/types.h>
-
 #include <functional>
 #include <stdexcept>
 #include <string>
 #include <vector>
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -65,16 +64,12 @@ struct SandboxNode {
 class Network {
  public:
   explicit Network(int node_count);  // 1 to 250
-  ~Network();
-  Network(const Network&) = delete;
-  Network& operator=(const Network&) = delete;
 
   const std::vector<SandboxNode>& nodes() const { return nodes_; }
   static std::string harness_address();  // "10.77.0.254", the bridge
 
  private:
-  void add_node(int number, int harness_namespace);
-  void close_namespaces() noexcept;
+  std::vector<os::Descriptor> namespaces_;
   std::vector<SandboxNode> nodes_;
 };
 

@@ -26,7 +26,7 @@ std::optional<StoreFile> opened_in(int folder, const char* name) {
   struct stat about {};
   if (::fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) != 0) return std::nullopt;
   if (!is_file_or_folder(about)) return std::nullopt;  // opening a device may have effects
-  StoreFile file{.descriptor = OwnedDescriptor(::openat(folder, name, carefully))};
+  StoreFile file{.descriptor = os::Descriptor(::openat(folder, name, carefully))};
   if (!file.descriptor.is_open() || ::fstat(file.descriptor.get(), &about) != 0) return std::nullopt;
   if (!is_file_or_folder(about)) return std::nullopt;
   file.is_folder = S_ISDIR(about.st_mode);

@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
 struct StoreFile {
-  OwnedDescriptor descriptor{};
+  os::Descriptor descriptor{};
   bool is_folder = false;
   std::uint64_t size = 0;
   std::int64_t changed_s = 0;  // since 1970
@@ -45,7 +45,7 @@ class StoreFiles {
 
  private:
   std::filesystem::path path_;
-  OwnedDescriptor folder_;
+  os::Descriptor folder_;
 };
 
 }  // namespace ordeal::harness

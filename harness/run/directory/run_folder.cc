@@ -11,8 +11,8 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "harness/history/descriptor.h"
 #include "harness/report/model/results_json.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -75,7 +75,7 @@ fs::path RunFolder::history() const {
 void write_file(const fs::path& file, std::string_view content) {
   const fs::path fresh = file.string() + ".new";
   {
-    const OwnedDescriptor out(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
+    const os::Descriptor out(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
     if (!out.is_open()) throw_errno(errno, file, "write");
     if (!out.write_all(content)) {
       const int error = errno;
@@ -111,7 +111,7 @@ std::string as_typed(const fs::path& path) {
 }
 
 std::string read_file(const fs::path& file) {
-  const OwnedDescriptor in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  const os::Descriptor in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
   if (!in.is_open()) throw_errno(errno, file, "read");
   std::string content;
   char buffer[1 << 16];

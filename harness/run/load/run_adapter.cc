@@ -3,18 +3,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <signal.h>
-#include <unistd.h>
 
-#include <algorithm>
-#include <array>
 #include <iterator>
 #include <sstream>
 
 #include "harness/clients/adapter_program.h"
 #include "harness/config/config_error.h"
-#include "harness/history/descriptor.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/sandbox/sandbox.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -35,15 +32,14 @@ int try_adapter(const Target& target, const workloads::WorkloadSpec& workload) {
 void ask_adapter(Target& target) {
   ClientSpec& client = target.client;
   if (client.kind != ClientKind::adapter || !client.operations.empty()) return;
-  OwnedPipe answer;
-  if (!answer.is_open()) return;
+  const os::Descriptor answer = os::memory_file();
   const int code = run_in_sandbox([&] {
     try {
       Adapter adapter({.command = client.adapter, .log = {}});
       const AdapterAbilities abilities = adapter.start();
       const std::string words =
           fmt::format("{}\n{}", fmt::join(abilities.operations, " "), fmt::join(abilities.reads, " "));
-      return ::write(answer.write_end.get(), words.data(), words.size()) > 0 ? 0 : 1;
+      return answer.write_all(words) ? 0 : 1;
     } catch (const AdapterError&) {
       return 1;
     }
@@ -52,10 +48,7 @@ void ask_adapter(Target& target) {
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
     if (code == 128 + signal) ::raise(signal);
   }
-  answer.write_end.close();
-  std::array<char, 4096> words{};  // fits into a pipe's buffer, so writing it does not block
-  const ssize_t size = ::read(answer.read_end.get(), words.data(), words.size());
-  std::istringstream lines(std::string(words.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))));
+  std::istringstream lines(answer.read_at(0, answer.size()));
   for (std::vector<std::string>* names : {&client.operations, &client.reads}) {
     std::string line;
     std::getline(lines, line);

@@ -7,7 +7,7 @@
 #include <condition_variable>
 #include <utility>
 
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -23,7 +23,7 @@ std::chrono::nanoseconds DiskProbe::longest_sync() {
 }
 
 void DiskProbe::probe(const std::stop_token& stop) {
-  const OwnedDescriptor file(::open(folder_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+  const os::Descriptor file(::open(folder_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
   std::condition_variable_any stopped;
   std::unique_lock lock(mutex_);
   for (bool works = true; works && !stop.stop_requested();) {

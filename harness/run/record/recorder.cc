@@ -17,7 +17,7 @@
 
 #include "checker/formats/json/json_lines.h"
 #include "checker/streaming/retired_processes.h"
-#include "harness/history/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -30,8 +30,8 @@ using checker::Process;
   throw std::system_error(error, std::generic_category(), fmt::format("history {}: {}", file.string(), what));
 }
 
-OwnedDescriptor open_history(const std::filesystem::path& file) {
-  OwnedDescriptor descriptor(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+os::Descriptor open_history(const std::filesystem::path& file) {
+  os::Descriptor descriptor(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   if (!descriptor.is_open())
     refuse_history(errno, file, "cannot be created; check that its directory exists and is writable");
   struct stat status {};
@@ -57,7 +57,7 @@ struct Recorder::State {
 
   const std::filesystem::path file;
   const std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
-  const OwnedDescriptor descriptor;
+  const os::Descriptor descriptor;
 
   mutable std::mutex mutex;  // guards everything below, and the order of the file
   std::uint64_t events = 0;

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <span>
 
-#include "nemesis/inject/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 
@@ -22,7 +22,7 @@ class ProcessMemory {
   bool write(std::uint64_t address, std::span<const std::byte> bytes) const;
 
  private:
-  Descriptor file_;
+  os::Descriptor file_;
 };
 
 }  // namespace ordeal::nemesis

@@ -12,8 +12,8 @@
 #include <stdexcept>
 
 #include "nemesis/inject/cluster.h"
-#include "nemesis/inject/descriptor.h"
 #include "nemesis/plan/draw.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -25,15 +25,15 @@ namespace fs = std::filesystem;
                                        what, path.native(), std::strerror(errno)));
 }
 
-Descriptor opened(const fs::path& path, int flags) {
-  Descriptor file(open(path.c_str(), flags | O_CLOEXEC));
+os::Descriptor opened(const fs::path& path, int flags) {
+  os::Descriptor file(open(path.c_str(), flags | O_CLOEXEC));
   if (file.get() < 0) cannot("open", path);
   return file;
 }
 
 // The length of the file without the zeros at its end.
 std::uint64_t length_of_content(const fs::path& path) {
-  const Descriptor file = opened(path, O_RDONLY);
+  const os::Descriptor file = opened(path, O_RDONLY);
   std::array<char, 65536> piece;
   std::uint64_t end = fs::file_size(path);
   while (end > 0) {
@@ -72,7 +72,7 @@ std::vector<Candidate> candidates(const fs::path& folder, const std::vector<Corr
 }
 
 void flip_bit(const fs::path& path, std::uint64_t offset, int bit) {
-  const Descriptor file = opened(path, O_RDWR);
+  const os::Descriptor file = opened(path, O_RDWR);
   char byte = 0;
   if (pread(file.get(), &byte, 1, static_cast<off_t>(offset)) != 1) cannot("read", path);
   byte = static_cast<char>(byte ^ (1 << bit));

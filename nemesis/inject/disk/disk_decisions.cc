@@ -191,9 +191,9 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const fs::path& path, UndoLog::
   if (stat(path.c_str(), &status) != 0) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
-  Descriptor file(log.tracks(inode) ? fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0) : open_for_undo(path));
+  os::Descriptor file(log.tracks(inode) ? fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0) : open_for_undo(path));
   // Read access is enough for a sync.
-  if (file.get() < 0) file = Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (file.get() < 0) file = os::Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.get() < 0) {
     note_trouble(fmt::format("cannot open {}: {}", path.native(), std::strerror(errno)));
     return std::nullopt;
@@ -216,7 +216,7 @@ CallOutcome NodeDisk::State::decide_sync(pid_t thread, const seccomp_data& call)
 
 CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& call) {
   DiskStep step{.kind = DiskStep::Kind::everything};
-  step.file = Descriptor(open(log.folder().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  step.file = os::Descriptor(open(log.folder().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (call.nr == __NR_syncfs) {
     struct stat asked {};
     struct stat ours {};
@@ -293,7 +293,7 @@ CallOutcome NodeDisk::State::let_through_after(std::vector<DiskStep> steps) {
   }
   for (DiskStep& step : steps)  // since the log may drop the file meanwhile
     if (step.kind == DiskStep::Kind::write)
-      step.file = Descriptor(fcntl(log.descriptor(step.inode), F_DUPFD_CLOEXEC, 0));
+      step.file = os::Descriptor(fcntl(log.descriptor(step.inode), F_DUPFD_CLOEXEC, 0));
   return {.job = DiskJob{.steps = std::move(steps), .let_through = true}};
 }
 

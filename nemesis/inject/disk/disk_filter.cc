@@ -15,6 +15,7 @@
 #include <cstring>
 
 #include "nemesis/inject/disk/watched_calls.h"
+#include "os/process.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -142,18 +143,10 @@ int receive_listener(int socket) noexcept {
 std::string why_no_disk_filter() {
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return std::strerror(errno);
-  const pid_t child = fork();
-  if (child == 0) _exit(install_disk_filter(ends[1]));
-  close(ends[1]);
-  int status = 0;
-  if (child > 0) waitpid(child, &status, 0);
-  const int listener = receive_listener(ends[0]);
-  close(ends[0]);
-  if (listener >= 0) {
-    close(listener);
-    return "";
-  }
-  const int error = child < 0 ? EAGAIN : WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
+  const os::Descriptor ours(ends[0]), theirs(ends[1]);
+  const int status = os::Process::fork([&] { return install_disk_filter(theirs.get()); }).wait();
+  if (status == 0) return "";
+  const int error = WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
   return fmt::format(
       "seccomp user notification is unavailable: {}{}; use Linux 5.5 or later, and start a container with "
       "--security-opt seccomp=unconfined",

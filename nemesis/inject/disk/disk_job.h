@@ -7,17 +7,17 @@
 #include <optional>
 #include <vector>
 
-#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/disk/undo_log.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 
 // The file descriptors for one life of the node. They stay open while threads still work for that life.
 struct NodeLife {
-  Descriptor socket;    // receives the listener
-  Wakeup stop;          // tells the receiver to end
-  Descriptor listener;  // set by the receiver before it hands out any work
-  bool cut = false;     // the power was cut; guarded by the mutex of NodeDisk::State
+  os::Descriptor socket;    // receives the listener
+  os::Wakeup stop;          // tells the receiver to end
+  os::Descriptor listener;  // set by the receiver before it hands out any work
+  bool cut = false;         // the power was cut; guarded by the mutex of NodeDisk::State
 };
 
 // One part of a job.
@@ -32,8 +32,8 @@ struct DiskStep {
   UndoLog::Inode inode{};
   UndoLog::Sync sync = UndoLog::Sync::all;
   std::uint64_t offset = 0, length = 0;
-  bool at_end = false;  // for a write: it appends
-  Descriptor file{};    // owned by this step
+  bool at_end = false;    // for a write: it appends
+  os::Descriptor file{};  // owned by this step
 };
 
 struct DiskJob {

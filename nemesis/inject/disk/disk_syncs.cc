@@ -91,8 +91,8 @@ void NodeDisk::State::tell_durable(DiskStep& step) {
 }
 
 // If a fault waits for this sync, holds it up until the fault was injected.
-void NodeDisk::State::hold_if_watched(std::unique_lock<std::mutex>& lock, const NodeLife& of, const Descriptor& file,
-                                      bool done) {
+void NodeDisk::State::hold_if_watched(std::unique_lock<std::mutex>& lock, const NodeLife& of,
+                                      const os::Descriptor& file, bool done) {
   for (auto& [id, watched] : watches) {
     if (watched.watch.done != done || watched.seen) continue;
     if (!watched.watch.file.empty()) {

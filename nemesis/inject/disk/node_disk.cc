@@ -41,7 +41,7 @@ int NodeDisk::begin_life() {
     throw std::runtime_error(
         fmt::format("cannot intercept a node's disk I/O: {}; raise ulimit -n", std::strerror(errno)));
   auto life = std::make_shared<NodeLife>();
-  life->socket = Descriptor(ends[0]);
+  life->socket = os::Descriptor(ends[0]);
   {
     const std::lock_guard lock(state_->mutex);
     state_->life = life;
@@ -68,8 +68,8 @@ void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of) {
   while (poll(polled.data(), polled.size(), -1) < 0 && errno == EINTR) {
   }
   if (polled[1].revents != 0) return;
-  of->listener = Descriptor(receive_listener(of->socket.get()));
-  of->socket = Descriptor();
+  of->listener = os::Descriptor(receive_listener(of->socket.get()));
+  of->socket = os::Descriptor();
   if (of->listener.get() < 0) return;  // the node was not started after all
   seccomp_notif_sizes sizes{};
   syscall(__NR_seccomp, SECCOMP_GET_NOTIF_SIZES, 0, &sizes);

@@ -55,7 +55,7 @@ struct NodeDisk::State {
   bool perform(std::unique_lock<std::mutex>& lock, const NodeLife& life, DiskStep& step, int& error);
   void tell_synced(const DiskStep& step, UndoLog::Mark mark);
   void tell_durable(DiskStep& step);
-  void hold_if_watched(std::unique_lock<std::mutex>& lock, const NodeLife& life, const Descriptor& file, bool done);
+  void hold_if_watched(std::unique_lock<std::mutex>& lock, const NodeLife& life, const os::Descriptor& file, bool done);
 
   std::mutex mutex;  // guards everything below
   UndoLog log;

@@ -13,7 +13,6 @@
 #include <limits>
 #include <stdexcept>
 
-#include "nemesis/inject/disk/file_bytes.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::nemesis {
@@ -35,6 +34,13 @@ UndoLog::Inode inode_of(const fs::path& path) {
   return stat(path.c_str(), &status) == 0 ? UndoLog::Inode{status.st_dev, status.st_ino} : UndoLog::Inode{};
 }
 
+bool write_zeros(const os::Descriptor& file, std::uint64_t from, std::uint64_t to) {
+  static const std::string zeros(std::size_t{1} << 16, '\0');
+  for (; from < to; from += zeros.size())
+    if (!file.write_at(from, std::string_view(zeros).substr(0, to - from))) return false;
+  return true;
+}
+
 }  // namespace
 
 UndoLog::UndoLog(fs::path folder, fs::path stash, bool journaled)
@@ -52,14 +58,14 @@ void UndoLog::track(const Inode& inode, int descriptor) {
   assert(!tracks(inode));
   make_room();
   // It may have been written before it was tracked, so it counts as moved.
-  files_[inode] = {.descriptor = Descriptor(descriptor), .moved = next_};
+  files_[inode] = {.descriptor = os::Descriptor(descriptor), .moved = next_};
 }
 
 // Of a fully synced file only the descriptor is kept, so that can be closed.
 void UndoLog::make_room() {
   const auto is_idle = [](const auto& entry) {
     const File& file = entry.second;
-    return file.writes.empty() && (file.grows_to == 0 || size_of_descriptor(file.descriptor.get()) >= file.grows_to);
+    return file.writes.empty() && (file.grows_to == 0 || file.descriptor.size() >= file.grows_to);
   };
   if (std::ranges::count_if(files_, is_idle) >= most_idle_files) std::erase_if(files_, is_idle);
 }
@@ -69,18 +75,18 @@ int UndoLog::descriptor(const Inode& inode) const {
 }
 
 std::uint64_t UndoLog::size_of(const Inode& inode) const {
-  return size_of_descriptor(descriptor(inode));
+  return files_.at(inode).descriptor.size();
 }
 
 void UndoLog::add(File& file, std::uint64_t offset, std::uint64_t length, bool punches) {
-  const std::uint64_t size = size_of_descriptor(file.descriptor.get());
+  const std::uint64_t size = file.descriptor.size();
   const std::uint64_t end = offset + length;
   // While a durable write makes the file longer, nobody knows which of the two comes first, so both count as durable.
   if (size >= file.grows_to) file.grows_to = 0;
   if (file.grows_to > 0 && end > size) return;
   UnsyncedWrites::Write write{
       .reported = next_++, .offset = offset, .length = length, .size = size, .punches = punches, .time = Clock::now()};
-  if (offset < size) write.bytes = read_bytes(file.descriptor.get(), offset, std::min(size, end) - offset);
+  if (offset < size) write.bytes = file.descriptor.read_at(offset, std::min(size, end) - offset);
   file.writes.add(std::move(write));
   const UnsyncedWrites::Ranges::interval_type range(offset, end);
   if (punches) file.in_place -= range;
@@ -97,9 +103,9 @@ void UndoLog::before_zeros(const Inode& inode, std::uint64_t offset, std::uint64
 
 void UndoLog::before_resize(const Inode& inode, std::uint64_t from) {
   File& file = files_.at(inode);
-  const std::uint64_t size = size_of_descriptor(file.descriptor.get());
+  const std::uint64_t size = file.descriptor.size();
   UnsyncedWrites::Write write{.reported = next_++, .offset = from, .size = size, .resizes = true, .time = Clock::now()};
-  if (from < size) write.bytes = read_bytes(file.descriptor.get(), from, size - from);
+  if (from < size) write.bytes = file.descriptor.read_at(from, size - from);
   file.writes.add(std::move(write));
   file.in_place -= UnsyncedWrites::Ranges::interval_type(from, no_end);
   file.moved = next_;
@@ -110,7 +116,7 @@ void UndoLog::before_durable_write(const Inode& inode, std::uint64_t offset, std
   if (length == 0) return;
   File& file = files_.at(inode);
   const std::uint64_t end = offset + length;
-  const bool lengthens = end > size_of_descriptor(file.descriptor.get());
+  const bool lengthens = end > file.descriptor.size();
   file.writes.add_durable(next_++, offset, length, lengthens);
   if (lengthens) file.grows_to = end;
   const UnsyncedWrites::Ranges::interval_type range(offset, end);
@@ -174,7 +180,7 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   File& file = found->second;
   journal_synced(file, mark, sync);
   file.writes.synced(mark, file.in_place);
-  if (size_of_descriptor(file.descriptor.get()) >= file.grows_to) file.grows_to = 0;
+  if (file.descriptor.size() >= file.grows_to) file.grows_to = 0;
 }
 
 void UndoLog::names_synced(const Inode& folder, Mark mark) {
@@ -233,13 +239,13 @@ UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point f
 
 void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_at, Clock::time_point failed,
                         Losses& losses) {
-  const UnsyncedWrites::Undone undone = file.writes.undo(size_of_descriptor(file.descriptor.get()), kept, torn_at);
+  const UnsyncedWrites::Undone undone = file.writes.undo(file.descriptor.size(), kept, torn_at);
   for (const UnsyncedWrites::Piece& piece : undone.pieces) {
     const std::uint64_t end = std::min(piece.offset + piece.length, undone.size);
     if (piece.offset >= end) continue;
     const std::string_view bytes = piece.bytes.substr(0, end - piece.offset);
-    if (!write_bytes(file.descriptor.get(), bytes, piece.offset) ||
-        !write_zeros(file.descriptor.get(), piece.offset + bytes.size(), end))
+    if (!file.descriptor.write_at(piece.offset, bytes) ||
+        !write_zeros(file.descriptor, piece.offset + bytes.size(), end))
       fail("restore a file in", folder_);
   }
   if (ftruncate(file.descriptor.get(), static_cast<off_t>(undone.size)) != 0) fail("truncate a file in", folder_);

@@ -27,9 +27,9 @@
 #include <utility>
 #include <vector>
 
-#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/disk/unsynced_writes.h"
 #include "nemesis/plan/loss.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 
@@ -92,7 +92,7 @@ class UndoLog {
 
  private:
   struct File {
-    Descriptor descriptor{};
+    os::Descriptor descriptor{};
     UnsyncedWrites writes{};
     std::uint64_t grows_to = 0;  // the length that a durable write under way will cause; 0: there is none
     // The ranges whose bytes were written and synced before, so that overwriting them changes nothing else.

@@ -22,9 +22,9 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/findings.h"
 #include "nemesis/inject/injectors.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -51,11 +51,11 @@ class Openings {
   }
 
  private:
-  Descriptor queue_;
+  os::Descriptor queue_;
 };
 
 bool enter(pid_t process, const char* name, int kind) {
-  const Descriptor space(::open(fmt::format("/proc/{}/ns/{}", process, name).c_str(), O_RDONLY | O_CLOEXEC));
+  const os::Descriptor space(::open(fmt::format("/proc/{}/ns/{}", process, name).c_str(), O_RDONLY | O_CLOEXEC));
   return space.get() >= 0 && ::setns(space.get(), kind) == 0;
 }
 

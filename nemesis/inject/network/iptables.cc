@@ -1,92 +1,17 @@
 #include "nemesis/inject/network/iptables.h"
 
 #include <fmt/format.h>
-#include <signal.h>
-#include <spawn.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
-#include <memory>
 #include <sstream>
 #include <stdexcept>
 
-#include "nemesis/inject/descriptor.h"
-#include "nemesis/inject/disk/file_bytes.h"
 #include "nemesis/inject/network/namespace_visit.h"
+#include "os/process.h"
 
 namespace ordeal::nemesis {
 namespace {
-
-// A file in memory for standard input or output. Unlike a pipe it cannot fill up and block.
-class MemoryFile {
- public:
-  explicit MemoryFile(const std::string& content = "") : file_(memfd_create("ordeal-iptables", MFD_CLOEXEC)) {
-    const auto size = static_cast<ssize_t>(content.size());
-    if (descriptor() < 0 || pwrite(descriptor(), content.data(), content.size(), 0) != size)
-      throw std::runtime_error(fmt::format("iptables: cannot create an in-memory file: {}", std::strerror(errno)));
-  }
-  int descriptor() const { return file_.get(); }
-  std::string content() const { return read_bytes(descriptor(), 0, size_of_descriptor(descriptor())); }
-
- private:
-  Descriptor file_;
-};
-
-// A child starts in the network namespace of the thread that spawns it. So the thread enters the node's namespace just
-// for posix_spawn, which, unlike fork, is safe and fast in a large process with many threads.
-class Command {
- public:
-  Command(const std::vector<std::string>& words, const InNode& where) : input_(where.rules) {
-    std::vector<char*> arguments;
-    for (const std::string& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
-    arguments.push_back(nullptr);
-    posix_spawn_file_actions_t files;
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_adddup2(&files, input_.descriptor(), STDIN_FILENO);
-    posix_spawn_file_actions_adddup2(&files, output_.descriptor(), STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&files, errors_.descriptor(), STDERR_FILENO);
-    posix_spawnattr_t attributes;  // default signal handling, whatever this thread blocks or ignores
-    posix_spawnattr_init(&attributes);
-    sigset_t none, all;
-    sigemptyset(&none);
-    sigfillset(&all);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setsigdefault(&attributes, &all);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-    int error = 0;
-    {
-      const NamespaceVisit visit(where.network_namespace, where.node);
-      error = posix_spawn(&child_, arguments[0], &files, &attributes, arguments.data(), environ);
-    }
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&files);
-    if (error != 0) throw std::runtime_error(fmt::format("cannot run {}: {}", words[0], std::strerror(error)));
-  }
-  ~Command() { await(); }
-  Command(const Command&) = delete;
-  Command& operator=(const Command&) = delete;
-
-  bool succeeded() {
-    await();
-    return WIFEXITED(status_) && WEXITSTATUS(status_) == 0;
-  }
-  std::string output() const { return output_.content(); }
-  std::string errors() const { return errors_.content(); }
-
- private:
-  void await() {
-    while (child_ > 0 && waitpid(child_, &status_, 0) < 0 && errno == EINTR) {
-    }
-    child_ = -1;
-  }
-  MemoryFile input_, output_, errors_;
-  pid_t child_ = -1;
-  int status_ = -1;  // neither exited nor signaled, until waitpid sets it
-};
 
 // Searches PATH, and also the folders where Debian keeps administrators' programs, which an ordinary user's PATH lacks.
 std::optional<std::string> find_program(const std::string& name) {
@@ -112,14 +37,14 @@ std::string trimmed(std::string text) {
 }
 
 std::vector<std::string> run(const std::vector<std::string>& words, const std::vector<InNode>& in_nodes) {
-  std::vector<std::unique_ptr<Command>> commands;
-  for (const InNode& where : in_nodes) commands.push_back(std::make_unique<Command>(words, where));
   std::vector<std::string> outputs;
   std::string complaints;
-  for (std::size_t i = 0; i < commands.size(); ++i) {
-    if (!commands[i]->succeeded())
-      complaints += fmt::format("{}: {}: {}; ", in_nodes[i].node, words[0], trimmed(commands[i]->errors()));
-    outputs.push_back(commands[i]->output());
+  for (const InNode& where : in_nodes) {
+    const NamespaceVisit visit(where.network_namespace, where.node);
+    const os::Completed result = os::run({words}, std::chrono::minutes(1), where.rules);
+    if (result.wait_status != 0)
+      complaints += fmt::format("{}: {}: {}; ", where.node, words[0], trimmed(result.output));
+    outputs.push_back(result.output);
   }
   if (!complaints.empty()) throw std::runtime_error(complaints + cure_of(complaints));
   return outputs;

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "nemesis/inject/descriptor.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 
@@ -18,7 +18,13 @@ class NamespaceVisit {
   NamespaceVisit& operator=(const NamespaceVisit&) = delete;
 
  private:
-  Descriptor home_;
+  os::Descriptor home_;
 };
+
+// Returns what `action` returns in that namespace.
+auto in_namespace(int network_namespace, const std::string& node, const auto& action) {
+  const NamespaceVisit visit(network_namespace, node);
+  return action();
+}
 
 }  // namespace ordeal::nemesis

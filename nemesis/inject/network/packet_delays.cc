@@ -10,10 +10,10 @@
 #include <thread>
 #include <vector>
 
-#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/network/ipv4_packet.h"
 #include "nemesis/inject/network/packet_queue.h"
 #include "nemesis/inject/network/queue_rules.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -71,7 +71,7 @@ struct PacketDelays::State {
   std::uint64_t came = 0;
   std::mt19937_64 random{golden};
   bool stopping = false;
-  Wakeup wake;
+  os::Wakeup wake;
   std::thread thread;
 
   // Combines what all faults on the link do to the packet.

@@ -8,14 +8,9 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <span>
 #include <string>
-#include <vector>
-
-#include "nemesis/inject/descriptor.h"
-
-struct mnl_socket;
+#include "os/netlink.h"
 
 namespace ordeal::nemesis {
 
@@ -26,7 +21,7 @@ class PacketQueue {
   // Throws std::runtime_error, naming the node and the cure, if the kernel does not support such queues.
   PacketQueue(int network_namespace, const std::string& node, std::uint16_t queue);
 
-  int descriptor() const;  // becomes readable when packets wait
+  int descriptor() const { return socket_.descriptor(); }  // becomes readable when packets wait
 
   // Calls `take` with the number and the bytes of each waiting packet.
   void receive(const std::function<void(std::uint32_t number, Packet packet)>& take);
@@ -36,15 +31,12 @@ class PacketQueue {
   bool send(Packet packet);  // from this namespace, with any source address; false: the kernel refused
 
  private:
-  void configure();
-  void ask(std::vector<char>& message, const char* what);
-  void send_verdict(std::uint32_t number, int verdict, Packet changed);
+  nlmsghdr* add_request(int type, std::size_t payload_bytes = 0);
+  void send_verdict(std::uint32_t number, unsigned verdict, Packet changed);
 
-  std::string node_;
   std::uint16_t queue_;
-  std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
-  Descriptor raw_;  // a raw socket for send()
-  std::vector<char> buffer_;
+  os::Netlink socket_;
+  os::Descriptor raw_;  // a raw socket for send()
 };
 
 }  // namespace ordeal::nemesis

@@ -13,11 +13,11 @@
 #include <thread>
 #include <vector>
 
-#include "nemesis/inject/descriptor.h"
 #include "nemesis/inject/network/iptables.h"
 #include "nemesis/inject/network/ipv4_packet.h"
 #include "nemesis/inject/network/packet_queue.h"
 #include "nemesis/inject/network/queue_rules.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -170,7 +170,7 @@ class PacketWatchHere final : public PacketWatch {
   Iptables iptables_;
   std::vector<InNode> with_rules_;
   std::vector<std::unique_ptr<Receiver>> receivers_;  // never changes while the thread runs
-  Wakeup wake_;
+  os::Wakeup wake_;
   std::thread thread_;
 
   mutable std::mutex mutex_;  // guards everything below
