@@ -10,10 +10,11 @@ constexpr std::size_t longest_message = 0xFFFF + 4096;  // a queued IP packet wi
 
 const nlattr* find_between(const void* begin, const void* end, int type) {
   const auto left = [&](const void* at) { return static_cast<const char*>(end) - static_cast<const char*>(at); };
+  const nlattr* found = nullptr;
   for (auto* at = static_cast<const nlattr*>(begin); mnl_attr_ok(at, static_cast<int>(left(at)));
        at = mnl_attr_next(at))
-    if (mnl_attr_get_type(at) == type) return at;
-  return nullptr;
+    if (mnl_attr_get_type(at) == type) found = at;
+  return found;
 }
 
 }  // namespace

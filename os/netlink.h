@@ -54,7 +54,7 @@ void nest(nlmsghdr* request, std::uint16_t type, const auto& fill) {
   mnl_attr_nest_end(request, start);
 }
 
-// The first attribute of that type in a message with a header of `header_bytes`, or in a nest; nullptr: there is none.
+// The last attribute of that type in a message with a header of `header_bytes`, or in a nest; nullptr: there is none.
 const nlattr* find_attribute(const nlmsghdr* message, std::size_t header_bytes, int type);
 const nlattr* find_attribute(const nlattr* nest, int type);
 

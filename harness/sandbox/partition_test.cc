@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "harness/sandbox/testing/struck_network.h"
+#include "nemesis/inject/network/firewall.h"
 #include "nemesis/inject/network/iptables.h"
 
 namespace ordeal::harness {
@@ -198,16 +199,36 @@ TEST_F(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
   });
 }
 
-TEST(Iptables, RefusedRulesNameTheNodeTheProgramAndWhatItSaid) {
+TEST_F(LinkInjector, BothFirewallsCountAndRemoveExactlyTheRulesOfOneFault) {
+  in_world(2, [](World& world) {
+    world.warm_up("n1<n2 n2<n1");
+    const int n1 = world.network.nodes()[0].network_namespace;
+    nemesis::RuleSet one{.fault = 1}, twelve{.fault = 12, .matches = {{"10.77.0.2"}}};
+    // More rules than one netlink response holds.
+    for (int host = 2; host <= 120; ++host) one.matches.push_back({"10.77.0." + std::to_string(host)});
+    for (const auto& firewall : {nemesis::sandbox_firewall(n1), nemesis::iptables_firewall(n1, false)}) {
+      SCOPED_TRACE(firewall->name());
+      firewall->add(one);
+      firewall->add(twelve);
+      EXPECT_EQ(world.heard(), "n2<n1");
+      EXPECT_EQ(firewall->dropped(one).at("10.77.0.2"), 1);
+      firewall->remove(one);
+      EXPECT_THROW(firewall->remove(one), std::runtime_error);
+      EXPECT_EQ(world.heard(), "n2<n1");
+      EXPECT_EQ(firewall->dropped(twelve).at("10.77.0.2"), 2);
+      firewall->remove(twelve);
+      EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
+    }
+  });
+}
+
+TEST(Iptables, RejectedRulesNameTheProgramAndAHint) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_partition());
-  in_world(1, [](World& world) {
+  in_world(1, [](World&) {
     setenv("PATH", "", 1);  // iptables is found although an ordinary user's PATH lacks /usr/sbin
-    nemesis::Iptables iptables;
-    const auto restore = [&] {
-      iptables.restore({{"n1", world.network.nodes()[0].network_namespace, "*filter\n-A NOWHERE -j DROP\nCOMMIT\n"}});
-    };
-    EXPECT_THAT(restore, ::testing::ThrowsMessage<std::runtime_error>(AllOf(
-                             HasSubstr("n1: "), HasSubstr("sbin/iptables-restore: "), HasSubstr("sudo modprobe"))));
+    EXPECT_THAT([] { nemesis::iptables_restore("*filter\n-A NOWHERE -j DROP\nCOMMIT\n"); },
+                ::testing::ThrowsMessage<std::runtime_error>(
+                    AllOf(HasSubstr("sbin/iptables-restore: "), HasSubstr("sudo modprobe"))));
   });
 }
 

@@ -23,10 +23,8 @@
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/clock/clock_patch.h"
 #include "nemesis/inject/disk/disk_filter.h"
-#include "nemesis/inject/network/iptables.h"
-#include "nemesis/inject/network/iptables_rules.h"
+#include "nemesis/inject/network/firewall.h"
 #include "nemesis/inject/network/packet_delays.h"
-#include "nemesis/inject/network/queue_rules.h"
 #include "nemesis/inject/process/process_state.h"
 #include "os/process.h"
 
@@ -140,23 +138,23 @@ std::string try_network() {
   return "sent a packet from n1 to n2 over a bridge and two veth pairs";
 }
 
-std::string try_iptables() {
+std::string try_firewall() {
   const Network network(2);
   const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
-  nemesis::Iptables iptables;
-  const nemesis::InNode in_n1{n1.name, n1.network_namespace, nemesis::rules_to_cut(1, {n2.address})};
+  const auto firewall = nemesis::sandbox_firewall(n1.network_namespace);
+  const nemesis::RuleSet partition{.matches = {{n2.address}}};
   const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
   require_packet(at_n2, n1, at_n1);
-  iptables.restore({in_n1});
+  firewall->add(partition);
   send_packet(at_n2, n1);
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
-  while (nemesis::packets_dropped(1, iptables.save({in_n1}).front())[n2.address] == 0)
+  while (firewall->dropped(partition)[n2.address] == 0)
     if (std::chrono::steady_clock::now() > deadline)
-      throw SandboxError("iptables did not count the dropped test packet",
+      throw SandboxError("the firewall did not count the dropped test packet",
                          "load the kernel module: sudo modprobe nft_counter");
   if (arrives(at_n1, 0))
-    throw SandboxError("a test packet got past an iptables DROP rule", "check the kernel log: dmesg");
-  return fmt::format("{} dropped and counted a packet", iptables.restore_program(in_n1));
+    throw SandboxError("a test packet got past a firewall rule that drops it", "check the kernel log: dmesg");
+  return fmt::format("{} dropped and counted a packet", firewall->name());
 }
 
 std::string try_clocks() {
@@ -190,14 +188,13 @@ std::string try_starvation() {
 std::string try_queue() {
   const Network network(2);
   const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
-  nemesis::Iptables iptables;
-  const nemesis::InNode in_n2{n2.name, n2.network_namespace, nemesis::rules_to_queue(1, {n1.address}, std::nullopt)};
   const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
   require_packet(at_n1, n2, at_n2);
   nemesis::PacketDelays delays;
-  delays.listen(n2.name, n2.network_namespace);
+  const std::uint16_t queue = delays.listen(n2.name, n2.network_namespace);
   delays.strike(1, {n1.name, n2.name, n1.address}, {.kind = nemesis::PacketKind::delay});
-  iptables.restore({in_n2});
+  nemesis::sandbox_firewall(n2.network_namespace)
+      ->add({.action = nemesis::RuleSet::Action::impair, .matches = {{n1.address}}, .queue = queue});
   require_packet(at_n1, n2, at_n2);
   const auto counts = delays.counts(1);
   if (counts.at({n1.name, n2.name}).delayed != 1)
@@ -228,7 +225,7 @@ std::vector<Probe> probe_machine() {
     probes.push_back(in_child(kind.what, [&] { return try_namespaces(kind.flag, user_namespace); }));
   probes.push_back(in_sandbox("sandbox", [] { return std::string("starts and exits cleanly"); }));
   probes.push_back(in_sandbox("network of nodes", try_network));
-  probes.push_back(in_sandbox("iptables in a node", try_iptables));
+  probes.push_back(in_sandbox("iptables in a node", try_firewall));
   probes.push_back(in_child("starvation of a node", try_starvation));
   probes.push_back(in_child("faults of clocks", try_clocks));
   probes.push_back(in_child("faults of disks", try_disk_filter));

@@ -7,6 +7,8 @@
 #include <sstream>
 #include <stdexcept>
 
+#include <exception>
+#include "nemesis/inject/network/iptables_rules.h"
 #include "nemesis/inject/network/namespace_visit.h"
 #include "os/process.h"
 
@@ -24,72 +26,86 @@ std::optional<std::string> find_program(const std::string& name) {
   return std::nullopt;
 }
 
-std::string cure_of(const std::string& said) {
-  if (said.find("Permission denied") != std::string::npos || said.find("Operation not permitted") != std::string::npos)
+std::string hint_for(const std::string& text) {
+  if (text.find("Permission denied") != std::string::npos || text.find("Operation not permitted") != std::string::npos)
     return "the node's namespace must belong to the sandbox; try `ordeal doctor`";
   return "load the kernel modules: sudo modprobe -a nf_tables nft_compat nft_counter (legacy iptables: ip_tables "
          "iptable_filter)";
 }
 
-std::string trimmed(std::string text) {
-  text.erase(text.find_last_not_of(" \n") + 1);
-  return text;
+std::string run_iptables(const std::vector<std::string>& command, const std::string& input = "") {
+  const auto [status, output] = os::run({command}, std::chrono::minutes(1), input);
+  if (status == 0) return output;
+  const std::string message =
+      output.empty() ? os::describe_status(status) : output.substr(0, output.find_last_not_of(" \n") + 1);
+  throw std::runtime_error(fmt::format("{}: {}; {}", command.front(), message, hint_for(output)));
 }
 
-std::vector<std::string> run(const std::vector<std::string>& words, const std::vector<InNode>& in_nodes) {
-  std::vector<std::string> outputs;
-  std::string complaints;
-  for (const InNode& where : in_nodes) {
-    const NamespaceVisit visit(where.network_namespace, where.node);
-    const os::Completed result = os::run({words}, std::chrono::minutes(1), where.rules);
-    if (result.wait_status != 0)
-      complaints += fmt::format("{}: {}: {}; ", where.node, words[0], trimmed(result.output));
-    outputs.push_back(result.output);
+struct IptablesPrograms {
+  std::string restore_path, save_path;
+  // -w: iptables-legacy uses a lock.
+  void restore(const std::string& rules) const { run_iptables({restore_path, "--noflush", "-w", "10"}, rules); }
+  std::string save(const std::string& table) const { return run_iptables({save_path, "-c", "-t", table}); }
+};
+
+IptablesPrograms find_working_programs() {
+  std::exception_ptr first_failure;
+  for (const std::string flavour : {"iptables", "iptables-nft", "iptables-legacy"}) {
+    const auto restore = find_program(flavour + "-restore"), save = find_program(flavour + "-save");
+    if (!restore || !save) continue;
+    try {
+      const IptablesPrograms programs{*restore, *save};
+      programs.restore(
+          "*filter\n:ordeal-trial - [0:0]\n-A ordeal-trial -s 10.77.0.1/32 -j DROP\n"
+          "-F ordeal-trial\n-X ordeal-trial\nCOMMIT\n");
+      programs.save("filter");
+      return programs;
+    } catch (const std::runtime_error&) {
+      if (!first_failure) first_failure = std::current_exception();
+    }
   }
-  if (!complaints.empty()) throw std::runtime_error(complaints + cure_of(complaints));
-  return outputs;
+  if (first_failure) std::rethrow_exception(first_failure);
+  throw std::runtime_error(
+      "partitions need iptables-restore, which is not installed; install iptables (Debian: sudo apt-get install "
+      "iptables)");
 }
+
+const IptablesPrograms& iptables() {
+  static const IptablesPrograms programs = find_working_programs();
+  return programs;
+}
+
+class IptablesFirewall final : public Firewall {
+ public:
+  IptablesFirewall(int network_namespace, bool on_host) : namespace_(network_namespace), on_host_(on_host) {}
+  std::string name() const override { return in_namespace(namespace_, "the node", iptables).restore_path; }
+  void add(const RuleSet& rules) override { restore(rules_to_add(rules, on_host_)); }
+  void remove(const RuleSet& rules) override { restore(rules_to_remove(rules, on_host_)); }
+  std::map<std::string, std::int64_t> dropped(const RuleSet& rules) override {
+    return packets_dropped(rules, in_namespace(namespace_, "the node", [] { return iptables_save("filter"); }));
+  }
+
+ private:
+  void restore(const std::string& text) const {
+    in_namespace(namespace_, "the node", [&] { iptables_restore(text); });
+  }
+
+  int namespace_;
+  bool on_host_;
+};
 
 }  // namespace
 
-const Iptables::Programs& Iptables::programs(const InNode& first) {
-  if (programs_) return *programs_;
-  std::string complaints;
-  for (const char* flavour : {"iptables", "iptables-nft", "iptables-legacy"}) {
-    const auto restore = find_program(fmt::format("{}-restore", flavour));
-    const auto save = find_program(fmt::format("{}-save", flavour));
-    if (!restore || !save) continue;
-    try {
-      const InNode trial{first.node, first.network_namespace,
-                         "*filter\n:ordeal-trial - [0:0]\n-A ordeal-trial -s 10.77.0.1/32 -j DROP\n"
-                         "-F ordeal-trial\n-X ordeal-trial\nCOMMIT\n"};
-      run({*restore, "--noflush", "-w", "10"}, {trial});
-      run({*save, "-c", "-t", "filter"}, {trial});
-      programs_ = Programs{*restore, *save};
-      return *programs_;
-    } catch (const std::runtime_error& error) {
-      if (complaints.empty()) complaints = error.what();
-    }
-  }
-  if (complaints.empty())
-    throw std::runtime_error(
-        "partitions need iptables-restore, which is not installed; install iptables (Debian: sudo apt-get install "
-        "iptables)");
-  throw std::runtime_error(complaints);
+void iptables_restore(const std::string& rules) {
+  iptables().restore(rules);
 }
 
-void Iptables::restore(const std::vector<InNode>& in_nodes) {
-  // -w: iptables-legacy uses a lock, and the commands for all nodes run at the same time.
-  if (!in_nodes.empty()) run({programs(in_nodes.front()).restore, "--noflush", "-w", "10"}, in_nodes);
+std::string iptables_save(const std::string& table) {
+  return iptables().save(table);
 }
 
-std::vector<std::string> Iptables::save(const std::vector<InNode>& in_nodes, const std::string& table) {
-  if (in_nodes.empty()) return {};
-  return run({programs(in_nodes.front()).save, "-c", "-t", table}, in_nodes);
-}
-
-const std::string& Iptables::restore_program(const InNode& first) {
-  return programs(first).restore;
+std::unique_ptr<Firewall> iptables_firewall(int network_namespace, bool on_host) {
+  return std::make_unique<IptablesFirewall>(network_namespace, on_host);
 }
 
 }  // namespace ordeal::nemesis

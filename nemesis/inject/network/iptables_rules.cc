@@ -12,18 +12,26 @@
 namespace ordeal::nemesis {
 namespace {
 
-// A chain's name may have at most 28 characters.
-std::string chain(std::uint64_t fault, const char* duty) {
-  assert(fault < 100'000'000'000'000);
-  return fmt::format("ordeal-{}-{}", fault, duty);
+struct FaultChain {
+  std::string name, target;
+  std::string hook;  // the chain that jumps to it, with any condition
+};
+
+// For a partition, the first one counts. A fault may have chains for both directions on the same host.
+std::vector<FaultChain> chains_of(const RuleSet& rules, bool on_host) {
+  assert(rules.fault < 100'000'000'000'000);  // a chain's name may have at most 28 characters
+  const bool out = !rules.outgoing_to.empty();
+  const auto name = [&](const char* duty) { return fmt::format("ordeal-{}-{}", rules.fault, duty); };
+  const std::string hook = out ? "ordeal-out" : on_host ? "ordeal-in" : "INPUT";
+  if (rules.action == RuleSet::Action::drop)
+    return {{name(out ? "sent" : "count"), "", hook}, {name(out ? "lost" : "drop"), " -j DROP", hook}};
+  const std::string queue = fmt::format(" -j NFQUEUE --queue-num {} --queue-bypass", rules.queue);
+  if (rules.action == RuleSet::Action::watch) return {{name("watch"), queue, "PREROUTING ! -i lo"}};
+  return {{name(out ? "held" : "queue"), queue, hook + (out ? " ! -o lo" : " ! -i lo")}};
 }
 
-// A fault may have chains for both directions on the same host.
-std::string counting_chain(std::uint64_t fault, const Hook& hook) {
-  return chain(fault, hook.receiver.empty() ? "count" : "sent");
-}
-std::string dropping_chain(std::uint64_t fault, const Hook& hook) {
-  return chain(fault, hook.receiver.empty() ? "drop" : "lost");
+std::string in_transaction(const RuleSet& rules, const std::string& commands) {
+  return fmt::format("*{}\n{}COMMIT\n", rules.action == RuleSet::Action::drop ? "filter" : "mangle", commands);
 }
 
 // "[12:720] -A ordeal-7-count -s 10.77.0.2/32" -> {"10.77.0.2", 12}
@@ -39,35 +47,31 @@ std::optional<std::pair<std::string, std::int64_t>> counter_of(std::string_view 
 
 }  // namespace
 
-Hook hook_on_host() {
-  return {.chain = "ordeal-in", .first = 2};
+std::string rules_to_add(const RuleSet& rules, bool on_host) {
+  const std::vector<FaultChain> chains = chains_of(rules, on_host);
+  std::string text;
+  for (const FaultChain& chain : chains) text += fmt::format(":{} - [0:0]\n", chain.name);
+  for (const PacketMatch& match : rules.matches) {
+    std::string conditions;
+    if (!match.source.empty()) conditions += fmt::format(" -s {}/32", match.source);
+    if (!rules.outgoing_to.empty()) conditions += fmt::format(" -d {}/32", rules.outgoing_to);
+    if (match.from_port) conditions += fmt::format(" -p tcp --sport {}", *match.from_port);
+    if (match.to_port) conditions += fmt::format(" -p tcp --dport {}", *match.to_port);
+    for (const FaultChain& chain : chains) text += fmt::format("-A {}{}{}\n", chain.name, conditions, chain.target);
+  }
+  const int front = on_host ? 2 : 1;  // behind the exemption of rules_for_host()
+  for (const FaultChain& chain : chains) {
+    text += chain.target.empty() ? fmt::format("-I {} {} -j {}\n", chain.hook, front, chain.name)
+                                 : fmt::format("-A {} -j {}\n", chain.hook, chain.name);
+  }
+  return in_transaction(rules, text);
 }
 
-Hook hook_on_host(const std::string& client_address) {
-  return {.chain = "ordeal-out", .first = 2, .receiver = client_address};
-}
-
-std::vector<std::string> port_conditions(std::optional<std::uint16_t> port) {
-  if (!port) return {""};
-  return {fmt::format(" -p tcp --sport {}", *port), fmt::format(" -p tcp --dport {}", *port)};
-}
-
-std::string rules_to_cut(std::uint64_t fault, const std::vector<std::string>& sources,
-                         std::optional<std::uint16_t> port, const Hook& hook) {
-  const std::string count = counting_chain(fault, hook), drop = dropping_chain(fault, hook);
-  const std::string to = hook.receiver.empty() ? "" : fmt::format(" -d {}/32", hook.receiver);
-  std::string text = fmt::format("*filter\n:{} - [0:0]\n:{} - [0:0]\n", count, drop);
-  for (const std::string& source : sources)
-    for (const std::string& one : port_conditions(port))
-      text += fmt::format("-A {0} -s {1}/32{3}{4}\n-A {2} -s {1}/32{3}{4} -j DROP\n", count, source, drop, to, one);
-  return text + fmt::format("-I {0} {1} -j {2}\n-A {0} -j {3}\nCOMMIT\n", hook.chain, hook.first, count, drop);
-}
-
-std::string rules_to_mend(std::uint64_t fault, const Hook& hook) {
-  std::string text = "*filter\n";
-  for (const std::string& one : {counting_chain(fault, hook), dropping_chain(fault, hook)})
-    text += fmt::format("-D {0} -j {1}\n-F {1}\n-X {1}\n", hook.chain, one);
-  return text + "COMMIT\n";
+std::string rules_to_remove(const RuleSet& rules, bool on_host) {
+  std::string text;
+  for (const FaultChain& chain : chains_of(rules, on_host))
+    text += fmt::format("-D {0} -j {1}\n-F {1}\n-X {1}\n", chain.hook, chain.name);
+  return in_transaction(rules, text);
 }
 
 std::string rules_to_clear(const std::string& table, const std::string& saved) {
@@ -97,17 +101,13 @@ std::string rules_for_host(const std::string& table, const std::string& address,
       table, address, port);
 }
 
-std::map<std::string, std::int64_t> packets_dropped(std::uint64_t fault, const std::string& saved, const Hook& hook) {
+std::map<std::string, std::int64_t> packets_dropped(const RuleSet& rules, const std::string& saved) {
   std::map<std::string, std::int64_t> packets;
-  const std::string name = counting_chain(fault, hook);
+  const std::string name = chains_of(rules, false).front().name;
   std::istringstream lines(saved);
   for (std::string line; std::getline(lines, line);)
     if (const auto counter = counter_of(line, name)) packets[counter->first] += counter->second;
   return packets;
-}
-
-bool mentions(std::uint64_t fault, const std::string& saved) {
-  return saved.find(fmt::format("ordeal-{}-", fault)) != std::string::npos;
 }
 
 }  // namespace ordeal::nemesis

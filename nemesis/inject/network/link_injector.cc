@@ -1,15 +1,11 @@
-// Injects partitions with iptables in each node's network namespace. Partitions may overlap: each has its own chains
-// (iptables_rules.h), and healing one removes only these.
+// Injects partitions with the firewall of each receiver. Partitions may overlap, since each has its own rules.
 
 #include <fmt/format.h>
 
-#include <cassert>
 #include <map>
 #include <stdexcept>
-#include <utility>
 
 #include "nemesis/inject/injectors.h"
-#include "nemesis/inject/network/iptables_rules.h"
 #include "nemesis/inject/network/link_rules.h"
 
 namespace ordeal::nemesis {
@@ -23,51 +19,33 @@ class LinkInjector final : public Injector {
   Evidence heal(std::uint64_t id) override;
 
  private:
-  LinkRules::RulesFor mending(std::uint64_t id) const {
-    return [this, id](const Node& receiver) { return rules_to_mend(id, rules_.hook_of(receiver)); };
-  }
-  Evidence count(std::uint64_t id, const Grudge& grudge, const std::vector<std::string>& saved) const;
+  Evidence count(const Grudge& grudge, LinkRules::Dropped packets) const;
 
   Cluster& cluster_;
   LinkRules rules_;
   std::map<std::uint64_t, Grudge> active_;
 };
 
-// Removes nodes that drop nothing.
-Grudge without_empty(Grudge grudge) {
-  std::erase_if(grudge, [](const auto& entry) { return entry.second.empty(); });
-  return grudge;
-}
-
 Evidence LinkInjector::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
-  assert(std::holds_alternative<Partition>(fault));
-  const Grudge grudge = without_empty(aim.grudge);
-  const bool is_new = active_.emplace(id, grudge).second;
-  assert(is_new);
-  if (grudge.empty()) return {.note = "no link was selected"};
   try {
-    const std::optional<std::uint16_t> port = rules_.port_of(std::get<Partition>(fault).scope);
-    rules_.add(rules_.receivers(grudge, [&](const Node& receiver) {
-      return rules_to_cut(id, rules_.addresses(grudge.at(receiver)), port, rules_.hook_of(receiver));
-    }));
+    rules_.add(id, rules_.for_links(RuleSet::Action::drop, aim.grudge, std::get<Partition>(fault).scope));
   } catch (const std::runtime_error& error) {
-    rules_.take_back(grudge, mending(id));
-    active_.erase(id);
     throw std::runtime_error(fmt::format("cannot inject partition #{}: {}", id, error.what()));
   }
-  return {.counts = {{"links_cut", static_cast<std::int64_t>(count_links(grudge))}, {"dropped_packets", 0}},
+  active_[id] = aim.grudge;
+  const auto links = static_cast<std::int64_t>(count_links(aim.grudge));
+  if (links == 0) return {.note = "no link was selected"};
+  return {.counts = {{"links_cut", links}, {"dropped_packets", 0}},
           .note = "packet counts follow when the fault heals"};
 }
 
-Evidence LinkInjector::count(std::uint64_t id, const Grudge& grudge, const std::vector<std::string>& saved) const {
+Evidence LinkInjector::count(const Grudge& grudge, LinkRules::Dropped packets) const {
+  if (count_links(grudge) == 0) return {.note = "no link was selected"};
   std::int64_t dropped = 0, silent_links = 0;
   std::string silent;
-  auto text = saved.begin();
   for (const auto& [receiver, senders] : grudge) {
-    const auto packets = packets_dropped(id, *text++, rules_.hook_of(receiver));
     for (const Node& sender : senders) {
-      const auto found = packets.find(cluster_.address(sender));
-      const std::int64_t on_link = found == packets.end() ? 0 : found->second;
+      const std::int64_t on_link = packets[receiver][cluster_.address(sender)];
       dropped += on_link;
       if (on_link > 0) continue;
       ++silent_links;
@@ -85,18 +63,8 @@ Evidence LinkInjector::count(std::uint64_t id, const Grudge& grudge, const std::
 }
 
 Evidence LinkInjector::heal(std::uint64_t id) {
-  const auto active = active_.find(id);
-  assert(active != active_.end());
-  const Grudge grudge = active->second;
-  if (grudge.empty()) {
-    active_.erase(active);
-    return {.note = "no link was selected"};
-  }
   try {
-    const Evidence evidence = count(id, grudge, rules_.saved(grudge));
-    rules_.remove(id, grudge, mending(id), "filter");
-    active_.erase(active);
-    return evidence;
+    return count(take_out(active_, id), rules_.remove(id));
   } catch (const std::runtime_error& error) {
     throw std::runtime_error(fmt::format("cannot heal partition #{}: {}", id, error.what()));
   }

@@ -4,26 +4,6 @@
 
 namespace ordeal::nemesis {
 
-std::vector<InNode> LinkRules::receivers(const Grudge& links, const RulesFor& rules) const {
-  std::vector<InNode> in_nodes;
-  for (const auto& [receiver, senders] : links) {
-    if (senders.empty()) continue;
-    in_nodes.push_back({receiver, cluster_.network_namespace(receiver), rules ? rules(receiver) : ""});
-  }
-  return in_nodes;
-}
-
-Hook LinkRules::hook_of(const Node& receiver) const {
-  if (!cluster_.on_host()) return {};
-  return receiver == clients_name ? hook_on_host(cluster_.address(receiver)) : hook_on_host();
-}
-
-std::vector<std::string> LinkRules::addresses(const Nodes& nodes) const {
-  std::vector<std::string> addresses;
-  for (const Node& node : nodes) addresses.push_back(cluster_.address(node));
-  return addresses;
-}
-
 std::optional<std::uint16_t> LinkRules::port_of(Scope scope) const {
   if (scope != Scope::peers) return std::nullopt;
   const std::optional<std::uint16_t> port = cluster_.peer_port();
@@ -31,22 +11,55 @@ std::optional<std::uint16_t> LinkRules::port_of(Scope scope) const {
   return port;
 }
 
-void LinkRules::remove(std::uint64_t fault, const Grudge& links, const RulesFor& removal, const std::string& table) {
-  const std::vector<InNode> in_nodes = receivers(links, removal);
-  iptables_.restore(in_nodes);
-  for (const std::string& text : iptables_.save(in_nodes, table)) {
-    if (mentions(fault, text))
-      throw std::runtime_error("iptables-restore succeeded but did not remove the fault's rules");
+LinkRules::ByReceiver LinkRules::for_links(RuleSet::Action action, const Grudge& links, Scope scope) const {
+  const std::optional<std::uint16_t> port = port_of(scope);
+  ByReceiver all;
+  for (const auto& [receiver, senders] : links) {
+    if (senders.empty()) continue;
+    RuleSet& rules = all[receiver] = {.action = action};
+    if (cluster_.on_host() && receiver == clients_name) rules.outgoing_to = cluster_.address(receiver);
+    for (const Node& sender : senders) {
+      rules.matches.push_back({.source = cluster_.address(sender), .from_port = port});
+      if (port) rules.matches.push_back({.source = cluster_.address(sender), .to_port = port});
+    }
+  }
+  return all;
+}
+
+void LinkRules::at(const Node& receiver, const std::function<void(Firewall&)>& action) {
+  try {
+    std::unique_ptr<Firewall>& firewall = firewalls_[receiver];
+    const int network = cluster_.network_namespace(receiver);
+    if (!firewall) firewall = cluster_.on_host() ? iptables_firewall(network, true) : sandbox_firewall(network);
+    action(*firewall);
+  } catch (const std::runtime_error& error) {
+    throw std::runtime_error(receiver + ": " + error.what());
   }
 }
 
-void LinkRules::take_back(const Grudge& links, const RulesFor& removal) {
-  for (const InNode& in_node : receivers(links, removal)) {
-    try {
-      iptables_.restore({in_node});
-    } catch (const std::runtime_error&) {  // nothing was changed where the injection had failed
+void LinkRules::add(std::uint64_t fault, ByReceiver rules) {
+  try {
+    for (auto& entry : rules) {
+      entry.second.fault = fault;
+      at(entry.first, [&](Firewall& firewall) { firewall.add(entry.second); });
+      added_[fault].insert(entry);
     }
+  } catch (const std::runtime_error&) {
+    remove(fault);
+    throw;
   }
+}
+
+LinkRules::Dropped LinkRules::remove(std::uint64_t fault) {
+  Dropped dropped;
+  for (const auto& entry : added_[fault]) {
+    at(entry.first, [&](Firewall& firewall) {
+      if (entry.second.action == RuleSet::Action::drop) dropped[entry.first] = firewall.dropped(entry.second);
+      firewall.remove(entry.second);
+    });
+  }
+  added_.erase(fault);
+  return dropped;
 }
 
 }  // namespace ordeal::nemesis

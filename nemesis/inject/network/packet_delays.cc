@@ -12,7 +12,6 @@
 
 #include "nemesis/inject/network/ipv4_packet.h"
 #include "nemesis/inject/network/packet_queue.h"
-#include "nemesis/inject/network/queue_rules.h"
 #include "os/descriptor.h"
 
 namespace ordeal::nemesis {
@@ -36,8 +35,12 @@ struct Strike {
   }
 };
 
+std::uint16_t queue_of(const Node& receiver) {
+  return receiver == clients_name ? clients_queue : node_queue;
+}
+
 struct Receiver {
-  Receiver(const Node& name, int network_namespace) : node(name), queue(network_namespace, name, queue_number) {}
+  Receiver(const Node& name, int network_namespace) : node(name), queue(network_namespace, name, queue_of(name)) {}
   Node node;
   PacketQueue queue;
   std::vector<Strike> strikes{};
@@ -193,14 +196,15 @@ PacketDelays::~PacketDelays() {
   }
 }
 
-void PacketDelays::listen(const Node& node, int network_namespace) {
+std::uint16_t PacketDelays::listen(const Node& node, int network_namespace) {
   {
     const std::lock_guard lock(state_->mutex);
-    if (state_->receivers.contains(node)) return;
+    if (state_->receivers.contains(node)) return queue_of(node);
     state_->receivers.emplace(node, std::make_unique<Receiver>(node, network_namespace));
   }
   if (!state_->thread.joinable()) state_->thread = std::thread([state = state_.get()] { state->run(); });
   state_->wake.notify();
+  return queue_of(node);
 }
 
 void PacketDelays::strike(std::uint64_t fault, const StruckLink& link, const Packets& how) {

@@ -32,9 +32,8 @@ class PacketDelays {
   PacketDelays(const PacketDelays&) = delete;
   PacketDelays& operator=(const PacketDelays&) = delete;
 
-  // From now on takes the packets that rules lead to the queue of that namespace. Does nothing if it already does.
-  // Throws std::runtime_error if the kernel refuses.
-  void listen(const Node& node, int network_namespace);
+  // Opens the node's queue unless it is open, and returns its number. Throws std::runtime_error if the kernel refuses.
+  std::uint16_t listen(const Node& node, int network_namespace);
 
   void strike(std::uint64_t fault, const StruckLink& link, const Packets& how);
 

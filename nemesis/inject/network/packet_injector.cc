@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <cassert>
 #include <map>
 #include <stdexcept>
 #include <utility>
@@ -11,7 +10,6 @@
 #include "nemesis/inject/injectors.h"
 #include "nemesis/inject/network/link_rules.h"
 #include "nemesis/inject/network/packet_delays.h"
-#include "nemesis/inject/network/queue_rules.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -24,20 +22,10 @@ class PacketInjector final : public Injector {
   Evidence heal(std::uint64_t id) override;
 
  private:
-  struct Active {
-    Packets fault;
-    Grudge links;
-  };
-  std::string chain() const { return cluster_.on_host() ? hook_on_host().chain : Hook().chain; }
-  LinkRules::RulesFor removal(std::uint64_t id) const {
-    return [this, id](const Node&) { return rules_to_unqueue(id, chain()); };
-  }
-  std::vector<InNode> with_rules(std::uint64_t id, const Active& active);
-
   Cluster& cluster_;
   LinkRules rules_;
   PacketDelays delays_;
-  std::map<std::uint64_t, Active> active_;
+  std::map<std::uint64_t, Packets> active_;
 };
 
 // How many packets were affected in the way that this kind of fault is meant for.
@@ -90,28 +78,18 @@ Evidence evidence_of(const Packets& fault, const PacketDelays::Counts& counts) {
   return evidence;
 }
 
-// Opens the queues, and prepares the rules that lead packets to them.
-std::vector<InNode> PacketInjector::with_rules(std::uint64_t id, const Active& active) {
-  const std::optional<std::uint16_t> port = rules_.port_of(active.fault.scope);
-  std::vector<InNode> in_nodes = rules_.receivers(active.links);
-  for (InNode& in_node : in_nodes) {
-    delays_.listen(in_node.node, in_node.network_namespace);
-    const Nodes& senders = active.links.at(in_node.node);
-    for (const Node& sender : senders) {
-      delays_.strike(id, {sender, in_node.node, cluster_.address(sender), port}, active.fault);
-    }
-    in_node.rules = rules_to_queue(id, rules_.addresses(senders), port, chain());
-  }
-  return in_nodes;
-}
-
 Evidence PacketInjector::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
-  const Active& active = active_[id] = {std::get<Packets>(fault), aim.links};
+  const Packets& packets = active_[id] = std::get<Packets>(fault);
   try {
-    rules_.add(with_rules(id, active));
+    LinkRules::ByReceiver by_receiver = rules_.for_links(RuleSet::Action::impair, aim.links, packets.scope);
+    for (auto& [receiver, rules] : by_receiver) {
+      rules.queue = delays_.listen(receiver, cluster_.network_namespace(receiver));
+      for (const Node& sender : aim.links.at(receiver))
+        delays_.strike(id, {sender, receiver, cluster_.address(sender), rules_.port_of(packets.scope)}, packets);
+    }
+    rules_.add(id, by_receiver);
   } catch (const std::runtime_error& error) {
     delays_.stop(id);
-    rules_.take_back(active.links, removal(id));
     active_.erase(id);
     throw std::runtime_error(fmt::format("cannot inject packet fault #{}: {}", id, error.what()));
   }
@@ -120,17 +98,13 @@ Evidence PacketInjector::inject(std::uint64_t id, const Fault& fault, const Aim&
 }
 
 Evidence PacketInjector::heal(std::uint64_t id) {
-  const auto found = active_.find(id);
-  assert(found != active_.end());
-  const Active active = found->second;
   try {
-    rules_.remove(id, active.links, removal(id), "mangle");
+    rules_.remove(id);
   } catch (const std::runtime_error& error) {
     throw std::runtime_error(fmt::format("cannot heal packet fault #{}: {}", id, error.what()));
   }
-  const Evidence evidence = evidence_of(active.fault, delays_.counts(id));
+  const Evidence evidence = evidence_of(take_out(active_, id), delays_.counts(id));
   delays_.stop(id);
-  active_.erase(found);
   return evidence;
 }
 

@@ -19,7 +19,8 @@ namespace {
 
 // In packets; with a delay of 50 ms that allows more than a million a second.
 constexpr std::uint32_t longest_queue = 65536;
-constexpr int whole_packet = 0xFFFF;  // copies the complete packet to user space
+constexpr int whole_packet = 0xFFFF;        // copies the complete packet to user space
+constexpr std::uint32_t sent_by_us = 0x6f;  // the firewall mark of packets from send()
 constexpr int receive_bytes = 8 << 20;
 
 }  // namespace
@@ -32,6 +33,7 @@ PacketQueue::PacketQueue(int network_namespace, const std::string& node, std::ui
   if (!raw_.is_open()) throw std::system_error(errno, std::generic_category(), "cannot open a raw socket");
   if (setsockopt(descriptor(), SOL_SOCKET, SO_RCVBUFFORCE, &receive_bytes, sizeof receive_bytes) != 0)
     setsockopt(descriptor(), SOL_SOCKET, SO_RCVBUF, &receive_bytes, sizeof receive_bytes);
+  setsockopt(raw_.get(), SOL_SOCKET, SO_MARK, &sent_by_us, sizeof sent_by_us);
   const int yes = 1;
   setsockopt(descriptor(), SOL_NETLINK, NETLINK_NO_ENOBUFS, &yes, sizeof yes);
   const nfqnl_msg_config_cmd bind{NFQNL_CFG_CMD_BIND, 0, htons(AF_INET)};
@@ -56,11 +58,11 @@ nlmsghdr* PacketQueue::add_request(int type, std::size_t payload_bytes) {
 void PacketQueue::receive(const std::function<void(std::uint32_t, Packet)>& take) {
   socket_.receive([&](const nlmsghdr* message) {
     const auto attribute = [&](int type) { return os::find_attribute(message, sizeof(nfgenmsg), type); };
-    const nlattr *header = attribute(NFQA_PACKET_HDR), *payload = attribute(NFQA_PAYLOAD);
+    const nlattr *header = attribute(NFQA_PACKET_HDR), *payload = attribute(NFQA_PAYLOAD), *mark = attribute(NFQA_MARK);
     if (header == nullptr) return;
     const std::uint32_t number =
         ntohl(static_cast<const nfqnl_msg_packet_hdr*>(mnl_attr_get_payload(header))->packet_id);
-    if (payload == nullptr) return accept(number);
+    if (payload == nullptr || (mark != nullptr && ntohl(mnl_attr_get_u32(mark)) == sent_by_us)) return accept(number);
     take(number, {static_cast<const std::uint8_t*>(mnl_attr_get_payload(payload)), mnl_attr_get_payload_len(payload)});
   });
 }
@@ -81,8 +83,7 @@ void PacketQueue::send_verdict(std::uint32_t number, unsigned verdict, Packet ch
   socket_.send();
 }
 
-// A packet to this node itself passes the loopback device, where no rule queues it again. The kernel writes the
-// checksum of the IP header.
+// The kernel writes the checksum of the IP header.
 bool PacketQueue::send(Packet packet) {
   sockaddr_in to{};
   to.sin_family = AF_INET;

@@ -2,7 +2,7 @@
 // at any later time. One thread at a time.
 //
 // If the queue is full, the kernel lets packets through. When the queue is closed, the kernel drops those that still
-// wait for a verdict, and later ones pass (queue_rules.h).
+// wait for a verdict, and later ones pass (firewall.h).
 
 #pragma once
 
@@ -14,6 +14,9 @@
 
 namespace ordeal::nemesis {
 
+// On a host, all three are in the same namespace.
+inline constexpr std::uint16_t node_queue = 7, watch_queue = 8, clients_queue = 9;
+
 class PacketQueue {
  public:
   using Packet = std::span<const std::uint8_t>;
@@ -23,7 +26,7 @@ class PacketQueue {
 
   int descriptor() const { return socket_.descriptor(); }  // becomes readable when packets wait
 
-  // Calls `take` with the number and the bytes of each waiting packet.
+  // Calls `take` with the number and the bytes of each waiting packet, except those from send().
   void receive(const std::function<void(std::uint32_t number, Packet packet)>& take);
 
   void accept(std::uint32_t number, Packet changed = {});  // sends `changed` instead, unless that is empty

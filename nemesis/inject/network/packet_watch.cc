@@ -13,10 +13,9 @@
 #include <thread>
 #include <vector>
 
-#include "nemesis/inject/network/iptables.h"
 #include "nemesis/inject/network/ipv4_packet.h"
+#include "nemesis/inject/network/link_rules.h"
 #include "nemesis/inject/network/packet_queue.h"
-#include "nemesis/inject/network/queue_rules.h"
 #include "os/descriptor.h"
 
 namespace ordeal::nemesis {
@@ -64,7 +63,8 @@ class PacketWatchHere final : public PacketWatch {
       ended_.notify_all();
       if (!watches_.empty()) return;
     }
-    shut();
+    rules_.remove(0);
+    join();
   }
 
  private:
@@ -77,19 +77,10 @@ class PacketWatchHere final : public PacketWatch {
     std::optional<std::pair<Node, Node>> seen{};
   };
   struct Receiver {
-    Receiver(const Node& name, int network_namespace)
-        : node(name), queue(network_namespace, name, watch_queue_number) {}
+    Receiver(const Node& name, int network_namespace) : node(name), queue(network_namespace, name, watch_queue) {}
     Node node;
     PacketQueue queue;
   };
-
-  std::vector<InNode> in_nodes(const std::string& rules) const {
-    std::vector<InNode> all;
-    for (const Node& node : places_.empty() ? cluster_.nodes() : places_) {
-      all.push_back({node, cluster_.network_namespace(node), rules});
-    }
-    return all;
-  }
 
   // Whether a watch has seen its packet and was not ended yet.
   bool holds_packets() const {
@@ -129,27 +120,16 @@ class PacketWatchHere final : public PacketWatch {
 
   // First opens the queues, since packets pass as long as nobody listens to them.
   void open() {
-    const auto port = cluster_.peer_port();
-    if (!port) throw std::runtime_error("the peer port is unknown; set peer-port in the target file");
-    for (const InNode& one : in_nodes("")) {
-      receivers_.push_back(std::make_unique<Receiver>(one.node, one.network_namespace));
+    const PacketMatch to_peer{.to_port = rules_.port_of(Scope::peers)};
+    LinkRules::ByReceiver rules;
+    receivers_.clear();
+    for (const Node& node : places_.empty() ? cluster_.nodes() : places_) {
+      receivers_.push_back(std::make_unique<Receiver>(node, cluster_.network_namespace(node)));
+      rules[node] = {.action = RuleSet::Action::watch, .matches = {to_peer}, .queue = watch_queue};
     }
     stopping_ = false;
     thread_ = std::thread([this] { run(); });
-    with_rules_ = in_nodes(rules_to_watch(*port));
-    iptables_.restore(with_rules_);
-  }
-
-  void shut() {
-    if (!thread_.joinable()) return;
-    for (InNode& one : with_rules_) one.rules = rules_to_unwatch();
-    try {
-      iptables_.restore(std::exchange(with_rules_, {}));
-    } catch (const std::runtime_error&) {
-      join();
-      throw;
-    }
-    join();
+    rules_.add(0, rules);
   }
 
   void join() {
@@ -167,8 +147,7 @@ class PacketWatchHere final : public PacketWatch {
 
   Cluster& cluster_;
   const std::vector<Node> places_;  // empty: all members
-  Iptables iptables_;
-  std::vector<InNode> with_rules_;
+  LinkRules rules_{cluster_};
   std::vector<std::unique_ptr<Receiver>> receivers_;  // never changes while the thread runs
   os::Wakeup wake_;
   std::thread thread_;
