@@ -292,6 +292,11 @@ class NodesOnHosts(unittest.TestCase):
                 return
         self.fail(f"never had an effect: {wanted - seen}")
 
+    def test_packet_faults_affect_responses_to_clients(self) -> None:
+        faults = "nemesis.faults=[{packets: {kinds: [duplicate], percent: 100, links: [all], scope: clients}}]"
+        self.assertIn(self.start(PLAN, "--set", "duration=2s", "--set", faults).wait(), (0, 2), self.printed())
+        self.assertRegex((self.folder / "run/history.jsonl").read_text(), r"n\d>clients [1-9]")
+
     def test_an_upgrade_to_another_program_restarts_one_node_after_another(self) -> None:
         other = self.folder / "new" / "raftd"
         other.parent.mkdir()

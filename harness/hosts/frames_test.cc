@@ -85,6 +85,7 @@ TEST(ShareOfAnAim, IsWhatTheNodeItselfHasToDo) {
   const nemesis::Aim from_clients{.grudge = {{"clients", {"n1", "n2"}}, {"n1", {"clients"}}}};
   EXPECT_EQ(share_of(from_clients, "n1").grudge, (nemesis::Grudge{{"clients", {"n1"}}, {"n1", {"clients"}}}));
   EXPECT_EQ(share_of(from_clients, "n2").grudge, (nemesis::Grudge{{"clients", {"n2"}}}));
+  EXPECT_EQ(share_of({.links = from_clients.grudge}, "n2").links, (nemesis::Grudge{{"clients", {"n2"}}}));
 }
 
 TEST(EvidenceOfSeveralHosts, IsToldAsOne) {

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cassert>
 #include <chrono>
 #include <iterator>
 #include <map>
@@ -17,6 +16,7 @@
 #include "nemesis/inject/control.h"
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/findings.h"
+#include "nemesis/inject/injectors.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/schedule_text.h"
 
@@ -28,6 +28,16 @@ using nemesis::Node;
 
 // How long a node may take to prove ready. Short, since its agent has waited for that already.
 constexpr std::chrono::seconds ready_bound{1};
+
+// The links to the node, and its link to the clients.
+nemesis::Grudge links_at(const nemesis::Grudge& links, const Node& node) {
+  nemesis::Grudge share;
+  for (const auto& [receiver, senders] : links) {
+    if (receiver == node && !senders.empty()) share[node] = senders;
+    if (receiver == nemesis::clients_name && senders.contains(node)) share[receiver] = {node};
+  }
+  return share;
+}
 
 class HostInjector final : public nemesis::Injector {
  public:
@@ -46,7 +56,7 @@ class HostInjector final : public nemesis::Injector {
     if (struck.rolls) return roll(id, fault, aim, struck);
     if (const auto* damage = std::get_if<nemesis::CorruptFile>(&fault)) return corrupt(id, *damage, aim, struck);
     Answers answers;
-    for (const Node& node : nodes_.nodes()) {
+    for (const Node& node : nodes_.all_nodes()) {
       const nemesis::Aim share = share_of(aim, node);
       if (share.empty()) continue;
       struck.nodes.push_back(node);
@@ -56,9 +66,7 @@ class HostInjector final : public nemesis::Injector {
   }
 
   Evidence heal(std::uint64_t id) override {
-    const auto found = active_.extract(id);
-    assert(!found.empty());
-    const Struck& struck = found.mapped();
+    const Struck struck = nemesis::take_out(active_, id);
     if (struck.here) return here_->heal(id);
     Answers answers;
     for (const Node& node : struck.nodes) {
@@ -86,7 +94,8 @@ class HostInjector final : public nemesis::Injector {
 
   std::future<Frame> ask_to_inject(std::uint64_t id, const nemesis::Fault& fault, const nemesis::Aim& share,
                                    const Node& node) const {
-    const nemesis::ScheduledFault alone{.id = 1, .fault = fault, .draw = share.draw, .aim = share};
+    constexpr std::uint64_t seeds = std::uint64_t{1} << 62;  // the schedule format rejects larger numbers
+    const nemesis::ScheduledFault alone{.id = 1, .fault = fault, .draw = share.draw % seeds, .aim = share};
     return nodes_.ask(
         node, {{"do", "inject"}, {"id", id}, {"fault", nemesis::to_json_line(alone)}, {"damaged", damaged_nodes()}});
   }
@@ -97,7 +106,7 @@ class HostInjector final : public nemesis::Injector {
     const std::size_t most = damage.beyond_minority ? nodes_.nodes().size() : most_damaged(nodes_, control_);
     Answers answers;
     std::vector<Node> spared;
-    for (const Node& node : nodes_.nodes()) {
+    for (const Node& node : nodes_.all_nodes()) {
       const nemesis::Aim share = share_of(aim, node);
       if (share.empty()) continue;
       if (!nodes_.disk(node)->damaged() && damaged_nodes().size() >= most) {
@@ -197,20 +206,12 @@ Evidence evidence_as_one(const std::vector<Evidence>& observed) {
 }
 
 nemesis::Aim share_of(const nemesis::Aim& aim, const Node& node) {
-  nemesis::Aim share{.draw = aim.draw};
+  nemesis::Aim share{.grudge = links_at(aim.grudge, node), .links = links_at(aim.links, node), .draw = aim.draw};
   if (const auto found = aim.nodes.find(node); found != aim.nodes.end()) {
     share.nodes = {node};
     // Each node gets another draw, else all would choose alike.
     share.draw += static_cast<std::uint64_t>(std::distance(aim.nodes.begin(), found));
   }
-  if (const auto row = aim.grudge.find(node); row != aim.grudge.end() && !row->second.empty()) {
-    share.grudge.insert(*row);
-  }
-  const Node clients(nemesis::clients_name);
-  if (const auto row = aim.grudge.find(clients); row != aim.grudge.end() && row->second.contains(node)) {
-    share.grudge[clients] = {node};
-  }
-  if (const auto row = aim.links.find(node); row != aim.links.end() && !row->second.empty()) share.links.insert(*row);
   return share;
 }
 

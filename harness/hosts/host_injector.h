@@ -14,8 +14,8 @@ namespace ordeal::harness {
 // `control`: for what the target itself is asked for, such as a new member. Both arguments must outlive the injector.
 std::unique_ptr<nemesis::Injector> make_host_injector(HostedNodes& nodes, nemesis::Control* control);
 
-// The part of an aim that the host of `node` carries out. The clients' end of a link has no host. So when partitions
-// keep packets from the clients, the sender's host drops them; faults of packets leave them alone. Pure.
+// The part of an aim that the host of `node` carries out. The clients' end of a link has no host, so the sender's host
+// handles the packets to the clients. Pure.
 nemesis::Aim share_of(const nemesis::Aim& aim, const nemesis::Node& node);
 
 // Merges what the hosts of several nodes observed of one fault. Counts are added up, but of those whose sum would mean
