@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <sys/uio.h>
 
+#include <unistd.h>
+#include <algorithm>
 #include <climits>
 
 namespace ordeal::nemesis {
@@ -13,12 +15,12 @@ bool read_memory(pid_t thread, std::uint64_t address, void* into, std::size_t si
   return process_vm_readv(thread, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
-// Reads piece by piece, each up to the end of a page, since the next page may not be mapped.
+// Reads piece by piece, never beyond the end of a page, since the next page may not be mapped.
 std::optional<std::string> read_text(pid_t thread, std::uint64_t address) {
-  constexpr std::uint64_t page = 4096;
+  constexpr std::uint64_t page = 4096, usual_length = 256;
   std::string text;
   while (text.size() < PATH_MAX) {
-    std::string piece(page - address % page, '\0');
+    std::string piece(std::min(page - address % page, usual_length), '\0');
     if (!read_memory(thread, address, piece.data(), piece.size())) return std::nullopt;
     const std::size_t end = piece.find('\0');
     text += piece.substr(0, end);
@@ -28,8 +30,14 @@ std::optional<std::string> read_text(pid_t thread, std::uint64_t address) {
   return std::nullopt;
 }
 
-std::filesystem::path proc_descriptor(pid_t thread, int descriptor) {
+std::string proc_descriptor(pid_t thread, int descriptor) {
   return fmt::format("/proc/{}/fd/{}", thread, descriptor);
+}
+
+std::optional<std::string> link_target(const std::string& link) {
+  char target[PATH_MAX];
+  const ssize_t size = readlink(link.c_str(), target, sizeof target);
+  return size < 0 ? std::nullopt : std::optional(std::string(target, target + size));
 }
 
 }  // namespace ordeal::nemesis

@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <filesystem>
 #include <optional>
 #include <string>
 
@@ -22,6 +21,7 @@ bool read_memory(pid_t thread, std::uint64_t address, void* into, std::size_t si
 std::optional<std::string> read_text(pid_t thread, std::uint64_t address);  // up to the terminating zero
 
 // "/proc/123/fd/4"
-std::filesystem::path proc_descriptor(pid_t thread, int descriptor);
+std::string proc_descriptor(pid_t thread, int descriptor);
+std::optional<std::string> link_target(const std::string& link);  // nullopt: it is not a symbolic link
 
 }  // namespace ordeal::nemesis

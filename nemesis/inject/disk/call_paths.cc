@@ -7,32 +7,37 @@
 
 #include <system_error>
 
+#include <linux/openat2.h>
 #include "nemesis/inject/disk/call_memory.h"
 #include "nemesis/inject/disk/node_call.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 namespace {
 
 namespace fs = std::filesystem;
 
-std::optional<fs::path> link_target(const fs::path& link) {
-  std::error_code error;
-  fs::path target = fs::read_symlink(link, error);
-  if (error) return std::nullopt;
-  return target;
+// Whether fs::canonical() would leave the directory of this absolute path as it is. That function makes a system call
+// per component, which would be most of the cost of intercepting a call.
+bool is_plain_path(const std::string& path) {
+  if (path.ends_with('/') || path.find("/.") != std::string::npos || path.find("//") != std::string::npos) return false;
+  const open_how how{.flags = O_PATH | O_CLOEXEC, .mode = 0, .resolve = RESOLVE_NO_SYMLINKS};
+  const std::string directory = path.substr(0, path.rfind('/') + 1);
+  return os::Descriptor(static_cast<int>(syscall(__NR_openat2, AT_FDCWD, directory.c_str(), &how, sizeof how)))
+      .is_open();
 }
 
 std::optional<fs::path> path_of_argument(pid_t thread, int folder, std::uint64_t address) {
-  const std::optional<std::string> text = read_text(thread, address);
-  if (!text || text->empty()) return std::nullopt;
-  fs::path path = *text;
-  if (path.is_relative()) {
-    const auto base = link_target(folder == AT_FDCWD ? fs::path(fmt::format("/proc/{}/cwd", thread))
-                                                     : proc_descriptor(thread, folder));
+  std::string text = read_text(thread, address).value_or("");
+  if (text.empty()) return std::nullopt;
+  if (!text.starts_with('/')) {
+    const auto base =
+        link_target(folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", thread) : proc_descriptor(thread, folder));
     if (!base) return std::nullopt;
-    path = *base / path;
+    text = *base + '/' + text;
   }
-  path = path.lexically_normal();
+  if (is_plain_path(text)) return text;
+  fs::path path = fs::path(text).lexically_normal();
   if (!path.has_filename()) path = path.parent_path();  // for a path that ends with a slash
   std::error_code error;
   const fs::path parent = fs::canonical(path.parent_path(), error);
@@ -105,8 +110,8 @@ std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call) {
       return std::nullopt;
   }
   if (!path || (kind_of(call) == CallKind::rename && !from)) return std::nullopt;
-  paths.path = *path;
-  if (from) paths.from = *from;
+  paths.path = std::move(*path);
+  if (from) paths.from = std::move(*from);
   constexpr unsigned nameless = O_TMPFILE;  // it has two bits, one of which is O_DIRECTORY
   paths.may_create = (flags & O_CREAT) != 0 && (flags & nameless) != nameless;
   paths.empties = (flags & O_TRUNC) != 0;

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
@@ -20,23 +19,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-int open_for_undo(const fs::path& path) {
-  const int both = open(path.c_str(), O_RDWR | O_CLOEXEC | O_NONBLOCK);
-  return both >= 0 || errno != EISDIR ? both : open(path.c_str(), O_RDONLY | O_CLOEXEC);
-}
-
-bool is_within(const fs::path& path, const fs::path& folder) {
-  const std::string& text = path.native();
+bool is_within(const std::string& text, const fs::path& folder) {
   return text.starts_with(folder.native()) &&
          (text.size() == folder.native().size() || text[folder.native().size()] == '/');
 }
 
 // The file that `path` means, which may be a link in /proc/.../fd; nullopt: it does not lie within `folder`.
-std::optional<fs::path> real_path_within(const fs::path& path, const fs::path& folder) {
-  std::error_code error;
-  const fs::path real = fs::is_symlink(path, error) ? fs::read_symlink(path, error) : path;
-  if (error || !is_within(real, folder)) return std::nullopt;
-  return real;
+std::optional<std::string> real_path_within(const std::string& path, const fs::path& folder) {
+  const std::string real = link_target(path).value_or(path);
+  return is_within(real, folder) ? std::optional(real) : std::nullopt;
 }
 
 DiskStep durable_write(const UndoLog::Inode& inode, const Extent& extent) {
@@ -93,17 +84,17 @@ CallOutcome NodeDisk::State::refuse(const seccomp_data& call) {
 }
 
 // Makes the log track a file within the folder. `path` may lie in /proc/.../fd.
-std::optional<UndoLog::Inode> NodeDisk::State::track(const fs::path& path) {
+std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path) {
   struct stat status {};
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (log.tracks(inode)) return inode;
-  const std::optional<fs::path> real = real_path_within(path, log.folder());
+  const std::optional<std::string> real = real_path_within(path, log.folder());
   if (!real) return std::nullopt;
-  const int descriptor = open_for_undo(path);
+  const int descriptor = open(path.c_str(), O_RDWR | O_CLOEXEC | O_NONBLOCK);
   if (descriptor < 0) {
     note_trouble(fmt::format("unsynced writes to {} cannot be discarded: cannot open the file: {}",
-                             real->lexically_relative(log.folder()).native(), std::strerror(errno)));
+                             fs::path(*real).lexically_relative(log.folder()).native(), std::strerror(errno)));
     return std::nullopt;
   }
   log.track(inode, descriptor);
@@ -166,19 +157,19 @@ CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call)
   const auto paths = paths_of(thread, call);
   if (!paths || !is_within(paths->path, log.folder())) return {};
   std::error_code ignored;
-  const bool exists = fs::exists(fs::symlink_status(paths->path, ignored));
+  const auto exists = [&] { return fs::exists(fs::symlink_status(paths->path, ignored)); };
   switch (kind_of(call)) {
     case CallKind::rename:
       if (const int error = error_for(DiskCall::rename)) return {.error = error};
       if (paths->leaves_whiteout) return {.error = EINVAL};  // as on a file system without whiteouts
-      if (exists && !paths->replaces) return {};             // the call will fail
+      if (!paths->replaces && exists()) return {};           // the call will fail
       log.before_rename(paths->from, paths->path, paths->exchange);
       break;
     case CallKind::remove:
       log.before_remove(paths->path);
       break;
     default:
-      if (exists) return {};  // the call will fail
+      if (exists()) return {};  // the call will fail
       if (const int error = error_if_full(true)) return {.error = error};
       log.before_create(paths->path);
   }
@@ -186,16 +177,15 @@ CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call)
 }
 
 // For a file or folder within the node's data folder; nullopt: it lies elsewhere.
-std::optional<DiskStep> NodeDisk::State::sync_of(const fs::path& path, UndoLog::Sync sync) {
+std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLog::Sync sync) {
   struct stat status {};
   if (stat(path.c_str(), &status) != 0) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
-  os::Descriptor file(log.tracks(inode) ? fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0) : open_for_undo(path));
-  // Read access is enough for a sync.
-  if (file.get() < 0) file = os::Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  os::Descriptor file = log.tracks(inode) ? os::Descriptor(fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0))
+                                          : os::open_file(path, O_RDONLY | O_NONBLOCK);  // enough for a sync
   if (file.get() < 0) {
-    note_trouble(fmt::format("cannot open {}: {}", path.native(), std::strerror(errno)));
+    note_trouble(fmt::format("cannot open {}: {}", path, std::strerror(errno)));
     return std::nullopt;
   }
   return DiskStep{.kind = S_ISDIR(status.st_mode) ? DiskStep::Kind::names : DiskStep::Kind::file,
@@ -252,11 +242,10 @@ CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_dat
 }
 
 void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
-  std::error_code error;
-  const fs::path file = fs::read_symlink(proc_descriptor(thread, descriptor_of(call)), error);
-  if (error || !is_within(file, log.folder())) return;
+  const auto file = real_path_within(proc_descriptor(thread, descriptor_of(call)), log.folder());
+  if (!file) return;
   note_trouble(fmt::format("memory-mapped writes to {} are not tracked and are never discarded",
-                           file.lexically_relative(log.folder()).native()));
+                           fs::path(*file).lexically_relative(log.folder()).native()));
 }
 
 // The syncs are done before the call is let through, so that they are over before the node can learn of it. No errors
@@ -281,16 +270,7 @@ CallOutcome NodeDisk::State::decide_submit(pid_t thread, const seccomp_data& cal
   return let_through_after(std::move(steps));
 }
 
-// Durable writes are passed to another thread only if they must wait.
 CallOutcome NodeDisk::State::let_through_after(std::vector<DiskStep> steps) {
-  const bool slow =
-      std::ranges::any_of(faults, [](const auto& entry) { return entry.second.fault.kind == DiskFault::Kind::slow; });
-  const bool all_write =
-      std::ranges::all_of(steps, [](const DiskStep& step) { return step.kind == DiskStep::Kind::write; });
-  if (all_write && !slow && watches.empty()) {
-    for (DiskStep& step : steps) tell_durable(step);
-    return {};
-  }
   for (DiskStep& step : steps)  // since the log may drop the file meanwhile
     if (step.kind == DiskStep::Kind::write)
       step.file = os::Descriptor(fcntl(log.descriptor(step.inode), F_DUPFD_CLOEXEC, 0));

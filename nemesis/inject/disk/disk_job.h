@@ -17,6 +17,7 @@ struct NodeLife {
   os::Descriptor socket;    // receives the listener
   os::Wakeup stop;          // tells the receiver to end
   os::Descriptor listener;  // set by the receiver before it hands out any work
+  bool in_memory = false;   // the data directory is on a tmpfs, where syncs return at once
   bool cut = false;         // the power was cut; guarded by the mutex of NodeDisk::State
 };
 

@@ -13,18 +13,24 @@ namespace ordeal::nemesis {
 namespace fs = std::filesystem;
 using std::chrono::nanoseconds;
 
-// The mutex must be held.
-void NodeDisk::State::hand_out(DiskJob job) {
+// A job that cannot block is done at once, which saves two context switches.
+void NodeDisk::State::dispatch(std::unique_lock<std::mutex>& lock, DiskJob job) {
+  const auto is_slow = [](const auto& entry) { return entry.second.fault.kind == DiskFault::Kind::slow; };
+  const auto is_write = [](const DiskStep& step) { return step.kind == DiskStep::Kind::write; };
+  if (watches.empty() && std::ranges::none_of(faults, is_slow) &&
+      (job.life->in_memory || std::ranges::all_of(job.steps, is_write)))
+    return perform(lock, std::move(job));
   jobs.push_back(std::move(job));
   if (idle < jobs.size()) workers.emplace_back([this] { work(); });
-  wake.notify_all();
+  lock.unlock();
+  job_added.notify_one();
 }
 
 void NodeDisk::State::work() {
   std::unique_lock lock(mutex);
   for (;;) {
     ++idle;
-    wake.wait(lock, [&] { return closing || !jobs.empty(); });
+    job_added.wait(lock, [&] { return closing || !jobs.empty(); });
     --idle;
     if (jobs.empty()) return;
     DiskJob job = std::move(jobs.front());
@@ -53,12 +59,12 @@ bool NodeDisk::State::perform(std::unique_lock<std::mutex>& lock, const NodeLife
     return true;
   }
   const UndoLog::Mark mark = log.mark();
-  lock.unlock();
+  if (!of.in_memory) lock.unlock();  // else a watch could begin meanwhile, and hold up the receiver
   const int file = step.file.get();
   const bool data_only = step.sync == UndoLog::Sync::data;
   const int result = step.kind == DiskStep::Kind::everything ? syncfs(file) : data_only ? fdatasync(file) : fsync(file);
   if (result != 0) error = errno;
-  lock.lock();
+  if (!of.in_memory) lock.lock();
   if (of.cut) return false;
   if (result == 0) tell_synced(step, mark);
   hold_if_watched(lock, of, step.file, /*done=*/true);

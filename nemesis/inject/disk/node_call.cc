@@ -32,10 +32,7 @@ struct FileState {
 // "pos:\t0\nflags:\t0100002\n..."
 std::optional<FileState> file_state(pid_t thread, int descriptor) {
   std::array<char, 256> text{};
-  const int file = open(fmt::format("/proc/{}/fdinfo/{}", thread, descriptor).c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return std::nullopt;
-  const ssize_t got = read(file, text.data(), text.size());
-  close(file);
+  const ssize_t got = os::open_file(fmt::format("/proc/{}/fdinfo/{}", thread, descriptor)).read_some(text);
   const std::string_view all(text.data(), got < 0 ? 0 : static_cast<std::size_t>(got));
   const auto number = [&]<typename T>(std::string_view name, int base, T& value) {
     const std::size_t at = all.find(name);

@@ -13,6 +13,8 @@
 #include <cstring>
 #include <stdexcept>
 
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/inject/disk/node_disk_state.h"
 
@@ -31,6 +33,7 @@ NodeDisk::~NodeDisk() {
     state_->closing = true;
   }
   state_->wake.notify_all();
+  state_->job_added.notify_all();
   for (std::thread& worker : state_->workers) worker.join();
 }
 
@@ -41,6 +44,8 @@ int NodeDisk::begin_life() {
     throw std::runtime_error(
         fmt::format("cannot intercept a node's disk I/O: {}; raise ulimit -n", std::strerror(errno)));
   auto life = std::make_shared<NodeLife>();
+  struct statfs file_system {};
+  life->in_memory = statfs(state_->log.folder().c_str(), &file_system) == 0 && file_system.f_type == TMPFS_MAGIC;
   life->socket = os::Descriptor(ends[0]);
   {
     const std::lock_guard lock(state_->mutex);
@@ -71,6 +76,9 @@ void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of) {
   of->listener = os::Descriptor(receive_listener(of->socket.get()));
   of->socket = os::Descriptor();
   if (of->listener.get() < 0) return;  // the node was not started after all
+  // From Linux 6.6 on, the node and this thread then take turns on one CPU instead of waking another.
+  constexpr unsigned long set_flags = SECCOMP_IOW(4, __u64), synchronous_wakeup = 1;
+  ioctl(of->listener.get(), set_flags, synchronous_wakeup);
   seccomp_notif_sizes sizes{};
   syscall(__NR_seccomp, SECCOMP_GET_NOTIF_SIZES, 0, &sizes);
   std::vector<char> buffer(std::max<std::size_t>(sizes.seccomp_notif, sizeof(seccomp_notif)));
@@ -100,7 +108,7 @@ void NodeDisk::State::handle(const std::shared_ptr<NodeLife>& of, const seccomp_
   if (outcome.job) {
     outcome.job->life = of;
     outcome.job->id = call.id;
-    hand_out(std::move(*outcome.job));
+    dispatch(lock, std::move(*outcome.job));
   } else {
     answer(*of, call.id, outcome.error, outcome.error == 0);
   }

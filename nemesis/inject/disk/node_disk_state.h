@@ -40,8 +40,8 @@ struct NodeDisk::State {
   CallOutcome decide_submit(pid_t thread, const seccomp_data& call);
   CallOutcome refuse(const seccomp_data& call);
   void note_mapping(pid_t thread, const seccomp_data& call);
-  std::optional<UndoLog::Inode> track(const std::filesystem::path& path);
-  std::optional<DiskStep> sync_of(const std::filesystem::path& path, UndoLog::Sync sync);
+  std::optional<UndoLog::Inode> track(const std::string& path);
+  std::optional<DiskStep> sync_of(const std::string& path, UndoLog::Sync sync);
   CallOutcome let_through_after(std::vector<DiskStep> steps);
 
   int error_for(DiskCall call);      // the errno with which such a call fails now; 0: it does not fail
@@ -49,7 +49,7 @@ struct NodeDisk::State {
   std::chrono::nanoseconds delay();  // added to each sync
 
   // In disk_syncs.cc:
-  void hand_out(DiskJob job);
+  void dispatch(std::unique_lock<std::mutex>& lock, DiskJob job);
   void work();
   void perform(std::unique_lock<std::mutex>& lock, DiskJob job);
   bool perform(std::unique_lock<std::mutex>& lock, const NodeLife& life, DiskStep& step, int& error);
@@ -82,7 +82,7 @@ struct NodeDisk::State {
   std::deque<DiskJob> jobs;
   std::size_t idle = 0;  // threads that wait for a job
   std::vector<std::thread> workers;
-  std::condition_variable wake;
+  std::condition_variable job_added, wake;  // `wake` is for syncs that are delayed or held
   bool closing = false;
 };
 

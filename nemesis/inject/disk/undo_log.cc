@@ -29,9 +29,10 @@ constexpr std::ptrdiff_t most_idle_files = 32;  // files that are kept open alth
       what, path.native(), std::strerror(errno)));
 }
 
-UndoLog::Inode inode_of(const fs::path& path) {
+UndoLog::Inode parent_inode_of(const std::string& path) {
+  const std::string parent = path.substr(0, path.rfind('/') + 1);
   struct stat status {};
-  return stat(path.c_str(), &status) == 0 ? UndoLog::Inode{status.st_dev, status.st_ino} : UndoLog::Inode{};
+  return stat(parent.c_str(), &status) == 0 ? UndoLog::Inode{status.st_dev, status.st_ino} : UndoLog::Inode{};
 }
 
 bool write_zeros(const os::Descriptor& file, std::uint64_t from, std::uint64_t to) {
@@ -128,9 +129,10 @@ void UndoLog::before_durable_write(const Inode& inode, std::uint64_t offset, std
 fs::path UndoLog::keep(const fs::path& path) {
   struct stat status {};
   if (lstat(path.c_str(), &status) != 0 || S_ISDIR(status.st_mode)) return {};
-  fs::create_directories(stash_);
   fs::path kept = stash_ / std::to_string(++stashed_);
-  if (linkat(AT_FDCWD, path.c_str(), AT_FDCWD, kept.c_str(), 0) == 0) return kept;
+  if (link(path.c_str(), kept.c_str()) == 0) return kept;
+  fs::create_directories(stash_);
+  if (link(path.c_str(), kept.c_str()) == 0) return kept;
   if (errno != ENOENT) fail("create a hard link to", path);
   return {};  // another thread of the node has just removed it
 }
@@ -140,8 +142,7 @@ void UndoLog::release(const Name& name) {
 }
 
 void UndoLog::before_create(const fs::path& path) {
-  names_.push_back(
-      {.reported = next_++, .change = Change::create, .path = path, .folder = inode_of(path.parent_path())});
+  names_.push_back({.reported = next_++, .change = Change::create, .path = path, .folder = parent_inode_of(path)});
 }
 
 void UndoLog::before_remove(const fs::path& path) {
@@ -152,7 +153,7 @@ void UndoLog::before_remove(const fs::path& path) {
                     .change = folder ? Change::remove_folder : Change::remove,
                     .path = path,
                     .kept = folder ? fs::path() : keep(path),
-                    .folder = inode_of(path.parent_path())});
+                    .folder = parent_inode_of(path)});
 }
 
 void UndoLog::before_rename(const fs::path& from, const fs::path& to, bool exchange) {
@@ -161,7 +162,7 @@ void UndoLog::before_rename(const fs::path& from, const fs::path& to, bool excha
                     .path = to,
                     .from = from,
                     .kept = exchange ? fs::path() : keep(to),
-                    .folder = inode_of(to.parent_path())});
+                    .folder = parent_inode_of(to)});
 }
 
 // Must be called before `synced` is stored in the file.

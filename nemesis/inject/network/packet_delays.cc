@@ -149,8 +149,8 @@ struct PacketDelays::State {
     }
   }
 
-  // Waits until packets arrive, until one must be released, or until it is woken.
-  void await() {
+  // Waits until packets arrive, until one must be released, or until it is woken. Returns the readable queues.
+  std::vector<pollfd> await() {
     std::vector<pollfd> polled{{.fd = wake.descriptor(), .events = POLLIN, .revents = 0}};
     timespec timeout{.tv_sec = 3600, .tv_nsec = 0};
     {
@@ -164,14 +164,17 @@ struct PacketDelays::State {
       }
     }
     ppoll(polled.data(), polled.size(), &timeout, nullptr);
-    wake.clear();
+    if (polled.front().revents != 0) wake.clear();
+    std::erase_if(polled, [](const pollfd& one) { return one.revents == 0; });
+    return polled;
   }
 
   void run() {
     for (;;) {
-      await();
+      const std::vector<pollfd> readable = await();
       const std::lock_guard lock(mutex);
       for (const auto& [node, receiver] : receivers) {
+        if (!stopping && std::ranges::count(readable, receiver->queue.descriptor(), &pollfd::fd) == 0) continue;
         receiver->queue.receive([&, to = receiver.get()](std::uint32_t number, PacketQueue::Packet packet) {
           take(*to, number, packet);
           release(false);
