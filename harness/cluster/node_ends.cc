@@ -163,7 +163,7 @@ std::vector<pid_t> NodeProcesses::processes(const nemesis::Node& name) const {
   }();
   if (elsewhere) return running ? std::vector{session} : std::vector<pid_t>();
   if (session == 0) return {};
-  const std::vector<ProcessEntry> table = read_process_table();
+  const std::vector<os::TaskStat> table = read_process_table();
   std::vector<pid_t> live = live_processes_of(session, table);
   for (const pid_t daemon : daemons_of(node.description.folder, table)) {
     if (std::ranges::find(live, daemon) != live.end()) continue;

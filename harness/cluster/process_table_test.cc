@@ -17,8 +17,8 @@ std::string stat_line(const std::string& name, const std::string& state, int thr
 TEST(ProcessTable, AStatLineIsReadWhateverTheProcessIsCalled) {
   for (const char* name : {"raftd", "a b", "a) S 7 8 9", "((", "", ")"}) {
     SCOPED_TRACE(name);
-    EXPECT_EQ(parse_process_stat(stat_line(name, "S")),
-              (ProcessEntry{.pid = 12, .parent = 3, .session = 11, .zombie = false}));
+    EXPECT_EQ(os::parse_stat(stat_line(name, "S")),
+              (os::TaskStat{.pid = 12, .parent = 3, .session = 11, .state = 'S', .start_ticks = 5371}));
   }
 }
 
@@ -36,9 +36,9 @@ TEST(ProcessTable, AProcessIsAZombieOnceAllItsThreadsHaveEnded) {
                         {"X", 0, true},
                         {"Z", 3, false}}) {
     SCOPED_TRACE(std::string(c.state) + std::to_string(c.threads));
-    const auto entry = parse_process_stat(stat_line("raftd", c.state, c.threads));
+    const auto entry = os::parse_stat(stat_line("raftd", c.state, c.threads));
     ASSERT_TRUE(entry);
-    EXPECT_EQ(entry->zombie, c.zombie);
+    EXPECT_EQ(entry->is_zombie(), c.zombie);
   }
 }
 
@@ -47,25 +47,25 @@ TEST(ProcessTable, WhatIsNoStatLineIsRefused) {
   for (const std::string& line : {std::string(), std::string("12"), std::string("12 (a) S"), std::string("x") + whole,
                                   std::string("\xff\x00)", 3), whole.substr(0, whole.find(" 20 0"))}) {
     SCOPED_TRACE(line);
-    EXPECT_FALSE(parse_process_stat(line));
+    EXPECT_FALSE(os::parse_stat(line));
   }
 }
 
 TEST(ProcessTable, AStatFileThatCannotBeReadIsNone) {
-  EXPECT_FALSE(read_process_stat("/nowhere/stat"));
+  EXPECT_FALSE(os::read_stat("/nowhere/stat"));
   // It can be opened but not read, like the file of a process that ends in between.
-  EXPECT_FALSE(read_process_stat("/proc/self"));
-  EXPECT_TRUE(read_process_stat("/proc/self/stat"));
+  EXPECT_FALSE(os::read_stat("/proc/self"));
+  EXPECT_TRUE(os::read_stat("/proc/self/stat"));
 }
 
 TEST(ProcessTable, ANodeIsItsSessionAndWhateverDescendsFromIt) {
-  const ProcessEntry harness{2, 1, 1, false}, leader{10, 2, 10, false}, worker{11, 10, 10, false},
-      daemon{12, 11, 12, false}, below_daemon{13, 12, 12, false}, orphan{14, 1, 10, false}, other{20, 2, 20, false};
-  ProcessEntry dead_leader = leader, dead_worker = worker;
-  dead_leader.zombie = dead_worker.zombie = true;
+  const os::TaskStat harness{2, 1, 1, 'S'}, leader{10, 2, 10, 'S'}, worker{11, 10, 10, 'S'}, daemon{12, 11, 12, 'S'},
+      below_daemon{13, 12, 12, 'S'}, orphan{14, 1, 10, 'S'}, other{20, 2, 20, 'S'};
+  os::TaskStat dead_leader = leader, dead_worker = worker;
+  dead_leader.state = dead_worker.state = 'Z';
   struct Case {
     const char* name;
-    std::vector<ProcessEntry> table;
+    std::vector<os::TaskStat> table;
     std::vector<pid_t> live;
   };
   const Case cases[] = {
@@ -83,8 +83,12 @@ TEST(ProcessTable, ANodeIsItsSessionAndWhateverDescendsFromIt) {
 }
 
 TEST(ProcessTable, TheMachinesTableHoldsThisProcess) {
-  const std::vector<ProcessEntry> table = read_process_table();
-  EXPECT_EQ(std::count(table.begin(), table.end(), ProcessEntry{::getpid(), ::getppid(), ::getsid(0), false}), 1);
+  const std::vector<os::TaskStat> table = read_process_table();
+  const auto own = std::ranges::find(table, ::getpid(), &os::TaskStat::pid);
+  ASSERT_NE(own, table.end());
+  EXPECT_EQ(own->parent, ::getppid());
+  EXPECT_EQ(own->session, ::getsid(0));
+  EXPECT_FALSE(own->is_zombie());
 }
 
 }  // namespace

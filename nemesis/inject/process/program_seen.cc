@@ -5,20 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
+#include "os/procfs.h"
 
 namespace ordeal::nemesis {
 namespace {
-
-// Reads texts that are separated by zeros; nullopt: the process has ended.
-std::optional<std::vector<std::string>> texts_of(const std::filesystem::path& file) {
-  std::ifstream in(file);
-  if (!in) return std::nullopt;
-  std::vector<std::string> texts;
-  // getline() does not throw if the process ends meanwhile.
-  for (std::string text; std::getline(in, text, '\0');) texts.push_back(text);
-  return texts;
-}
 
 // The elements that occur in `these` more often than in `those`.
 std::vector<std::string> only_in(const std::vector<std::string>& these, std::vector<std::string> those) {
@@ -46,11 +36,11 @@ std::optional<ProgramSeen> program_of(pid_t process) {
   std::error_code error;
   const std::filesystem::path executable = std::filesystem::read_symlink(folder / "exe", error);
   if (error) return std::nullopt;
-  auto words = texts_of(folder / "cmdline");
-  auto settings = texts_of(folder / "environ");
-  if (!words || words->empty() || !settings) return std::nullopt;
-  std::ranges::sort(*settings);
-  return ProgramSeen{executable, std::move(*words), std::move(*settings)};
+  std::vector<std::string> environment = os::read_strings(folder / "environ");
+  std::ranges::sort(environment);
+  const std::vector<std::string> arguments = os::read_strings(folder / "cmdline");
+  if (arguments.empty()) return std::nullopt;  // the process has ended meanwhile
+  return ProgramSeen{executable, arguments, environment};
 }
 
 std::string difference(const ProgramSeen& before, const ProgramSeen& now) {
