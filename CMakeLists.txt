@@ -42,9 +42,7 @@ if(LLD)  # with debug information GNU's linker takes seven times as long
   add_link_options($<$<CONFIG:Debug>:-fuse-ld=lld>)
 endif()
 
-if(ORDEAL_GROUPS)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
-endif()
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)  # CMake 3.30 has no module of its own for it
 find_package(fmt REQUIRED)

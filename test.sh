@@ -49,7 +49,7 @@ tidy() {  # FILE...
 tidy_all() {
   install_missing "${tidy_packages[@]}"
   build clang standard_headers test_headers tidy-scope
-  ninja -C build/clang -t inputs all tidy-scope | grep -E '\.(cc|cxx)$' | grep -vE '(cmake_pch|no_code|boost_io)\.' |
+  ninja -C build/clang -t inputs all tidy-scope | grep -E '\.(cc|cxx)$' | grep -vE '(cmake_pch|no_code|boost_io|embedded_files)\.' |
     clang_tidy -p build/clang --load build/clang/cmake/libtidy-scope.so --checks=-bugprone-suspicious-include
 }
 

@@ -81,6 +81,15 @@ function(ordeal_library name)
   precompile_headers(${name} standard_headers)
 endfunction()
 
+# ordeal_embed(TARGET file...): compiles text files into the target, where embedded_file() finds them by name.
+function(ordeal_embed target)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cc)
+  set(script ${PROJECT_SOURCE_DIR}/cmake/embed.py)
+  add_custom_command(OUTPUT ${source} COMMAND ${Python3_EXECUTABLE} ${script} ${source} ${ARGN} DEPENDS ${script} ${ARGN}
+                     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
+  target_sources(${target} PRIVATE ${source})
+endfunction()
+
 # ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [DEFINE MACRO=value...] [RUNS program...] [LABELS l...]
 # [TIMEOUT seconds]): a GoogleTest program; each of its tests becomes one ctest case. The programs that it RUNS are built
 # first. TIMEOUT only ends a hung test (default 300): it is no statement about speed.

@@ -4,12 +4,13 @@
 boost=  # the distribution's default, except on Debian 12, where that is too old
 grep -qs bookworm /etc/os-release && boost=1.81
 build_packages=(g++ cmake ninja-build ccache python3 "libboost$boost-dev" "libboost-json$boost-dev"
-  zlib1g-dev libzstd-dev libsqlite3-dev
+  "libboost-url$boost-dev" libkainjow-mustache-dev libarchive-dev zlib1g-dev libzstd-dev libsqlite3-dev
   libyaml-cpp-dev libre2-dev libspdlog-dev libfmt-dev libcli11-dev nettle-dev libmnl-dev iptables)
 fedora_packages=(gcc-c++ cmake ninja-build python3 boost-devel zlib-devel libzstd-devel sqlite-devel yaml-cpp-devel
+  mustache-devel libarchive-devel
   re2-devel spdlog-devel fmt-devel cli11-devel nettle-devel libmnl-devel iptables-nft help2man)
 arch_packages=(gcc cmake ninja python boost zlib zstd sqlite yaml-cpp re2 spdlog fmt cli11 nettle libmnl
-  iptables help2man)
+  libarchive iptables help2man)
 install_packages=(help2man)  # writes the man pages
 test_packages=(libgtest-dev libgmock-dev patch dpkg-dev file mkdocs "${install_packages[@]}")
 lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
@@ -27,6 +28,7 @@ print_dependencies() {
   echo "ordeal installs its dependencies only on Debian and Ubuntu. Install them, then run this command again:"
   echo "  Fedora: sudo dnf install ${fedora_packages[*]}"
   echo "  Arch:   sudo pacman -S --needed ${arch_packages[*]}"
+  echo "          and the header mustache.hpp: see docs/guides/install.md"
   echo "  Others: see docs/guides/install.md"
 }
 

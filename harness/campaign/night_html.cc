@@ -7,10 +7,10 @@
 #include "checker/coverage/situations.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
-#include "harness/report/html/report_style.h"
-#include "harness/report/html/report_tables.h"
+#include "harness/http/url.h"
+#include "harness/report/table.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/coverage_words.h"
-#include "harness/report/text/escape.h"
 #include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
@@ -20,153 +20,95 @@ std::string seconds_text(double seconds) {
   return duration_text(std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(seconds)));
 }
 
-std::string section(const std::string& title, const std::string& body) {
-  return body.empty() ? "" : fmt::format("<section>\n<h2>{}</h2>\n{}</section>\n", title, body);
+Markup run_link(const RunRow& run, const char* page) {
+  const std::string name = fmt::format("run {}", run.number), directory = url_segment(folder_name(run));
+  if (run.outcome == RunStatus::harness_failure) return hyperlink(directory + ".log", name);
+  return run.kept == Kept::nothing ? name : hyperlink(directory + "/" + page, name);
 }
 
-std::string run_link(const RunRow& run, const char* page) {
-  if (run.outcome == RunStatus::harness_failure) {
-    return fmt::format("<a href=\"{}.log\">run {}</a>", escape_path_segment(folder_name(run)), run.number);
-  }
-  if (run.kept == Kept::nothing) return fmt::format("run {}", run.number);
-  return fmt::format("<a href=\"{}/{}\">run {}</a>", escape_path_segment(folder_name(run)), page, run.number);
-}
-
-std::string builds_of(const FailureGroup& group) {
-  std::set<std::string> builds;
-  for (const RunRow& run : group.runs) builds.insert(run.build);
-  return fmt::format("{}", fmt::join(builds, ", "));
-}
-
-std::string failure_part(const FailureGroup& group, const char* run_page) {
+Markup failure_part(const FailureGroup& group, const char* run_page) {
   constexpr std::size_t most_links = 12;
   const RunRow& best = group.runs.front();
-  std::string links;
-  for (std::size_t at = 0; at < std::min(group.runs.size(), most_links); ++at) {
-    links += (links.empty() ? "" : ", ") + run_link(group.runs[at], run_page);
+  std::set<std::string> builds;
+  Markup links;
+  for (std::size_t at = 0; at < group.runs.size(); ++at) {
+    builds.insert(group.runs[at].build);
+    if (at < most_links) links += (at == 0 ? "" : ", ") + run_link(group.runs[at], run_page);
   }
   if (group.runs.size() > most_links) links += fmt::format(" and {} more", group.runs.size() - most_links);
-  const char* badge = group.is_known ? "unknown\">known" : group.seen_before ? "invalid\">recurring" : "invalid\">new";
-  std::string text =
-      fmt::format("<div class=\"finding\">\n<h3><span class=\"badge {}</span> <code>{}</code></h3>\n<p>{}</p>\n", badge,
-                  shown(group.fingerprint), shown(best.why, 2000));
-  text += fmt::format("<p>{} (build: {}; plan of the first run: {}): {}.</p>\n", counted(group.runs.size(), "run"),
-                      shown(builds_of(group)), shown(best.plan), links);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
-  if (web) text += fmt::format("<p>Tracked in: <a href=\"{0}\">{0}</a></p>\n", escape_markup(group.link));
-  if (!web && !group.link.empty()) text += fmt::format("<p>Tracked in: {}</p>\n", shown(group.link));
-  if (best.replays.runs > 0) text += fmt::format("<p>Failed replays: {}.</p>\n", to_string(best.replays));
-  if (is_shrunk(best)) {
-    text += fmt::format("<p>Shrunk to {}: <a href=\"{}/{}\">{}</a></p>\n", shown(best.shrunk_to),
-                        escape_path_segment(folder_name(best)), escape_path_segment(best.shrunk), shown(best.shrunk));
-  }
-  return text + "</div>\n";
+  const char* status = group.is_known ? "known" : group.seen_before ? "recurring" : "new";
+  const std::string shrunk = url_path(folder_name(best) + "/" + best.shrunk);
+  return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
+                                          {"status", status},
+                                          {"fingerprint", group.fingerprint},
+                                          {"why", elided(best.why, 2000)},
+                                          {"count", counted(group.runs.size(), "run")},
+                                          {"builds", fmt::to_string(fmt::join(builds, ", "))},
+                                          {"plan", best.plan},
+                                          {"runs", links},
+                                          {"tracker", web ? hyperlink(group.link, group.link) : group.link},
+                                          {"replays", best.replays.runs > 0 ? to_string(best.replays) : ""},
+                                          {"shrunk", is_shrunk(best) ? hyperlink(shrunk, best.shrunk) : ""},
+                                          {"shrunk_to", best.shrunk_to}});
 }
 
-std::string failures(const Night& night, const char* run_page) {
-  std::string parts;
-  for (const FailureGroup& group : night.failures) parts += failure_part(group, run_page);
-  return parts.empty() ? "<p>No run failed.</p>\n" : parts;
+Markup named_item(std::string_view name, const std::string& text) {
+  return render("campaign.html#item", {{"name", name}, {"text", elided(text, 2000)}});
 }
 
-std::string known_part(const std::vector<KnownFailure>& known, const char* what) {
-  std::string items;
-  for (const KnownFailure& one : known) {
-    items += fmt::format("<li><code>{}</code> {}</li>\n", shown(one.failure), shown(one.link));
-  }
-  return items.empty() ? "" : fmt::format("<p>{}</p>\n<ul>\n{}</ul>\n", what, items);
-}
-
-std::string table(const std::string& head, const std::string& rows) {
-  return rows.empty() ? "" : fmt::format("<div class=\"scroll\"><table>\n<tr>{}</tr>\n{}</table></div>\n", head, rows);
-}
-
-std::string counts_table(const std::vector<CoverageRow>& counts, const char* what, const char* times,
-                         const char* with_effect) {
-  std::string rows;
+Markup counts_table(const std::vector<CoverageRow>& counts, const char* what, const char* times, const char* effect) {
+  ReportTable table{.columns = {{what}, {times, "number"}, {effect, "number"}}};
   for (const CoverageRow& row : counts) {
-    rows += fmt::format("<tr{}><td>{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
-                        row.with_effect == 0 ? " class=\"weak\"" : "", shown(row.what), grouped(row.times),
-                        grouped(row.with_effect));
+    table.add({row.what, grouped(row.times), grouped(row.with_effect)}, row.with_effect == 0 ? "weak" : "");
   }
-  return table(
-      fmt::format("<th>{}</th><th class=\"number\">{}</th><th class=\"number\">{}</th>", what, times, with_effect),
-      rows);
+  return table.html();
 }
 
-std::string situations_table(const Night& night) {
-  std::string rows;
+Markup coverage(const Night& night) {
+  ReportTable points;
+  points.columns = {
+      {"coverage point"}, {"hits", "number"}, {"runs", "number"}, {"active faults, or why it was not reached"}};
   for (const NightSituation& one : night.situations) {
-    rows += fmt::format(
-        "<tr{}><td title=\"{}\">{}</td><td class=\"number\">{}</td><td class=\"number\">{}</td><td>{}</td></tr>\n",
-        one.times == 0 ? " class=\"weak\"" : "", shown(one.name), shown(one.meaning), grouped(one.times),
-        grouped(one.runs), shown(one.times == 0 ? one.why_never : fault_count_words(one.under)));
+    points.add({render("page.html#tooltip", {{"tooltip", one.name}, {"text", one.meaning}}), grouped(one.times),
+                grouped(one.runs), one.times == 0 ? one.why_never : fault_count_words(one.under)},
+               one.times == 0 ? "weak" : "");
   }
-  return table(
-      "<th>coverage point</th><th class=\"number\">hits</th><th class=\"number\">runs</th><th>active faults, or why it "
-      "was not reached</th>",
-      rows);
-}
-
-// A run leaves out of the index what its target does not show.
-std::string unseen_situations(const Night& night) {
-  std::vector<std::string_view> unseen;
+  std::vector<std::string_view> unobservable;  // a run omits these from the index
   for (const checker::Situation& one : checker::situations()) {
-    if (std::ranges::count(night.situations, one.name, &NightSituation::name) == 0) unseen.push_back(one.words);
+    if (std::ranges::count(night.situations, one.name, &NightSituation::name) == 0) unobservable.push_back(one.words);
   }
-  if (unseen.empty() || night.situations.empty()) return "";
-  return fmt::format("<p>Coverage points that cannot be observed on this target: {}.</p>\n", fmt::join(unseen, "; "));
+  return render("campaign.html#coverage",
+                {{"workloads", fmt::to_string(fmt::join(night.workloads, ", "))},
+                 {"rate", night.situations_a_minute == 0 ? "" : grouped(night.situations_a_minute)},
+                 {"thoroughness", thoroughness(night)},
+                 {"unobservable", fmt::to_string(fmt::join(unobservable, "; "))},
+                 {"points", points.html()},
+                 {"operations", counts_table(night.operations, "operation", "invoked", "ok")},
+                 {"faults", counts_table(night.faults, "fault", "injected", "took effect")}});
 }
 
-std::string coverage(const Night& night) {
-  const std::string pace = night.situations_a_minute == 0
-                               ? ""
-                               : fmt::format("Coverage hits per minute: {}. ", grouped(night.situations_a_minute));
-  return fmt::format(
-      "<p>Workloads: {}. {}{}</p>\n{}{}<div class=\"columns\"><div>{}</div><div class=\"tall\">{}</div></div>\n",
-      shown(fmt::format("{}", fmt::join(night.workloads, ", "))), pace, shown(thoroughness(night), 1000),
-      unseen_situations(night), situations_table(night), counts_table(night.operations, "operation", "invoked", "ok"),
-      counts_table(night.faults, "fault", "injected", "took effect"));
-}
-
-std::string trend(const Night& night) {
-  constexpr const char* figures[] = {"runs",     "failed",        "inconclusive",
-                                     "ok ops/s", "longest stall", "median time to failure"};
-  std::string head = "<th>started (UTC)</th><th>build</th>", rows;
-  for (const char* figure : figures) head += fmt::format("<th class=\"number\">{}</th>", figure);
+Markup recent_campaigns(const Night& night) {
+  ReportTable table{.columns = {{"started (UTC)"}, {"build"}}, .style = "list"};
+  for (const char* name : {"runs", "failed", "inconclusive", "ok ops/s", "longest stall", "median time to failure"}) {
+    table.columns.push_back({name, "number"});
+  }
   for (const TrendRow& row : night.trend) {
-    const std::string values[] = {
-        std::to_string(row.runs),          std::to_string(row.failed),
-        std::to_string(row.silent),        grouped(static_cast<std::uint64_t>(row.ok_per_second)),
-        seconds_text(row.longest_stall_s), row.first_verdict_s > 0 ? seconds_text(row.first_verdict_s) : ""};
-    rows += fmt::format("<tr{}><td>{}</td><td>{}</td>", row.failed > 0 ? " class=\"bad\"" : "",
-                        shown(row.night.substr(0, 16)), shown(row.build));
-    for (std::size_t at = 0; at < std::size(figures); ++at) {
-      rows += fmt::format("<td class=\"number\" data-unit=\"{}\">{}</td>", figures[at], values[at]);
-    }
-    rows += "</tr>\n";
+    table.add({row.night.substr(0, 16), row.build, std::to_string(row.runs), std::to_string(row.failed),
+               std::to_string(row.silent), grouped(static_cast<std::uint64_t>(row.ok_per_second)),
+               seconds_text(row.longest_stall_s), row.first_verdict_s > 0 ? seconds_text(row.first_verdict_s) : ""},
+              row.failed > 0 ? "bad" : "");
   }
-  if (rows.empty()) return "";
-  return "<table class=\"list\"><thead><tr>" + head + "</tr></thead><tbody>\n" + rows + "</tbody></table>\n";
+  return table.html();
 }
 
-std::string runs_without_verdict(const std::vector<RunRow>& runs, const char* run_page) {
+Markup runs_without_verdict(const std::vector<RunRow>& runs, const char* run_page) {
   constexpr std::size_t most = 50;
-  std::string rows;
-  for (std::size_t at = 0; at < std::min(runs.size(), most); ++at) {
-    const RunRow& run = runs[at];
-    rows += fmt::format("<tr><td class=\"short\">{}</td><td>{}</td><td class=\"short\">{}</td><td>{}</td></tr>\n",
-                        run_link(run, run_page), shown(run.plan), shown(run.build), shown(run.why));
+  ReportTable table{.columns = {{"run", "short"}, {"plan"}, {"build", "short"}, {"reason"}}};
+  for (const RunRow& run : runs) {
+    if (table.rows.size() < most) table.add({run_link(run, run_page), run.plan, run.build, run.why});
   }
-  return table("<th>run</th><th>plan</th><th>build</th><th>reason</th>", rows);
-}
-
-std::string problem_list(const CampaignOutcome& outcome) {
-  std::string items;
-  for (const Problem& problem : outcome.problems) {
-    items += fmt::format("<li><code>{}</code> {}</li>\n", problem_name(problem.kind), shown(problem.text, 2000));
-  }
-  return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
+  return table.html();
 }
 
 const char* header_class(ExitCode code) {
@@ -177,31 +119,33 @@ const char* header_class(ExitCode code) {
 
 }  // namespace
 
-std::string to_sections(const Night& night, const char* run_page, const std::string& first) {
+Markup to_sections(const Night& night, const char* run_page, const Markup& trend) {
   const CampaignOutcome outcome = outcome_of(night);
-  const std::string known =
-      known_part(night.long_not_seen, "These known failures have not occurred for 30 days and may be fixed:") +
-      known_part(night.expired, "These entries have expired, so their failures count as new:");
-  return fmt::format(
-             "<header class=\"{}\">\n<h1>{}</h1>\n<p>{}</p>\n<p class=\"run\">{} · {} of load · seed "
-             "{}</p>\n</header>\n",
-             header_class(outcome.code), shown(night.campaign.name), shown(headline(night), 1000),
-             shown(night.campaign.started), seconds_text(night.load_s), night.campaign.seed) +
-         section("Problems", problem_list(outcome)) + first + section("Failures", failures(night, run_page)) +
-         section("Known failures", known) +
-         section("Harness failures", runs_without_verdict(night.harness_failures, run_page)) +
-         section("Coverage", coverage(night)) +
-         section("Inconclusive runs", runs_without_verdict(night.silent_runs, run_page)) +
-         section("Recent campaigns", trend(night));
+  Markup problems, failures, not_seen, expired;
+  for (const Problem& problem : outcome.problems) problems += named_item(problem_name(problem.kind), problem.text);
+  for (const FailureGroup& group : night.failures) failures += failure_part(group, run_page);
+  for (const KnownFailure& known : night.long_not_seen) not_seen += named_item(known.failure, known.link);
+  for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
+  return render("campaign.html#campaign", {{"style", header_class(outcome.code)},
+                                           {"name", night.campaign.name},
+                                           {"headline", headline(night)},
+                                           {"started", night.campaign.started},
+                                           {"load", seconds_text(night.load_s)},
+                                           {"seed", night.campaign.seed},
+                                           {"problems", problems},
+                                           {"trend", trend},
+                                           {"failures", failures},
+                                           {"has_known", !not_seen.empty() || !expired.empty()},
+                                           {"not_seen", not_seen},
+                                           {"expired", expired},
+                                           {"harness_failures", runs_without_verdict(night.harness_failures, run_page)},
+                                           {"coverage", coverage(night)},
+                                           {"inconclusive", runs_without_verdict(night.silent_runs, run_page)},
+                                           {"recent", recent_campaigns(night)}});
 }
 
 std::string to_html(const Night& night) {
-  return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n"
-         "<title>" +
-         shown(night.campaign.name) + " · ordeal</title>\n<style>" + std::string(report_style) +
-         "</style>\n</head>\n<body>\n<main>\n" + to_sections(night, "report.html") + "</main>\n</body>\n</html>\n";
+  return html_page(night.campaign.name, to_sections(night, "report.html"));
 }
 
 }  // namespace ordeal::harness

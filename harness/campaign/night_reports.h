@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/campaign/night.h"
+#include "harness/report/html/markup.h"
 
 namespace ordeal::harness {
 
@@ -19,8 +20,8 @@ std::string thoroughness(const Night& night);
 // Links lead to folders beside the page.
 std::string to_html(const Night& night);
 // The contents of that page's <main>, for use in another page at the same address. Links to runs lead to the file
-// `run_page` in the run's folder, or to the folder itself if that is "". `first`: sections that come before these.
-std::string to_sections(const Night& night, const char* run_page, const std::string& first = "");
+// `run_page` in the run's folder, or to the folder itself if that is "". `trend` is an optional chart.
+Markup to_sections(const Night& night, const char* run_page, const Markup& trend = {});
 // `folder` contains the night's runs; written as a person would type it. Empty: there is none.
 std::string to_markdown(const Night& night, const std::string& folder);
 // Has a failed test case for each new failure, a skipped one for each known failure, one with an error for each

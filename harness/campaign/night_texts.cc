@@ -8,6 +8,7 @@
 
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
+#include "harness/report/junit.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/escape.h"
 #include "harness/report/text/quantities.h"
@@ -148,38 +149,22 @@ std::string to_markdown(const Night& night, const std::string& folder) {
 }
 
 std::string to_junit(const Night& night) {
-  std::string cases;
-  int skipped = 0;
+  std::vector<JunitCase> cases;
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    const std::string message = escape_markup(best.why);
-    std::string body;
-    if (group.is_known) {
-      ++skipped;
-      body = fmt::format("<skipped message=\"known: {}\"/>", escape_markup(group.link));
-    } else {
-      body = fmt::format("<failure message=\"{}\">{} of build {}, plan {}, seed {}; {}</failure>", message,
-                         counted(group.runs.size(), "run"), escape_markup(best.build), escape_markup(best.plan),
-                         best.seed, escape_markup(best.folder));
-    }
-    cases += fmt::format("  <testcase classname=\"ordeal.{}\" name=\"{}\">{}</testcase>\n",
-                         escape_markup(night.campaign.name), escape_markup(group.fingerprint), body);
+    cases.push_back({.name = group.fingerprint,
+                     .element = group.is_known ? "skipped" : "failure",
+                     .message = group.is_known ? "known: " + group.link : best.why,
+                     .text = fmt::format("{} of build {}, plan {}, seed {}; {}", counted(group.runs.size(), "run"),
+                                         best.build, best.plan, best.seed, best.folder)});
   }
-  const std::vector<Problem> problems = outcome_of(night).problems;
-  for (const Problem& problem : problems) {
-    cases +=
-        fmt::format("  <testcase classname=\"ordeal.{}\" name=\"{}{}{}\"><error message=\"{}\"/></testcase>\n",
-                    escape_markup(night.campaign.name), problem_name(problem.kind), problem.subject.empty() ? "" : ": ",
-                    escape_markup(problem.subject), escape_markup(problem.text));
+  for (const Problem& problem : outcome_of(night).problems) {
+    std::string name(problem_name(problem.kind));
+    if (!problem.subject.empty()) name += ": " + problem.subject;
+    cases.push_back({.name = name, .element = "error", .message = problem.text});
   }
-  const std::string all = fmt::format("<system-out>{}</system-out>", escape_markup(headline(night)));
-  cases += fmt::format("  <testcase classname=\"ordeal.{}\" name=\"runs\" time=\"{:.3f}\">{}</testcase>\n",
-                       escape_markup(night.campaign.name), night.load_s, all);
-  return fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"ordeal.{}\" tests=\"{}\" failures=\"{}\" "
-      "errors=\"{}\" skipped=\"{}\" timestamp=\"{}\">\n{}</testsuite>\n",
-      escape_markup(night.campaign.name), night.failures.size() + problems.size() + 1, night.new_failures(),
-      problems.size(), skipped, night.campaign.started.substr(0, 19), cases);
+  cases.push_back({.name = "runs", .text = headline(night), .time_s = night.load_s});
+  return junit_suite(night.campaign.name, night.campaign.started, cases);
 }
 
 std::string to_json(const Night& night) {

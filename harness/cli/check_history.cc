@@ -102,7 +102,7 @@ void write_picture(const CheckFlags& flags, const std::optional<checker::Witness
     fmt::print(stderr, "ordeal: {} was not written: there is no violation to draw\n", flags.svg);
     return;
   }
-  write_file(flags.svg, with_client_names(witness_svg(*witness), escaped_names(names, escape_markup), "&quot;"));
+  write_file(flags.svg, witness_svg(*witness, [&](std::string_view text) { return with_client_names(text, names); }));
 }
 
 Orders orders_of(checker::HistoryStream& history, const checker::LinearizableOptions& options) {

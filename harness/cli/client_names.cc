@@ -21,7 +21,7 @@ bool replace_process(std::string_view& text, std::string_view before, std::strin
 
 }  // namespace
 
-std::string with_client_names(std::string_view text, const ClientNames& names, std::string_view quote) {
+std::string with_client_names(std::string_view text, const ClientNames& names) {
   if (names.empty()) return std::string(text);
   std::string out;
   for (bool is_quoted = false; !text.empty();) {
@@ -33,7 +33,7 @@ std::string with_client_names(std::string_view text, const ClientNames& names, s
       replace(" and ", " and ");
       continue;
     }
-    if (text.starts_with(quote) && !out.ends_with('\\')) is_quoted = !is_quoted;
+    if (text.starts_with('"') && !out.ends_with('\\')) is_quoted = !is_quoted;
     if (text.front() == '\n') is_quoted = false;
     out += text.front();
     text.remove_prefix(1);

@@ -15,8 +15,8 @@ namespace ordeal::harness {
 
 using ClientNames = std::map<checker::Process, std::string>;
 
-// Text between two `quote`s on a line is a value from the history, and stays unchanged.
-std::string with_client_names(std::string_view text, const ClientNames& names, std::string_view quote = "\"");
+// Text between two quotation marks on a line is a value from the history, and stays unchanged.
+std::string with_client_names(std::string_view text, const ClientNames& names);
 
 void name_clients(checker::Finding& finding, const ClientNames& names);
 

@@ -201,15 +201,4 @@ asio::awaitable<HttpAnswer> HttpConnection::listen(const HttpRequest& request, s
   co_return answer;
 }
 
-std::string percent_encoded(const std::string& text) {
-  std::string encoded;
-  for (char c : text) {
-    bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' ||
-                 c == '_' || c == '~';
-    if (plain) encoded += c;
-    if (!plain) encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
-}
-
 }  // namespace ordeal::harness

@@ -43,9 +43,6 @@ struct HttpAnswer {
   std::string location{};  // the target of a redirection
 };
 
-// Writes everything except letters, digits and -._~ as %XX, so that a key may contain any byte.
-std::string percent_encoded(const std::string& text);
-
 class HttpConnection {
  public:
   // Throws std::invalid_argument, naming the address, if it is not of the form ADDRESS:PORT.

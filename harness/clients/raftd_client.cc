@@ -18,6 +18,7 @@
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
 #include "harness/cluster/json_field.h"
+#include "harness/http/url.h"
 
 namespace ordeal::harness {
 namespace {

@@ -11,6 +11,7 @@
 #include "harness/clients/classify.h"
 #include "harness/clients/http_answer.h"
 #include "harness/clients/wire_value.h"
+#include "harness/http/url.h"
 
 namespace ordeal::harness {
 namespace {

@@ -1,3 +1,15 @@
+# The templates, and the only source that includes the template library.
+find_path(MUSTACHE_INCLUDE_DIR mustache.hpp PATH_SUFFIXES kainjow REQUIRED)
+add_library(harness_markup STATIC html/markup.cc)
+target_include_directories(harness_markup PRIVATE ${PROJECT_SOURCE_DIR})
+target_include_directories(harness_markup SYSTEM PRIVATE ${MUSTACHE_INCLUDE_DIR})
+target_compile_options(harness_markup PRIVATE ${quick_to_compile})
+target_link_libraries(harness_markup PRIVATE fmt::fmt)
+precompile_headers(harness_markup standard_headers)
+set(templates campaign.html drawing.svg explorer.js junit.xml page.html report.html serve.html style.css)
+list(TRANSFORM templates PREPEND html/templates/)
+ordeal_embed(harness_markup ${templates})
+
 # sources are listed one by one, never globbed
 ordeal_library(harness_report PART_OF harness_waiting
   SOURCES
@@ -6,7 +18,6 @@ ordeal_library(harness_report PART_OF harness_waiting
     comparison.cc
     text/coverage_words.cc
     text/escape.cc
-    html/explorer_script.cc
     html/fault_lanes.cc
     model/fault_spans.cc
     diagnosis/fingerprint.cc
@@ -24,8 +35,7 @@ ordeal_library(harness_report PART_OF harness_waiting
     diagnosis/reason_for_end.cc
     model/recorded_losses.cc
     html/report_html.cc
-    html/report_style.cc
-    html/report_tables.cc
+    table.cc
     model/results.cc
     model/results_json_read.cc
     model/results_json_write.cc
@@ -40,12 +50,11 @@ ordeal_library(harness_report PART_OF harness_waiting
     model/time_slices.cc
     text/verdict_words.cc
     model/witness_json.cc
-    html/witness_list.cc
     text/witness_text.cc
     html/witness_timeline.cc
     html/witness_cycle.cc
     text/accesses.cc
-  LINK checker checker_formats nemesis_plan Boost::json)
+  LINK harness_markup harness_url checker checker_formats nemesis_plan Boost::json)
 
 if(ORDEAL_TESTS)
   add_library(harness_report_testing STATIC testing/sample_runs.cc testing/well_formed.cc)
@@ -64,6 +73,8 @@ ordeal_test(harness_report_test
     diagnosis/reason_for_end_test.cc
     model/recorded_losses_test.cc
     junit_test.cc
+    html/markup_test.cc
+    table_test.cc
     diagnosis/kept_entries_test.cc
     model/leader_spans_test.cc
     html/moment_table_test.cc

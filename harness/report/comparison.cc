@@ -6,8 +6,8 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
-#include <set>
 
+#include "harness/report/table.h"
 #include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
@@ -32,43 +32,25 @@ std::vector<Gap> gaps_between(const std::vector<nanoseconds>& ok, nanoseconds be
   return gaps;
 }
 
-std::vector<std::string> targets_of(const std::vector<ComparedRun>& runs) {
+// The longest stall among all runs of a target; "-" if the fault was never injected there.
+std::string stall_table(const std::vector<ComparedRun>& runs) {
   std::vector<std::string> targets;
+  std::map<std::string, std::map<std::string, nanoseconds>> longest;  // by fault and target
   for (const ComparedRun& run : runs) {
     if (std::ranges::find(targets, run.target) == targets.end()) targets.push_back(run.target);
+    for (const auto& [fault, stall] : run.stalls) {
+      longest[fault][run.target] = std::max(longest[fault][run.target], stall);
+    }
   }
-  return targets;
-}
-
-// The longest of all runs of the target; "-": the fault was never injected there.
-std::string stall_text(const std::vector<ComparedRun>& runs, const std::string& target, const std::string& fault) {
-  std::string text = "-";
-  nanoseconds longest{-1};
-  for (const ComparedRun& run : runs) {
-    const auto found = run.stalls.find(fault);
-    if (run.target != target || found == run.stalls.end() || found->second <= longest) continue;
-    longest = found->second;
-    text = duration_text(longest);
+  ReportTable table{.columns = {{"max stall by fault", "", 34}}};
+  for (const std::string& target : targets) table.columns.push_back({target, "number", 13});
+  for (const auto& [fault, stalls] : longest) {
+    table.add({fault});
+    for (const std::string& target : targets) {
+      table.rows.back().cells.emplace_back(stalls.contains(target) ? duration_text(stalls.at(target)) : "-");
+    }
   }
-  return text;
-}
-
-std::string stall_table(const std::vector<ComparedRun>& runs) {
-  std::set<std::string> faults;
-  for (const ComparedRun& run : runs) {
-    for (const auto& stall : run.stalls) faults.insert(stall.first);
-  }
-  if (faults.empty()) return "";
-  const std::vector<std::string> targets = targets_of(runs);
-  std::string text = fmt::format("\n{:<34}", "max stall by fault");
-  for (const std::string& target : targets) text += fmt::format(" {:>14}", target);
-  text += '\n';
-  for (const std::string& fault : faults) {
-    text += fmt::format("  {:<32}", fault);
-    for (const std::string& target : targets) text += fmt::format(" {:>14}", stall_text(runs, target, fault));
-    text += '\n';
-  }
-  return text;
+  return longest.empty() ? "" : "\n" + table.text(2) + "\n";
 }
 
 }  // namespace
@@ -88,14 +70,15 @@ Stalls longest_stalls(const std::vector<nanoseconds>& ok, const std::vector<Faul
 }
 
 std::string to_table(const std::vector<ComparedRun>& runs) {
-  std::string text = fmt::format("{:<16} {:>20}  {:<15} {:>10} {:>9} {:>9} {:>9} {:>12}\n", "target", "seed", "verdict",
-                                 "ok/s", "p50", "p99", "max", "max stall");
+  ReportTable table;
+  table.columns = {{"target", "", 15},   {"seed", "number", 20}, {"verdict", "", 15},  {"ok/s", "number", 9},
+                   {"p50", "number", 8}, {"p99", "number", 8},   {"max", "number", 8}, {"max stall", "number", 11}};
   for (const ComparedRun& run : runs) {
-    text += fmt::format("{:<16} {:>20}  {:<15} {:>10.0f} {:>9} {:>9} {:>9} {:>12}\n", run.target, run.seed, run.verdict,
-                        run.ok_per_second, duration_text(run.latencies.p50), duration_text(run.latencies.p99),
-                        duration_text(run.latencies.max), duration_text(run.longest_stall));
+    table.add({run.target, std::to_string(run.seed), run.verdict, fmt::format("{:.0f}", run.ok_per_second),
+               duration_text(run.latencies.p50), duration_text(run.latencies.p99), duration_text(run.latencies.max),
+               duration_text(run.longest_stall)});
   }
-  text += stall_table(runs);
+  std::string text = table.text() + "\n" + stall_table(runs);
   for (const ComparedRun& run : runs) {
     if (run.folder.empty() && run.why.empty()) continue;
     text += fmt::format("\n{}, seed {}", run.target, run.seed);

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <cstddef>
 
+#include "harness/report/html/markup.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/report/text/escape.h"
 #include "harness/report/text/verdict_words.h"
 #include "harness/report/text/witness_text.h"
 
@@ -18,15 +18,6 @@ using checker::Finding;
 using checker::Verdict;
 
 constexpr std::size_t most_in_a_case = 40;  // operations of a witness
-
-// The findings, and an additional one if none of them has the verdict of the run.
-std::vector<Finding> test_cases(const Results& results) {
-  std::vector<Finding> cases = results.findings;
-  if (std::ranges::find(cases, results.verdict, &Finding::verdict) == cases.end()) {
-    cases.push_back({.check = "verdict", .verdict = results.verdict, .summary = verdict_meaning(results.verdict)});
-  }
-  return cases;
-}
 
 std::string explanation(const Finding& finding, const Results& results) {
   std::string text = finding.summary + "\n";
@@ -45,47 +36,59 @@ std::string explanation(const Finding& finding, const Results& results) {
   return text;
 }
 
-std::string test_case(const Finding& finding, const Results& results, const std::string& suite, double took) {
-  std::string body;
-  if (finding.verdict == Verdict::valid) {
-    body = fmt::format("    <system-out>{}</system-out>\n", escape_markup(finding.summary));
-  } else {
-    const char* element = exit_code_of(finding.verdict) == ExitCode::violated ? "failure" : "error";
-    body =
-        fmt::format("    <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n", element, checker::to_string(finding.verdict),
-                    escape_markup(finding.summary), escape_markup(explanation(finding, results)));
-  }
-  return fmt::format("  <testcase classname=\"{}\" name=\"{}\" time=\"{:.3f}\">\n{}  </testcase>\n",
-                     escape_markup(suite), escape_markup(finding.check), took, body);
+JunitCase test_case(const Finding& finding, const Results& results) {
+  if (finding.verdict == Verdict::valid) return {.name = finding.check, .text = finding.summary};
+  return {.name = finding.check,
+          .element = exit_code_of(finding.verdict) == ExitCode::violated ? "failure" : "error",
+          .type = checker::to_string(finding.verdict),
+          .message = finding.summary,
+          .text = explanation(finding, results)};
 }
 
 }  // namespace
 
 std::string to_junit(const Results& results) {
-  const std::vector<Finding> cases = test_cases(results);
-  const auto number_of = [&](ExitCode code) {
-    return std::ranges::count_if(cases, [&](const Finding& finding) { return exit_code_of(finding.verdict) == code; });
-  };
-  const std::string suite = "ordeal." + results.plan;
-  const double took = std::chrono::duration<double>(results.ended).count();
-  // CI servers add up the cases' times: the run's own goes to the first of them, since no check is timed by itself.
-  std::string body;
-  for (const Finding& finding : cases) body += test_case(finding, results, suite, body.empty() ? took : 0);
-  // The attribute allows no time zone, neither an offset nor a Z.
-  const std::string timestamp = results.started.substr(0, results.started.find_first_of(".Z+"));
-  return fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
-      "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"0\" time=\"{:.3f}\" "
-      "timestamp=\"{}\">\n"
-      "  <properties>\n"
-      "    <property name=\"target\" value=\"{}\"/>\n"
-      "    <property name=\"seed\" value=\"{}\"/>\n"
-      "    <property name=\"verdict\" value=\"{}\"/>\n"
-      "    <property name=\"repeat\" value=\"{}\"/>\n"
-      "  </properties>\n{}</testsuite>\n",
-      escape_markup(suite), cases.size(), number_of(ExitCode::violated), number_of(ExitCode::inconclusive), took,
-      escape_markup(timestamp), escape_markup(results.target), results.seed, checker::to_string(results.verdict),
-      escape_markup(results.repeat_command), body);
+  const Verdict verdict = results.verdict;
+  std::vector<JunitCase> cases;
+  for (const Finding& finding : results.findings) cases.push_back(test_case(finding, results));
+  if (std::ranges::count(results.findings, verdict, &Finding::verdict) == 0) {
+    cases.push_back(test_case({.check = "verdict", .verdict = verdict, .summary = verdict_meaning(verdict)}, results));
+  }
+  // CI servers add up the cases' times. No check is timed by itself, so the first case gets the time of the run.
+  cases.front().time_s = std::chrono::duration<double>(results.ended).count();
+  return junit_suite(results.plan, results.started, cases,
+                     {{"target", results.target},
+                      {"seed", std::to_string(results.seed)},
+                      {"verdict", checker::to_string(verdict)},
+                      {"repeat", results.repeat_command}});
+}
+
+std::string junit_suite(const std::string& name, const std::string& started, const std::vector<JunitCase>& cases,
+                        const std::vector<std::pair<const char*, std::string>>& properties) {
+  TemplateList case_list, property_list;
+  double time_s = 0;
+  for (const auto& [key, value] : properties) property_list.push_back({{"name", key}, {"value", value}});
+  for (const JunitCase& one : cases) {
+    time_s += one.time_s;
+    case_list.push_back({{"name", one.name},
+                         {"time", fmt::format("{:.3f}", one.time_s)},
+                         {"element", one.element},
+                         {"type", one.type},
+                         {"message", one.message},
+                         {"text", one.text}});
+  }
+  const auto count = [&](const char* element) { return std::ranges::count(cases, element, &JunitCase::element); };
+  const std::string timestamp = started.substr(0, started.find_first_of(".Z+"));  // the format allows no time zone
+  const TemplateFields fields{{"suite", name},
+                              {"tests", cases.size()},
+                              {"failures", count("failure")},
+                              {"errors", count("error")},
+                              {"skipped", count("skipped")},
+                              {"time", fmt::format("{:.3f}", time_s)},
+                              {"timestamp", timestamp},
+                              {"properties", property_list},
+                              {"cases", case_list}};
+  return render("junit.xml#suite", fields).str() + "\n";
 }
 
 }  // namespace ordeal::harness

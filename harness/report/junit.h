@@ -13,11 +13,24 @@
 #pragma once
 
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 
 std::string to_junit(const Results& results);
+
+struct JunitCase {
+  std::string name;
+  std::string element = "system-out";  // for a case that passed; otherwise "failure", "error" or "skipped"
+  std::string type{}, message{}, text{};
+  double time_s = 0;
+};
+
+// The document for a run or a campaign. `started` is in ISO 8601.
+std::string junit_suite(const std::string& name, const std::string& started, const std::vector<JunitCase>& cases,
+                        const std::vector<std::pair<const char*, std::string>>& properties = {});
 
 }  // namespace ordeal::harness

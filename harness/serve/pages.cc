@@ -9,271 +9,202 @@
 #include <set>
 
 #include "harness/campaign/night_reports.h"
-#include "harness/report/html/report_tables.h"
-#include "harness/report/text/escape.h"
+#include "harness/http/url.h"
+#include "harness/report/table.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
-#include "harness/serve/page_frame.h"
 #include "harness/serve/trend_bars.h"
 
 namespace ordeal::harness {
 namespace {
 
-constexpr int again_after_s = 2;
-
-std::string section(const std::string& title, const std::string& body) {
-  return fmt::format("<section>\n<h2>{}</h2>\n{}</section>\n", title, body);
+std::string site_page(const std::string& title, const char* name, const TemplateFields& fields, bool refresh = false) {
+  return html_page(title, render("serve.html#navigation", {}) + render(name, fields), {.refresh_s = refresh ? 2 : 0});
 }
 
 // "2026-12-24T09:06:13Z" becomes "2026-12-24 09:06:13", which the page marks as UTC.
 std::string moment(std::string text) {
   std::ranges::replace(text, 'T', ' ');
-  return shown(text.substr(0, text.find('Z')));
+  return text.substr(0, text.find('Z'));
 }
 
-std::string badge(const RunRow& run) {
-  constexpr std::array known{"valid", "invalid", "unavailable", "unknown", "not-exercised"};
-  const bool has_colour = std::ranges::find(known, run.verdict) != known.end();
-  return fmt::format("<span class=\"badge {}\">{}</span>", has_colour ? run.verdict : "harness", shown(run.verdict));
+Markup store_link(const std::string& path, const std::string& text) {
+  return hyperlink("/store/" + url_path(path), text);
 }
 
-// --- lists
+std::string runs_url(const RunFilter& filter, int page = 1) {
+  WebAddress address{.path = {"runs"}, .is_folder = false};
+  address.query = {{"verdict", filter.verdict},
+                   {"plan", filter.plan},
+                   {"build", filter.build},
+                   {"fingerprint", filter.fingerprint},
+                   {"campaign", filter.campaign == 0 ? "" : std::to_string(filter.campaign)},
+                   {"page", page <= 1 ? "" : std::to_string(page)}};
+  return to_string(address);
+}
 
-// Links to what says most about a run: its report, or its log if it came to no verdict.
-std::string best_file_of(const RunRow& run) {
-  const std::string folder = "/store/" + linked(run.folder);
+std::string similar_runs_url(const RunRow& run) {
+  return run.fingerprint.empty() ? "" : runs_url({.fingerprint = run.fingerprint});
+}
+
+Markup report_or_log(const RunRow& run) {
   const bool has_no_results = run.verdict == harness_failure_verdict || run.verdict == missing_verdict;
-  if (has_no_results) return fmt::format("<a href=\"{}.log\">log</a>", folder);
-  return run.kept == Kept::nothing ? "removed" : fmt::format("<a href=\"{}/report.html\">report</a>", folder);
+  if (has_no_results) return store_link(run.folder + ".log", "log");
+  return run.kept == Kept::nothing ? "removed" : store_link(run.folder + "/report.html", "report");
 }
 
-std::string run_row(const RunRow& run) {
-  std::string plan = shown(run.plan.empty() ? run.folder : run.plan);
-  if (run.kept != Kept::nothing) plan = fmt::format("<a href=\"/store/{}/\">{}</a>", linked(run.folder), plan);
-  std::string why = shown(run.why, 300);
-  if (!run.fingerprint.empty()) {
-    why = fmt::format("<a href=\"{}\"><code>{}</code></a><br>{}", runs_link({.fingerprint = run.fingerprint}),
-                      shown(run.fingerprint), why);
+Markup run_table(const std::vector<RunRow>& runs) {
+  constexpr std::array coloured{"valid", "invalid", "unavailable", "unknown", "not-exercised"};
+  ReportTable table{.style = "list"};
+  table.columns = {{"verdict"}, {"plan"}, {"build", "soft"}, {"started (UTC)", "when"}, {"what failed", "why"}, {""}};
+  for (const RunRow& run : runs) {
+    const std::string style = std::ranges::count(coloured, run.verdict) > 0 ? run.verdict : "harness";
+    const std::string& plan = run.plan.empty() ? run.folder : run.plan;
+    const TemplateFields failure{
+        {"fingerprint", run.fingerprint}, {"similar", similar_runs_url(run)}, {"why", elided(run.why, 300)}};
+    table.add({render("page.html#badge", {{"style", style}, {"text", run.verdict}}),
+               run.kept == Kept::nothing ? plan : store_link(run.folder + "/", plan), run.build, moment(run.started),
+               render("serve.html#failure", failure), report_or_log(run)});
   }
-  return fmt::format(
-      "<tr><td>{}</td><td>{}</td><td class=\"soft\">{}</td><td class=\"when\">{}</td><td class=\"why\">{}</td>"
-      "<td>{}</td></tr>\n",
-      badge(run), plan, shown(run.build), moment(run.started), why, best_file_of(run));
+  return table.html();
 }
 
-std::string run_table(const std::vector<RunRow>& runs) {
-  if (runs.empty()) return "<p>No runs found.</p>\n";
-  std::string rows;
-  for (const RunRow& run : runs) rows += run_row(run);
-  return "<table class=\"list\"><thead><tr><th>verdict</th><th>plan</th><th>build</th><th>started (UTC)</th>"
-         "<th>what failed</th><th></th></tr></thead><tbody>\n" +
-         rows + "</tbody></table>\n";
-}
-
-std::string share_of(const CampaignTally& tally) {
-  std::string parts;
-  for (const auto& [count, colour] : {std::pair{tally.failed, "--invalid"},
-                                      {tally.harness_failures, "--unavailable"},
-                                      {tally.passed, "--valid"},
-                                      {tally.silent, "--soft"}}) {
-    if (count > 0) parts += fmt::format("<i style=\"flex-grow:{};background:var({})\"></i>", count, colour);
+Markup campaign_table(const std::vector<CampaignTally>& campaigns) {
+  ReportTable table{.style = "list"};
+  table.columns = {{"campaign"},         {"started (UTC)", "when"},  {"", "soft"}, {"runs", "number"},
+                   {"failed", "number"}, {"fingerprints", "number"}, {"", "wide"}};
+  for (const CampaignTally& tally : campaigns) {
+    const CampaignRow& campaign = tally.campaign;
+    const auto count = [&](std::uint64_t runs, const char* verdict) {
+      return runs == 0 ? "0" : hyperlink(runs_url({.campaign = campaign.id, .verdict = verdict}), grouped(runs));
+    };
+    const char* note = tally.harness_failures > 0 ? "harness failure"
+                       : campaign.ended.empty()   ? "not finished"
+                       : tally.has_problems       ? "incomplete"
+                                                  : "";
+    const TemplateFields outcomes{{"failed", tally.failed},
+                                  {"harness_failures", tally.harness_failures},
+                                  {"passed", tally.passed},
+                                  {"inconclusive", tally.silent}};
+    table.add({store_link(campaign.folder + "/", campaign.name), moment(campaign.started), note,
+               count(tally.passed + tally.failed + tally.silent + tally.harness_failures, ""),
+               count(tally.failed, "failed"), grouped(tally.fingerprints), render("serve.html#outcomes", outcomes)});
   }
-  return "<span class=\"share\">" + parts + "</span>";
+  return campaigns.empty() ? render("serve.html#no_campaigns", {}) : table.html();
 }
 
-std::string campaign_row(const CampaignTally& tally) {
-  const CampaignRow& campaign = tally.campaign;
-  const auto count = [&](std::uint64_t number, const char* unit, const std::string& link) {
-    const std::string text = number == 0 ? "0" : fmt::format("<a href=\"{}\">{}</a>", link, grouped(number));
-    return fmt::format("<td class=\"number\" data-unit=\"{}\">{}</td>", unit, text);
-  };
-  const std::uint64_t all = tally.passed + tally.failed + tally.silent + tally.harness_failures;
-  const char* note = tally.harness_failures > 0 ? "harness failure"
-                     : campaign.ended.empty()   ? "not finished"
-                     : tally.has_problems       ? "incomplete"
-                                                : "";
-  return fmt::format(
-      "<tr><td><a href=\"/store/{}/\">{}</a></td><td class=\"when\">{}</td><td class=\"soft\">{}</td>{}{}{}"
-      "<td class=\"wide\">{}</td></tr>\n",
-      linked(campaign.folder), shown(campaign.name), moment(campaign.started), note,
-      count(all, "runs", runs_link({.campaign = campaign.id})),
-      count(tally.failed, "failed", runs_link({.campaign = campaign.id, .verdict = "failed"})),
-      fmt::format("<td class=\"number\" data-unit=\"fingerprints\">{}</td>", grouped(tally.fingerprints)),
-      share_of(tally));
+// A text input of the filter, which suggests the values of the latest runs.
+TemplateFields filter_input(const char* name, const std::string& value, const RunPage& page, std::string RunRow::*of) {
+  std::set<std::string> values;
+  for (const RunRow& run : page.latest) values.insert(run.*of);
+  TemplateList suggestions;
+  for (const std::string& one : values) suggestions.push_back({{"value", one}});
+  return {{"name", name}, {"value", value}, {"suggestions", suggestions}};
 }
 
-std::string campaign_table(const std::vector<CampaignTally>& campaigns) {
-  if (campaigns.empty()) return "<p>No campaigns yet. Start one with <code>ordeal campaign general</code>.</p>\n";
-  std::string rows;
-  for (const CampaignTally& tally : campaigns) rows += campaign_row(tally);
-  return "<table class=\"list\"><thead><tr><th>campaign</th><th>started (UTC)</th><th></th><th "
-         "class=\"number\">runs</th>"
-         "<th class=\"number\">failed</th><th class=\"number\">fingerprints</th><th></th></tr></thead><tbody>\n" +
-         rows + "</tbody></table>\n";
+Markup pagination(int number, bool has_more, const std::function<std::string(int page)>& url) {
+  Markup links;
+  if (number > 1) links += hyperlink(url(number - 1), "newer");
+  if (has_more) links += hyperlink(url(number + 1), "older");
+  return links.empty() ? "" : render("serve.html#pagination", {{"number", number}, {"links", links}});
 }
 
-std::string playing_part(const PlayingRun& run) {
-  const std::string silent = run.silent_s > 2 ? fmt::format(", no output for {} s", run.silent_s) : "";
-  return fmt::format(
-      "<div class=\"finding\">\n<h3><a href=\"/store/{}/\">{}</a></h3>\n<p class=\"soft\">{} · {} events{}</p>\n"
-      "<pre>{}</pre>\n</div>\n",
-      linked(run.folder), shown(run.plan.empty() ? run.folder : run.plan), shown(run.folder), grouped(run.events),
-      silent, shown(run.last_lines, 4000));
-}
-
-// --- the filter
-
-// A text field that suggests the values that the latest runs have.
-std::string field(const char* name, const RunPage& page, std::string RunFilter::*value, std::string RunRow::*named) {
-  std::set<std::string> names;
-  for (const RunRow& run : page.latest) names.insert(run.*named);
-  std::string offered;
-  for (const std::string& one : names) {
-    if (!one.empty()) offered += fmt::format("<option value=\"{}\">", escape_markup(one));
-  }
-  return fmt::format(
-      "<label>{0}<input name=\"{0}\" value=\"{1}\" list=\"{0}s\"></label>\n<datalist id=\"{0}s\">{2}</datalist>\n",
-      name, escape_markup(page.filter.*value), offered);
-}
-
-std::string filter_form(const RunPage& page) {
-  const RunFilter& filter = page.filter;
-  std::string verdicts;
-  for (const char* verdict :
-       {"", "failed", "valid", "invalid", "unavailable", "unknown", "not-exercised", harness_failure_verdict}) {
-    const std::string_view words = *verdict == '\0'                        ? "any"
-                                   : std::string_view(verdict) == "failed" ? "any failure"
-                                                                           : verdict;
-    verdicts +=
-        fmt::format("<option value=\"{}\"{}>{}</option>", verdict, filter.verdict == verdict ? " selected" : "", words);
-  }
-  const std::string campaign =
-      filter.campaign == 0 ? ""
-                           : fmt::format("<input type=\"hidden\" name=\"campaign\" value=\"{}\">\n", filter.campaign);
-  return "<form class=\"filter\" action=\"/runs\">\n<label>verdict<select name=\"verdict\">" + verdicts +
-         "</select></label>\n" + field("plan", page, &RunFilter::plan, &RunRow::plan) +
-         field("build", page, &RunFilter::build, &RunRow::build) +
-         field("fingerprint", page, &RunFilter::fingerprint, &RunRow::fingerprint) + campaign +
-         "<button>Filter</button>\n</form>\n";
-}
-
-// `link` returns the link to a page by its number.
-std::string pages_part(int number, bool has_more, const std::function<std::string(int)>& link) {
-  std::string links;
-  if (number > 1) links += fmt::format("<a href=\"{}\">newer</a>", link(number - 1));
-  if (has_more) links += fmt::format("<a href=\"{}\">older</a>", link(number + 1));
-  if (links.empty()) return "";
-  return fmt::format("<p class=\"pages\"><span class=\"soft\">page {}</span>{}</p>\n", number, links);
-}
-
-// --- folders
-
-std::string entry_link(const std::string& folder, const StoreEntry& entry) {
-  const std::string name = entry.name + (entry.is_folder ? "/" : "");
-  return fmt::format("<a href=\"{}\">{}</a>", linked(folder + name), shown(name));
-}
-
-std::string file_table(const std::vector<StoreEntry>& entries) {
-  std::string rows;
+TemplateList file_list(const std::string& directory, const std::vector<StoreEntry>& entries) {
+  TemplateList files;
   for (const StoreEntry& entry : entries) {
-    rows += fmt::format("<tr><td>{}</td><td class=\"number\">{}</td></tr>\n", entry_link("", entry),
-                        entry.is_folder ? "" : bytes_text(entry.size));
+    const std::string name = entry.name + (entry.is_folder ? "/" : "");
+    files.push_back({{"link", hyperlink(url_path(directory + name), name)},
+                     {"size", entry.is_folder ? "" : bytes_text(entry.size)}});
   }
-  return rows.empty() ? "<p>This directory is empty.</p>\n" : "<table>\n" + rows + "</table>\n";
+  return files;
 }
 
-std::string node_table(const FolderPage& page) {
-  std::string rows;
-  for (const auto& [node, entries] : page.nodes) {
-    std::string links;
-    for (const StoreEntry& entry : entries) {
-      links += fmt::format("<td>{} <span class=\"soft\">{}</span></td>", entry_link("nodes/" + node + "/", entry),
-                           entry.is_folder ? "" : bytes_text(entry.size));
-    }
-    rows += fmt::format("<tr><th>{}</th>{}</tr>\n", shown(node), links);
-  }
-  return rows.empty() ? "" : section("Nodes", "<div class=\"scroll\"><table>\n" + rows + "</table></div>\n");
-}
-
-std::string archive_link(const std::string& folder) {
-  return fmt::format("<a href=\"/archive/{}.tar.gz\">Download all files</a>", linked(folder));
-}
-
-std::string run_banner(const RunRow& run) {
-  const std::string others = run.fingerprint.empty() ? ""
-                                                     : fmt::format("<a href=\"{}\">Runs with the same fingerprint</a>",
-                                                                   runs_link({.fingerprint = run.fingerprint}));
-  return fmt::format(
-      "<header class=\"{}\">\n<h1>{}</h1>\n<p>{}</p>\n<p class=\"run\">{} on {} · seed {} · {} UTC</p>\n"
-      "<p class=\"actions\"><a href=\"report.html\">Report</a>{}{}</p>\n</header>\n",
-      run.verdict, shown(run.verdict), shown(run.why, 600), shown(run.plan), shown(run.target), run.seed,
-      moment(run.started), archive_link(run.folder), others);
-}
-
-std::string folder_head(const FolderPage& page) {
-  if (page.run) return run_banner(*page.run);
-  const std::string name = fmt::format("<h1 class=\"plain\">{}</h1>\n", shown(page.folder));
-  if (!page.is_run) return name;
-  return name + fmt::format(
-                    "<p>This run has no verdict: it is in progress or was interrupted. <code>ordeal check</code> "
-                    "checks the history recorded so far.</p>\n<p class=\"actions\">{}</p>\n",
-                    archive_link(page.folder));
+TemplateFields run_banner(const RunRow& run) {
+  return {{"verdict", run.verdict},
+          {"why", elided(run.why, 600)},
+          {"plan", run.plan},
+          {"target", run.target},
+          {"seed", run.seed},
+          {"started", moment(run.started)},
+          {"similar", similar_runs_url(run)}};
 }
 
 }  // namespace
 
 std::string overview_page(const std::vector<PlayingRun>& playing, const std::vector<CampaignTally>& campaigns,
                           const std::vector<RunRow>& runs) {
-  const std::string now =
-      playing.empty() ? "<p>No runs are in progress.</p>\n"
-                      : fmt::format("<p><a href=\"/now\">{}</a> in progress.</p>\n", counted(playing.size(), "run"));
-  return framed_page("runs", section("In progress", now) + section("Recent campaigns", campaign_table(campaigns)) +
-                                 section("Recent runs", run_table(runs) + "<p><a href=\"/runs\">All runs</a></p>\n"));
+  return site_page("runs", "serve.html#overview",
+                   {{"active", playing.empty() ? "" : counted(playing.size(), "run")},
+                    {"campaigns", campaign_table(campaigns)},
+                    {"runs", run_table(runs)}});
 }
 
 std::string runs_page(const RunPage& page) {
-  const auto link = [&](int number) { return runs_link(page.filter, number); };
-  const std::string of = page.campaign ? fmt::format("<p>Runs of the campaign <a href=\"/store/{}/\">{}</a>, {}.</p>\n",
-                                                     linked(page.campaign->folder), shown(page.campaign->name),
-                                                     moment(page.campaign->started))
-                                       : "";
-  const std::string all = page.filter == RunFilter{} ? "" : "<p><a href=\"/runs\">All runs</a></p>\n";
-  const std::string unread =
-      page.unread == 0 ? ""
-                       : fmt::format("<p class=\"soft\">Still loading {}; this page refreshes automatically.</p>\n",
-                                     counted(page.unread, "run"));
-  return framed_page("runs",
-                     section("Runs", filter_form(page) + of + unread + run_table(page.runs) +
-                                         pages_part(page.number, page.has_more, link) + all),
-                     page.unread == 0 ? 0 : again_after_s);
+  const RunFilter& filter = page.filter;
+  TemplateList verdicts;
+  for (const std::string_view verdict :
+       {"", "failed", "valid", "invalid", "unavailable", "unknown", "not-exercised", harness_failure_verdict}) {
+    const std::string_view label = verdict.empty() ? "any" : verdict == "failed" ? "any failure" : verdict;
+    verdicts.push_back({{"value", verdict}, {"selected", filter.verdict == verdict}, {"label", label}});
+  }
+  const TemplateList inputs{filter_input("plan", filter.plan, page, &RunRow::plan),
+                            filter_input("build", filter.build, page, &RunRow::build),
+                            filter_input("fingerprint", filter.fingerprint, page, &RunRow::fingerprint)};
+  const std::optional<CampaignRow>& campaign = page.campaign;
+  const TemplateFields fields{
+      {"verdicts", verdicts},
+      {"inputs", inputs},
+      {"campaign_id", filter.campaign == 0 ? Markup() : filter.campaign},
+      {"campaign",
+       campaign ? store_link(campaign->folder + "/", campaign->name) + ", " + moment(campaign->started) : ""},
+      {"unread", page.unread == 0 ? "" : counted(page.unread, "run")},
+      {"runs", run_table(page.runs)},
+      {"pagination", pagination(page.number, page.has_more, [&](int number) { return runs_url(filter, number); })},
+      {"filtered", filter != RunFilter{}}};
+  return site_page("runs", "serve.html#runs", fields, /*refresh=*/page.unread > 0);
 }
 
 std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number, bool has_more) {
-  const auto link = [](int other) { return fmt::format("/campaigns?page={}", other); };
-  return framed_page("campaigns", section("Campaigns", campaign_table(campaigns) + pages_part(number, has_more, link)));
+  const auto url = [](int page) { return fmt::format("/campaigns?page={}", page); };
+  return site_page("campaigns", "serve.html#campaigns",
+                   {{"campaigns", campaign_table(campaigns)}, {"pagination", pagination(number, has_more, url)}});
 }
 
 std::string campaign_page(const Night& night) {
-  const std::string links = fmt::format(
-      "<p class=\"actions\"><a href=\"{}\">All runs of this campaign</a><a href=\"{}\">Failed runs</a></p>\n",
-      runs_link({.campaign = night.campaign.id}), runs_link({.campaign = night.campaign.id, .verdict = "failed"}));
-  const std::string bars = trend_bars(night.trend);
-  return framed_page(night.campaign.name, links + to_sections(night, "", bars.empty() ? "" : section("Trend", bars)));
+  return site_page(night.campaign.name, "serve.html#campaign",
+                   {{"all", runs_url({.campaign = night.campaign.id})},
+                    {"failed", runs_url({.campaign = night.campaign.id, .verdict = "failed"})},
+                    {"report", to_sections(night, "", trend_bars(night.trend))}});
 }
 
 std::string playing_page(const std::vector<PlayingRun>& playing) {
-  std::string parts;
-  for (const PlayingRun& run : playing) parts += playing_part(run);
-  return framed_page("in progress",
-                     section("Runs in progress", parts.empty() ? "<p>No runs are in progress.</p>\n" : parts),
-                     again_after_s);
+  TemplateList runs;
+  for (const PlayingRun& run : playing) {
+    runs.push_back({{"link", store_link(run.folder + "/", run.plan.empty() ? run.folder : run.plan)},
+                    {"directory", run.folder},
+                    {"events", grouped(run.events)},
+                    {"silent_s", run.silent_s > 2 ? run.silent_s : Markup()},
+                    {"log", elided(run.last_lines, 4000)}});
+  }
+  return site_page("in progress", "serve.html#in_progress", {{"runs", runs}}, /*refresh=*/true);
 }
 
 std::string folder_page(const FolderPage& page) {
-  return framed_page(page.folder, folder_head(page) + node_table(page) + section("Files", file_table(page.entries)));
+  Markup nodes;
+  for (const auto& [node, entries] : page.nodes) {
+    nodes += render("serve.html#node", {{"node", node}, {"files", file_list("nodes/" + node + "/", entries)}});
+  }
+  return site_page(page.folder, "serve.html#directory",
+                   {{"directory", page.folder},
+                    {"run", page.run ? TemplateList{run_banner(*page.run)} : TemplateList()},
+                    {"unfinished", page.is_run && !page.run},
+                    {"archive", "/archive/" + url_path(page.folder) + ".tar.gz"},
+                    {"nodes", nodes},
+                    {"files", file_list("", page.entries)}});
 }
 
 std::string refusal_page(const std::string& title, const std::string& text) {
-  return framed_page(title, section(shown(title), "<p>" + shown(text) + "</p>\n"));
+  return site_page(title, "serve.html#error", {{"title", title}, {"text", elided(text, 400)}});
 }
 
 std::vector<RunRow> newest_of(const std::vector<RunRow>& some, const std::vector<RunRow>& others, std::size_t most) {

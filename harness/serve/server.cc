@@ -18,7 +18,7 @@
 
 #include "harness/config/config_error.h"
 #include "harness/http/message_io.h"
-#include "harness/report/text/escape.h"
+#include "harness/http/url.h"
 
 namespace ordeal::harness {
 namespace {
@@ -174,7 +174,7 @@ class Server {
     }
     if (!answer.saved_as.empty()) {
       header.set(http::field::content_disposition,
-                 fmt::format("attachment; filename*=UTF-8''{}", escape_path_segment(answer.saved_as)));
+                 fmt::format("attachment; filename*=UTF-8''{}", percent_encoded(answer.saved_as)));
     }
     const bool is_archive = std::holds_alternative<std::unique_ptr<Archive>>(answer.body);
     const bool chunked = is_archive && request.version() == 11;

@@ -17,11 +17,11 @@
 #include <vector>
 
 #include "harness/campaign/campaign_index.h"
+#include "harness/http/url.h"
 #include "harness/serve/archive.h"
 #include "harness/serve/playing_runs.h"
 #include "harness/serve/single_runs.h"
 #include "harness/serve/store_files.h"
-#include "harness/serve/web_address.h"
 
 namespace ordeal::harness {
 

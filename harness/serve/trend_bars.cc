@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "harness/report/html/report_tables.h"
+#include "harness/report/table.h"
 #include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
@@ -33,19 +33,18 @@ const Measure measures[] = {
 };
 
 // `most`: the value whose bar has the full height.
-std::string bars(const std::vector<TrendRow>& nights, const Measure& measure, double most) {
-  std::string columns;
+Markup bars(const std::vector<TrendRow>& nights, const Measure& measure, double most) {
+  TemplateList list;
   for (auto night = nights.rbegin(); night != nights.rend(); ++night) {
-    const double share = most > 0 ? measure.value(*night) / most : 0;
-    columns += fmt::format("<i style=\"height:{:.0f}%;background:var({})\" title=\"{}: {}\"></i>", 100 * share,
-                           measure.colour, shown(night->night.substr(0, 10)), measure.text(*night));
+    const std::string percent = fmt::format("{:.0f}", most > 0 ? 100 * measure.value(*night) / most : 0);
+    list.push_back({{"percent", percent}, {"day", night->night.substr(0, 10)}, {"value", measure.text(*night)}});
   }
-  return fmt::format("<td class=\"when\"><span class=\"bars\">{}</span>{}</td>", columns, measure.text(nights.front()));
+  return render("serve.html#trend", {{"bars", list}, {"colour", measure.colour}, {"latest", measure.text(nights[0])}});
 }
 
 }  // namespace
 
-std::string trend_bars(const std::vector<TrendRow>& trend) {
+Markup trend_bars(const std::vector<TrendRow>& trend) {
   std::map<std::string, std::vector<TrendRow>> builds;
   std::set<std::string> nights;
   for (const TrendRow& row : trend) {
@@ -53,17 +52,16 @@ std::string trend_bars(const std::vector<TrendRow>& trend) {
     nights.insert(row.night);
   }
   if (nights.size() < 2) return "";
-  std::string head = "<th>build</th>", rows;
-  for (const Measure& measure : measures) head += fmt::format("<th>{}</th>", measure.name);
+  ReportTable table{.columns = {{.name = "build"}}};
+  for (const Measure& measure : measures) table.columns.push_back({measure.name, "when"});
   for (const auto& [build, of_build] : builds) {
-    rows += fmt::format("<tr><td>{}</td>", shown(build));
+    table.add({build});
     for (const Measure& measure : measures) {
       const auto most = std::ranges::max_element(trend, {}, measure.value);  // of all builds, so that bars compare
-      rows += bars(of_build, measure, measure.value(*most));
+      table.rows.back().cells.emplace_back(bars(of_build, measure, measure.value(*most)));
     }
-    rows += "</tr>\n";
   }
-  return "<div class=\"scroll\"><table>\n<tr>" + head + "</tr>\n" + rows + "</table></div>\n";
+  return table.html();
 }
 
 }  // namespace ordeal::harness

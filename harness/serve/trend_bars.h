@@ -3,14 +3,14 @@
 
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "harness/campaign/night.h"
+#include "harness/report/html/markup.h"
 
 namespace ordeal::harness {
 
-// `trend` has the newest night first. Returns an empty text if there are fewer than two nights.
-std::string trend_bars(const std::vector<TrendRow>& trend);
+// `trend` has the newest night first. Empty if there are fewer than two nights.
+Markup trend_bars(const std::vector<TrendRow>& trend);
 
 }  // namespace ordeal::harness

@@ -5,9 +5,10 @@
 
 #include <algorithm>
 
-#include "harness/report/html/report_tables.h"
+#include "harness/http/url.h"
 #include "harness/report/model/operations.h"
-#include "harness/report/text/escape.h"
+#include "harness/report/table.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/witness_text.h"
 
 namespace ordeal::harness {
@@ -25,10 +26,9 @@ const checker::Witness* witness_of(const Results& results) {
   return found == results.findings.end() ? nullptr : &*found->witness;
 }
 
-// One line of the table. Both texts are markup.
 struct Row {
   nanoseconds time{0};
-  std::string event = {}, log = {};
+  Markup event = {}, log = {};
   const char* style = "";
 };
 
@@ -42,7 +42,7 @@ void add_operations(const checker::Witness& witness, std::vector<Row>& rows) {
   keep_nearest(events, witness, most_operations);
   for (const PairedOperation& operation : paired_operations(events)) {
     const std::string process = process_text(operation.first().process);
-    const std::string node = shown(operation.node(), 40), call = shown(call_text(operation), 100);
+    const std::string node = elided(operation.node(), 40), call = elided(call_text(operation), 100);
     if (operation.call != nullptr) {
       rows.push_back(
           {.time = operation.call->time,
@@ -54,10 +54,9 @@ void add_operations(const checker::Witness& witness, std::vector<Row>& rows) {
     const std::string who = !answered      ? process + " gets no definite response"
                             : node.empty() ? process + " gets a response"
                                            : fmt::format("{} responds to {}", node, process);
-    rows.push_back({.time = operation.completion->time,
-                    .event = fmt::format("{}: {} → {}{}", who, call, shown(answer_text(operation, witness), 100),
-                                         impossible ? " <strong>✗ impossible</strong>" : ""),
-                    .style = impossible ? "bad" : ""});
+    Markup event = fmt::format("{}: {} → {}", who, call, elided(answer_text(operation, witness), 100));
+    if (impossible) event += " " + render("page.html#strong", {{"text", "✗ impossible"}});
+    rows.push_back({.time = operation.completion->time, .event = event, .style = impossible ? "bad" : ""});
   }
 }
 
@@ -65,8 +64,8 @@ void add_operations(const checker::Witness& witness, std::vector<Row>& rows) {
 void add_faults(const std::vector<FaultSpan>& faults, const Window& window, std::vector<Row>& rows) {
   for (const FaultSpan& fault : faults) {
     if (!fault.effect || fault.injected > window.to || fault.healed.value_or(window.to) < window.from) continue;
-    const std::string name = shown(fault.fault, 60);
-    const std::string struck = fault.struck.empty() ? "" : " (" + shown(fault.struck, 100) + ")";
+    const std::string name = elided(fault.fault, 60);
+    const std::string struck = fault.struck.empty() ? "" : " (" + elided(fault.struck, 100) + ")";
     rows.push_back({.time = fault.injected, .event = "fault: " + name + struck, .style = "nemesis"});
     if (fault.healed && *fault.healed <= window.to) {
       rows.push_back({.time = *fault.healed, .event = "healed: " + name + struck, .style = "nemesis"});
@@ -81,7 +80,7 @@ void add_leaders(const std::vector<Leadership>& leaders, const Window& window, s
     if (leader.since > window.to || (leader.since < window.from && followed)) continue;
     const std::string term = leader.term == 0 ? "" : fmt::format(", in term {}", leader.term);
     rows.push_back({.time = leader.since,
-                    .event = shown(leader.node, 40) + " reports that it is leader" + term,
+                    .event = elided(leader.node, 40) + " reports that it is leader" + term,
                     .style = "nemesis"});
   }
 }
@@ -90,19 +89,17 @@ void add_exits(const std::vector<NodeExit>& exits, const Window& window, std::ve
   for (const NodeExit& exit : exits) {
     if (exit.expected || !window.holds(exit.time)) continue;
     rows.push_back({.time = exit.time,
-                    .event = fmt::format("{} exited unexpectedly: {}", shown(exit.node, 40), shown(exit.status, 100)),
+                    .event = fmt::format("{} exited unexpectedly: {}", elided(exit.node, 40), elided(exit.status, 100)),
                     .style = "bad"});
   }
 }
 
 Row row_of(const LogLine& line, const std::string& nodes) {
-  const std::string node = shown(line.node, 40);
-  const std::string name = nodes.empty()
-                               ? node
-                               : fmt::format("<a href=\"{}/{}/{}\">{}</a>", escape_markup(nodes),
-                                             escape_path_segment(line.node), escape_path_segment(line.file), node);
+  Markup node = elided(line.node, 40);
+  if (!nodes.empty()) node = hyperlink(nodes + "/" + url_segment(line.node) + "/" + url_segment(line.file), node);
   return {.time = line.time,
-          .log = fmt::format("{}<span class=\"note\">:{}</span> {}", name, line.number, shown(line.text, 300)),
+          .log = render("report.html#log_line",
+                        {{"node", node}, {"number", line.number}, {"text", elided(line.text, 300)}}),
           .style = line.by_harness ? "weak" : ""};
 }
 
@@ -143,8 +140,8 @@ std::vector<nanoseconds> moments_of(const Results& results) {
   return moments;
 }
 
-std::string moment_table(const Results& results, const HistoryDigest& history, const std::vector<LogLine>& log,
-                         const std::string& nodes) {
+Markup moment_table(const Results& results, const HistoryDigest& history, const std::vector<LogLine>& log,
+                    const std::string& nodes) {
   const std::vector<nanoseconds> moments = moments_of(results);
   if (moments.empty()) return "";
   const auto [first, last] = std::ranges::minmax(moments);
@@ -161,16 +158,15 @@ std::string moment_table(const Results& results, const HistoryDigest& history, c
   std::ranges::stable_sort(rows, {}, &Row::time);
 
   const bool dated = results.zero_unix.count() != 0;
-  std::string body;
+  ReportTable table{.caption = caption(results, history, log) + ".", .style = "moment"};
+  table.columns = {{"time (s)", "number"}, {"clients, faults, leaders"}, {"node logs"}};
+  if (dated) table.columns.insert(table.columns.begin(), ReportTable::Column{"UTC", "number"});
   for (const Row& row : rows) {
-    body += fmt::format("<tr class=\"{}\">{}<td class=\"number\">{:.3f}</td><td>{}</td><td>{}</td></tr>\n", row.style,
-                        dated ? "<td class=\"number\">" + clock_text(results.zero_unix + row.time) + "</td>" : "",
-                        std::chrono::duration<double>(row.time).count(), row.event, row.log);
+    table.add({fmt::format("{:.3f}", std::chrono::duration<double>(row.time).count()), row.event, row.log}, row.style);
+    std::vector<ReportTable::Cell>& cells = table.rows.back().cells;
+    if (dated) cells.emplace(cells.begin(), clock_text(results.zero_unix + row.time));
   }
-  return fmt::format(
-      "<table class=\"moment\"><caption>{}.</caption><thead><tr>{}<th class=\"number\">time (s)</th><th>clients, "
-      "faults, leaders</th><th>node logs</th></tr></thead><tbody>\n{}</tbody></table>\n",
-      caption(results, history, log), dated ? "<th class=\"number\">UTC</th>" : "", body);
+  return table.html();
 }
 
 }  // namespace ordeal::harness

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/html/markup.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/log_line.h"
 #include "harness/report/model/results.h"
@@ -23,7 +24,7 @@ namespace ordeal::harness {
 std::vector<std::chrono::nanoseconds> moments_of(const Results& results);
 
 // An HTML table; empty if there are no moments. `nodes`: the folder with the nodes' logs, for links; empty: no links.
-std::string moment_table(const Results& results, const HistoryDigest& history, const std::vector<LogLine>& log,
-                         const std::string& nodes);
+Markup moment_table(const Results& results, const HistoryDigest& history, const std::vector<LogLine>& log,
+                    const std::string& nodes);
 
 }  // namespace ordeal::harness

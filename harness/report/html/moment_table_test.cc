@@ -33,7 +33,7 @@ TEST(MomentTable, HasOperationsAndLinesOfLogsInTheOrderOfTheirTimes) {
   const SampleRun run = violation();
   const std::vector<LogLine> log = {
       {.time = milliseconds(12'044), .node = "n4", .file = "stderr.log", .number = 17, .text = "term 2: follower"}};
-  const std::string table = moment_table(run.results, digest_of(run.history), log, "nodes");
+  const std::string table = moment_table(run.results, digest_of(run.history), log, "nodes").str();
   EXPECT_EQ(why_not_well_formed(table), "");
   const std::size_t write = place(table, "process 1 sends a request to n2: write 38");
   const std::size_t line = place(table, "<a href=\"nodes/n4/stderr.log\">n4</a><span class=\"note\">:17</span> term 2");
@@ -55,7 +55,7 @@ TEST(MomentTable, SaysWhatHadStruckAndWhoLed) {
        checker::of_nemesis(5, "pause",
                            {{"id", 1}, {"phase", "injected"}, {"nodes", checker::List{"n4"}}, {"effect", true}}),
        checker::of_nemesis(9, "leader", {{"node", "n1"}, {"leads", true}, {"term", 3}})});
-  const std::string table = moment_table(run.results, digest_of(run.history), {}, "nodes");
+  const std::string table = moment_table(run.results, digest_of(run.history), {}, "nodes").str();
   place(table, "fault: pause (n4)");
   place(table, "n1 reports that it is leader, in term 3");
   EXPECT_EQ(table.find("n5 reports"), std::string::npos) << "long over";
@@ -66,7 +66,7 @@ TEST(MomentTable, LinesOfLogsStayText) {
   const SampleRun run = violation();
   const std::string hostile = "<script>alert(1)</script><img src=x onerror=alert(1)>\"'&";
   const std::vector<LogLine> log = {{.time = seconds(12), .node = hostile, .file = hostile, .text = hostile}};
-  const std::string table = moment_table(run.results, digest_of(run.history), log, "nodes");
+  const std::string table = moment_table(run.results, digest_of(run.history), log, "nodes").str();
   EXPECT_EQ(why_not_well_formed(table), "");
   EXPECT_EQ(table.find("<script"), std::string::npos);
   EXPECT_EQ(table.find("<img"), std::string::npos);
@@ -76,14 +76,14 @@ TEST(MomentTable, LinesOfLogsStayText) {
 TEST(MomentTable, WithoutAViolationItIsAboutNodesThatEndedOrTheEndOfTheRun) {
   Results results;
   EXPECT_TRUE(moments_of(results).empty());
-  EXPECT_EQ(moment_table(results, {}, {}, ""), "");
+  EXPECT_EQ(moment_table(results, {}, {}, "").str(), "");
   results.verdict = Verdict::unavailable;
   results.ended = seconds(60);
   EXPECT_EQ(moments_of(results), std::vector<std::chrono::nanoseconds>{seconds(60)});
   results.exits = {{.node = "n1", .time = seconds(4), .expected = true, .status = "signal 9", .last_lines = {}},
                    {.node = "n2", .time = seconds(7), .expected = false, .status = "signal 6", .last_lines = {}}};
   EXPECT_EQ(moments_of(results), std::vector<std::chrono::nanoseconds>{seconds(7)});
-  place(moment_table(results, {}, {}, ""), "n2 exited unexpectedly: signal 6");
+  place(moment_table(results, {}, {}, "").str(), "n2 exited unexpectedly: signal 6");
 }
 
 }  // namespace

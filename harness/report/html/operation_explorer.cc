@@ -11,7 +11,6 @@
 #include <span>
 #include <vector>
 
-#include "harness/report/html/explorer_script.h"
 #include "harness/report/model/operations.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/escape.h"
@@ -43,19 +42,6 @@ class NumberedNames {
  private:
   std::vector<std::string> names_;
 };
-
-// JSON as data within a page, escaped so that nothing in it can end the element that contains it.
-std::string data_text(const json::value& value) {
-  std::string text;
-  for (const char c : json::serialize(value)) {
-    if (c == '<' || c == '>' || c == '&') {
-      text += fmt::format("\\u{:04x}", static_cast<int>(c));
-    } else {
-      text += c;
-    }
-  }
-  return text;
-}
 
 // The returns of the impossible operations, by Event::index, for every key that fails.
 std::set<std::uint64_t> impossible_returns(const Results& results) {
@@ -137,7 +123,7 @@ const checker::Witness* first_witness(const Results& results) {
 
 }  // namespace
 
-std::string operation_explorer(const Results& results, const checker::History& events) {
+Markup operation_explorer(const Results& results, const checker::History& events) {
   const std::vector<PairedOperation> paired = paired_operations(events);
   if (paired.empty() || !has_times(events)) return "";
   const std::span<const PairedOperation> operations = that_fit(paired);
@@ -162,17 +148,9 @@ std::string operation_explorer(const Results& results, const checker::History& e
           ? "All operations of the run"
           : fmt::format("{} of {} operations, invoked between {} and {}", grouped(operations.size()), grouped(in_all),
                         moment_text(operations.front().first().time), moment_text(operations.back().first().time));
-  return fmt::format(
-      "<div id=\"explorer\"><p class=\"caption\">{}. Drag to pan; click an operation for details. To view another "
-      "time, run <code>ordeal report RUN --at 4.2s</code>.</p>\n"
-      "<div class=\"controls\"></div><canvas tabindex=\"0\"></canvas><p class=\"told\" aria-live=\"polite\">This "
-      "section requires JavaScript.</p></div>\n"
-      "<script type=\"application/json\" id=\"operations\">{}</script>\n<script>{}</script>\n",
-      which, data_text(data), explorer_script);
-}
-
-std::string explorer_script_hash() {
-  return fmt::format("'sha256-{}'", explorer_script_sha256);
+  return render("report.html#explorer", {{"scope", which},
+                                         {"data", Markup::script_data(json::serialize(data))},
+                                         {"script", Markup::asset("explorer.js")}});
 }
 
 }  // namespace ordeal::harness

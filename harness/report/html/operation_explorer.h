@@ -6,18 +6,14 @@
 
 #pragma once
 
-#include <string>
-
 #include "checker/event.h"
+#include "harness/report/html/markup.h"
 #include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 
 // `events`: calls and returns, as OperationWindow returns them. Empty if there are none. If their values are long, only
 // those in the middle are shown, so that the page stays small.
-std::string operation_explorer(const Results& results, const checker::History& events);
-
-// For the page's policy: "'sha256-...'".
-std::string explorer_script_hash();
+Markup operation_explorer(const Results& results, const checker::History& events);
 
 }  // namespace ordeal::harness

@@ -12,7 +12,6 @@
 #include <fstream>
 #include <string>
 
-#include "harness/report/html/explorer_script.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/report/testing/well_formed.h"
 
@@ -30,7 +29,7 @@ boost::json::value data_of(const std::string& html) {
 TEST(OperationExplorer, HoldsEveryOperationWithWhatItAskedAndWasTold) {
   const SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
   const checker::Witness& witness = *run.results.findings[0].witness;
-  const std::string html = operation_explorer(run.results, witness.operations);
+  const std::string html = operation_explorer(run.results, witness.operations).str();
   EXPECT_EQ(why_not_well_formed(html), "");
   const boost::json::value data = data_of(html);
   EXPECT_EQ(boost::json::serialize(data.at("keys")), R"(["7"])");
@@ -47,7 +46,7 @@ TEST(OperationExplorer, TextsStayText) {
   SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
   const std::string hostile = "</script><script>alert(1)</script>&\"\xff";
   for (checker::Event& event : run.history) event.key = event.node = event.f = event.error = hostile;
-  const std::string html = operation_explorer(run.results, run.history);
+  const std::string html = operation_explorer(run.results, run.history).str();
   EXPECT_EQ(why_not_well_formed(html), "");
   EXPECT_EQ(html.find("alert(1)</script>"), std::string::npos);
   EXPECT_TRUE(data_of(html).at("nodes").at(0).as_string().starts_with("</script><script>alert(1)"));
@@ -56,17 +55,17 @@ TEST(OperationExplorer, TextsStayText) {
 TEST(OperationExplorer, StaysSmallWhereValuesAreLong) {
   SampleRun run = sample_run({.operations = 8'000});
   for (checker::Event& event : run.history) event.value = std::string(1'000, 'x');
-  const std::string html = operation_explorer(run.results, run.history);
+  const std::string html = operation_explorer(run.results, run.history).str();
   EXPECT_LT(html.size(), 180'000U);
   EXPECT_GT(data_of(html).at("operations").as_array().size(), 500U);
 }
 
 TEST(OperationExplorer, IsNotThereWithoutOperationsOrTimes) {
   const SampleRun run = sample_run({.operations = 100});
-  EXPECT_EQ(operation_explorer(run.results, {}), "");
+  EXPECT_EQ(operation_explorer(run.results, {}).str(), "");
   checker::History untimed = run.history;
   for (checker::Event& event : untimed) event.time = {};
-  EXPECT_EQ(operation_explorer(run.results, untimed), "");
+  EXPECT_EQ(operation_explorer(run.results, untimed).str(), "");
 }
 
 // The hash that `sha256sum` prints, in base64.
@@ -88,9 +87,14 @@ std::string sha256_of(std::string_view text) {
   return base64.substr(0, 43) + "=";
 }
 
-// Otherwise a browser would not run the script. After a change of the script the failure shows its new hash.
+// Otherwise a browser would not run the script.
 TEST(OperationExplorer, TheScriptHasTheHashThatThePageNames) {
-  EXPECT_EQ(explorer_script_sha256, sha256_of(explorer_script));
+  SampleRun run = sample_run({.operations = 100});
+  run.links.operations = run.history;
+  const std::string html = to_html(run.results, digest_of(run.history), run.links), tag = "<script>";
+  const std::size_t begin = html.find(tag) + tag.size();
+  const std::string script = html.substr(begin, html.find("</script>", begin) - begin);
+  EXPECT_NE(html.find("script-src 'sha256-" + sha256_of(script) + "'"), std::string::npos);
 }
 
 }  // namespace

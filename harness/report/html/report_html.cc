@@ -4,20 +4,22 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <utility>
+#include <set>
+#include <span>
 #include <vector>
 
+#include "harness/http/url.h"
 #include "harness/report/html/moment_table.h"
 #include "harness/report/html/operation_explorer.h"
-#include "harness/report/html/report_style.h"
-#include "harness/report/html/report_tables.h"
 #include "harness/report/html/run_chart.h"
 #include "harness/report/html/witness_cycle.h"
 #include "harness/report/html/witness_timeline.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/fault_spans.h"
+#include "harness/report/model/operations.h"
+#include "harness/report/table.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/coverage_words.h"
-#include "harness/report/text/escape.h"
 #include "harness/report/text/promise_words.h"
 #include "harness/report/text/quantities.h"
 #include "harness/report/text/verdict_words.h"
@@ -30,167 +32,232 @@ using checker::Verdict;
 
 constexpr std::size_t most_details = 50, most_before_witness = 4, longest_text = 6'000, longest_plan = 200'000;
 
-std::string section(const std::string& title, const std::string& body) {
-  return body.empty() ? "" : fmt::format("<section>\n<h2>{}</h2>\n{}</section>\n", title, body);
-}
-
 // Empty if there are no texts.
-std::string bullet_list(const std::vector<std::string>& texts) {
-  std::string items;
-  for (const std::string& text : texts) items += "<li>" + shown(text, longest_text) + "</li>\n";
-  return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
+Markup bullet_list(const std::vector<std::string>& texts) {
+  TemplateList items;
+  for (const std::string& text : texts) items.push_back({{"text", elided(text, longest_text)}});
+  return items.empty() ? Markup() : render("page.html#list", {{"items", items}});
 }
 
-// What was promised, and what was seen instead.
-std::string broken_promise(const Results& results) {
+Markup yes_or_no(bool yes) {
+  return yes ? "yes" : render("page.html#strong", {{"text", "no"}});
+}
+
+Markup banner(const Results& results) {
   const auto worst = std::ranges::max_element(results.findings, {}, &Finding::verdict);
-  const bool broken = worst != results.findings.end() && worst->verdict >= Verdict::unavailable;
-  if (!broken) return "";
-  const std::string promise = promise_words(worst->check);
-  const std::string promised = promise.empty() ? "" : "<dt>Expected</dt><dd>" + shown(promise) + "</dd>";
-  return fmt::format("<dl class=\"promise\">{}<dt>Observed</dt><dd>{}. <a href=\"#finding-0\">Details</a></dd></dl>\n",
-                     promised, shown(worst->summary, 400));
+  const bool violated = worst != results.findings.end() && worst->verdict >= Verdict::unavailable;
+  return render("report.html#banner",
+                {{"verdict", checker::to_string(results.verdict)},
+                 {"headline", verdict_word(results.verdict)},
+                 {"meaning", verdict_meaning(results.verdict)},
+                 {"exit_code", static_cast<int>(exit_code_of(results.verdict))},
+                 {"expected", violated ? promise_words(worst->check) : ""},
+                 {"observed", violated ? elided(worst->summary, 400) : ""},
+                 {"plan", results.plan},
+                 {"target", results.target},
+                 {"seed", results.seed},
+                 {"started", results.started},
+                 {"load", duration_text(results.load_ended - results.load_began)},
+                 {"build", results.build.sha256.empty() ? "" : elided(build_text(results.build), 400)}});
 }
 
-std::string banner(const Results& results) {
-  std::string run;
-  if (!results.plan.empty()) {
-    run = fmt::format("<p class=\"run\">{} on {} · seed {} · {} · {} of load</p>\n", shown(results.plan),
-                      shown(results.target), results.seed, shown(results.started),
-                      duration_text(results.load_ended - results.load_began));
-    if (!results.build.sha256.empty()) run += "<p class=\"run\">" + shown(build_text(results.build)) + "</p>\n";
-  }
-  return fmt::format("<header class=\"{}\">\n<h1>{}</h1>\n<p>{} Exit code {}.</p>\n{}{}</header>\n",
-                     checker::to_string(results.verdict), verdict_word(results.verdict),
-                     verdict_meaning(results.verdict), static_cast<int>(exit_code_of(results.verdict)),
-                     broken_promise(results), run);
-}
-
-std::string figure(const char* name, const std::string& value, const std::string& note) {
-  return fmt::format("<div><dt>{}</dt><dd>{}<span class=\"note\">{}</span></dd></div>\n", name, value, note);
-}
-
-std::string figures(const Results& results) {
+Markup figures(const Results& results) {
   const OutcomeCounts all = all_operations(results);
   FaultCounts faults;
   for (const auto& [fault, counts] : results.faults) {
     faults.injected += counts.injected;
     faults.with_effect += counts.with_effect;
   }
-  return "<dl class=\"figures\">\n" +
-         figure("operations", grouped(all.total()),
-                fmt::format("ok {}, fail {}, info {}", grouped(all.ok), grouped(all.fail), grouped(all.info))) +
-         (results.latencies.max.count() == 0
-              ? figure("latency", "–", all.ok == 0 ? "no operation succeeded" : "the history has no timestamps")
-              : figure("latency p50", duration_text(results.latencies.p50),
-                       fmt::format("p99 {}, max {}", duration_text(results.latencies.p99),
-                                   duration_text(results.latencies.max)))) +
-         figure("max stall", results.longest_stall.count() == 0 ? "–" : duration_text(results.longest_stall),
-                "without a successful operation") +
-         figure("faults with effect", grouped(faults.with_effect), "of " + grouped(faults.injected) + " injected") +
-         figure("unexpected node exits", grouped(unexpected_exits(results).size()),
-                "of " + counted(results.exits.size(), "exit") + " in total") +
-         "</dl>\n";
-}
-
-std::string witness_part(const checker::Witness& witness, const std::string& id) {
-  const std::string key = witness.key.has_value() ? ", key <code>" + shown(*witness.key, 100) + "</code>" : "";
-  std::string states = bullet_list(witness.last_states);
-  if (!states.empty())
-    states = "<h3>Possible states just before this operation, and why each is ruled out</h3>\n" + states;
-  return fmt::format(
-      "<div class=\"witness\">\n<p class=\"explanation\">{}</p>\n{}<h3>Relevant operations{}</h3>\n{}{}</div>\n",
-      shown(witness.explanation, longest_text), witness_cycle(witness, id + "-cycle"), key,
-      witness_timeline(witness, id), states);
-}
-
-std::string finding_part(const Finding& finding, std::size_t number) {
-  std::vector<std::string> sentences = finding.details;
-  if (sentences.size() > most_details) {
-    sentences.resize(most_details);
-    sentences.push_back(fmt::format("and {} more in results.json", finding.details.size() - most_details));
+  TemplateList list;
+  const auto add = [&](const char* name, const std::string& value, const std::string& note) {
+    list.push_back({{"name", name}, {"value", value}, {"note", note}});
+  };
+  add("operations", grouped(all.total()),
+      fmt::format("ok {}, fail {}, info {}", grouped(all.ok), grouped(all.fail), grouped(all.info)));
+  if (const auto [p50, p99, max] = results.latencies; max.count() == 0) {
+    add("latency", "–", all.ok == 0 ? "no operation succeeded" : "the history has no timestamps");
+  } else {
+    add("latency p50", duration_text(p50), fmt::format("p99 {}, max {}", duration_text(p99), duration_text(max)));
   }
-  std::string details = bullet_list(sentences);
-  std::string witness;
-  if (finding.witness) witness = witness_part(*finding.witness, fmt::format("witness-{}", number));
+  add("max stall", results.longest_stall.count() == 0 ? "–" : duration_text(results.longest_stall),
+      "without a successful operation");
+  add("faults with effect", grouped(faults.with_effect), "of " + grouped(faults.injected) + " injected");
+  add("unexpected node exits", grouped(unexpected_exits(results).size()),
+      "of " + counted(results.exits.size(), "exit") + " in total");
+  return render("report.html#figures", {{"figures", list}});
+}
+
+Markup witness_part(const checker::Witness& witness, const std::string& id) {
+  return render("report.html#witness", {{"explanation", elided(witness.explanation, longest_text)},
+                                        {"cycle", witness_cycle(witness, id + "-cycle")},
+                                        {"key", elided(witness.key.value_or(""), 100)},
+                                        {"timeline", witness_timeline(witness, id)},
+                                        {"states", bullet_list(witness.last_states)}});
+}
+
+Markup finding_part(const Finding& finding, std::size_t number) {
+  std::vector<std::string> details = finding.details;
+  if (details.size() > most_details) {
+    details.resize(most_details);
+    details.push_back(fmt::format("and {} more in results.json", finding.details.size() - most_details));
+  }
   // If there are many details, they go below the witness, which is what the reader looks for.
-  if (finding.witness && finding.details.size() > most_before_witness) {
-    witness += fmt::format("<details><summary>{} from this check</summary>\n{}</details>\n",
-                           counted(finding.details.size(), "more detail"), std::exchange(details, ""));
+  const bool folded = finding.witness && details.size() > most_before_witness;
+  return render(
+      "report.html#finding",
+      {{"number", number},
+       {"verdict", checker::to_string(finding.verdict)},
+       {"holds", finding.verdict == Verdict::valid && details.empty() && !finding.witness},
+       {"check", finding.check},
+       {"summary", elided(finding.summary, longest_text)},
+       {"details", bullet_list(details)},
+       {"folded", folded ? counted(finding.details.size(), "more detail") : ""},
+       {"witness", finding.witness ? witness_part(*finding.witness, fmt::format("witness-{}", number)) : ""}});
+}
+
+std::vector<ReportTable::Cell> failing_key_row(const Finding& finding) {
+  if (!finding.witness) return {finding.summary};
+  const checker::Witness& witness = *finding.witness;
+  const PairedOperation operation{.call = &witness.call, .completion = &witness.completion};
+  Markup what = elided(call_text(operation), 60) + " → " + elided(outcome_text(operation), 60);
+  if (!witness.operations.empty()) {  // if very many keys fail, the results explain only the first ones
+    what = render("page.html#details", {{"summary", what}, {"content", elided(witness.explanation, 2'000)}});
   }
-  const std::string verdict = checker::to_string(finding.verdict);
-  const bool holds = finding.verdict == Verdict::valid && details.empty() && !finding.witness;
-  return fmt::format(
-      "<div class=\"finding{6}\" id=\"finding-{5}\">\n<h3><span class=\"badge {0}\">{0}</span> "
-      "{1}</h3>\n<p>{2}</p>\n{3}{4}</div>\n",
-      verdict, shown(finding.check), shown(finding.summary, longest_text), details, witness, number,
-      holds ? " holds" : "");
+  return {elided(witness.key.value_or(""), 60),
+          hyperlink(fmt::format("#event-{}", witness.completion.index), moment_text(witness.completion.time)),
+          elided(operation.node(), 40), process_text(witness.call.process), what};
 }
 
-std::string findings(const Results& results) {
-  const std::vector<Finding> sorted = worst_first(results.findings);
-  std::string parts;
-  for (std::size_t at = 0; at < sorted.size(); ++at) parts += finding_part(sorted[at], at);
-  return parts.empty() ? "<p>No checks were enabled.</p>\n" : parts;
-}
-
-std::string coverage_part(const Results& results) {
-  const std::string words = coverage_words(results);
-  return words.empty() ? "" : "<p>" + shown(words) + ".</p>\n" + coverage_table(results.coverage);
-}
-
-std::string link(const std::string& path, const char* what) {
-  return path.empty() ? "" : fmt::format("<li><a href=\"{0}\">{0}</a>: {1}</li>\n", escape_markup(path), what);
-}
-
-std::string repeat_part(const Results& results, const ReportLinks& links) {
-  std::string body;
-  if (!results.repeat_command.empty()) {
-    body += fmt::format("<p>Click the command to select it.</p>\n<pre class=\"copy\">{}</pre>\n",
-                        escape_markup(results.repeat_command));
+// If several keys fail, a node or a time may be what they have in common.
+Markup failing_keys_table(const Results& results) {
+  if (results.other_keys.empty()) return {};
+  ReportTable table{.caption = "Keys are checked independently and listed in order of failure",
+                    .columns = {{"key"}, {"failed at", "number"}, {"node"}, {"process"}, {"impossible operation"}},
+                    .rest_in = "results.json"};
+  for (const Finding& finding : results.findings) {
+    const bool has_key = finding.witness && finding.witness->key;
+    if (has_key && finding.check == results.other_keys.front().check) table.add(failing_key_row(finding));
   }
-  if (!links.plan_yaml.empty()) {
-    body += fmt::format("<details><summary>Full plan</summary>\n<pre>{}</pre></details>\n",
-                        shown(links.plan_yaml, longest_plan));
+  for (const Finding& finding : results.other_keys) table.add(failing_key_row(finding));
+  return table.html();
+}
+
+Markup error_table(const Results& results) {
+  ReportTable table{
+      .caption = "Errors (fail and info)", .columns = {{"error"}, {"count", "number"}}, .rest_in = "results.json"};
+  for (const auto& [error, count] : most_frequent_first(results.errors)) table.add({error, grouped(count)});
+  return table.html();
+}
+
+Markup fault_table(const std::vector<FaultSpan>& spans) {
+  ReportTable table{.caption = "In order of injection", .rest_in = "history.jsonl"};
+  table.columns = {{"id", "number"},
+                   {"fault"},
+                   {"nodes (| partitioned from, ⊘ cannot receive from)"},
+                   {"injected", "number"},
+                   {"duration", "number"},
+                   {"effect"},
+                   {"observed"}};
+  for (const FaultSpan& span : spans) {
+    table.add({std::to_string(span.id), span.fault, span.struck, duration_text(span.injected),
+               span.healed ? duration_text(*span.healed - span.injected) : "never healed", yes_or_no(span.effect),
+               span.evidence + (span.evidence.empty() || span.note.empty() ? "" : "; ") + span.note},
+              span.effect ? "" : "weak");
   }
-  const std::string files = link(links.results, "machine-readable results") +
-                            link(links.history, "every invocation and completion, one JSON object per line") +
-                            link(links.schedule, "the generated fault schedule") + link(links.plan, "the plan") +
-                            link(links.log, "the harness log");
-  return files.empty() ? body : body + "<h3>Run directory</h3>\n<ul>\n" + files + "</ul>\n";
+  return table.html();
+}
+
+Markup coverage_table(const std::vector<SituationSeen>& points) {
+  ReportTable table{.caption = "A hit counts for every fault that was active or had healed less than a second earlier",
+                    .columns = {{"coverage point"}, {"hits", "number"}, {"active faults, or why it was not reached"}}};
+  for (const SituationSeen& point : points) {
+    if (point.times > 0) table.add({point.meaning, grouped(point.times), fault_count_words(point.under)});
+  }
+  for (const SituationSeen& point : points) {
+    if (point.times == 0) table.add({point.meaning, "never", point.why_never}, "weak");
+  }
+  return table.html();
+}
+
+Markup node_logs(const std::string& node, const ReportLinks& links, const std::vector<std::string>& last_lines = {}) {
+  constexpr std::size_t most_lines = 20;
+  std::string text;
+  for (const std::string& line : std::span(last_lines).last(std::min(last_lines.size(), most_lines))) {
+    text += elided(line, 400) + "\n";
+  }
+  const std::string directory = links.nodes.empty() ? "" : links.nodes + "/" + url_segment(node);
+  return render("report.html#logs", {{"directory", directory}, {"last_lines", text}});
+}
+
+Markup exit_table(std::vector<NodeExit> exits, const ReportLinks& links) {
+  ReportTable table{.caption = "Node exits (unexpected exits first)", .rest_in = "results.json"};
+  table.columns = {{"node"}, {"time", "number"}, {"status"}, {"expected"}, {"logs and last lines"}};
+  std::ranges::stable_sort(exits, {}, &NodeExit::expected);
+  for (const NodeExit& exit : exits) {
+    table.add({exit.node, duration_text(exit.time), exit.status, yes_or_no(exit.expected),
+               node_logs(exit.node, links, exit.last_lines)},
+              exit.expected ? "" : "bad");
+  }
+  return table.html();
+}
+
+Markup frozen_table(const Results& results, const ReportLinks& links) {
+  if (links.nodes.empty()) return {};
+  ReportTable table{.caption = "Data, logs and status, copied while all nodes were paused after the violation"};
+  table.columns = {{"node"}, {"copies"}, {"files", "number"}, {"size", "number"}, {"status"}, {"not copied"}};
+  for (const FrozenNode& node : results.frozen) {
+    const std::string path = links.nodes + "/" + url_segment(node.node) + "/frozen";
+    table.add({node.node, hyperlink(path + "/", path) + " " + hyperlink(path + "/status.json", "status.json"),
+               grouped(node.files), bytes_text(node.bytes), node.status,
+               node.skipped.empty() ? "nothing" : bullet_list(node.skipped)});
+  }
+  return table.html();
+}
+
+TemplateList node_list(const Results& results, const HistoryDigest& history, const ReportLinks& links) {
+  if (links.nodes.empty()) return {};
+  std::set<std::string> nodes = history.nodes();
+  for (const NodeExit& exit : results.exits) nodes.insert(exit.node);
+  TemplateList list;
+  for (const std::string& node : nodes) list.push_back({{"node", elided(node, 400)}, {"logs", node_logs(node, links)}});
+  return list;
 }
 
 }  // namespace
 
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links) {
+  Markup findings;
+  std::size_t number = 0;
+  for (const Finding& finding : worst_first(results.findings)) findings += finding_part(finding, number++);
+  const bool witnessed = std::ranges::any_of(results.findings, [](const auto& one) { return one.witness.has_value(); });
+  const TemplateFields fields{
+      {"banner", banner(results)},
+      {"failed", results.verdict >= Verdict::unavailable},
+      {"figures", figures(results)},
+      {"findings", findings},
+      {"events_near", witnessed && !results.suspects.empty() ? "impossible operation" : "failure"},
+      {"events", bullet_list(results.suspects) + moment_table(results, history, links.log_lines, links.nodes)},
+      {"failing_keys", failing_keys_table(results)},
+      {"explorer", operation_explorer(results, links.operations)},
+      {"chart", run_chart(results, history)},
+      {"coverage", coverage_words(results)},
+      {"coverage_points", coverage_table(results.coverage.situations)},
+      {"operations", operation_table(results).html()},
+      {"errors", error_table(results)},
+      {"fault_counts", fault_count_table(results).html()},
+      {"faults", fault_table(history.faults())},
+      {"frozen", frozen_table(results, links)},
+      {"exits", exit_table(results.exits, links)},
+      {"nodes", node_list(results, history, links)},
+      {"command", results.repeat_command},
+      {"plan_yaml", elided(links.plan_yaml, longest_plan)},
+      {"results", links.results},
+      {"history", links.history},
+      {"schedule", links.schedule},
+      {"plan", links.plan},
+      {"log", links.log}};
   const std::string title = verdict_word(results.verdict) + (results.plan.empty() ? "" : ": " + results.plan);
-  const std::vector<FaultSpan>& spans = history.faults();
-  const std::string tables =
-      "<div class=\"columns\"><div>" + operation_table(results) + "</div><div>" + error_table(results) +
-      fault_count_table(results) + "</div></div>\n" +
-      (spans.empty() ? "" : "<details open=\"\"><summary>All faults</summary>\n" + fault_table(spans) + "</details>\n");
-  const std::string found = section("Findings", findings(results));
-  const bool of_an_operation =
-      !results.suspects.empty() &&
-      std::ranges::any_of(results.findings, [](const Finding& one) { return one.witness.has_value(); });
-  const bool failed = results.verdict >= Verdict::unavailable;  // then the findings come before all figures
-  // The page loads nothing and runs no script but ours; the policy makes the browser enforce that.
-  return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; "
-         "script-src " +
-         explorer_script_hash() + "\">\n<title>" + shown(title) + " · ordeal</title>\n<style>" +
-         std::string(report_style) + "</style>\n</head>\n<body>\n<main>\n" + banner(results) +
-         (failed ? found + figures(results) : figures(results) + found) +
-         section(of_an_operation ? "Events near the impossible operation" : "Events near the failure",
-                 bullet_list(results.suspects) + moment_table(results, history, links.log_lines, links.nodes)) +
-         section("Failing keys", failing_keys_table(results)) +
-         section("Operation explorer", operation_explorer(results, links.operations)) +
-         section("Run timeline", run_chart(results, history)) + section("Coverage", coverage_part(results)) +
-         section("Operations and faults", tables) +
-         section("Nodes",
-                 frozen_table(results, links) + exit_table(results, links) + node_links(results, history, links)) +
-         section("Repeat this run", repeat_part(results, links)) + "</main>\n</body>\n</html>\n";
+  return html_page(title, render("report.html#report", fields), {.script = "explorer.js"});
 }
 
 }  // namespace ordeal::harness

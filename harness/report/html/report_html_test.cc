@@ -19,7 +19,8 @@ using checker::Verdict;
 void expect_sound(std::string html) {
   EXPECT_EQ(why_not_well_formed(html), "");
   EXPECT_LT(html.size(), 2'000'000U);
-  for (const char* own : {"<script type=\"application/json\" id=\"operations\">", "<script>\n(() => {"}) {
+  for (const char* own :
+       {"<script type=\"application/json\" id=\"operations\">", "<script>// The operation explorer"}) {
     if (const std::size_t at = html.find(own); at != std::string::npos) html.erase(at, 7);
   }
   for (const char* forbidden : {"<script", "http:", "https:", "url(", "@import", "\"nan\"", "\"inf\"", "\"-nan\""}) {

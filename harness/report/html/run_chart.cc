@@ -213,7 +213,7 @@ void draw_leaders(Svg& svg, const ChartFrame& frame, const std::vector<LeaderSpa
   }
 }
 
-std::string draw_run(const Results& results, const HistoryDigest& history, ChartFrame frame, const char* id) {
+Markup draw_run(const Results& results, const HistoryDigest& history, ChartFrame frame, const char* id) {
   frame.end = std::max(results.ended, history.end());
   const TimeSlices slices = history.slices(frame.end, frame.is_narrow() ? 70 : TimeSlicer::most_slices);
   const std::vector<FaultSpan>& spans = history.faults();
@@ -242,13 +242,11 @@ std::string draw_run(const Results& results, const HistoryDigest& history, Chart
 
 }  // namespace
 
-std::string run_chart(const Results& results, const HistoryDigest& history) {
-  if (history.empty() || std::max(results.ended, history.end()).count() <= 0) {
-    return "<p>The history has no timed events to plot.</p>\n";
-  }
-  return "<div class=\"scroll wide\" tabindex=\"0\">" + draw_run(results, history, {}, "run") +
-         "</div>\n<div class=\"narrow\">" + draw_run(results, history, {.width = 340, .left = 50}, "narrow-run") +
-         "</div>\n";
+Markup run_chart(const Results& results, const HistoryDigest& history) {
+  if (history.empty() || std::max(results.ended, history.end()).count() <= 0) return {};
+  return render("report.html#chart",
+                {{"wide", draw_run(results, history, {}, "run")},
+                 {"narrow", draw_run(results, history, {.width = 340, .left = 50}, "narrow-run")}});
 }
 
 }  // namespace ordeal::harness

@@ -2,14 +2,13 @@
 
 #pragma once
 
-#include <string>
-
+#include "harness/report/html/markup.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 
-// An <svg>; a sentence when the history holds nothing to draw. Its size does not grow with the history.
-std::string run_chart(const Results& results, const HistoryDigest& history);
+// An <svg>; empty if the history holds nothing to draw. Its size does not grow with the history.
+Markup run_chart(const Results& results, const HistoryDigest& history);
 
 }  // namespace ordeal::harness

@@ -6,17 +6,8 @@
 #include <cmath>
 
 #include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/escape.h"
 
 namespace ordeal::harness {
-namespace {
-
-std::string closing(std::string_view element, std::string_view tooltip) {
-  if (tooltip.empty()) return "/>\n";
-  return fmt::format("><title>{}</title></{}>\n", escape_markup(tooltip), element);
-}
-
-}  // namespace
 
 std::string coordinate(double value) {
   assert(std::isfinite(value));
@@ -29,40 +20,44 @@ double text_width(std::string_view words, double font_size) {
   return static_cast<double>(columns_of(words)) * font_size * 0.58;
 }
 
+void Svg::add(std::string_view element, std::string_view style, std::string_view content, TemplateFields fields) {
+  fields.emplace_back("style", style);
+  fields.emplace_back("text", rewritten(content));
+  elements_ += render(element, fields) + "\n";
+}
+
 void Svg::rect(double x, double y, double width, double height, std::string_view style, std::string_view tooltip) {
-  elements_ += fmt::format("<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"{}\"", coordinate(x),
-                           coordinate(y), coordinate(width), coordinate(height), style) +
-               closing("rect", tooltip);
+  add("drawing.svg#rect", style, tooltip,
+      {{"x", coordinate(x)}, {"y", coordinate(y)}, {"w", coordinate(width)}, {"h", coordinate(height)}});
 }
 
 void Svg::line(double x1, double y1, double x2, double y2, std::string_view style) {
-  elements_ += fmt::format("<line x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\" class=\"{}\"/>\n", coordinate(x1),
-                           coordinate(y1), coordinate(x2), coordinate(y2), style);
+  add("drawing.svg#line", style, "",
+      {{"x1", coordinate(x1)}, {"y1", coordinate(y1)}, {"x2", coordinate(x2)}, {"y2", coordinate(y2)}});
 }
 
 void Svg::circle(double x, double y, double radius, std::string_view style, std::string_view tooltip) {
-  elements_ += fmt::format("<circle cx=\"{}\" cy=\"{}\" r=\"{}\" class=\"{}\"", coordinate(x), coordinate(y),
-                           coordinate(radius), style) +
-               closing("circle", tooltip);
+  add("drawing.svg#circle", style, tooltip, {{"x", coordinate(x)}, {"y", coordinate(y)}, {"r", coordinate(radius)}});
 }
 
 void Svg::path(const std::string& commands, std::string_view style, std::string_view tooltip) {
-  elements_ += fmt::format("<path d=\"{}\" class=\"{}\"", commands, style) + closing("path", tooltip);
+  add("drawing.svg#path", style, tooltip, {{"commands", commands}});
 }
 
 void Svg::text(double x, double y, std::string_view style, std::string_view words, Anchor anchor) {
   const char* place = anchor == Anchor::start ? "start" : anchor == Anchor::middle ? "middle" : "end";
-  elements_ += fmt::format("<text x=\"{}\" y=\"{}\" class=\"{}\" text-anchor=\"{}\">{}</text>\n", coordinate(x),
-                           coordinate(y), style, place, escape_markup(words));
+  add("drawing.svg#text", style, words, {{"x", coordinate(x)}, {"y", coordinate(y)}, {"anchor", place}});
 }
 
-std::string Svg::finish(std::string_view id, double width, double height, std::string_view name,
-                        std::string_view description) const {
-  return fmt::format(
-      "<svg role=\"img\" aria-labelledby=\"{0}-name {0}-description\" width=\"{1}\" height=\"{2}\" "
-      "viewBox=\"0 0 {1} {2}\">\n<title id=\"{0}-name\">{3}</title>\n<desc id=\"{0}-description\">{4}</desc>\n{5}"
-      "</svg>\n",
-      id, coordinate(width), coordinate(height), escape_markup(name), escape_markup(description), elements_);
+Markup Svg::finish(std::string_view id, double width, double height, std::string_view name,
+                   std::string_view description) const {
+  return render("drawing.svg#drawing", {{"id", id.empty() ? "drawing" : id},
+                                        {"style", id.empty() ? Markup::asset("style.css") : ""},
+                                        {"width", coordinate(width)},
+                                        {"height", coordinate(height)},
+                                        {"name", name},
+                                        {"description", rewritten(description)},
+                                        {"elements", elements_}});
 }
 
 }  // namespace ordeal::harness

@@ -47,21 +47,23 @@ double draw_reason(Svg& svg, const std::string& reason, double top) {
 
 }  // namespace
 
-CyclePicture draw_cycle(const checker::Witness& witness, double above) {
+CyclePicture draw_cycle(Svg& svg, const checker::Witness& witness, double above) {
   const std::size_t length = witness.cycle.size();
   if (length == 0 || length > witness.transactions.size() || witness.transactions.size() > most_boxes) return {};
   const checker::History events = evidence(witness);
   const std::vector<PairedOperation> operations = paired_operations(events);
+  std::vector<PairedOperation> transactions;
+  for (const auto call : witness.transactions) {
+    const auto found = std::ranges::find(operations, call, [](const auto& one) { return one.first().index; });
+    if (found == operations.end()) return {};
+    transactions.push_back(*found);
+  }
   CyclePicture picture;
-  Svg& svg = picture.svg;
   const double top = above + 4;
   double y = top;
   for (std::size_t i = 0; i < witness.transactions.size(); ++i) {
-    const auto operation = std::ranges::find(operations, witness.transactions[i],
-                                             [](const PairedOperation& one) { return one.first().index; });
-    if (operation == operations.end()) return {};
     // Those behind the cycle only prove one of its steps.
-    const double bottom = draw_box(svg, i + 1, *operation, i < length ? "bar write" : "bar failed", y);
+    const double bottom = draw_box(svg, i + 1, transactions[i], i < length ? "bar write" : "bar failed", y);
     y = i < length ? draw_reason(svg, witness.cycle[i], bottom) : bottom + padding;
     if (i + 1 < length) {
       svg.path(fmt::format("M{} {}V{}m-5 -8l5 8l5 -8", arrow, coordinate(bottom), coordinate(y - 2)), "arrow");
@@ -79,11 +81,12 @@ CyclePicture draw_cycle(const checker::Witness& witness, double above) {
   return picture;
 }
 
-std::string witness_cycle(const checker::Witness& witness, const std::string& id) {
-  const CyclePicture picture = draw_cycle(witness, 0);
+Markup witness_cycle(const checker::Witness& witness, const std::string& id) {
+  Svg svg;
+  const CyclePicture picture = draw_cycle(svg, witness, 0);
   if (picture.height == 0) return "";
-  return picture.svg.finish(id, picture.width, picture.height,
-                            "Dependency cycle: each transaction must precede the next", picture.spoken);
+  return svg.finish(id, picture.width, picture.height, "Dependency cycle: each transaction must precede the next",
+                    picture.spoken);
 }
 
 }  // namespace ordeal::harness

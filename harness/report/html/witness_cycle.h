@@ -16,15 +16,14 @@
 namespace ordeal::harness {
 
 struct CyclePicture {
-  Svg svg = {};
   double width = 0, height = 0;  // 0: the witness has no cycle, or one that is too long to draw
   std::string spoken = {};
 };
 
 // Narrow enough for a phone. Its upper edge is at `above`, which counts for the height.
-CyclePicture draw_cycle(const checker::Witness& witness, double above);
+CyclePicture draw_cycle(Svg& svg, const checker::Witness& witness, double above);
 
 // As an <svg> for a page on which `id` is unique; empty if there is nothing to draw.
-std::string witness_cycle(const checker::Witness& witness, const std::string& id);
+Markup witness_cycle(const checker::Witness& witness, const std::string& id);
 
 }  // namespace ordeal::harness

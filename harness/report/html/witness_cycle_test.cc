@@ -34,18 +34,18 @@ checker::Witness witness_against(const checker::History& history) {
 
 TEST(WitnessCycle, ShowsWhatEachTransactionDidWhereAndWhyItComesBeforeTheNext) {
   const checker::Witness witness = witness_against(half_seen("y"));
-  for (const std::string& picture : {witness_cycle(witness, "id"), witness_svg(witness)}) {
+  for (const std::string& picture : {witness_cycle(witness, "id").str(), witness_svg(witness)}) {
     for (const char* words : {">T1: process 0 at n2<", ">append 1 to y<", ">T2: process 1 at n3<", ">read x → [1]<",
                               ">read y → []<", ">T2 read y without 1, which T1 appended<"}) {
       EXPECT_THAT(picture, HasSubstr(words));
     }
     EXPECT_THAT(picture, Not(HasSubstr("linearizable")));
   }
-  EXPECT_EQ(witness_cycle({}, "id"), "");
+  EXPECT_EQ(witness_cycle({}, "id").str(), "");
 }
 
 TEST(WitnessCycle, KeepsTheNamesOfObjectsText) {
-  EXPECT_THAT(witness_cycle(witness_against(half_seen("<script>")), "id"), Not(HasSubstr("<script>")));
+  EXPECT_THAT(witness_cycle(witness_against(half_seen("<script>")), "id").str(), Not(HasSubstr("<script>")));
 }
 
 TEST(TransactionInALine, IsItsAccessesAndWhatItsReadsSaw) {

@@ -8,10 +8,9 @@
 #include <map>
 #include <vector>
 
-#include "harness/report/html/svg.h"
 #include "harness/report/html/witness_cycle.h"
-#include "harness/report/html/witness_list.h"
 #include "harness/report/model/operations.h"
+#include "harness/report/table.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/report/text/witness_text.h"
@@ -176,10 +175,9 @@ void draw_points(Svg& svg, const std::map<const PairedOperation*, double>& point
 constexpr const char* picture_name = "Operations by process, with the impossible operation marked";
 
 struct Picture {
-  Svg svg = {};
   double width = 0, height = 0;
   std::string spoken = {};
-  std::string caption = {};  // plain text
+  std::string caption = {};
   checker::History events = {};
   std::vector<PairedOperation> operations = {};  // into `events`
 };
@@ -205,7 +203,7 @@ std::string nodes_of(checker::Process process, const std::vector<PairedOperation
 }
 
 // The drawing, its upper edge at `above`.
-Picture draw(const Witness& witness, double above) {
+Picture draw(Svg& svg, const Witness& witness, double above) {
   Picture picture;
   picture.events = evidence(witness);
   const std::size_t left_out = keep_nearest(picture.events, witness, most_drawn);
@@ -219,18 +217,18 @@ Picture draw(const Witness& witness, double above) {
   for (const PairedOperation& operation : picture.operations) {
     const Event& first = operation.first();
     if (!rows.emplace(first.process, y).second) continue;
-    picture.svg.rect(0, y - (row_height - bar_height) / 2, layout.end() + right, row_height, "row");
-    picture.svg.text(10, y + bar_height / 2 + 4, "lane", process_text(first.process));
-    picture.svg.text(left - 12, y + bar_height / 2 + 4, "axis", elided(nodes_of(first.process, picture.operations), 6),
-                     Svg::Anchor::end);
+    svg.rect(0, y - (row_height - bar_height) / 2, layout.end() + right, row_height, "row");
+    svg.text(10, y + bar_height / 2 + 4, "lane", process_text(first.process));
+    svg.text(left - 12, y + bar_height / 2 + 4, "axis", elided(nodes_of(first.process, picture.operations), 6),
+             Svg::Anchor::end);
     y += row_height;
   }
-  draw_axis(picture.svg, picture.events, layout, witness, above + top, y - 4);
+  draw_axis(svg, picture.events, layout, witness, above + top, y - 4);
   for (const PairedOperation& operation : picture.operations) {
-    draw_bar(picture.svg, operation, layout, witness, rows.at(operation.first().process));
+    draw_bar(svg, operation, layout, witness, rows.at(operation.first().process));
   }
   const auto effects = points(picture.operations, layout, witness);
-  draw_points(picture.svg, effects, rows);
+  draw_points(svg, effects, rows);
   for (const PairedOperation& operation : picture.operations) {
     picture.spoken += fmt::format("{}: {}. ", process_text(operation.first().process), bar_text(operation, witness));
   }
@@ -240,45 +238,43 @@ Picture draw(const Witness& witness, double above) {
   return picture;
 }
 
-// For the picture as a document of its own, without the report's style sheet. The colours are the same.
-constexpr std::string_view picture_style = R"css(
-svg { --page: #fff; --ink: #1b1f27; --soft: #5b6472; --edge: #dde1e8; --row: #f3f5f8; --blue: #1f6fb8;
-  --green: #12805c; --red: #c2261c; --amber: #a67c00; font-family: system-ui, "DejaVu Sans", sans-serif; }
-@media (prefers-color-scheme: dark) { svg { --page: #1a1f26; --ink: #e6e9ee; --soft: #9aa4b2; --edge: #303844;
-  --row: #20262f; --blue: #62aef0; --green: #4cc79a; --red: #ff7468; --amber: #e0b84a; } }
-text { fill: var(--ink); font-size: 11px; } .title { font-size: 17px; font-weight: 600; } .words { font-size: 13px; }
-.page { fill: var(--page); } .axis, .small { fill: var(--soft); } .lane { font-size: 12px; font-weight: 600; }
-.guide { stroke: var(--edge); } .row { fill: var(--row); stroke: var(--page); stroke-width: 3; }
-.bar { rx: 5; stroke-width: 1.5; } .bar-text { font-size: 12px; } .point { fill: var(--ink); }
-.bar.write { fill: var(--blue); fill-opacity: .22; stroke: var(--blue); }
-.bar.read { fill: var(--green); fill-opacity: .22; stroke: var(--green); }
-.bar.failed { fill: var(--page); stroke: var(--soft); }
-.bar.open { fill: var(--amber); fill-opacity: .18; stroke: var(--amber); stroke-dasharray: 6 4; }
-.bar.culprit { fill: var(--red); fill-opacity: .25; stroke: var(--red); stroke-width: 3; }
-.arrow { fill: none; stroke: var(--red); stroke-width: 2; }
-.verdict-line { stroke: var(--red); stroke-width: 2; stroke-dasharray: 5 3; } .culprit-text { fill: var(--red); font-weight: 600; }
-)css";
-
 }  // namespace
 
-std::string witness_timeline(const Witness& witness, const std::string& id) {
-  const Picture picture = draw(witness, 0);
-  if (picture.operations.empty()) return "";
-  // What is wider than the page opens at its end, where the impossible operation is.
-  const char* scroll = picture.width > narrowest + 1 ? "scroll from-end wide" : "scroll wide";
-  return fmt::format("<div class=\"{}\" tabindex=\"0\">", scroll) +
-         picture.svg.finish(id, picture.width, picture.height, picture_name, picture.spoken) + "</div>\n" +
-         witness_list(picture.events, witness) + "<p class=\"caption wide\">" + picture.caption + "</p>\n" +
-         witness_table(picture.events, witness);
+Markup witness_timeline(const Witness& witness, const std::string& id) {
+  Svg svg;
+  const Picture picture = draw(svg, witness, 0);
+  if (picture.operations.empty()) return {};
+  const auto when = [&](const Event& event) {
+    return has_times(picture.events) ? moment_text(event.time) : fmt::format("event {}", event.index);
+  };
+  TemplateList list;
+  ReportTable table{.columns = {{"process"}, {"node"}, {"operation"}, {"outcome"}, {"invoked"}, {"completed"}}};
+  for (const PairedOperation& operation : picture.operations) {
+    const bool impossible = is_impossible(operation, witness);
+    const std::string process = process_text(operation.first().process), node = elided(operation.node(), 40);
+    const std::string call = elided(call_text(operation), 100), outcome = elided(answer_text(operation, witness), 100);
+    const std::string from = when(operation.first()), to = operation.completion ? when(*operation.completion) : "";
+    table.add({process, node, call, outcome, from, to.empty() ? "never" : to}, impossible ? "bad" : "");
+    list.push_back({{"text", call + " → " + outcome},
+                    {"impossible", impossible},
+                    {"process", process},
+                    {"node", node},
+                    {"from", from},
+                    {"to", to}});
+  }
+  return render("report.html#timeline",
+                {{"drawing", svg.finish(id, picture.width, picture.height, picture_name, picture.spoken)},
+                 {"overflows", picture.width > narrowest + 1},
+                 {"operations", list},
+                 {"caption", picture.caption},
+                 {"table", table.html()}});
 }
 
-std::string witness_svg(const Witness& witness) {
+std::string witness_svg(const Witness& witness, const Svg::Rewrite& rewrite) {
   const std::string key = witness.key.has_value() ? "Key " + elided(for_terminal(*witness.key), 40) : "The history";
   const double lines_top = 52;
-  const CyclePicture cycle = draw_cycle(witness, lines_top);
-  Picture picture = draw(witness, std::max(lines_top, cycle.height));
-  Svg page;
-  page.rect(0, 0, std::max(picture.width, narrowest), 1e5, "page");
+  Svg page(rewrite);
+  const Picture picture = draw(page, witness, std::max(lines_top, draw_cycle(page, witness, lines_top).height));
   // Only the search for a linearization finds a prefix.
   page.text(10, 24, "title",
             key + (witness.prefix_operations > 0 ? " is not linearizable" : " violates the consistency model"));
@@ -295,14 +291,7 @@ std::string witness_svg(const Witness& witness) {
   paragraph(elided(witness.explanation, 4000), "words");
   for (const std::string& state : witness.last_states) paragraph("• " + elided(state, 600), "words");
   paragraph(picture.caption, "axis");
-  page.append(cycle.svg);
-  page.append(picture.svg);
-  const std::string svg =
-      page.finish("witness", std::max(picture.width, narrowest), y + 12, picture_name, picture.spoken);
-  const std::size_t after_tag = svg.find('>') + 1;
-  std::string document = svg.substr(0, after_tag);
-  document.insert(document.find(' '), " xmlns=\"http://www.w3.org/2000/svg\"");
-  return document + "\n<style>" + std::string(picture_style) + "</style>" + svg.substr(after_tag);
+  return page.finish("", std::max(picture.width, narrowest), y + 12, picture_name, picture.spoken).str() + "\n";
 }
 
 }  // namespace ordeal::harness

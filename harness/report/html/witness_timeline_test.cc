@@ -32,18 +32,18 @@ Witness long_story(std::size_t writes) {
 
 TEST(WitnessTimeline, ADozenOperationsInARowFitThePageSoThatTheImpossibleOneIsSeen) {
   for (const std::size_t writes : {0U, 3U, 7U}) {
-    EXPECT_FALSE(contains(witness_timeline(long_story(writes), "w"), "from-end")) << writes;
+    EXPECT_FALSE(contains(witness_timeline(long_story(writes), "w").str(), "from-end")) << writes;
   }
 }
 
 TEST(WitnessTimeline, WhatIsWiderThanThePageOpensAtItsEnd) {
-  EXPECT_TRUE(contains(witness_timeline(long_story(25), "w"), "scroll from-end"));
+  EXPECT_TRUE(contains(witness_timeline(long_story(25), "w").str(), "scroll from-end"));
 }
 
 TEST(WitnessTimeline, TheImpossibleOperationIsMarkedEvenWhenTheEvidenceLeavesItOut) {
   Witness witness = sample_witness();
   witness.operations.resize(7);
-  const std::string html = witness_timeline(witness, "w");
+  const std::string html = witness_timeline(witness, "w").str();
   EXPECT_EQ(why_not_well_formed(html), "");
   EXPECT_TRUE(contains(html, "read → 38 ✗"));
 }
@@ -54,13 +54,13 @@ TEST(WitnessTimeline, ALaneNamesTheNodesThatRespondedAfterARedirect) {
     if (event.process < 20) continue;
     event.node = event.type == EventType::invoke ? "n7" : event.index < 10 ? "n8" : "n9";
   }
-  const std::string html = witness_timeline(witness, "w");
+  const std::string html = witness_timeline(witness, "w").str();
   EXPECT_TRUE(has_parts(html, {">n8</text>", ">n8,n9</text>"}));
   EXPECT_FALSE(contains(html, "n7"));
 }
 
 TEST(WitnessTimeline, EvidenceWithoutOperationsDrawsNothing) {
-  EXPECT_EQ(witness_timeline(Witness{}, "w"), "");
+  EXPECT_EQ(witness_timeline(Witness{}, "w").str(), "");
 }
 
 // In a document of its own: every text where it belongs, and nothing that a hostile history could smuggle in.
@@ -87,9 +87,9 @@ TEST(WitnessSvg, OfAWitnessWithoutOperationsIsADocumentStill) {
 TEST(WitnessTimeline, NumbersAnOrderOfAllButTheImpossibleOperation) {
   Witness witness = sample_witness();
   witness.order = {};
-  EXPECT_FALSE(contains(witness_timeline(witness, "w"), "class=\"point\""));
+  EXPECT_FALSE(contains(witness_timeline(witness, "w").str(), "class=\"point\""));
   witness.order = {48'210, 48'213, 48'215};
-  const std::string html = witness_timeline(witness, "w");
+  const std::string html = witness_timeline(witness, "w").str();
   EXPECT_EQ(why_not_well_formed(html), "");
   EXPECT_TRUE(contains(html, "linearization point 3"));
   EXPECT_FALSE(contains(html, "linearization point 4"));

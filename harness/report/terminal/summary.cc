@@ -11,6 +11,7 @@
 
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/operations.h"
+#include "harness/report/table.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/coverage_words.h"
 #include "harness/report/text/quantities.h"
@@ -166,16 +167,6 @@ void write_run(Page& page, const Results& results) {
   page.gap();
 }
 
-void write_operations(Page& page, const Results& results) {
-  const auto row = [&](const std::string& f, const OutcomeCounts& counts) {
-    page.line(fmt::format("  {}{:>14}{:>14}{:>12}{:>12}", left_aligned(elided(for_terminal(f), 16), 16),
-                          grouped(counts.total()), grouped(counts.ok), grouped(counts.fail), grouped(counts.info)));
-  };
-  page.line(fmt::format("{:<18}{:>14}{:>14}{:>12}{:>12}", "operations", "total", "ok", "fail", "info"));
-  for (const auto& [f, counts] : results.operations) row(f, counts);
-  if (results.operations.size() != 1) row("all", all_operations(results));
-}
-
 void write_speed(Page& page, const Results& results) {
   const Latencies& latencies = results.latencies;
   std::string text = fmt::format("p50 {}   p99 {}   max {}", duration_text(latencies.p50), duration_text(latencies.p99),
@@ -203,18 +194,7 @@ void write_errors(Page& page, const Results& results) {
 void write_faults(Page& page, const Results& results) {
   if (results.faults.empty() && results.plan.empty()) return;
   page.gap();
-  if (results.faults.empty()) {
-    page.line(label("faults") + "none injected");
-    return;
-  }
-  page.line(fmt::format("{:<32}{:>14}{:>14}", "faults", "injected", "with effect"));
-  for (const auto& [fault, counts] : results.faults) {
-    const bool missed = counts.with_effect < counts.injected;
-    page.line(
-        fmt::format("  {}{:>14}{:>14}{}", left_aligned(elided(for_terminal(fault), 30), 30), grouped(counts.injected),
-                    grouped(counts.with_effect),
-                    missed ? fmt::format("   {} had no effect", grouped(counts.injected - counts.with_effect)) : ""));
-  }
+  page.line(results.faults.empty() ? label("faults") + "none injected" : fault_count_table(results).text(2));
 }
 
 void write_coverage(Page& page, const Results& results) {
@@ -275,7 +255,7 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   write_run(page, results);
   // A bare history is not counted if its verdict is unknown.
   if (!results.operations.empty() || !results.plan.empty()) {
-    write_operations(page, results);
+    page.line(operation_table(results).text(2));
     write_speed(page, results);
   }
   write_errors(page, results);

@@ -59,7 +59,7 @@ class Parser {
 
   void attributes() {
     while (at_ < text_.size() && (text_[at_] == ' ' || text_[at_] == '\n')) {
-      ++at_;
+      at_ = text_.find_first_not_of(" \n", at_);
       name();
       expect('=');
       expect('"');

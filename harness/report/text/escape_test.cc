@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/http/url.h"
+#include "harness/report/html/markup.h"
 #include "harness/report/testing/well_formed.h"
 
 namespace ordeal::harness {
@@ -20,12 +22,12 @@ TEST(Escape, MarkupSpellsOutWhatWouldBeATagAReferenceOrTheEndOfAnAttribute) {
                                    {"a\"b'c&amp;", "a&quot;b&#39;c&amp;amp;"},
                                    {"two\nlines\tand ünïcödé → 字", "two\nlines\tand ünïcödé → 字"},
                                    {"", ""}};
-  for (const Case& c : cases) EXPECT_EQ(escape_markup(c.raw), c.expected);
+  for (const Case& c : cases) EXPECT_EQ(Markup(c.raw).str(), c.expected);
 }
 
 TEST(Escape, MarkupReplacesWhatXmlForbidsEvenAsAReference) {
-  EXPECT_EQ(escape_markup(std::string("a\0b\x1b[31m\x7f\r", 10)), "a�b�[31m��");
-  EXPECT_EQ(escape_markup("\xEF\xBF\xBE\xEF\xBF\xBF"), "��");
+  EXPECT_EQ(Markup(std::string("a\0b\x1b[31m\x7f\r", 10)).str(), "a�b�[31m��");
+  EXPECT_EQ(Markup("\xEF\xBF\xBE\xEF\xBF\xBF").str(), "��");
 }
 
 TEST(Escape, OnlyWellFormedUtf8Remains) {
@@ -45,7 +47,7 @@ TEST(Escape, EveryByteAndEveryPairOfBytesIsFitForXml) {
   for (int first = 0; first < 256; ++first) {
     for (int second = 0; second < 256; ++second) {
       const std::string raw = {static_cast<char>(first), static_cast<char>(second)};
-      ASSERT_EQ(why_not_well_formed("<a b=\"" + escape_markup(raw) + "\">" + escape_markup(raw) + "</a>"), "")
+      ASSERT_EQ(why_not_well_formed("<a b=\"" + Markup(raw).str() + "\">" + Markup(raw).str() + "</a>"), "")
           << first << " " << second;
     }
   }
@@ -58,7 +60,7 @@ TEST(Escape, APathSegmentCannotLeaveItsFolderOrBecomeAnotherScheme) {
                                    {"../x", "..%2Fx"},
                                    {"javascript:alert(1)", "javascript%3Aalert%281%29"},
                                    {"a\"b", "a%22b"}};
-  for (const Case& c : cases) EXPECT_EQ(escape_path_segment(c.raw), c.expected);
+  for (const Case& c : cases) EXPECT_EQ(url_segment(c.raw), c.expected);
 }
 
 TEST(WellFormed, FindsTheMistakesItIsThereFor) {

@@ -1,4 +1,4 @@
-#include "harness/serve/web_address.h"
+#include "harness/http/url.h"
 
 #include <gtest/gtest.h>
 
@@ -20,6 +20,21 @@ TEST(WebAddresses, SayWhatIsAskedForAndAreWrittenBack) {
   }
   EXPECT_EQ(parse_address("/runs?plan=a+b")->asked("plan"), "a b") << "as forms send a blank";
   EXPECT_EQ(parse_address("/runs")->asked("plan"), "");
+}
+
+TEST(WebAddresses, KeepEveryByteOfANameOrAValue) {
+  for (int byte = 1; byte < 256; ++byte) {
+    if (byte == '/') continue;
+    const std::string text = {static_cast<char>(byte), 'x', static_cast<char>(byte)};
+    const WebAddress address{.path = {text, text}, .query = {{text, text}, {"plan", text}}};
+    EXPECT_EQ(parse_address(to_string(address)), address) << byte;
+  }
+}
+
+TEST(Urls, AreEncodedExceptForUnreservedCharacters) {
+  EXPECT_EQ(percent_encoded(""), "");
+  EXPECT_EQ(percent_encoded("aZ9-._~ /+%41\xff"), "aZ9-._~%20%2F%2B%2541%FF");
+  EXPECT_EQ(url_path("a b/c:d?/"), "a%20b/c%3Ad%3F/");
 }
 
 TEST(WebAddresses, LeadNowhereElse) {

@@ -1,13 +1,9 @@
-#include "harness/report/html/explorer_script.h"
-
-namespace ordeal::harness {
-
-const std::string_view explorer_script = R"js(
+// The operation explorer (operation_explorer.h). It uses no less-than sign or ampersand, so the page is well-formed XML.
 (() => {
   const data = JSON.parse(document.getElementById("operations").textContent);
   const box = document.getElementById("explorer"), canvas = box.querySelector("canvas");
   const told = box.querySelector(".told"), controls = box.querySelector(".controls");
-  const outcomes = ["called", "ok", "fail", "info"], lane = 24, top = 22, left = 84, mostLanes = 60;
+  const lane = 24, top = 22, left = 84, mostLanes = 60;
   let called = 0, event = 0;
   const all = data.operations.map(row => {
     const [after, took, events, more, process, node, key, kind, outcome, asked, answer, impossible] = row;
@@ -184,8 +180,3 @@ const std::string_view explorer_script = R"js(
   draw();
   follow();
 })();
-)js";
-
-const std::string_view explorer_script_sha256 = "exAST3cqbedQZBgP8xKwOnsXeJwEuFw1bArsi6jb60w=";
-
-}  // namespace ordeal::harness

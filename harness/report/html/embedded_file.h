@@ -1,0 +1,16 @@
+// The files in templates/, which the build compiles into the program (cmake/embed.py). Any thread.
+
+#pragma once
+
+#include <string_view>
+
+namespace ordeal::harness {
+
+struct EmbeddedFile {
+  std::string_view text;    // empty: there is no such file
+  std::string_view sha256;  // in base64, for a Content-Security-Policy
+};
+
+EmbeddedFile embedded_file(std::string_view name);
+
+}  // namespace ordeal::harness
