@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 #include <fstream>
+#include <random>
 
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
@@ -19,7 +20,7 @@ TEST(Archives, AreUnpackedByTar) {
   const std::pair<std::string, std::string> files[] = {
       {"plan.yaml", "name: x\n"},         {"empty", ""},
       {"a block", std::string(512, 'b')}, {"history.jsonl", std::string(1'000'000, 'h')},
-      {long_name, "far below"},
+      {long_name, "far below"},           {"grüße \xff/ü", "any bytes in a name"},
   };
   for (const auto& [name, text] : files) folder.write("store/plan/run/" + name, text);
   fs::create_symlink("/etc/passwd", folder.path() / "store/plan/run/link");
@@ -37,6 +38,16 @@ TEST(Archives, AreUnpackedByTar) {
   ASSERT_EQ(std::system(("cd '" + folder.path().string() + "' && tar xzf run.tar.gz").c_str()), 0);
   for (const auto& [name, text] : files) EXPECT_EQ(text_of(folder.path() / "run" / name), text) << name;
   EXPECT_FALSE(fs::exists(fs::symlink_status(folder.path() / "run/link")));
+}
+
+TEST(Archives, CanBeAbandonedInTheMiddleOfAFile) {
+  const TemporaryFolder folder;
+  std::string noise(1'000'000, '\0');
+  std::minstd_rand random(1);
+  for (char& byte : noise) byte = static_cast<char>(random());
+  folder.write("plan/run/data", noise);
+  const StoreFiles store(folder.path());
+  EXPECT_LT(Archive(store, "plan/run").next().size(), noise.size() / 2);
 }
 
 }  // namespace
