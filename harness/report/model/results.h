@@ -1,10 +1,7 @@
 // What a run was and what was found: the contents of results.json, and all that the reports are made of besides the
 // history. Plain values; any thread.
 //
-// Each struct describes itself once: the names of its fields in files, in the order in which they stand there. From
-// that come the writer and the reader of results.json (results_json.h) and, of what the harness notes in the history
-// while the run goes on, the events (harness/run/record/run_events.h). A field that an older file lacks keeps its
-// default.
+// To store a new member in results.json, list it in results_fields.h.
 
 #pragma once
 
@@ -25,12 +22,6 @@ struct OutcomeCounts {
   std::uint64_t ok = 0, fail = 0, info = 0;
   bool operator==(const OutcomeCounts&) const = default;
   std::uint64_t total() const { return ok + fail + info; }
-
-  static void describe(auto& field) {
-    field("ok", &OutcomeCounts::ok);
-    field("fail", &OutcomeCounts::fail);
-    field("info", &OutcomeCounts::info);
-  }
 };
 
 inline OutcomeCounts operator+(const OutcomeCounts& a, const OutcomeCounts& b) {
@@ -45,22 +36,11 @@ struct FaultCounts {
     ++injected;
     if (effect) ++with_effect;
   }
-
-  static void describe(auto& field) {
-    field("injected", &FaultCounts::injected);
-    field("with_effect", &FaultCounts::with_effect);
-  }
 };
 
 struct Latencies {  // of the operations that returned ok
   std::chrono::nanoseconds p50{0}, p99{0}, max{0};
   bool operator==(const Latencies&) const = default;
-
-  static void describe(auto& field) {
-    field("p50_ns", &Latencies::p50);
-    field("p99_ns", &Latencies::p99);
-    field("max_ns", &Latencies::max);
-  }
 };
 
 struct NodeExit {
@@ -70,14 +50,6 @@ struct NodeExit {
   std::string status;                   // "signal 9", "exit status 1"
   std::vector<std::string> last_lines;  // of its output, with an unexpected exit
   bool operator==(const NodeExit&) const = default;
-
-  static void describe(auto& field) {
-    field("node", &NodeExit::node);
-    field("time_ns", &NodeExit::time);
-    field("expected", &NodeExit::expected);
-    field("status", &NodeExit::status);
-    field("last_lines", &NodeExit::last_lines);
-  }
 };
 
 // A violation that a check saw while the run still went on.
@@ -87,13 +59,6 @@ struct SeenViolation {
   std::string summary;
   bool ended_load = true;  // false: the run was to keep going
   bool operator==(const SeenViolation&) const = default;
-
-  static void describe(auto& field) {
-    field("time_ns", &SeenViolation::time);
-    field("check", &SeenViolation::check);
-    field("summary", &SeenViolation::summary);
-    field("ended_load", &SeenViolation::ended_load);
-  }
 };
 
 // Copies of what a node held when all nodes were stopped at a violation.
@@ -104,15 +69,6 @@ struct FrozenNode {
   std::string status;                // where its status.json comes from: "fetched just before the node was paused"
   std::vector<std::string> skipped;  // what was not copied, and why
   bool operator==(const FrozenNode&) const = default;
-
-  static void describe(auto& field) {
-    field("node", &FrozenNode::node);
-    field("folder", &FrozenNode::folder);
-    field("files", &FrozenNode::files);
-    field("bytes", &FrozenNode::bytes);
-    field("status", &FrozenNode::status);
-    field("skipped", &FrozenNode::skipped);
-  }
 };
 
 // The program that was tested.
@@ -121,12 +77,6 @@ struct Build {
   std::string sha256 = {};   // of its file, as sha256sum prints it; empty: not known
   std::string program = {};  // its file
   bool operator==(const Build&) const = default;
-
-  static void describe(auto& field) {
-    field("version", &Build::version);
-    field("sha256", &Build::sha256);
-    field("program", &Build::program);
-  }
 };
 
 // One of the situations in which consensus is hard to get right (checker/coverage/situations.h), under load.
@@ -138,15 +88,6 @@ struct SituationSeen {
   std::string why_never{};                       // empty: it came up
   bool visible = true;                           // false: what the target tells does not show it
   bool operator==(const SituationSeen&) const = default;
-
-  static void describe(auto& field) {
-    field("name", &SituationSeen::name);
-    field("meaning", &SituationSeen::meaning);
-    field("times", &SituationSeen::times);
-    field("under", &SituationSeen::under);
-    field("why_never", &SituationSeen::why_never);
-    field("visible", &SituationSeen::visible);
-  }
 };
 
 // How thorough the run was.
@@ -154,11 +95,6 @@ struct RunCoverage {
   std::uint64_t a_minute = 0;               // situations of all kinds
   std::vector<SituationSeen> situations{};  // empty: of a scenario, or of results that an older version wrote
   bool operator==(const RunCoverage&) const = default;
-
-  static void describe(auto& field) {
-    field("situations_a_minute", &RunCoverage::a_minute);
-    field("situations", &RunCoverage::situations);
-  }
 };
 
 struct Results {
@@ -187,35 +123,6 @@ struct Results {
   RunCoverage coverage;
   std::string fingerprint;                 // of its failure (fingerprint.h); empty: it did not fail
   std::chrono::nanoseconds overloaded{0};  // of the load: the machine was too slow for the run
-
-  static void describe(auto& field) {
-    field("verdict", &Results::verdict);
-    field("plan", &Results::plan);
-    field("target", &Results::target);
-    field("seed", &Results::seed);
-    field("started", &Results::started);
-    field("zero_unix_ns", &Results::zero_unix);
-    field("repeat_command", &Results::repeat_command);
-    field("folder", &Results::folder);
-    field("load_began_ns", &Results::load_began);
-    field("load_ended_ns", &Results::load_ended);
-    field("ended_ns", &Results::ended);
-    field("findings", &Results::findings);
-    field("other_keys", &Results::other_keys);
-    field("operations", &Results::operations);
-    field("errors", &Results::errors);
-    field("latencies_of_ok", &Results::latencies);
-    field("longest_stall_ns", &Results::longest_stall);
-    field("faults", &Results::faults);
-    field("exits", &Results::exits);
-    field("suspects", &Results::suspects);
-    field("seen_online", &Results::seen_online);
-    field("frozen", &Results::frozen);
-    field("build", &Results::build);
-    field("coverage", &Results::coverage);
-    field("fingerprint", &Results::fingerprint);
-    field("overloaded_ns", &Results::overloaded);
-  }
 };
 
 OutcomeCounts all_operations(const Results& results);

@@ -1,53 +1,57 @@
-// The fields of everything that results.json contains, for its writer and its reader. The structs of the harness
-// describe themselves (results.h). Those of the checker, which does not know this file format, are described here.
-// Plain values; any thread.
+// The fields of results.json (results_json.h) and of the events that the harness records
+// (harness/run/record/run_events.h), in the order of the file. A field has the name of its member, plus "_ns" for a
+// duration. Released names must not change, so a renamed member needs an entry in stored_name(). Any thread.
 
 #pragma once
 
+#include <boost/describe/class.hpp>
+#include <boost/describe/members.hpp>
+#include <boost/mp11/algorithm.hpp>
+#include <string>
 #include <type_traits>
 
 #include "harness/report/model/results.h"
 
+namespace ordeal::checker {
+
+BOOST_DESCRIBE_STRUCT(LastState, (), (state, pending, why_not))
+BOOST_DESCRIBE_STRUCT(Contradiction, (), (one, other, operations, sentence))
+BOOST_DESCRIBE_STRUCT(Witness, (),
+                      (key, explanation, call, completion, last_states, operations, states, prefix_operations,
+                       operations_in_all, begins, order, blocks, transactions, cycle, confirmed))
+BOOST_DESCRIBE_STRUCT(Finding, (), (check, verdict, summary, details, witness))
+
+}  // namespace ordeal::checker
+
 namespace ordeal::harness {
 
-// Calls field("name", &T::member) for each field, in the order of the file.
+BOOST_DESCRIBE_STRUCT(OutcomeCounts, (), (ok, fail, info))
+BOOST_DESCRIBE_STRUCT(FaultCounts, (), (injected, with_effect))
+BOOST_DESCRIBE_STRUCT(Latencies, (), (p50, p99, max))
+BOOST_DESCRIBE_STRUCT(NodeExit, (), (node, time, expected, status, last_lines))
+BOOST_DESCRIBE_STRUCT(SeenViolation, (), (time, check, summary, ended_load))
+BOOST_DESCRIBE_STRUCT(FrozenNode, (), (node, folder, files, bytes, status, skipped))
+BOOST_DESCRIBE_STRUCT(Build, (), (version, sha256, program))
+BOOST_DESCRIBE_STRUCT(SituationSeen, (), (name, meaning, times, under, why_never, visible))
+BOOST_DESCRIBE_STRUCT(RunCoverage, (), (a_minute, situations))
+BOOST_DESCRIBE_STRUCT(Results, (),
+                      (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
+                       ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
+                       suspects, seen_online, frozen, build, coverage, fingerprint, overloaded))
+
+inline std::string stored_name(const std::string& member, bool is_duration) {
+  if (member == "latencies") return "latencies_of_ok";
+  if (member == "a_minute") return "situations_a_minute";
+  return is_duration ? member + "_ns" : member;
+}
+
+// Calls field("name", &T::member) for each field.
 template <typename T>
 void for_each_field(auto&& field) {
-  using checker::Contradiction, checker::Finding, checker::LastState, checker::Witness;
-  if constexpr (std::is_same_v<T, LastState>) {
-    field("state", &LastState::state);
-    field("pending", &LastState::pending);
-    field("why_not", &LastState::why_not);
-  } else if constexpr (std::is_same_v<T, Contradiction>) {
-    field("one", &Contradiction::one);
-    field("other", &Contradiction::other);
-    field("operations", &Contradiction::operations);
-    field("sentence", &Contradiction::sentence);
-  } else if constexpr (std::is_same_v<T, Witness>) {
-    field("key", &Witness::key);
-    field("explanation", &Witness::explanation);
-    field("call", &Witness::call);
-    field("completion", &Witness::completion);
-    field("last_states", &Witness::last_states);
-    field("operations", &Witness::operations);
-    field("states", &Witness::states);
-    field("prefix_operations", &Witness::prefix_operations);
-    field("operations_in_all", &Witness::operations_in_all);
-    field("begins", &Witness::begins);
-    field("order", &Witness::order);
-    field("blocks", &Witness::blocks);
-    field("transactions", &Witness::transactions);
-    field("cycle", &Witness::cycle);
-    field("confirmed", &Witness::confirmed);
-  } else if constexpr (std::is_same_v<T, Finding>) {
-    field("check", &Finding::check);
-    field("verdict", &Finding::verdict);
-    field("summary", &Finding::summary);
-    field("details", &Finding::details);
-    field("witness", &Finding::witness);
-  } else {
-    T::describe(field);
-  }
+  boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>([&](auto member) {
+    constexpr bool is_duration = std::is_same_v<decltype(member.pointer), std::chrono::nanoseconds T::*const>;
+    field(stored_name(member.name, is_duration).c_str(), member.pointer);
+  });
 }
 
 }  // namespace ordeal::harness

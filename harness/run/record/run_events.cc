@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checker/status/status_check.h"
+#include "harness/report/model/results_fields.h"
 
 namespace ordeal::harness {
 namespace {
@@ -56,7 +57,7 @@ void read(const Value& map, const char* name, std::vector<std::string>& into) {
   into = lines_at(map, name);
 }
 
-// Uses the field names that the structs of results.h declare. Times are left out, since the event has one.
+// Uses the field names of results.json. Times are left out, since the event has one.
 template <typename T>
 Map map_of(const T& noted) {
   Map map;
@@ -65,7 +66,7 @@ Map map_of(const T& noted) {
       map.emplace_back(name, field_value(noted.*member));
     }
   };
-  T::describe(add);
+  for_each_field<T>(add);
   return map;
 }
 template <typename T>
@@ -77,7 +78,7 @@ void read_fields(const Value& map, std::chrono::nanoseconds time, T& into) {
       read(map, name, into.*member);
     }
   };
-  T::describe(take);
+  for_each_field<T>(take);
 }
 template <typename T>
 T noted_in(const Event& event) {
