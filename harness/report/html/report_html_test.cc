@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/testing/count_history.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/report/testing/text_parts.h"
 #include "harness/report/testing/well_formed.h"

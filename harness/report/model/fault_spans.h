@@ -1,4 +1,8 @@
 // The faults of a run as spans of time, read from the nemesis' events of its history. Pure; any thread.
+//
+// Nemesis events are {"process":"nemesis","type":"info","f":"partition","value":{"id":4,"phase":"injected"|"healed",
+// "fault":"partition halves","grudge":{...}|"nodes":[...],"effect":true,"evidence":{"dropped_packets":112},
+// "note":"..."}}; the effect of a fault is what its "healed" event says (the "injected" one when it was never healed).
 
 #pragma once
 

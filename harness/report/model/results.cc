@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "harness/report/model/history_digest.h"
-
 namespace ordeal::harness {
 
 OutcomeCounts all_operations(const Results& results) {
@@ -33,18 +31,6 @@ std::vector<std::pair<std::string, std::uint64_t>> most_frequent_first(
 
 std::string build_text(const Build& build) {
   return (build.version.empty() ? "" : "version " + build.version + ", ") + "sha256 " + build.sha256;
-}
-
-void count_history(const checker::History& history, Results& results) {
-  HistoryDigest digest;
-  const bool load_known = results.load_ended > results.load_began;
-  if (load_known) digest.load_began(results.load_began);
-  for (const checker::Event& event : history) {
-    if (load_known && event.time >= results.load_ended) digest.load_ended(results.load_ended);
-    digest.observe(event);
-  }
-  if (load_known) digest.load_ended(results.load_ended);
-  digest.count_into(results);
 }
 
 }  // namespace ordeal::harness

@@ -132,13 +132,4 @@ std::vector<std::pair<std::string, std::uint64_t>> most_frequent_first(
     const std::map<std::string, std::uint64_t>& counts);
 std::string build_text(const Build& build);  // "version 3.4.30, sha256 5e0c..."
 
-// Everything of Results that the history alone says: operations, errors, latencies, faults, longest_stall; what they
-// held before is replaced. Set load_began and load_ended before (both 0: the load is taken to last from the first event
-// of a client to the last). A call without a return is counted as info.
-//
-// Nemesis events are {"process":"nemesis","type":"info","f":"partition","value":{"id":4,"phase":"injected"|"healed",
-// "fault":"partition halves","grudge":{...}|"nodes":[...],"effect":true,"evidence":{"dropped_packets":112},
-// "note":"..."}}; the effect of a fault is what its "healed" event says (the "injected" one when it was never healed).
-void count_history(const checker::History& history, Results& results);
-
 }  // namespace ordeal::harness

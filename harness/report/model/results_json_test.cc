@@ -24,29 +24,36 @@ void expect_round_trip(const Results& results) {
   EXPECT_EQ(to_json(results_from_json(json, "results.json")), json);
 }
 
-// Every member must be described, so that a round trip loses none.
+// Every member must be described, so that a round trip loses none. Renaming a member must not rename its field.
 template <typename T>
-void expect_all_described() {
+void expect_all_described(const std::string& released_names) {
   std::size_t described = 0;
-  for_each_field<T>([&](const char*, auto) { ++described; });
+  std::string names;
+  for_each_field<T>([&](const std::string& name, auto) { names += described++ == 0 ? name : " " + name; });
+  EXPECT_EQ(names, released_names);
   EXPECT_EQ(described, boost::pfr::tuple_size_v<T>) << typeid(T).name();
 }
 
 TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
-  expect_all_described<Results>();
-  expect_all_described<OutcomeCounts>();
-  expect_all_described<FaultCounts>();
-  expect_all_described<Latencies>();
-  expect_all_described<NodeExit>();
-  expect_all_described<SeenViolation>();
-  expect_all_described<FrozenNode>();
-  expect_all_described<Build>();
-  expect_all_described<RunCoverage>();
-  expect_all_described<SituationSeen>();
-  expect_all_described<checker::Finding>();
-  expect_all_described<checker::Witness>();
-  expect_all_described<checker::LastState>();
-  expect_all_described<checker::Contradiction>();
+  expect_all_described<Results>(
+      "verdict plan target seed started zero_unix_ns repeat_command folder load_began_ns load_ended_ns ended_ns "
+      "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
+      "build coverage fingerprint overloaded_ns");
+  expect_all_described<OutcomeCounts>("ok fail info");
+  expect_all_described<FaultCounts>("injected with_effect");
+  expect_all_described<Latencies>("p50_ns p99_ns max_ns");
+  expect_all_described<NodeExit>("node time_ns expected status last_lines");
+  expect_all_described<SeenViolation>("time_ns check summary ended_load");
+  expect_all_described<FrozenNode>("node folder files bytes status skipped");
+  expect_all_described<Build>("version sha256 program");
+  expect_all_described<RunCoverage>("situations_a_minute situations");
+  expect_all_described<SituationSeen>("name meaning times under why_never visible");
+  expect_all_described<checker::Finding>("check verdict summary details witness");
+  expect_all_described<checker::Witness>(
+      "key explanation call completion last_states operations states prefix_operations operations_in_all begins order "
+      "blocks transactions cycle confirmed");
+  expect_all_described<checker::LastState>("state pending why_not");
+  expect_all_described<checker::Contradiction>("one other operations sentence");
 }
 
 TEST(ResultsJson, WhatIsWrittenIsReadAgainForEveryVerdict) {

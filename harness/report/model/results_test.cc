@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/report/testing/count_history.h"
 #include "harness/report/testing/sample_runs.h"
 
 namespace ordeal::harness {

@@ -8,6 +8,8 @@
 #include <random>
 #include <vector>
 
+#include "harness/report/testing/count_history.h"
+
 namespace ordeal::harness {
 namespace {
 

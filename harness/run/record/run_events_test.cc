@@ -5,6 +5,7 @@
 #include "checker/formats/history_reader.h"
 #include "checker/formats/json/json_lines.h"
 #include "checker/status/affected.h"
+#include "harness/report/testing/count_history.h"
 #include "harness/run/record/fault_event.h"
 
 namespace ordeal::harness {
