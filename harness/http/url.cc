@@ -21,7 +21,11 @@ std::string url_path(std::string_view path) {
 }
 
 std::optional<WebAddress> parse_address(std::string_view target) {
-  const auto url = urls::parse_origin_form(target);
+  constexpr std::string_view tolerated = "[]{}|^`\\";  // RFC 3986 forbids them, but browsers send them as typed
+  std::string strict;
+  for (const char c : target)
+    strict += tolerated.find(c) == tolerated.npos ? std::string(1, c) : percent_encoded({&c, 1});
+  const auto url = urls::parse_origin_form(strict);
   if (!url) return std::nullopt;
   WebAddress address{.is_folder = url->encoded_path().ends_with('/')};
   for (const auto segment : url->encoded_segments()) address.path.push_back(segment.decode());

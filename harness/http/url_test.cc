@@ -19,6 +19,7 @@ TEST(WebAddresses, SayWhatIsAskedForAndAreWrittenBack) {
     EXPECT_EQ(to_string(*parsed), text);
   }
   EXPECT_EQ(parse_address("/runs?plan=a+b")->asked("plan"), "a b") << "as forms send a blank";
+  EXPECT_EQ(parse_address("/runs?plan=[a|b]").value().asked("plan"), "[a|b]") << "as typed into a browser";
   EXPECT_EQ(parse_address("/runs")->asked("plan"), "");
 }
 
