@@ -5,6 +5,7 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "checker/models/multi_register.h"
@@ -15,37 +16,31 @@ namespace {
 constexpr std::size_t enough_events = 100'000;
 constexpr std::uint64_t no_event = std::numeric_limits<std::uint64_t>::max();
 
-// Calls called(call) for each call, and returned(call, completion) for each operation that returned.
-template <typename Called, typename Returned>
-void for_each_operation(EventSource& source, const Called& called, const Returned& returned) {
-  std::unordered_map<Process, CompactEvent> open;
+using FailedSwaps = std::unordered_set<std::uint64_t>;  // the calls of the cas operations that failed
+
+// Shows the observer each call and each successful operation among the first events, and adds to `failed`.
+template <typename Observer>
+std::optional<InitialValue> seen_by(Observer observer, EventSource& source, FailedSwaps& failed) {
+  std::unordered_map<Process, std::optional<CompactEvent>> open;  // entries stay, which saves an allocation per call
   std::size_t seen = 0;
   source.rewind();
   for (std::span<const CompactEvent> batch = source.next(); !batch.empty() && seen < enough_events;
        batch = source.next()) {
     for (const CompactEvent& event : batch) {
+      std::optional<CompactEvent>& call = open[event.process];
       if (event.type == EventType::invoke) {
-        called(event);
-        open[event.process] = event;
-      } else if (const auto call = open.find(event.process); call != open.end()) {
-        returned(call->second, event);
-        open.erase(call);
+        observer.called(event);
+        call = event;
+      } else if (call) {
+        if (event.type == EventType::ok) observer.returned(*call, event);
+        if (event.type == EventType::fail && call->f == verb::cas) failed.insert(call->index);
+        call.reset();
       }
     }
     seen += batch.size();
   }
   source.rewind();
-}
-
-// The calls of the cas operations that failed, among the same events.
-std::unordered_set<std::uint64_t> failed_swaps(EventSource& source) {
-  std::unordered_set<std::uint64_t> calls;
-  for_each_operation(
-      source, [](const CompactEvent&) {},
-      [&](const CompactEvent& call, const CompactEvent& completion) {
-        if (call.f == verb::cas && completion.type == EventType::fail) calls.insert(call.index);
-      });
-  return calls;
+  return observer.seen();
 }
 
 // Collects the initial values that single objects reveal, and finds the most frequent one.
@@ -102,10 +97,8 @@ struct Object {
 
 class Begins {
  public:
-  Begins(const Model& model, EventSource& source)
-      : model_(model),
-        vocabulary_(source.vocabulary()),
-        failed_swaps_(model.has_cas ? failed_swaps(source) : std::unordered_set<std::uint64_t>()) {}
+  Begins(const Model& model, Vocabulary& vocabulary, FailedSwaps failed)
+      : model_(model), vocabulary_(vocabulary), failed_swaps_(std::move(failed)) {}
 
   void called(const CompactEvent& call) {
     if (model_.name == ModelName::multi_register) {
@@ -185,7 +178,7 @@ class Begins {
 
   const Model& model_;
   Vocabulary& vocabulary_;
-  std::unordered_set<std::uint64_t> failed_swaps_;
+  FailedSwaps failed_swaps_;
   std::unordered_map<std::string, KeyId> names_;  // keys of registers that are named within a value
   std::unordered_map<KeyId, Object> objects_;
   Votes votes_;
@@ -229,23 +222,17 @@ class FirstRevision {
   std::uint64_t at_ = 0;
 };
 
-template <typename Observer>
-std::optional<InitialValue> seen_by(Observer observer, EventSource& source) {
-  for_each_operation(
-      source, [&](const CompactEvent& call) { observer.called(call); },
-      [&](const CompactEvent& call, const CompactEvent& completion) {
-        if (completion.type == EventType::ok) observer.returned(call, completion);
-      });
-  return observer.seen();
-}
-
 }  // namespace
 
 std::optional<InitialValue> initial_value(EventSource& source, const Model& model) {
   // Nobody reads a lock.
   if (model.name == ModelName::mutex || model.name == ModelName::owned_mutex) return std::nullopt;
-  if (model.name == ModelName::kv_revisions) return seen_by(FirstRevision(source.vocabulary()), source);
-  return seen_by(Begins(model, source), source);
+  FailedSwaps failed;
+  if (model.name == ModelName::kv_revisions) return seen_by(FirstRevision(source.vocabulary()), source, failed);
+  std::optional<InitialValue> seen = seen_by(Begins(model, source.vocabulary(), {}), source, failed);
+  // The call of a cas counts differently if it is going to fail, which only a second pass can know.
+  if (!model.has_cas || failed.empty()) return seen;
+  return seen_by(Begins(model, source.vocabulary(), failed), source, failed);
 }
 
 }  // namespace ordeal::checker

@@ -26,8 +26,8 @@ void HistoryStatistics::count_error(std::string_view error) {
   ++(found != errors_.end() ? found->second : errors_[std::string(errors_.size() < most_errors ? error : "other")]);
 }
 
-inline void HistoryStatistics::count(Process process, EventType type, Stamp stamp, std::size_t function,
-                                     std::string_view error) {
+[[gnu::always_inline]] inline void HistoryStatistics::count(Process process, EventType type, Stamp stamp,
+                                                            std::size_t function, std::string_view error) {
   if (!last_) stall_.last_ok = stamp.time;
   last_ = stamp.time;
   const bool is_timed = stamp.time != Time(0);
@@ -46,7 +46,7 @@ inline void HistoryStatistics::count(Process process, EventType type, Stamp stam
   }
   if (call.is_open && is_timed) {
     if (stamp.time < call.predecessor.time && !inversion_) inversion_ = Inversion{stamp.index, call.predecessor.index};
-    if (call.own.time > latest_.time) latest_ = call.own;
+    latest_ = std::array{latest_, call.own}[call.own.time > latest_.time ? 1 : 0];  // a branch would be unpredictable
   }
   call.is_open = false;
   if (static_cast<std::size_t>(process) >= low_process_limit) high_processes_.erase(process);

@@ -62,7 +62,9 @@ void Durations::add(nanoseconds value) {
   max_ = std::max(max_, value);
   if (++count_ <= exact_) return values_.push_back(value);
   if (!values_.empty()) classify();
-  count_in(class_of(value), 1);
+  const std::size_t number = class_of(value);
+  if (number < first_class_ || number - first_class_ >= classes_.size()) return count_in(number, 1);
+  ++classes_[number - first_class_];
 }
 
 void Durations::add(const Durations& others) {

@@ -162,7 +162,7 @@ const char* JsonScanner::scan(const char* at, CompactEvent& event) {
   return at[0] == '}' && at[1] == '\n' ? at + 2 : nullptr;
 }
 
-std::chrono::nanoseconds JsonScanner::time_in(std::string_view line) {
+[[gnu::flatten]] std::chrono::nanoseconds JsonScanner::time_in(std::string_view line) {
   constexpr std::string_view before_index = "{\"index\":", before_time = ",\"time\":";
   std::uint64_t time = 0;
   scan_digits(skip_digits(line.data() + before_index.size()) + before_time.size(), time);
