@@ -24,6 +24,7 @@
 #include <string>
 
 #include "checker/event.h"
+#include "harness/http/http_message.h"
 #include "workloads/generator.h"
 
 namespace ordeal::harness {
@@ -32,14 +33,6 @@ enum class OperationKind : std::uint8_t { read, write, cas };  // write: every c
 
 // "read" and "watch" are reads, "cas" and "cas-all" are cas, and every other name may stand for a change.
 OperationKind operation_kind(const std::string& f);
-
-// How far the request got; in doubt the later stage.
-enum class Reach : std::uint8_t {
-  not_connected,  // refused, unreachable, or not connected in time
-  unsent,         // connected, but certainly no byte of this request was sent
-  sent,           // some of it may have been sent, but no complete answer came
-  answered,       // a complete HTTP answer came
-};
 
 struct Attempt {
   OperationKind kind = OperationKind::write;

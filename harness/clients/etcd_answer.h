@@ -26,7 +26,7 @@
 #include <string>
 
 #include "harness/clients/client.h"
-#include "harness/clients/http_connection.h"
+#include "harness/http/http_message.h"
 
 namespace ordeal::harness {
 

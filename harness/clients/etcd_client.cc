@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <boost/asio/io_context.hpp>
 #include <cassert>
 
 #include "harness/clients/base64.h"
+#include "harness/clients/classify.h"
 #include "harness/clients/etcd_answer.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -75,8 +77,10 @@ std::string etcd_transaction(const List& accesses, std::uint64_t bytes) {
 }  // namespace
 
 EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io)
-    : connection_(options.address, io), serializable_(options.read_mode == "local"), value_bytes_(options.value_bytes) {
-  request_.method = HttpMethod::post;
+    : connection_(options.address, io.get_executor()),
+      serializable_(options.read_mode == "local"),
+      value_bytes_(options.value_bytes) {
+  request_.method = "POST";
 }
 
 boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {

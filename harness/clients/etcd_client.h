@@ -15,8 +15,8 @@
 
 #pragma once
 
-#include "harness/clients/http_connection.h"
 #include "harness/clients/key_value_client.h"
+#include "harness/http/http_connection.h"
 
 namespace ordeal::harness {
 

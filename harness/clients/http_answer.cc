@@ -4,7 +4,6 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <utility>
 
@@ -23,12 +22,6 @@ using checker::Nil;
 using checker::Value;
 using workloads::Operation;
 using Meaning = AnswerPattern::Meaning;
-
-json::value parsed(const std::string& body) {
-  boost::system::error_code error;
-  json::value value = json::parse(body, error);
-  return error ? json::value() : value;
-}
 
 // nullptr: the field does not exist or is null.
 const json::value* at_pointer(const json::value& body, const std::string& pointer) {
@@ -64,7 +57,9 @@ std::optional<Value> value_of(std::string_view text, bool base64) {
 std::optional<Value> value_in(const std::string& answer, const json::value& body, const HttpTemplate& request) {
   if (request.value.empty()) {
     std::string found = answer;
-    if (!request.value_pattern.empty() && !re2::RE2::PartialMatch(answer, request.value_pattern, &found)) return {};
+    if (!request.value_pattern.empty() &&
+        !re2::RE2::PartialMatch(answer, compiled_pattern(request.value_pattern), &found))
+      return {};
     const std::string_view text = without_blanks_around(found);
     return text.empty() ? std::nullopt : value_of(text, request.base64);
   }
@@ -124,7 +119,7 @@ bool is_redirection(const HttpAnswer& answer) {
 
 Outcome http_outcome(const Operation& operation, const HttpTemplate& request, const HttpAnswer& answer) {
   const bool is_answered = answer.reach == Reach::answered;
-  const json::value body = is_answered ? parsed(answer.body) : json::value();
+  const json::value body = is_answered ? json_or_null(answer.body) : json::value();
   const auto pattern = std::ranges::find_if(
       request.answers, [&](const AnswerPattern& one) { return is_answered && fits(one, answer, body); });
   const AnswerPattern* found = pattern == request.answers.end() ? nullptr : &*pattern;
@@ -159,7 +154,7 @@ Outcome http_outcome(const Operation& operation, const HttpTemplate& request, co
 }
 
 std::optional<std::string> text_at(const std::string& body, const std::string& pointer) {
-  const json::value all = parsed(body);
+  const json::value all = json_or_null(body);
   const json::value* found = at_pointer(all, pointer);
   return found == nullptr ? std::nullopt : std::optional(as_text(found));
 }

@@ -12,8 +12,8 @@
 #pragma once
 
 #include "harness/clients/client.h"
-#include "harness/clients/http_connection.h"
 #include "harness/config/http_templates.h"
+#include "harness/http/http_message.h"
 
 namespace ordeal::harness {
 

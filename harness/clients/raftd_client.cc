@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <boost/asio/as_tuple.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -14,6 +15,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/clients/classify.h"
 #include "harness/clients/deadline.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -199,9 +201,9 @@ bool is_final(const Outcome& outcome, const HttpAnswer& answer) {
 
 RaftdClient::RaftdClient(const ClientOptions& options, boost::asio::io_context& io)
     : read_mode_(options.read_mode), value_bytes_(options.value_bytes), session_(options.session) {
-  connections_.push_back(std::make_unique<HttpConnection>(options.address, io));
+  connections_.push_back(std::make_unique<HttpConnection>(options.address, io.get_executor()));
   for (const std::string& address : options.retry_at) {
-    connections_.push_back(std::make_unique<HttpConnection>(address, io));
+    connections_.push_back(std::make_unique<HttpConnection>(address, io.get_executor()));
   }
 }
 
@@ -219,7 +221,7 @@ boost::asio::awaitable<Outcome> RaftdClient::request(const Operation& operation,
 }
 
 boost::asio::awaitable<Outcome> RaftdClient::watch(const Operation& operation, std::chrono::nanoseconds timeout) {
-  request_ = {.method = HttpMethod::get, .target = fmt::format("/watch?from={}", number_in(operation.value, "from"))};
+  request_ = {.method = "GET", .target = fmt::format("/watch?from={}", number_in(operation.value, "from"))};
   const HttpAnswer answer = co_await connections_.front()->listen(
       request_, timeout, listening_of(operation, timeout),
       [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::raftd); });
@@ -296,7 +298,7 @@ void RaftdClient::write_request(const Operation& operation) {
   request_.body.clear();
   request_.headers.clear();
   if (operation.f == "txn" || operation.f == "cas-all" || operation.f == "change") {
-    request_.method = HttpMethod::post;
+    request_.method = "POST";
     request_.target = "/txn";
     request_.body = operation.f == "txn"       ? transaction_body(operation.value, value_bytes_)
                     : operation.f == "cas-all" ? cas_body(operation.value, value_bytes_)
@@ -304,7 +306,7 @@ void RaftdClient::write_request(const Operation& operation) {
     return;
   }
   if (operation.f == "increment") {
-    request_.method = HttpMethod::post;
+    request_.method = "POST";
     request_.target = path + "/add";
     request_.body = fmt::format(R"({{"delta":{}}})", number_in(operation.value, "delta"));
     request_.headers.emplace_back("Session", *argument_in(operation.value, "session").get_if<std::string>());
@@ -313,19 +315,19 @@ void RaftdClient::write_request(const Operation& operation) {
   }
   switch (operation_kind(operation.f)) {
     case OperationKind::read:
-      request_.method = HttpMethod::get;
+      request_.method = "GET";
       request_.target = path + "?read=" + percent_encoded(read_mode_);
       return;
     case OperationKind::write:
       assert(operation.f == "write");  // the configuration allows no other workload for this client
-      request_.method = HttpMethod::put;
+      request_.method = "PUT";
       request_.target = path;
       request_.body = fmt::format(R"({{"value":{}}})", json_text(operation.value, value_bytes_));
       return;
     case OperationKind::cas:
       const List* pair = operation.value.get_if<List>();
       assert(pair != nullptr && pair->size() == 2);
-      request_.method = HttpMethod::post;
+      request_.method = "POST";
       request_.target = path + "/cas";
       request_.body = fmt::format(R"({{"expected":{},"value":{}}})", json_text((*pair)[0], value_bytes_),
                                   json_text((*pair)[1], value_bytes_));

@@ -35,8 +35,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/clients/http_connection.h"
 #include "harness/clients/key_value_client.h"
+#include "harness/http/http_connection.h"
 
 namespace ordeal::harness {
 

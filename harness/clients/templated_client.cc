@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <boost/asio/io_context.hpp>
 #include <cassert>
 #include <optional>
 #include <string_view>
@@ -20,14 +21,6 @@ using checker::EventType;
 using checker::List;
 using checker::Nil;
 using workloads::Operation;
-
-HttpMethod method_of(const std::string& name) {
-  if (name == "POST") return HttpMethod::post;
-  if (name == "PUT") return HttpMethod::put;
-  if (name == "DELETE") return HttpMethod::delete_;
-  assert(name == "GET");
-  return HttpMethod::get;
-}
 
 const List& pair_of(const Operation& cas) {
   const List* pair = cas.value.get_if<List>();
@@ -80,7 +73,7 @@ struct TemplatedClient::Values {
 };
 
 TemplatedClient::TemplatedClient(const ClientOptions& options, boost::asio::io_context& io)
-    : connection_(options.address, io),
+    : connection_(options.address, io.get_executor()),
       templates_(options.client.http),
       read_mode_(options.read_mode),
       value_bytes_(options.value_bytes) {
@@ -131,7 +124,7 @@ boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation&
 
 boost::asio::awaitable<HttpAnswer> TemplatedClient::send(const HttpTemplate& asked, const Values& values,
                                                          std::chrono::nanoseconds timeout) {
-  request_.method = method_of(asked.method);
+  request_.method = asked.method;
   request_.target = values.fill(asked.url, true);
   request_.body = values.fill(asked.body, false);
   request_.headers.clear();

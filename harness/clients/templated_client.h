@@ -14,9 +14,9 @@
 
 #include <string>
 
-#include "harness/clients/http_connection.h"
 #include "harness/clients/key_value_client.h"
 #include "harness/config/http_templates.h"
+#include "harness/http/http_connection.h"
 
 namespace ordeal::harness {
 

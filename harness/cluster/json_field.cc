@@ -1,10 +1,20 @@
 #include "harness/cluster/json_field.h"
 
+#include <re2/re2.h>
+
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <map>
+#include <mutex>
 
 namespace ordeal::harness {
 
 namespace json = boost::json;
+
+json::value json_or_null(std::string_view text) {
+  boost::system::error_code ignored;
+  return json::parse(text, ignored);
+}
 
 const json::value* field_of(const json::value& answer, std::string_view name) {
   if (name.starts_with('/')) {
@@ -17,6 +27,13 @@ const json::value* field_of(const json::value& answer, std::string_view name) {
 std::string as_text(const json::value* value) {
   if (value == nullptr) return "";
   return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
+}
+
+const re2::RE2& compiled_pattern(const std::string& pattern) {
+  static std::mutex mutex;
+  static std::map<std::string, re2::RE2> patterns;
+  const std::lock_guard lock(mutex);
+  return patterns.try_emplace(pattern, pattern, re2::RE2::Quiet).first->second;
 }
 
 }  // namespace ordeal::harness

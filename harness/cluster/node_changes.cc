@@ -56,14 +56,17 @@ void NodeProcesses::start_anew(const nemesis::Node& name, int number, const neme
     node.removing = false;
     node.spare = false;
   }
+  observer_->set_probes(probes_of(name));
   launch_one(node);
 }
 
 void NodeProcesses::note_place(const nemesis::Node& name, int number, bool spare) {
   Node& node = at(name);
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   node.variables.id = number;
   node.spare = spare;
+  lock.unlock();
+  observer_->set_probes(probes_of(name));
 }
 
 std::uintmax_t NodeProcesses::empty_data(const nemesis::Node& name) {

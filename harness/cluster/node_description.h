@@ -2,7 +2,9 @@
 
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,13 +24,21 @@ struct NodeDescription {
   std::string endpoint;
 };
 
-// The questions that tell whether a node is ready, and whether it leads.
+enum class ProbeKind : std::uint8_t { ready, leader, status, metrics };
+
+// The probes of one node, and how to read their responses.
 struct NodeProbes {
   std::string node;
-  NodeQuestion ready;
-  std::string ready_matches;
-  std::optional<NodeQuestion> leader;
-  std::optional<LeaderProbe> claim;  // what a leader answers
+  std::string endpoint;
+  std::map<ProbeKind, NodeQuestion> requests{};  // those that the target defines
+  std::string ready_matches{};
+  std::optional<LeaderProbe> claim{};
+  std::optional<StatusReading> reading{};
+
+  bool same_request(ProbeKind a, ProbeKind b) const {
+    return requests.contains(a) && requests.contains(b) && requests.at(a).question == requests.at(b).question;
+  }
+  bool shows_leader(ProbeKind kind) const { return same_request(kind, ProbeKind::leader); }
 };
 
 // The descriptions in the order of `nodes`. The last `spares` of these are no members at first. Throws ClusterError for

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "harness/cluster/exit_watch.h"
-#include "harness/cluster/leader_poller.h"
+#include "harness/cluster/json_field.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
 #include "nemesis/inject/process/program_seen.h"
@@ -65,7 +65,7 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
 }
 
 void NodeProcesses::tell_end(Node& node, const NodeExit& exit) {
-  if (poller_) poller_->forget(node.name());
+  observer_->node_ended(node.name());
   {
     const std::lock_guard lock(mutex_);
     exits_.push_back(exit);
@@ -181,7 +181,7 @@ nemesis::RunningProgram NodeProcesses::program(const nemesis::Node& node, const 
   const auto known = target_.programs.find(name);
   if (known == target_.programs.end()) return {};
   nemesis::RunningProgram program{.supervised = known->second.supervised};
-  const re2::RE2 pattern(known->second.matches, re2::RE2::Quiet);
+  const re2::RE2& pattern = compiled_pattern(known->second.matches);
   for (const pid_t process : processes(node)) {
     const std::optional<nemesis::ProgramSeen> seen = nemesis::program_of(process);
     if (seen && re2::RE2::PartialMatch(fmt::format("{}", fmt::join(seen->words, " ")), pattern))
@@ -191,6 +191,7 @@ nemesis::RunningProgram NodeProcesses::program(const nemesis::Node& node, const 
 }
 
 void NodeProcesses::program_ended(const nemesis::Node& node) {
+  observer_->node_ended(node, /*all_programs=*/false);
   if (listeners_.program_ended) listeners_.program_ended(node);
 }
 

@@ -5,7 +5,6 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/cluster/leader_poller.h"
 #include "harness/cluster/node_life.h"
 
 namespace ordeal::harness {
@@ -43,14 +42,15 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
           [this, name = node.sandbox.name] { permit_exit(name, "a disk error was injected"); }, target.journaled_names);
     }
   }
-  if (target.leader) poller_ = std::make_unique<LeaderPoller>();
   std::vector<std::filesystem::path> folders;
-  for (const NodeDescription& node : descriptions_) folders.push_back(node.folder);
-  monitor_ = std::make_unique<Monitor>(std::move(folders), target);
+  std::vector<NodeProbes> probes;
   for (const NodeDescription& node : descriptions_) {
-    const NodeProbes probes = probes_of(node.sandbox.name);
-    if (probes.leader) poller_->follow(monitor_->loop, probes.node, *probes.leader, *probes.claim);
+    folders.push_back(node.folder);
+    probes.push_back(probes_of(node.sandbox.name));
   }
+  observer_ = std::make_unique<ClusterObserver>(
+      probes, [this] { return this->nodes(); }, clock_);
+  monitor_ = std::make_unique<Monitor>(std::move(folders), target);
 }
 
 NodeProcesses::~NodeProcesses() {
@@ -71,18 +71,6 @@ std::vector<nemesis::Node> NodeProcesses::nodes() const {
   return names;
 }
 
-std::optional<nemesis::Node> NodeProcesses::leader() const {
-  return poller_ ? poller_->leader() : std::nullopt;
-}
-
-void NodeProcesses::tell_who_leads(OnClaim on_claim) {
-  if (poller_) poller_->tell(std::move(on_claim));
-}
-
-void NodeProcesses::observe_leader_closely(bool closely) {
-  if (poller_) poller_->hurry(closely);
-}
-
 std::vector<std::filesystem::path> NodeProcesses::outputs(const nemesis::Node& node) const {
   const std::filesystem::path& folder = at(node).description.folder;
   return {folder / standard_output, folder / standard_error};
@@ -95,7 +83,7 @@ std::string NodeProcesses::endpoint(const nemesis::Node& node) const {
 std::shared_ptr<const ClusterGuide> NodeProcesses::guide() const {
   auto guide = std::make_shared<ClusterGuide>();
   for (const nemesis::Node& node : all_nodes()) guide->nodes.push_back({.node = node, .endpoint = endpoint(node)});
-  if (poller_) guide->leader = [this] { return leader(); };
+  if (target_.leader) guide->leader = [this] { return leader(); };
   return guide;
 }
 

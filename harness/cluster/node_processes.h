@@ -1,4 +1,4 @@
-// The node processes of a run: starts them in their namespaces, watches them, asks who leads, and stops them.
+// The node processes of a run: starts them in their namespaces, watches them, and stops them.
 //
 //   run folder/nodes/n1/stdout.log, stderr.log   kept over restarts; the harness adds a line at each start and end:
 //                                                "--- ordeal: starting n1 at 3.210 s: raftd --id=1 ..."
@@ -8,8 +8,8 @@
 // Its exit is noticed at once, whatever caused it. It runs with an empty signal mask, default signal handlers, standard
 // input from /dev/null, no other inherited descriptor, and its folder as working directory.
 //
-// Threads: every function may be called from any thread. One internal thread waits for exits and asks for the leader;
-// most listeners are called there.
+// Threads: every function may be called from any thread. One internal thread waits for exits; most listeners are
+// called there.
 
 #pragma once
 
@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "harness/cluster/cluster_error.h"
+#include "harness/cluster/cluster_observer.h"
 #include "harness/cluster/node_question.h"
 #include "harness/config/target.h"
 #include "harness/report/model/results.h"
@@ -35,10 +36,7 @@
 
 namespace ordeal::harness {
 
-class LeaderPoller;
 struct NodeDescription;
-struct NodeProbes;
-struct Unready;
 
 class NodeProcesses : public nemesis::Cluster {
  public:
@@ -63,10 +61,7 @@ class NodeProcesses : public nemesis::Cluster {
   NodeProcesses(const NodeProcesses&) = delete;
   NodeProcesses& operator=(const NodeProcesses&) = delete;
 
-  // Called whenever a node changes its answer to the question who leads: with its term, or nullopt if it does not claim
-  // to lead. Called on the asking thread; it must be quick, and must not call this object.
-  using OnClaim = std::function<void(const nemesis::Node& node, std::optional<std::uint64_t> term)>;
-  void tell_who_leads(OnClaim on_claim);
+  ClusterObserver& observer() { return *observer_; }
 
   // From the next start on, nodes are started so that set_clocks() works. Must be called before any node starts.
   void control_clocks() { controls_clocks_ = true; }
@@ -76,6 +71,7 @@ class NodeProcesses : public nemesis::Cluster {
   void await_ready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   // Fills in the node's values. Throws ClusterError if a command's program is not found.
   NodeQuestion question(const nemesis::Node& node, const Question& question) const;
+  NodeProbes probes_of(const nemesis::Node& name) const;
   // Sends SIGCONT and the target's stop signal to every node, and SIGKILL to what is left after `grace`. These exits
   // are expected. Returns the nodes that had to be killed. Afterwards nothing can be started.
   virtual std::vector<nemesis::Node> stop_all(std::chrono::milliseconds grace = std::chrono::seconds(5));
@@ -105,10 +101,8 @@ class NodeProcesses : public nemesis::Cluster {
   void note_place(const nemesis::Node& node, int number, bool spare);
 
   std::vector<nemesis::Node> nodes() const override;  // without the spares
-  // The claim with the largest term among those that are younger than a second; nodes are asked every 150 ms. A claim
-  // ends at once if its node answers otherwise, refuses the connection, or exits.
-  std::optional<nemesis::Node> leader() const override;
-  void observe_leader_closely(bool closely) override;  // asks every 10 ms
+  std::optional<nemesis::Node> leader() const override { return observer_->leader(); }
+  void observe_leader_closely(bool closely) override { observer_->observe_leader_closely(closely); }
   std::vector<std::filesystem::path> outputs(const nemesis::Node& node) const override;
   std::string address(const nemesis::Node& node) const override;
   int network_namespace(const nemesis::Node& node) const override;
@@ -155,9 +149,12 @@ class NodeProcesses : public nemesis::Cluster {
  private:
   struct Node;     // the state of a node and of its present life
   struct Monitor;  // the internal thread with its loop
+  struct Unready {
+    nemesis::Node node;
+    std::string why;
+  };
 
   Node& at(const nemesis::Node& name) const;
-  NodeProbes probes_of(const nemesis::Node& name) const;
   std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   void launch_one(Node& node);
   std::uintmax_t empty_data(Node& node);
@@ -178,7 +175,7 @@ class NodeProcesses : public nemesis::Cluster {
   std::atomic<int> next_number_;
   std::atomic<bool> controls_clocks_ = false;
   std::vector<std::unique_ptr<Node>> nodes_;  // elements are never added or removed later
-  std::unique_ptr<LeaderPoller> poller_;      // nullptr: the target does not say who leads
+  std::unique_ptr<ClusterObserver> observer_;
 
   std::mutex starting_;  // held while a node starts; taken before mutex_
   bool closed_ = false;  // guarded by starting_

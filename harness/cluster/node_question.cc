@@ -8,21 +8,20 @@
 #include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/asio/write.hpp>
-#include <boost/beast/core/error.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/system/system_error.hpp>
 #include <exception>
 
+#include "harness/cluster/cluster_error.h"
 #include "harness/cluster/exit_watch.h"
+#include "harness/cluster/json_field.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/printable.h"
+#include "harness/http/http_connection.h"
 #include "os/descriptor.h"
 #include "os/process.h"
 
@@ -33,39 +32,37 @@ namespace {
 namespace asio = boost::asio;
 using boost::system::error_code;
 using std::chrono::milliseconds;
-using std::chrono::steady_clock;
 
 constexpr std::size_t longest_answer = 1024 * 1024;
-constexpr milliseconds silence{100};  // if the connection stays open, a TCP answer is complete after this
 
-// --- TCP
+// --- HTTP and TCP
 
-asio::awaitable<ProbeAnswer> ask_by_tcp(Question question, milliseconds within) {
-  ProbeAnswer answer;
-  const ProbeUrl to = parse_probe_url("http://" + question.address);
-  boost::beast::tcp_stream stream(co_await asio::this_coro::executor);
-  error_code error;
-  auto token = asio::redirect_error(asio::use_awaitable, error);
-  const auto deadline = steady_clock::now() + within;
-  stream.expires_at(deadline);
-  co_await stream.async_connect(asio::ip::tcp::endpoint(asio::ip::make_address_v4(to.address), to.port), token);
-  if (!error && !question.send.empty()) co_await asio::async_write(stream, asio::buffer(question.send), token);
-  std::array<char, 4096> block{};
-  while (!error && !question.send.empty() && answer.body.size() < longest_answer) {
-    if (!answer.body.empty()) stream.expires_at(std::min(deadline, steady_clock::now() + silence));
-    const std::size_t read = co_await stream.async_read_some(asio::buffer(block), token);
-    answer.body.append(block.data(), read);
-  }
-  if (question.send.empty() ? !error : !answer.body.empty()) {
-    answer.status = 200;
-    co_return answer;
-  }
-  answer.refused = error == asio::error::connection_refused;
-  answer.error = error == boost::beast::error::timeout ? fmt::format("no response within {} ms", within.count())
-                 : answer.refused                      ? "connection refused"
-                 : error == asio::error::eof           ? "connection closed without a response"
-                                                       : error.message();
-  co_return answer;
+ProbeUrl probe_url_of(const Question& question) {
+  return parse_probe_url(question.way == Question::Way::tcp ? "http://" + question.address : question.request.url);
+}
+
+ProbeAnswer to_probe_answer(HttpAnswer answer, milliseconds within) {
+  const std::string& error = answer.transport_error;
+  if (error.ends_with("timeout")) return {.error = fmt::format("no response within {} ms", within.count())};
+  if (error == "refused") return {.error = "connection refused", .refused = true};
+  if (error == "closed" || error == "reset") return {.error = fmt::format("connection {} without a response", error)};
+  if (error == "bad-answer") return {.error = "the response is not valid HTTP, or is larger than 1 MiB"};
+  return {.status = answer.status, .body = std::move(answer.body), .error = error};
+}
+
+asio::awaitable<HttpAnswer> ask_by_socket(const Question& question, milliseconds within,
+                                          std::unique_ptr<HttpConnection>* kept) {
+  const auto executor = co_await asio::this_coro::executor;
+  const ProbeUrl url = probe_url_of(question);
+  std::unique_ptr<HttpConnection> own;
+  std::unique_ptr<HttpConnection>& connection = kept != nullptr ? *kept : own;
+  if (!connection) connection = std::make_unique<HttpConnection>(url.address, executor);
+  if (question.way == Question::Way::tcp) co_return co_await connection->exchange_raw(question.send, within);
+  const HttpRequest request{.method = question.request.method,
+                            .target = url.target,
+                            .body = question.request.body,
+                            .one_shot = kept == nullptr};
+  co_return co_await connection->exchange(request, within);
 }
 
 // --- commands
@@ -132,27 +129,34 @@ bool names_folder(const NodeQuestion& question) {
 
 }  // namespace
 
-void require_askable(const Question& question) {
-  if (question.way == Question::Way::http) parse_probe_url(question.request.url);
-  if (question.way == Question::Way::tcp) parse_probe_url("http://" + question.address);
+ProbeUrl parse_probe_url(const std::string& url) {
+  const auto wrong = [&](const char* what) {
+    return ClusterError(fmt::format("{}: {}; expected http://ADDRESS:PORT/PATH with a numeric address", url, what));
+  };
+  constexpr std::string_view scheme = "http://";
+  if (!url.starts_with(scheme)) throw wrong("unsupported URL scheme");
+  const std::size_t path = std::min(url.find('/', scheme.size()), url.size());
+  ProbeUrl parsed{url.substr(scheme.size(), path - scheme.size()), path < url.size() ? url.substr(path) : "/"};
+  if (is_socket_address(parsed.address + ":80")) parsed.address += ":80";
+  if (is_socket_address(parsed.address)) return parsed;
+  const std::string host = parsed.address.substr(0, parsed.address.rfind(':'));
+  throw wrong(is_socket_address(host + ":80") ? "invalid port" : "invalid IPv4 address");
 }
 
-asio::awaitable<ProbeAnswer> ask(NodeQuestion question, milliseconds within) {
+void require_askable(const Question& question) {
+  if (question.way != Question::Way::command) probe_url_of(question);
+}
+
+asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, milliseconds within,
+                                 std::unique_ptr<HttpConnection>* kept) {
   ProbeAnswer answer;
   try {
-    switch (question.question.way) {
-      case Question::Way::http: {
-        ProbeUrl url = parse_probe_url(question.question.request.url);
-        url.method = question.question.request.method;
-        url.body = question.question.request.body;
-        co_return co_await ask(std::move(url), within);
-      }
-      case Question::Way::tcp:
-        co_return co_await ask_by_tcp(question.question, within);
-      case Question::Way::command:
-        if (question.elsewhere && names_folder(question)) co_return co_await question.elsewhere(question, within);
-        co_return co_await ask_by_command(question, within);
+    if (question.question.way != Question::Way::command) {
+      HttpAnswer response = co_await ask_by_socket(question.question, within, kept);
+      co_return to_probe_answer(std::move(response), within);
     }
+    if (question.elsewhere && names_folder(question)) co_return co_await question.elsewhere(question, within);
+    co_return co_await ask_by_command(question, within);
   } catch (const std::exception& failure) {
     answer.error = failure.what();
   }
@@ -177,7 +181,7 @@ std::string why_not(const ProbeAnswer& answer, int status, const std::string& ma
     return fmt::format("returned status {} instead of {}: {}", answer.status,
                        status == 0 ? "2xx" : std::to_string(status), printable_answer(answer.body, 200));
   }
-  if (!matches.empty() && !re2::RE2::PartialMatch(answer.body, re2::RE2(matches, re2::RE2::Quiet))) {
+  if (!matches.empty() && !re2::RE2::PartialMatch(answer.body, compiled_pattern(matches))) {
     return fmt::format("the response does not match {}: {}", matches, printable_answer(answer.body, 200));
   }
   return "";

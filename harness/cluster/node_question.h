@@ -7,13 +7,30 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 
-#include "harness/cluster/probe.h"
 #include "harness/config/question.h"
 #include "harness/sandbox/sandbox.h"
 
 namespace ordeal::harness {
+
+class HttpConnection;
+
+struct ProbeUrl {
+  std::string address;  // "10.77.0.1:8100"
+  std::string target;   // "/status"
+};
+
+// Parses "http://10.77.0.1:8100/status". Throws ClusterError, saying what is wrong.
+ProbeUrl parse_probe_url(const std::string& url);
+
+struct ProbeAnswer {
+  int status = 0;  // 0: no response
+  std::string body{};
+  std::string error{};   // why there was no response: "connection refused", "no response within 300 ms", ...
+  bool refused = false;  // nobody listens there, so the node does not run
+};
 
 struct NodeQuestion {
   Question question;                 // with the node's values filled in
@@ -32,7 +49,11 @@ void require_askable(const Question& question);
 // The status of a question by TCP or by a command is 200 if it was answered. For TCP that means: the connection was
 // made, and if something was sent, something came back. For a command: its exit status was 0. The body is what was
 // received, or what the command wrote to standard output and error. Never throws.
-boost::asio::awaitable<ProbeAnswer> ask(NodeQuestion question, std::chrono::milliseconds within);
+//
+// An HTTP request uses a connection of its own, unless `kept` is given: then it uses that connection, creates it if
+// necessary, and leaves it open. The arguments must live until the return.
+boost::asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, std::chrono::milliseconds within,
+                                        std::unique_ptr<HttpConnection>* kept = nullptr);
 ProbeAnswer ask_and_wait(const NodeQuestion& question, std::chrono::milliseconds within);  // blocks the calling thread
 
 // Why the answer is not the wanted one; empty: it is. `status` 0 accepts 200 to 299. `matches`: a regular expression

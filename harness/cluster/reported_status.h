@@ -1,20 +1,37 @@
-// Translates a node's status into the terms used everywhere here, which are those of raftd's /status. Pure; any thread.
-//
-//   {"state":"Leader","term":"7","commit_index":"210"}   and   role: state, term: term, commit_index: commit_index
-//   {"role":"leader","term":7,"commit_index":210}
+// Parses what a node reports about itself: its claim to lead, its status and its metrics. Pure; any thread.
 
 #pragma once
 
+#include <boost/json/object.hpp>
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 
+#include "checker/event.h"
+#include "harness/config/condition.h"
 #include "harness/config/target.h"
 
 namespace ordeal::harness {
 
-// nullopt for `reading` leaves the answer unchanged. Fields that are missing are left out. A role is recognised by a
-// part of the word, whatever the case: "Leading", "LEADER since 12:00" and "StateLeader" all mean leader.
-std::string in_usual_words(const std::optional<StatusReading>& reading, const std::string& answer);
+// The term in which the response claims to lead; nullopt: it makes no such claim. A missing term counts as 0.
+std::optional<std::uint64_t> claimed_term(const LeaderProbe& probe, const std::string& body);
+
+// Translates a status into the field names and types of raftd's /status, and omits missing fields:
+//
+//   {"state":"Leader","term":"7"}   with   role: state, term: term   ->   {"role":"leader","term":7}
+//
+// "Leading", "LEADER since 12:00" and "StateLeader" all mean leader. Without a `reading`, the body is taken as it is;
+// nullopt: it is not a JSON object.
+std::optional<boost::json::object> parse_status(const std::optional<StatusReading>& reading, const std::string& body);
+
+// The event that checker/status/status_check.h describes. Omits fields of the wrong type.
+checker::Event status_event(const std::string& node, std::int64_t life, const boost::json::object& status);
+// The scalar fields, for conditions. If there is no state hash, the applied index stands in for it.
+std::map<std::string, Quantity> status_fields(const boost::json::object& status);
+// Metrics in Prometheus' text format, summed over their labels and rounded down.
+std::map<std::string, std::int64_t> metric_sums(std::string_view body);
 
 // Whether the target reports something that corresponds to this field of raftd.
 bool tells(const Target& target, const std::string& field);

@@ -4,7 +4,6 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <cassert>
 #include <vector>
 
@@ -24,7 +23,7 @@ using NodeByText = std::map<std::string, nemesis::Node>;
 
 std::optional<nemesis::Members> members_in_text(std::string_view answer, const MemberList& list,
                                                 const NodeByText& node_by_text) {
-  const re2::RE2 pattern(list.matches, re2::RE2::Quiet);
+  const re2::RE2& pattern = compiled_pattern(list.matches);
   std::vector<re2::StringPiece> groups(static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1);
   const auto text_of = [&](const char* name) {
     const auto group = pattern.NamedCapturingGroups().find(name);
@@ -96,9 +95,7 @@ std::optional<nemesis::Members> TargetControl::members(const nemesis::Node& aske
 std::optional<nemesis::Members> members_in(std::string_view answer, const MemberList& list,
                                            const NodeByText& node_by_text) {
   if (!list.matches.empty()) return members_in_text(answer, list, node_by_text);
-  boost::system::error_code error;
-  const json::value parsed = json::parse(json::string_view(answer.data(), answer.size()), error);
-  if (error) return std::nullopt;
+  const json::value parsed = json_or_null(answer);
   const json::value* items = list.items.empty() ? &parsed : field_of(parsed, list.items);
   if (items == nullptr || !items->is_array()) return std::nullopt;
   nemesis::Members members;

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
-#include <boost/beast/core/read_size.hpp>
 #include <boost/beast/http/error.hpp>
 #include <cassert>
 
@@ -67,7 +67,7 @@ asio::awaitable<error_code> read_some(tcp_stream& stream, flat_buffer& buffer, h
       buffer.consume(parser.put(buffer.cdata(), error));
       if (error != http::error::need_more) co_return error;
     }
-    const std::size_t room = boost::beast::read_size(buffer, most_at_once);
+    const std::size_t room = std::min(most_at_once, buffer.max_size() - buffer.size());
     const auto [error, read] = co_await stream.async_read_some(buffer.prepare(room), no_throw);
     buffer.commit(read);
     if (error == asio::error::eof) {

@@ -11,7 +11,6 @@
 #include <system_error>
 #include <utility>
 
-#include "checker/status/leader_claim.h"
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
 #include "harness/cluster/version.h"
@@ -50,7 +49,6 @@ ClusterSession::ClusterSession(SessionOptions options)
                                          : std::make_unique<Network>(options_.plan.nodes + options_.plan.spares)),
       target_(with_running_adapter(options_.target, options_.folder)),
       recorder_(options_.folder.history()),
-      status_(target_.status_path, recorder_, target_.status_reading),
       nodes_(make_nodes()),
       cluster_(*nodes_),
       machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
@@ -62,7 +60,6 @@ std::unique_ptr<NodeProcesses> ClusterSession::make_nodes() {
   const auto clock = [this] { return recorder_.now(); };
   const NodeProcesses::Listeners listeners{
       .exit = [this](const NodeExit& exit) { node_exited(exit); },
-      .program_ended = [this](const nemesis::Node& node) { status_.node_ended(node); },
       .emptied = [this](const nemesis::Node& node) { recorder_.record(emptied_event(node)); }};
   const std::filesystem::path& folder = options_.folder.path();
   const bool watch_disks = options_.mechanisms.contains(nemesis::Mechanism::disks);
@@ -103,16 +100,7 @@ bool ClusterSession::start() {
   say(fmt::format("{} {} {} ready", plan.nodes, target_.name, plan.nodes == 1 ? "node is" : "nodes are"));
   const bool judged = std::ranges::find(plan.checks, "status") != plan.checks.end();
   const bool awaited = nemesis::waits_for(plan.nemesis, nemesis::EventKind::behind);
-  if (!target_.status_path.empty() && (judged || awaited)) {
-    status_.start(endpoints());
-    return true;
-  }
-  cluster_.tell_who_leads([this](const nemesis::Node& node, std::optional<std::uint64_t> term) {
-    keeping_failure([&] {
-      recorder_.record(checker::leader_event(
-          {.node = node, .leads = term.has_value(), .term = static_cast<std::int64_t>(term.value_or(0))}));
-    });
-  });
+  observer().start_recording([this](checker::Event event) { recorder_.record(std::move(event)); }, judged || awaited);
   return true;
 }
 
@@ -179,7 +167,7 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
     const std::size_t undone = final_reads(ask, reads, recorder_, progress).undone.size();
     if (undone > 0) say(fmt::format("{} of {} final reads failed", undone, reads.size()));
   }
-  status_.stop();
+  observer().stop_recording();
   machine_.stop();
   rethrow_failures();
   interrupted();
@@ -218,7 +206,7 @@ void ClusterSession::rethrow_failures() const {
   const auto rethrow = [](const std::exception_ptr& failure) {
     if (failure) std::rethrow_exception(failure);
   };
-  rethrow(status_.failure());
+  rethrow(cluster_.observer().failure());
   rethrow(machine_.failure());
   rethrow(cluster_.failure());
   if (target_.client.running) rethrow(target_.client.running->failure());
@@ -232,24 +220,17 @@ std::vector<Endpoint> ClusterSession::endpoints() const {
   return all;
 }
 
-// For work on the cluster's thread, where an exception would have no caller.
-void ClusterSession::keeping_failure(const std::function<void()>& act) {
+// Runs on the cluster's thread, where an exception would have no caller.
+void ClusterSession::node_exited(const NodeExit& exit) {
   try {
-    act();
+    // A node that could not write because of a full disk is not to blame.
+    if (!exit.expected) require_space(options_.folder.path());
+    recorder_.record(exit_event(exit));
   } catch (const std::system_error& error) {
     spdlog::error("{}", error.what());
     const std::lock_guard lock(cluster_failure_mutex_);
     if (!cluster_failure_) cluster_failure_ = std::current_exception();
   }
-}
-
-void ClusterSession::node_exited(const NodeExit& exit) {
-  status_.node_ended(exit.node);
-  // A node that could not write because of a full disk is not to blame.
-  keeping_failure([&] {
-    if (!exit.expected) require_space(options_.folder.path());
-    recorder_.record(exit_event(exit));
-  });
   if (exit.expected) return;
   lost_a_node_ = true;
   say(fmt::format("{} exited unexpectedly: {}", exit.node, exit.status));

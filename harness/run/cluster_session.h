@@ -30,7 +30,6 @@
 #include "harness/run/load/recovery.h"
 #include "harness/run/machine/machine_watch.h"
 #include "harness/run/record/recorder.h"
-#include "harness/run/status_poller.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/injector.h"
 
@@ -85,25 +84,23 @@ class ClusterSession {
   NodeProcesses& cluster() { return cluster_; }
   std::unique_ptr<nemesis::Injector> make_injector();  // for its nodes, wherever they run; the session must outlive it
   TargetControl& control() { return control_; }
-  const StatusPoller& status() const { return status_; }
+  ClusterObserver& observer() { return cluster_.observer(); }
 
  private:
   std::unique_ptr<NodeProcesses> make_nodes();
   bool start_nodes();
   void tell(const NodeRecovery& node);
   void node_exited(const NodeExit& exit);
-  void keeping_failure(const std::function<void()>& act);
   AskOptions ask_options() const;
 
   const SessionOptions options_;
   mutable std::mutex cluster_failure_mutex_;
-  std::exception_ptr cluster_failure_;  // what keeping_failure() caught; guarded by the mutex above
+  std::exception_ptr cluster_failure_;  // what node_exited() caught; guarded by the mutex above
   std::atomic<bool> lost_a_node_ = false;
   // In the order in which they are made; they are destroyed in reverse.
   const std::unique_ptr<Network> network_;  // nullptr: the hosts have their own
   Target target_;                           // never changes after construction
   Recorder recorder_;
-  StatusPoller status_;  // before the cluster, which reports exits to it
   const std::unique_ptr<NodeProcesses> nodes_;
   NodeProcesses& cluster_;
   MachineWatch machine_;

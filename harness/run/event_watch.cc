@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/cluster/cluster_status.h"
 #include "harness/cluster/log_tail.h"
 #include "harness/run/record/run_events.h"
-#include "harness/run/status_poller.h"
 
 namespace ordeal::harness {
 namespace {
@@ -115,12 +115,11 @@ class Behind final : public EventSource {
     if (world_.statuses == nullptr) return std::nullopt;
     std::map<Node, std::int64_t> applied;
     std::int64_t committed = 0;
-    for (const Node& node : world_.cluster.nodes()) {
-      const auto answer = world_.statuses->last_answer(node);
-      const auto event = answer ? status_event(node, 0, answer->body) : std::nullopt;
-      if (!event) continue;
-      committed = std::max(committed, event->value.field_or<std::int64_t>("commit"));
-      applied[node] = event->value.field_or<std::int64_t>("applied");
+    for (auto& [node, view] : world_.statuses->latest(/*metrics=*/false)) {
+      if (!view.silent.empty()) continue;
+      if (const auto* index = std::get_if<std::int64_t>(&view.status["commit_index"]))
+        committed = std::max(committed, *index);
+      if (const auto* index = std::get_if<std::int64_t>(&view.status["applied_index"])) applied[node] = *index;
     }
     const std::set<Node> where = places(event_, world_.cluster);
     for (const auto& [node, index] : applied) {

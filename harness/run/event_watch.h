@@ -19,7 +19,7 @@
 
 namespace ordeal::harness {
 
-class StatusPoller;
+class ClusterStatus;
 
 struct SeenEvent {
   nemesis::Node node;  // where it was seen; for `append` the sender
@@ -31,7 +31,7 @@ struct SeenEvent {
 struct EventWorld {
   nemesis::Cluster& cluster;
   Recorder& recorder;
-  const StatusPoller* statuses;  // nullptr: nobody polls the statuses, so `behind` is never seen
+  ClusterStatus* statuses;  // nullptr: nobody polls the statuses, so `behind` is never seen
   nemesis::PacketWatch& packets;
 };
 

@@ -14,29 +14,18 @@ namespace {
 
 constexpr std::chrono::milliseconds status_within{300};
 
-// A stopped node answers nothing, so all are asked just before. For a node that is silent because it is paused or cut
-// off, the last status that it told the poller is used.
+// A paused node cannot respond, so the status is fetched just before.
 std::vector<StatusAnswer> last_status_of_all(ClusterSession& session) {
-  const std::vector<Endpoint> nodes = session.endpoints();
-  const std::string& path = session.target().status_path;
-  std::vector<StatusAnswer> answers;
-  if (path.empty()) {
-    for (const Endpoint& node : nodes) {
-      answers.push_back({.node = node.node, .time = {}, .body = {}, .how = "the target file does not define `status`"});
-    }
-    return answers;
-  }
-  const StatusRequest request = status_request(path, session.target().status_reading);
-  answers = ask_status(nodes, request, status_within, session.recorder());
+  std::vector<StatusAnswer> answers = session.observer().fetch_status(status_within);
   for (StatusAnswer& answer : answers) {
-    if (!answer.body.empty()) {
+    if (session.target().status_path.empty()) {
+      answer.how = "the target file does not define `status`";
+    } else if (answer.how.empty()) {
       answer.how = "fetched just before the node was paused";
-      continue;
+    } else {
+      answer.how = fmt::format("no response just before the node was paused ({})", answer.how);
+      if (!answer.body.empty()) answer.how += "; using the last response, from " + duration_text(answer.time);
     }
-    const std::string silent = fmt::format("no response just before the node was paused ({})", answer.how);
-    const auto last = session.status().last_answer(answer.node);
-    if (last) answer = *last;
-    answer.how = last ? fmt::format("{}; using the last response, from {}", silent, duration_text(last->time)) : silent;
   }
   return answers;
 }

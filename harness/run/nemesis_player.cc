@@ -82,7 +82,7 @@ struct NemesisPlayer::State {
   Recorder& recorder;
   std::function<void(const std::string&)> say;
   std::unique_ptr<nemesis::Injector> injector;
-  const StatusPoller* statuses;
+  ClusterStatus* statuses;
   std::unique_ptr<nemesis::PacketWatch> packets = cluster.make_packet_watch();
   WaitingFaults waiting{};  // used only by the player's thread
   Clock::time_point began{};
@@ -351,7 +351,7 @@ struct NemesisPlayer::State {
 
 NemesisPlayer::NemesisPlayer(nemesis::Schedule schedule, nemesis::Cluster& cluster,
                              std::unique_ptr<nemesis::Injector> injector, Recorder& recorder,
-                             std::function<void(const std::string&)> say, const StatusPoller* statuses)
+                             std::function<void(const std::string&)> say, ClusterStatus* statuses)
     : state_(new State{.schedule = std::move(schedule),
                        .cluster = cluster,
                        .recorder = recorder,

@@ -24,15 +24,14 @@
 
 namespace ordeal::harness {
 
-class StatusPoller;
+class ClusterStatus;
 
 class NemesisPlayer {
  public:
   // `statuses` is needed by faults that wait until a node is behind, and must outlive the player. `say` is called from
   // the player's thread with a line for each injection and each healing.
   NemesisPlayer(nemesis::Schedule schedule, nemesis::Cluster& cluster, std::unique_ptr<nemesis::Injector> injector,
-                Recorder& recorder, std::function<void(const std::string&)> say,
-                const StatusPoller* statuses = nullptr);
+                Recorder& recorder, std::function<void(const std::string&)> say, ClusterStatus* statuses = nullptr);
   ~NemesisPlayer();  // calls finish()
   NemesisPlayer(const NemesisPlayer&) = delete;
   NemesisPlayer& operator=(const NemesisPlayer&) = delete;

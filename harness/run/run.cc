@@ -59,7 +59,7 @@ class Run {
         load_(load_options(), *generator_, session_.recorder()),
         nemesis_(
             std::move(schedule), session_.cluster(), session_.make_injector(), session_.recorder(),
-            [this](const std::string& line) { session_.say(line); }, &session_.status()) {}
+            [this](const std::string& line) { session_.say(line); }, &session_.observer()) {}
 
   int story() {
     show("starting");

@@ -42,7 +42,7 @@ bool begins_stage(const Step& step) {
 
 ScenarioPlayer::ScenarioPlayer(World world)
     : world_(std::move(world)),
-      observer_(world_.target, world_.cluster, world_.recorder),
+      observer_(world_.cluster.observer()),
       faults_(world_.cluster, world_.recorder, world_.target.corruptible),
       callers_(world_.target.client, world_.recorder) {
   for (const std::string& node : world_.cluster.all_nodes()) known_.nodes[node] = node;
@@ -156,7 +156,7 @@ std::optional<Observation> ScenarioPlayer::look_for_a_silent_leader(const Await&
   const auto* wanted = std::get_if<AwaitLeader>(&await.what);
   if (!searches_ || wanted == nullptr || wanted->newly_elected) return std::nullopt;
   const std::set<std::string> except = nodes(wanted->except);
-  for (const std::string& silent : observer_.silent(except)) {
+  for (const std::string& silent : observer_.unresponsive(except)) {
     const std::string as = "at " + silent;  // no name in a scenario contains a blank
     send(as, {.by = as, .at = silent, .f = "read"});
     if (callers_.answer(as).type != checker::EventType::ok) continue;
@@ -178,8 +178,7 @@ void ScenarioPlayer::pause_in_step(Clock::time_point began) const {
 
 Observation ScenarioPlayer::look_for(const AwaitLeader& await, WireTime /*since*/) {
   const std::set<std::string> except = nodes(await.except);
-  const std::optional<std::string> leader =
-      await.newly_elected ? observer_.new_leader(except) : observer_.leader(except);
+  const std::optional<std::string> leader = observer_.find_leader(except, await.newly_elected);
   if (leader) return bind(await, *leader, except);
   if (!await.newly_elected) return {.holds = false, .seen = "no node is the leader"};
   const std::vector<std::string> all = world_.cluster.nodes();
@@ -226,7 +225,7 @@ Observation ScenarioPlayer::look_for(const Stage& stage, WireTime since) {
   Observation judged = decide(awaited, wire_->traffic(), Clock::now());
   if (stage.kind != Stage::Kind::level || !judged.holds.value_or(false)) return judged;
   // A node that was just started hears the others before it serves.
-  for (const auto& [node, view] : observer_.look(awaited.nodes, /*status=*/true, /*metrics=*/false)) {
+  for (const auto& [node, view] : observer_.query(awaited.nodes, /*status=*/true, /*metrics=*/false)) {
     if (!view.silent.empty()) return {.holds = false, .seen = fmt::format("{} did not respond: {}", node, view.silent)};
   }
   return judged;
@@ -243,7 +242,7 @@ Observation ScenarioPlayer::look_for(const AwaitLine& await, WireTime /*since*/)
 void ScenarioPlayer::look(const Mentioned& mentioned) {
   std::set<std::string> asked;
   for (const std::string& name : mentioned.asked) asked.insert(node(name));
-  known_.views = observer_.look(asked, /*status=*/!mentioned.fields.empty(), mentioned.metrics);
+  known_.views = observer_.query(asked, /*status=*/!mentioned.fields.empty(), mentioned.metrics);
   const auto since_began = std::chrono::duration_cast<std::chrono::milliseconds>(world_.recorder.now());
   known_.notes[std::string(now_note)] = std::int64_t{since_began.count()};
 }
@@ -302,7 +301,7 @@ StepOutcome ScenarioPlayer::play_one(const Invoke& invoke) {
       return judge_return(invoke.expectation, completion, may_be_asked_again(invoke.expectation, completion));
     }
     if ((completion.error == not_leader && world_.target.leader) || asks_any_leader) {
-      call.at = observer_.leader({}).value_or(node(invoke.call.at));
+      call.at = observer_.find_leader({}, false).value_or(node(invoke.call.at));
     }
     pause_in_step(began);
   }

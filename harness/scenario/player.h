@@ -16,7 +16,6 @@
 #include "harness/run/record/recorder.h"
 #include "harness/scenario/callers.h"
 #include "harness/scenario/faults.h"
-#include "harness/scenario/observer.h"
 #include "harness/scenario/outcome.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/stage.h"
@@ -99,7 +98,7 @@ class ScenarioPlayer {
   void record(const PlayedStep& step);
 
   World world_;
-  Observer observer_;
+  ClusterStatus& observer_;
   ScenarioFaults faults_;
   Callers callers_;
   Bindings known_;

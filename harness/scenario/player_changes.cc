@@ -70,7 +70,7 @@ void ScenarioPlayer::depose(const std::string& leader) {
     return;
   }
   faults_.pause(leader);
-  poll(world_.service_bound, [&] { return Observation{.holds = observer_.leader({leader}).has_value()}; });
+  poll(world_.service_bound, [&] { return Observation{.holds = observer_.find_leader({leader}, false).has_value()}; });
   faults_.resume(leader);
 }
 
@@ -103,7 +103,7 @@ StepOutcome ScenarioPlayer::play_one(const Member& member) {
               fmt::format("the change was not made within {}: {}", duration_text(within), reply.said)};
     }
     if (member.change == Change::promote) restart_if_it_gave_up(changed);
-    const std::optional<std::string> leader = observer_.leader({});
+    const std::optional<std::string> leader = observer_.find_leader({}, false);
     if (member.change == Change::remove && leader == changed && Clock::now() > next_deposal) {
       if (remark.empty()) deadline += world_.service_bound;
       remark = fmt::format("; {} did not remove itself, so another node was made the leader first", changed);
@@ -151,7 +151,7 @@ StepOutcome ScenarioPlayer::play_one(const TransferTo& transfer) {
 std::optional<std::string> ScenarioPlayer::await_successor(const std::string& from, std::chrono::milliseconds within) {
   std::optional<std::string> leader;
   poll(within, [&] {
-    leader = observer_.leader({});
+    leader = observer_.find_leader({}, false);
     return Observation{.holds = leader && leader != from};
   });
   return leader;

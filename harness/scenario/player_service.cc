@@ -131,7 +131,7 @@ Observation ScenarioPlayer::await_replication(const nemesis::Nodes& nodes) {
     if (goal) try_write();  // some leaders send their commit index only together with entries
     std::map<nemesis::Node, std::int64_t> committed;
     std::int64_t largest = 0;
-    for (const auto& [node, view] : observer_.look(nodes, /*status=*/true, /*metrics=*/false)) {
+    for (const auto& [node, view] : observer_.query(nodes, /*status=*/true, /*metrics=*/false)) {
       const auto field = view.status.find("commit_index");
       const auto* index = field == view.status.end() ? nullptr : std::get_if<std::int64_t>(&field->second);
       if (index != nullptr) largest = std::max(largest, committed[node] = *index);

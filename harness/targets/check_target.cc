@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <map>
 #include <set>
@@ -14,7 +14,7 @@
 #include "checker/phrases.h"
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
-#include "harness/cluster/json_field.h"
+#include "harness/cluster/node_description.h"
 #include "harness/cluster/node_processes.h"
 #include "harness/cluster/printable.h"
 #include "harness/cluster/reported_status.h"
@@ -163,20 +163,13 @@ class Check {
   void ask_for_status() {
     if (target_.status_path.empty()) return say("-", "status", "skipped: the target file does not define `status`");
     const nemesis::Node node = cluster_.nodes().front();
-    Question question = question_at("http://" + target_.endpoint + target_.status_path);
-    if (target_.status_reading && target_.status_reading->by_tcp) {
-      question = {.way = Question::Way::tcp, .address = target_.endpoint, .send = target_.status_path};
-    } else if (target_.status_reading) {
-      question.request.method = target_.status_reading->method;
-      question.request.body = target_.status_reading->body;
-    }
-    const ProbeAnswer answer = ask_and_wait(cluster_.question(node, question), answer_within);
-    const std::string reported = in_usual_words(target_.status_reading, answer.body);
-    boost::system::error_code error;
-    const boost::json::value status = boost::json::parse(reported, error);
+    const NodeProbes probes = cluster_.probes_of(node);
+    const ProbeAnswer answer = ask_and_wait(probes.requests.at(ProbeKind::status), answer_within);
+    const boost::json::object status = parse_status(probes.reading, answer.body).value_or(boost::json::object());
+    const std::string reported = boost::json::serialize(status);
     std::vector<std::string> missing;
     for (const char* field : {"role", "term", "commit_index", "applied_index", "last_log_index", "state_hash"}) {
-      if (tells(target_, field) && (error || field_of(status, field) == nullptr)) missing.emplace_back(field);
+      if (tells(target_, field) && !status.contains(field)) missing.emplace_back(field);
     }
     const std::string said =
         answer.status == 0 ? answer.error : printable_answer(missing.empty() ? reported : answer.body, 160);

@@ -5,9 +5,6 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/use_future.hpp>
 #include <chrono>
 #include <functional>
 #include <future>
@@ -16,7 +13,6 @@
 #include <thread>
 
 #include "harness/cluster/node_processes.h"
-#include "harness/cluster/probe.h"
 #include "harness/cluster/testing/temporary_folder.h"
 
 namespace ordeal::harness {
@@ -97,11 +93,7 @@ class FakeCluster {
 
   // Sends a request to the node; returns its answer, with status 0 if there is none.
   ProbeAnswer tell(const std::string& node, const std::string& path, std::chrono::milliseconds within = long_enough) {
-    boost::asio::io_context loop;
-    auto answer = boost::asio::co_spawn(
-        loop, ask(parse_probe_url("http://" + processes->endpoint(node) + path), within), boost::asio::use_future);
-    loop.run();
-    return answer.get();
+    return ask_and_wait(processes->question(node, question_at("http://" + processes->endpoint(node) + path)), within);
   }
 
   std::vector<std::string> noticed() const {  // the nodes whose exits were reported

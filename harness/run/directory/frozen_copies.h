@@ -16,8 +16,8 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/cluster/cluster_observer.h"
 #include "harness/report/model/results.h"
-#include "harness/run/status_poller.h"
 
 namespace ordeal::harness {
 

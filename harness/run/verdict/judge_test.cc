@@ -7,11 +7,11 @@
 #include <stdexcept>
 
 #include "checker/status/leader_claim.h"
+#include "harness/cluster/reported_status.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/run/record/fault_event.h"
 #include "harness/run/record/recorder.h"
 #include "harness/run/record/run_events.h"
-#include "harness/run/status_poller.h"
 #include "harness/run/testing/small_plan.h"
 
 namespace ordeal::harness {
@@ -131,8 +131,8 @@ TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {
 class BrokenHistory : public testing::Test, protected WrittenRun {
  protected:
   BrokenHistory() {
-    recorder.record(*status_event("n1", 0, R"({"role":"leader","term":4})"));
-    recorder.record(*status_event("n2", 0, R"({"role":"leader","term":4})"));
+    recorder.record(status_event("n1", 0, {{"role", "leader"}, {"term", 4}}));
+    recorder.record(status_event("n2", 0, {{"role", "leader"}, {"term", 4}}));
     operation("0", "multiply", {}, {});
     end();
     target_.status_path = "/status";

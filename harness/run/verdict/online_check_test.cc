@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "checker/formats/history_reader.h"
-#include "harness/run/status_poller.h"
+#include "harness/cluster/reported_status.h"
 #include "harness/run/testing/recorded_history.h"
 
 namespace ordeal::harness {
@@ -69,8 +69,8 @@ TEST_F(OnlineCheckTest, SeesABrokenPromiseThatIsWeakerThanLinearizability) {
 }
 
 TEST_F(OnlineCheckTest, SeesTwoLeadersOfATerm) {
-  recorder_.record(*status_event("n1", 0, R"({"role":"leader","term":4})"));
-  recorder_.record(*status_event("n2", 0, R"({"role":"leader","term":4})"));
+  recorder_.record(status_event("n1", 0, {{"role", "leader"}, {"term", 4}}));
+  recorder_.record(status_event("n2", 0, {{"role", "leader"}, {"term", 4}}));
   EXPECT_EQ(violation_by("status").summary, "split brain: n1 and n2 were both leader in term 4");
 }
 
@@ -108,8 +108,8 @@ TEST_F(OnlineCheckTest, HandsOnWhyItCannotReadTheHistory) {
 
 TEST_F(OnlineCheckTest, GoesOnWithTheOthersWhenACheckThrows) {
   operation("multiply", 7, 7);  // an operation that the register model does not know
-  recorder_.record(*status_event("n1", 0, R"({"role":"leader","term":4})"));
-  recorder_.record(*status_event("n2", 0, R"({"role":"leader","term":4})"));
+  recorder_.record(status_event("n1", 0, {{"role", "leader"}, {"term", 4}}));
+  recorder_.record(status_event("n2", 0, {{"role", "leader"}, {"term", 4}}));
   OnlineCheck online(recorder_, {.checks = {"linearizable", "status"}, .linearizable = {}});
   EXPECT_EQ(await_violation(online, {"0"}).check, "status");
   EXPECT_EQ(online.failure(), nullptr);

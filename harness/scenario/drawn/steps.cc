@@ -3,7 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/clients/deadline.h"
-#include "harness/run/status_poller.h"
+#include "harness/cluster/cluster_status.h"
 #include "harness/scenario/drawn/steps.h"
 #include "harness/scenario/stage.h"
 

@@ -7,46 +7,24 @@
 
 #pragma once
 
+#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
-#include <utility>
-#include <vector>
 
-#include "harness/clients/classify.h"
-
-namespace boost::asio {
-class io_context;
-}
+#include "harness/http/http_message.h"
 
 namespace ordeal::harness {
 
-enum class HttpMethod : std::uint8_t { get, put, post, delete_ };
-
-struct HttpRequest {
-  HttpMethod method = HttpMethod::get;
-  std::string target;  // path and query, already percent-encoded
-  std::string body{};  // empty: none
-  // In addition to those that every request has. The type of a body is application/json unless this says otherwise.
-  std::vector<std::pair<std::string, std::string>> headers = {};
-};
-
-struct HttpAnswer {
-  Reach reach = Reach::not_connected;
-  // Unless it was answered: "refused", "connect-timeout", "timeout", "reset", "closed", "bad-answer", ...
-  std::string transport_error;
-  int status = 0;  // if it was answered
-  std::string body;
-  std::string location{};  // the target of a redirection
-};
+// Whether the text is an IP address with a port: "10.77.0.1:8100", "[::1]:8100".
+bool is_socket_address(const std::string& text);
 
 class HttpConnection {
  public:
   // Throws std::invalid_argument, naming the address, if it is not of the form ADDRESS:PORT.
-  HttpConnection(const std::string& address, boost::asio::io_context& io);
+  HttpConnection(const std::string& address, const boost::asio::any_io_executor& executor);
   ~HttpConnection();
   HttpConnection(const HttpConnection&) = delete;
   HttpConnection& operator=(const HttpConnection&) = delete;
@@ -60,10 +38,12 @@ class HttpConnection {
   boost::asio::awaitable<HttpAnswer> listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
                                             std::chrono::nanoseconds listening, const IsEnough& is_enough);
 
+  // For a server without HTTP: sends `bytes`, and reads until the server closes the connection or pauses for 100 ms.
+  // Any response has the status 200. Without `bytes`, it is enough to connect. Then closes the connection.
+  boost::asio::awaitable<HttpAnswer> exchange_raw(const std::string& bytes, std::chrono::nanoseconds timeout);
+
  private:
   struct State;
-  boost::asio::awaitable<HttpAnswer> send(const HttpRequest& request, std::chrono::nanoseconds timeout);
-
   std::unique_ptr<State> state_;
 };
 

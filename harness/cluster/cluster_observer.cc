@@ -1,0 +1,409 @@
+#include "harness/cluster/cluster_observer.h"
+
+#include <fmt/format.h>
+
+#include <atomic>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "checker/status/leader_claim.h"
+#include "harness/cluster/leader_claims.h"
+#include "harness/cluster/node_description.h"
+#include "harness/cluster/reported_status.h"
+#include "harness/http/http_connection.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace asio = boost::asio;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+constexpr milliseconds close_poll_interval{10};
+constexpr milliseconds leader_poll_timeout{300};
+constexpr milliseconds command_poll_timeout{800};  // includes the start of a process
+constexpr milliseconds status_poll_timeout{1000};
+constexpr milliseconds query_timeout{500};
+
+// All polls share their ticks, so that the thread wakes once for all nodes.
+steady_clock::time_point next_poll_tick(milliseconds interval) {
+  const steady_clock::time_point now = steady_clock::now();
+  return now - now.time_since_epoch() % interval + interval;
+}
+
+struct ProbeResult {
+  nemesis::Node node;
+  ProbeKind kind = ProbeKind::leader;
+  std::int64_t life = 0;
+  steady_clock::time_point sent{};
+  std::chrono::nanoseconds received{0};  // since the run began
+  bool reused_connection = false;
+  ProbeAnswer answer{};
+  NodeView view{};
+  std::optional<std::uint64_t> term{};  // in which the node claims to lead
+  std::optional<boost::json::object> status{};
+
+  void parse(const NodeProbes& probes) {
+    if (answer.status == 200 && probes.shows_leader(kind)) term = claimed_term(*probes.claim, answer.body);
+    if (answer.status == 0) {
+      view.silent = answer.error;
+    } else if (kind == ProbeKind::leader) {
+      view.status["role"] = term ? "leader" : "follower";
+      if (term.value_or(0) > 0) view.status["term"] = static_cast<std::int64_t>(*term);
+    } else if (answer.status != 200) {
+      view.silent = fmt::format("HTTP status {}", answer.status);
+    } else if (answer.body.empty()) {
+      view.silent = "empty response";
+    } else if (kind == ProbeKind::metrics) {
+      view.metrics = metric_sums(answer.body);
+    } else {
+      status = parse_status(probes.reading, answer.body);
+      if (status) view.status = status_fields(*status);
+    }
+  }
+
+  void add_to(NodeView& merged) const {
+    if (!view.silent.empty()) merged.silent = view.silent;
+    merged.status.insert(view.status.begin(), view.status.end());
+    merged.metrics.insert(view.metrics.begin(), view.metrics.end());
+  }
+
+  checker::LeaderClaim claim() const {
+    return {.node = node, .leads = term.has_value(), .term = static_cast<std::int64_t>(term.value_or(0))};
+  }
+};
+
+struct ObservedNode {
+  explicit ObservedNode(asio::io_context& io) : recording_timer(io) {}
+
+  // Guarded by the observer's mutex.
+  std::shared_ptr<const NodeProbes> probes;
+  std::int64_t life = 0;                  // how often it has ended
+  std::map<ProbeKind, ProbeResult> last;  // the last usable responses in this life
+  std::optional<checker::LeaderClaim> recorded_claim;
+  steady_clock::time_point claim_requested;
+
+  // Used only by the observer's thread.
+  std::unique_ptr<HttpConnection> idle_connection;
+  std::int64_t connection_life = 0;
+  steady_clock::time_point status_recorded;
+  asio::steady_timer recording_timer;
+};
+
+}  // namespace
+
+struct ClusterObserver::State {
+  // `running` counts the unfinished tasks of a group. The caller must hold the mutex.
+  void spawn(asio::awaitable<void> task, int& running) {
+    ++running;
+    asio::co_spawn(io, std::move(task), [this, &running](const std::exception_ptr& reason) {
+      std::unique_lock lock(mutex);
+      if (!failure) failure = reason;
+      if (--running > 0) return;
+      lock.unlock();
+      group_finished.notify_all();
+    });
+  }
+
+  asio::awaitable<ProbeResult> fetch(ObservedNode& node, ProbeKind kind, milliseconds timeout) {
+    std::unique_lock lock(mutex);
+    const std::shared_ptr<const NodeProbes> probes = node.probes;
+    ProbeResult result{.node = probes->node, .kind = kind, .life = node.life, .sent = steady_clock::now()};
+    lock.unlock();
+
+    const auto request = probes->requests.find(kind);
+    if (request == probes->requests.end()) {
+      result.answer.error = "the target file does not define this probe";
+    } else if (request->second.question.request.url.starts_with("http://" + probes->endpoint + "/")) {
+      std::unique_ptr<HttpConnection> connection = std::move(node.idle_connection);
+      if (node.connection_life != result.life) connection.reset();
+      result.reused_connection = connection != nullptr;
+      result.answer = co_await ask(request->second, timeout, &connection);
+      if (result.answer.status != 0) {
+        node.idle_connection = std::move(connection);
+        node.connection_life = result.life;
+      }
+    } else {  // a port that is not meant for clients may serve only one connection at a time
+      result.answer = co_await ask(request->second, timeout);
+    }
+    result.received = clock();
+
+    lock.lock();
+    if (result.life != node.life) result.answer = {.error = "the node exited during the request"};
+    result.parse(*probes);
+    remember(node, result);
+    co_return result;
+  }
+
+  // Responses can overtake each other; the later request wins. The caller must hold the mutex.
+  void remember(ObservedNode& node, const ProbeResult& result) {
+    if (result.kind == ProbeKind::status ? result.status.has_value() : result.view.silent.empty()) {
+      if (ProbeResult& last = node.last[result.kind]; last.sent <= result.sent) last = result;
+    }
+    // An unresponsive node may be slow or paused and still lead, so its claim remains until it expires.
+    if (result.answer.status == 0 && !result.answer.refused) return;
+    if (!node.probes->shows_leader(result.kind) || result.sent < node.claim_requested) return;
+    node.claim_requested = result.sent;
+    claims.withdraw(result.node);
+    if (result.term) claims.add(result.node, *result.term, steady_clock::now());
+  }
+
+  // Does nothing if these probes are polled already. The caller must hold the mutex.
+  void start_polling(ProbeKind kind) {
+    if (!polled.insert(kind).second) return;
+    for (auto& [name, node] : nodes) {
+      const auto request = node.probes->requests.find(kind);
+      if (request == node.probes->requests.end()) continue;
+      milliseconds timeout = kind == ProbeKind::leader ? leader_poll_timeout : status_poll_timeout;
+      if (request->second.question.way == Question::Way::command) timeout = command_poll_timeout;
+      spawn(poll(node, kind, timeout, node.probes->same_request(kind, ProbeKind::status)), polls);
+    }
+  }
+
+  asio::awaitable<void> poll(ObservedNode& node, ProbeKind kind, milliseconds timeout, bool same_as_status) {
+    asio::steady_timer timer(io);
+    while (true) {
+      const bool closely = kind == ProbeKind::leader && close_observers > 0;
+      timer.expires_at(next_poll_tick(closely ? close_poll_interval : status_interval));
+      const bool redundant = same_as_status && steady_clock::now() - node.status_recorded < status_interval * 3 / 2;
+      if (closely || !redundant) {
+        const ProbeResult result = co_await fetch(node, kind, timeout);
+        if (kind == ProbeKind::leader && result.answer.status != 0) record_claim(node, result);
+      }
+      co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    }
+  }
+
+  void record_claim(ObservedNode& node, const ProbeResult& result) {
+    std::unique_lock lock(mutex);
+    if (!records_claims || result.life != node.life || node.recorded_claim == result.claim()) return;
+    node.recorded_claim = result.claim();
+    lock.unlock();
+    record(checker::leader_event(result.claim()));
+  }
+
+  // A node may read its role and its term at different moments, and so report that it leads in a term in which it does
+  // not. Two consecutive responses with the same claim rule that out, so a new claim is requested again at once.
+  asio::awaitable<void> record_status(ObservedNode& node) {
+    std::optional<checker::LeaderClaim> previous;
+    bool is_confirming = false;
+    while (true) {
+      const bool is_last = stopping;
+      if (!is_confirming) node.recording_timer.expires_at(next_poll_tick(status_interval));
+      const ProbeResult result = co_await fetch(node, ProbeKind::status, status_poll_timeout);
+      bool is_new_claim = false;
+      if (result.status) {
+        checker::Event event = status_event(result.node, result.life, *result.status);
+        const std::optional<checker::LeaderClaim> claim = checker::leader_claim_of(event);
+        is_new_claim = claim && claim->leads && claim != previous;
+        previous = claim;
+        if (!is_new_claim) record(std::move(event));
+        node.status_recorded = result.sent;
+      }
+      is_confirming = is_new_claim && !is_confirming;
+      if (is_confirming) continue;
+      if (is_last) co_return;
+      if (!stopping) co_await node.recording_timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    }
+  }
+
+  // The node may have dropped an idle connection without the harness noticing. That does not make it unresponsive.
+  asio::awaitable<void> fetch_into(ProbeResult& result, milliseconds timeout) {
+    ObservedNode& node = nodes.at(result.node);
+    result = co_await fetch(node, result.kind, timeout);
+    const bool broke = result.answer.status == 0 && steady_clock::now() - result.sent < timeout;
+    if (broke && result.reused_connection) result = co_await fetch(node, result.kind, timeout);
+  }
+
+  std::vector<ProbeResult> fetch_all(const std::vector<nemesis::Node>& names, ProbeKind kind,
+                                     milliseconds timeout = query_timeout) {
+    std::vector<ProbeResult> results;
+    for (const nemesis::Node& name : names) results.push_back({.node = name, .kind = kind});
+    int running = 0;
+    std::unique_lock lock(mutex);
+    for (ProbeResult& result : results) spawn(fetch_into(result, timeout), running);
+    group_finished.wait(lock, [&] { return running == 0; });
+    return results;
+  }
+
+  std::vector<ProbeResult> fetch_claims(const nemesis::Nodes& except) {
+    std::vector<nemesis::Node> names = members();
+    std::erase_if(names, [&](const nemesis::Node& name) { return except.contains(name); });
+    return fetch_all(names, ProbeKind::leader);
+  }
+
+  std::vector<ProbeKind> kinds_for(bool status, bool metrics) const {
+    std::vector<ProbeKind> kinds;
+    if (status) kinds.push_back(has_status ? ProbeKind::status : ProbeKind::leader);
+    if (metrics) kinds.push_back(ProbeKind::metrics);
+    return kinds;
+  }
+
+  // Constant after construction.
+  std::function<std::vector<nemesis::Node>()> members;
+  std::function<std::chrono::nanoseconds()> clock;
+  bool has_status = false;
+  asio::io_context io{1};
+  std::map<nemesis::Node, ObservedNode> nodes;
+  std::thread thread;
+
+  std::atomic<int> close_observers = 0;
+  bool stopping = false;  // used only by the observer's thread
+
+  std::mutex mutex;  // guards everything below
+  std::condition_variable group_finished;
+  int polls = 0, recordings = 0;
+  std::set<ProbeKind> polled;
+  LeaderClaims claims;
+  std::uint64_t found_term = 0;                // the highest that find_leader() has seen
+  std::function<void(checker::Event)> record;  // set once, and called without the mutex
+  bool records_claims = false;
+  std::exception_ptr failure;
+};
+
+ClusterObserver::ClusterObserver(const std::vector<NodeProbes>& nodes,
+                                 std::function<std::vector<nemesis::Node>()> members,
+                                 std::function<std::chrono::nanoseconds()> clock)
+    : state_(std::make_unique<State>()) {
+  state_->members = std::move(members);
+  state_->clock = std::move(clock);
+  for (const NodeProbes& probes : nodes) {
+    state_->nodes.try_emplace(probes.node, state_->io);
+    state_->has_status = probes.requests.contains(ProbeKind::status);
+    set_probes(probes);
+  }
+  state_->start_polling(ProbeKind::leader);
+  state_->thread = std::thread([&io = state_->io, keep_running = asio::make_work_guard(state_->io)] { io.run(); });
+}
+
+ClusterObserver::~ClusterObserver() {
+  state_->io.stop();
+  state_->thread.join();
+}
+
+void ClusterObserver::set_probes(const NodeProbes& probes) {
+  const std::lock_guard lock(state_->mutex);
+  state_->nodes.at(probes.node).probes = std::make_shared<const NodeProbes>(probes);
+}
+
+void ClusterObserver::node_ended(const nemesis::Node& name, bool all_programs) {
+  const std::lock_guard lock(state_->mutex);
+  ObservedNode& node = state_->nodes.at(name);
+  ++node.life;
+  node.last.clear();
+  if (!all_programs) return;
+  node.recorded_claim.reset();
+  state_->claims.withdraw(name);
+}
+
+std::optional<nemesis::Node> ClusterObserver::leader() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->claims.leader(steady_clock::now());
+}
+
+void ClusterObserver::observe_leader_closely(bool closely) {
+  state_->close_observers += closely ? 1 : -1;
+}
+
+void ClusterObserver::start_recording(std::function<void(checker::Event)> record, bool status) {
+  const std::vector<nemesis::Node> members = state_->members();
+  const std::lock_guard lock(state_->mutex);
+  state_->record = std::move(record);
+  state_->records_claims = !status || !state_->has_status;
+  if (state_->records_claims) return;
+  for (const nemesis::Node& name : members) {
+    ObservedNode& node = state_->nodes.at(name);
+    require_askable(node.probes->requests.at(ProbeKind::status).question);
+    state_->spawn(state_->record_status(node), state_->recordings);
+  }
+}
+
+void ClusterObserver::stop_recording() {
+  asio::post(state_->io, [&state = *state_] {
+    state.stopping = true;
+    for (auto& [name, node] : state.nodes) node.recording_timer.cancel();
+  });
+  std::unique_lock lock(state_->mutex);
+  state_->group_finished.wait(lock, [this] { return state_->recordings == 0; });
+}
+
+std::exception_ptr ClusterObserver::failure() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->failure;
+}
+
+std::map<std::string, NodeView> ClusterObserver::query(const nemesis::Nodes& nodes, bool status, bool metrics) {
+  const std::vector<nemesis::Node> names(nodes.begin(), nodes.end());
+  std::map<std::string, NodeView> views;
+  for (const ProbeKind kind : state_->kinds_for(status, metrics)) {
+    for (const ProbeResult& result : state_->fetch_all(names, kind)) result.add_to(views[result.node]);
+  }
+  return views;
+}
+
+std::optional<nemesis::Node> ClusterObserver::find_leader(const nemesis::Nodes& except, bool newly_elected) {
+  ProbeResult best;
+  for (ProbeResult& result : state_->fetch_claims(except)) {
+    if (result.term > best.term) best = std::move(result);
+  }
+  if (!best.term) return std::nullopt;
+  std::unique_lock lock(state_->mutex);
+  if (*best.term <= state_->found_term) {
+    return newly_elected && state_->found_term > 0 ? std::nullopt : std::optional(best.node);
+  }
+  state_->found_term = *best.term;
+  const bool records = state_->record != nullptr;
+  lock.unlock();
+  // The caller may act on this leader before the next poll sees it.
+  if (records) state_->record(checker::leader_event(best.claim()));
+  return best.node;
+}
+
+std::vector<nemesis::Node> ClusterObserver::unresponsive(const nemesis::Nodes& except) {
+  std::vector<nemesis::Node> nodes;
+  for (const ProbeResult& result : state_->fetch_claims(except)) {
+    if (result.answer.status == 0) nodes.push_back(result.node);
+  }
+  return nodes;
+}
+
+std::map<std::string, NodeView> ClusterObserver::latest(bool metrics) {
+  const std::lock_guard lock(state_->mutex);
+  std::map<std::string, NodeView> views;
+  for (const ProbeKind kind : state_->kinds_for(/*status=*/true, metrics)) {
+    state_->start_polling(kind);
+    for (const auto& [name, node] : state_->nodes) {
+      if (const auto last = node.last.find(kind); last != node.last.end()) {
+        last->second.add_to(views[name]);
+      } else {
+        views[name].silent = "no response yet";
+      }
+    }
+  }
+  return views;
+}
+
+std::vector<StatusAnswer> ClusterObserver::fetch_status(milliseconds timeout) {
+  std::vector<StatusAnswer> answers;
+  for (const ProbeResult& result : state_->fetch_all(state_->members(), ProbeKind::status, timeout)) {
+    const std::lock_guard lock(state_->mutex);
+    const auto& last = state_->nodes.at(result.node).last;
+    const ProbeResult& used = result.view.silent.empty() || !last.contains(result.kind) ? result : last.at(result.kind);
+    answers.push_back(
+        {result.node, used.received, used.view.silent.empty() ? used.answer.body : "", result.view.silent});
+  }
+  return answers;
+}
+
+}  // namespace ordeal::harness
