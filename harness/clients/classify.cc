@@ -64,4 +64,17 @@ Classification classify(const Attempt& attempt) {
   return {EventType::fail, attempt.transport_error};
 }
 
+Outcome classify_response(const workloads::Operation& operation, const HttpAnswer& answer,
+                          std::optional<checker::Value> result, std::optional<bool> definite, std::string code) {
+  Classification classified = classify({.kind = operation_kind(operation.f),
+                                        .reach = answer.reach,
+                                        .transport_error = answer.transport_error,
+                                        .status = answer.status,
+                                        .body_understood = result.has_value(),
+                                        .definite = definite,
+                                        .code = std::move(code)});
+  if (classified.type != EventType::ok) return {classified.type, operation.value, std::move(classified.error)};
+  return {EventType::ok, std::move(result).value_or(checker::Nil{}), ""};  // only a 404 has no result
+}
+
 }  // namespace ordeal::harness

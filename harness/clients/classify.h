@@ -54,6 +54,11 @@ struct Classification {
 
 Classification classify(const Attempt& attempt);
 
+// classify() for a response. `result` is the value of the operation if it is ok; nullopt: the body is not understood.
+workloads::Outcome classify_response(const workloads::Operation& operation, const HttpAnswer& answer,
+                                     std::optional<checker::Value> result, std::optional<bool> definite = {},
+                                     std::string code = {});
+
 // The outcome after a reply that no correct system gives. Nothing in such a reply can be trusted, so a change is info.
 // `kind` names it in the history and in the fingerprint; `reply` describes it and must not be empty.
 workloads::Outcome impossible_outcome(const workloads::Operation& operation, std::string kind, std::string reply);

@@ -1,8 +1,6 @@
 #include "harness/clients/etcd_answer.h"
 
 #include <array>
-#include <boost/json/monotonic_resource.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <string_view>
 #include <utility>
@@ -49,26 +47,6 @@ constexpr std::array<Known, 16> known_errors{{
     {"mvcc: database space exceeded", "no-space", false},
 }};
 
-// The parts of an answer's body that affect the outcome.
-struct EtcdBody {
-  std::optional<std::int64_t> revision = {};
-  bool succeeded = false;
-  std::string message = {};
-  const json::value* items = nullptr;  // the keys that a range request found
-};
-
-EtcdBody read_body(const json::value& parsed) {
-  EtcdBody body;
-  const json::value* revision = field_of(parsed, "/header/revision");
-  const json::value* succeeded = field_of(parsed, "succeeded");
-  const json::value* message = field_of(parsed, "message");
-  if (revision != nullptr && revision->is_string()) body.revision = parse_decimal<std::int64_t>(revision->get_string());
-  body.succeeded = succeeded != nullptr && succeeded->is_bool() && succeeded->get_bool();
-  if (message != nullptr && message->is_string()) body.message = message->get_string();
-  body.items = field_of(parsed, "kvs");
-  return body;
-}
-
 std::optional<std::string> bytes_of(const json::object& item, std::string_view field) {
   const json::value* value = item.if_contains(field);
   if (value == nullptr) return "";
@@ -76,11 +54,11 @@ std::optional<std::string> bytes_of(const json::object& item, std::string_view f
 }
 
 // nil if the key does not exist; nullopt: the answer is invalid, or about another key.
-std::optional<Value> value_read(const EtcdBody& body, const std::string& key) {
-  if (!body.revision) return std::nullopt;
-  if (body.items == nullptr) return Nil{};
-  if (!body.items->is_array() || body.items->get_array().size() != 1) return std::nullopt;
-  const json::value& item = body.items->get_array().front();
+std::optional<Value> value_read(const json::value& range, const std::string& key) {
+  const json::value* items = field_of(range, "kvs");
+  if (items == nullptr) return Nil{};
+  if (!items->is_array() || items->get_array().size() != 1) return std::nullopt;
+  const json::value& item = items->get_array().front();
   if (!item.is_object() || bytes_of(item.get_object(), "key") != key) return std::nullopt;
   const std::optional<std::string> value = bytes_of(item.get_object(), "value");
   return value ? std::optional(history_value(*value)) : std::nullopt;
@@ -90,28 +68,16 @@ std::optional<Value> value_read(const EtcdBody& body, const std::string& key) {
 std::optional<Value> value_in_range(const json::value& response, const std::string& key) {
   const json::value* range = field_of(response, "response_range");
   if (range == nullptr || !range->is_object()) return std::nullopt;
-  return value_read({.revision = 0, .items = range->get_object().if_contains("kvs")}, key);
+  return value_read(*range, key);
 }
 
-// Uses the terms of classify.h, which are raftd's: a comparison that failed is a definite 409 "mismatch".
-Attempt from_answer(OperationKind kind, const HttpAnswer& answer, const EtcdBody& body, bool understood) {
-  Attempt attempt{.kind = kind,
-                  .reach = answer.reach,
-                  .transport_error = answer.transport_error,
-                  .status = answer.status,
-                  .body_understood = understood,
-                  .definite = std::nullopt,
-                  .code = {}};
-  if (answer.status == 200 && kind == OperationKind::cas && understood && !body.succeeded) {
-    attempt.status = 409;
-    attempt.definite = true;
-    attempt.code = "mismatch";
-  } else if (answer.status != 200 && !body.message.empty()) {
-    EtcdError error = etcd_error(body.message);
-    attempt.definite = error.definite;
-    attempt.code = std::move(error.name);
-  }
-  return attempt;
+// The value of the operation if it is ok; nullopt: the body lacks what a response to this operation must contain.
+std::optional<Value> etcd_result(const Operation& operation, const json::value& body) {
+  const auto revision = parse_decimal<std::int64_t>(string_field(body, "/header/revision").value_or(""));
+  if (!revision) return std::nullopt;
+  if (operation.f == "read") return value_read(body, operation.key);
+  if (operation.f == "txn") return with_values_read(operation.value, field_of(body, "responses"), value_in_range);
+  return operation.f == "change" ? Value(*revision) : operation.value;
 }
 
 }  // namespace
@@ -126,25 +92,12 @@ EtcdError etcd_error(const std::string& message) {
 }
 
 Outcome etcd_outcome(const Operation& operation, const HttpAnswer& answer) {
-  unsigned char memory[2048];
-  json::monotonic_resource resource(memory, sizeof memory);
-  boost::system::error_code error;
-  json::value parsed(&resource);
-  if (answer.reach == Reach::answered) parsed = json::parse(answer.body, error, &resource);
-  const EtcdBody body = error ? EtcdBody{} : read_body(parsed);
-  const OperationKind kind = operation_kind(operation.f);
-  std::optional<Value> read;
-  if (kind == OperationKind::read) read = value_read(body, operation.key);
-  const bool understood = kind == OperationKind::read ? read.has_value() : body.revision.has_value();
-  Classification classified = classify(from_answer(kind, answer, body, understood));
-  Outcome outcome{classified.type, operation.value, std::move(classified.error)};
-  if (outcome.type == EventType::ok && kind == OperationKind::read) outcome.value = std::move(*read);
-  if (outcome.type == EventType::ok && operation.f == "change") outcome.value = *body.revision;
-  if (outcome.type == EventType::ok && operation.f == "txn") {
-    std::optional<Value> answered = with_values_read(operation.value, field_of(parsed, "responses"), value_in_range);
-    if (!answered) return {EventType::info, operation.value, "bad-answer"};
-    outcome.value = std::move(*answered);
-  }
+  const json::value body = json_or_null(answer.body);
+  const EtcdError error = etcd_error(std::string(string_field(body, "message").value_or("")));
+  Outcome outcome = classify_response(operation, answer, etcd_result(operation, body), error.definite, error.name);
+  if (outcome.type != EventType::ok || operation_kind(operation.f) != OperationKind::cas) return outcome;
+  const json::value* succeeded = field_of(body, "succeeded");  // etcd omits it if it is false
+  if (succeeded == nullptr || *succeeded != json::value(true)) return {EventType::fail, operation.value, "mismatch"};
   return outcome;
 }
 

@@ -7,7 +7,6 @@
 #include <cassert>
 
 #include "harness/clients/base64.h"
-#include "harness/clients/classify.h"
 #include "harness/clients/etcd_answer.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -74,59 +73,40 @@ std::string etcd_transaction(const List& accesses, std::uint64_t bytes) {
   return fmt::format(R"({{"compare":[],"success":[{}]}})", fmt::join(operations, ","));
 }
 
+HttpRequest etcd_request(const Operation& operation, bool serializable, std::uint64_t bytes) {
+  const auto txn = [](std::string body) { return HttpRequest{"POST", "/v3/kv/txn", std::move(body)}; };
+  const List* items = operation.value.get_if<List>();
+  if (operation.f == "txn") return txn(etcd_transaction(*items, bytes));
+  if (operation.f == "cas") return txn(etcd_cas(List{Value(List{operation.key, items->at(0), items->at(1)})}, bytes));
+  if (operation.f == "cas-all") return txn(etcd_cas(*items, bytes));
+  if (operation.f == "change") return txn(etcd_change(*operation.value.get_if<checker::Map>(), bytes));
+  if (operation.f == "watch") return {"POST", "/v3/watch", watch_body(operation.value)};
+  const std::string key = to_base64(operation.key);
+  if (operation.f == "read") {
+    return {"POST", "/v3/kv/range",
+            fmt::format(R"({{"key":"{}"{}}})", key, serializable ? R"(,"serializable":true)" : "")};
+  }
+  assert(operation.f == "write");  // the configuration allows no other workload for this client
+  return {"POST", "/v3/kv/put", fmt::format(R"({{"key":"{}","value":"{}"}})", key, encoded(operation.value, bytes))};
+}
+
 }  // namespace
 
 EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io)
     : connection_(options.address, io.get_executor()),
       serializable_(options.read_mode == "local"),
-      value_bytes_(options.value_bytes) {
-  request_.method = "POST";
-}
+      value_bytes_(options.value_bytes) {}
 
 boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
-  write_request(operation);
+  const HttpRequest message = etcd_request(operation, serializable_, value_bytes_);
   if (operation.f == "watch") {
     const HttpAnswer stream = co_await connection_.listen(
-        request_, timeout, listening_of(operation, timeout),
+        message, timeout, listening_of(operation, timeout),
         [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::etcd); });
     co_return watch_outcome(operation, stream, WatchDialect::etcd);
   }
-  const HttpAnswer answer = co_await connection_.exchange(request_, timeout);
+  const HttpAnswer answer = co_await connection_.exchange(message, timeout);
   co_return etcd_outcome(operation, answer);
-}
-
-void EtcdClient::write_request(const Operation& operation) {
-  if (operation.f == "txn" || operation.f == "cas-all") {
-    request_.target = "/v3/kv/txn";
-    const List& items = *operation.value.get_if<List>();
-    request_.body = operation.f == "txn" ? etcd_transaction(items, value_bytes_) : etcd_cas(items, value_bytes_);
-    return;
-  }
-  if (operation.f == "change" || operation.f == "watch") {
-    const bool watches = operation.f == "watch";
-    request_.target = watches ? "/v3/watch" : "/v3/kv/txn";
-    request_.body =
-        watches ? watch_body(operation.value) : etcd_change(*operation.value.get_if<checker::Map>(), value_bytes_);
-    return;
-  }
-  const std::string key = to_base64(operation.key);
-  switch (operation_kind(operation.f)) {
-    case OperationKind::read:
-      request_.target = "/v3/kv/range";
-      request_.body = fmt::format(R"({{"key":"{}"{}}})", key, serializable_ ? R"(,"serializable":true)" : "");
-      return;
-    case OperationKind::write:
-      assert(operation.f == "write");  // the configuration allows no other workload for this client
-      request_.target = "/v3/kv/put";
-      request_.body = fmt::format(R"({{"key":"{}","value":"{}"}})", key, encoded(operation.value, value_bytes_));
-      return;
-    case OperationKind::cas:
-      const List* pair = operation.value.get_if<List>();
-      assert(pair != nullptr && pair->size() == 2);
-      request_.target = "/v3/kv/txn";
-      request_.body = etcd_cas(List{Value(List{operation.key, (*pair)[0], (*pair)[1]})}, value_bytes_);
-      return;
-  }
 }
 
 }  // namespace ordeal::harness

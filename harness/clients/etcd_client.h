@@ -27,12 +27,10 @@ class EtcdClient final : public KeyValueClient {
  private:
   boost::asio::awaitable<Outcome> request(const workloads::Operation& operation,
                                           std::chrono::nanoseconds timeout) override;
-  void write_request(const workloads::Operation& operation);
 
   HttpConnection connection_;
   bool serializable_;
   std::uint64_t value_bytes_;
-  HttpRequest request_;  // reused to avoid allocations
 };
 
 }  // namespace ordeal::harness

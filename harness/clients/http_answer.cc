@@ -18,7 +18,6 @@ namespace {
 
 namespace json = boost::json;
 using checker::EventType;
-using checker::Nil;
 using checker::Value;
 using workloads::Operation;
 using Meaning = AnswerPattern::Meaning;
@@ -70,43 +69,29 @@ std::optional<Value> value_in(const std::string& answer, const json::value& body
   return std::nullopt;
 }
 
-// Uses the terms of classify.h, which are raftd's: 409 "mismatch", 404 "not_found". Other names get no status, so that
-// they cannot be mistaken for these two.
-void say(Attempt& attempt, const AnswerPattern* pattern, const HttpAnswer& answer) {
-  if (pattern == nullptr) return;
-  const auto refusal = [&](bool definite) {
-    attempt.status = 0;
-    attempt.definite = definite;
-    attempt.code = pattern->error.empty() ? fmt::format("http-{}", answer.status) : pattern->error;
+// Restates a response that matches a rule in the terms of classify.h, which are raftd's: 409 "mismatch", 404
+// "not_found". Other errors get no status, so that they cannot be mistaken for these two.
+Outcome outcome_by_rule(const AnswerPattern& rule, const Operation& operation, const HttpAnswer& answer,
+                        std::optional<Value> result) {
+  const auto error = [&](int status, bool definite, const std::string& code) {
+    return classify_response(operation, {.reach = Reach::answered, .status = status}, std::nullopt, definite, code);
   };
-  switch (pattern->is) {
+  switch (rule.is) {
     case Meaning::ok:
-      attempt.status = 200;
-      return;
-    case Meaning::fail:
-      return refusal(true);
-    case Meaning::info:
+      return classify_response(operation, {.reach = Reach::answered, .status = 200}, std::move(result));
     case Meaning::impossible:
-      return refusal(false);
+      return impossible_outcome(operation, rule.error, fmt::format("HTTP {} {}", answer.status, answer.body));
     case Meaning::mismatch:
-      attempt.status = 409;
-      attempt.definite = true;
-      attempt.code = "mismatch";
-      return;
+      return error(409, true, "mismatch");
     case Meaning::not_leader:
-      attempt.status = 0;
-      attempt.definite = true;
-      attempt.code = not_leader;
-      return;
+      return error(0, true, not_leader);
     case Meaning::absent:
-      attempt.status = 404;
-      attempt.code = "not_found";
-      return;
+      return error(404, false, "not_found");
+    case Meaning::fail:
+    case Meaning::info:
+      break;
   }
-}
-
-bool is_success(int status) {
-  return status >= 200 && status < 300;
+  return error(0, rule.is == Meaning::fail, rule.error.empty() ? fmt::format("http-{}", answer.status) : rule.error);
 }
 
 // A redirection means that the request must be sent elsewhere, so it was not done here. (303 says that it was done.)
@@ -118,39 +103,16 @@ bool is_redirection(const HttpAnswer& answer) {
 }  // namespace
 
 Outcome http_outcome(const Operation& operation, const HttpTemplate& request, const HttpAnswer& answer) {
-  const bool is_answered = answer.reach == Reach::answered;
-  const json::value body = is_answered ? json_or_null(answer.body) : json::value();
-  const auto pattern = std::ranges::find_if(
-      request.answers, [&](const AnswerPattern& one) { return is_answered && fits(one, answer, body); });
-  const AnswerPattern* found = pattern == request.answers.end() ? nullptr : &*pattern;
-  if (found != nullptr && found->is == Meaning::impossible) {
-    return impossible_outcome(operation, found->error, fmt::format("HTTP {} {}", answer.status, answer.body));
+  if (answer.reach != Reach::answered) return classify_response(operation, answer, std::nullopt);
+  const json::value body = json_or_null(answer.body);
+  std::optional<Value> result = operation.f == "read" ? value_in(answer.body, body, request) : operation.value;
+  for (const AnswerPattern& rule : request.answers) {
+    if (fits(rule, answer, body)) return outcome_by_rule(rule, operation, answer, std::move(result));
   }
-  const bool by_default = found == nullptr && is_success(answer.status) &&
-                          std::ranges::find(request.answers, Meaning::ok, &AnswerPattern::is) == request.answers.end();
-  Attempt attempt{.kind = operation_kind(operation.f),
-                  .reach = answer.reach,
-                  .transport_error = answer.transport_error,
-                  .status = answer.status,
-                  .body_understood = by_default || (found != nullptr && found->is == Meaning::ok),
-                  .definite = std::nullopt,
-                  .code = {}};
-  std::optional<Value> read;
-  if (attempt.kind == OperationKind::read) {
-    read = value_in(answer.body, body, request);
-    attempt.body_understood = attempt.body_understood && read;
-  }
-  say(attempt, found, answer);
-  if (found == nullptr && is_redirection(answer)) {
-    attempt.definite = true;
-    attempt.code = not_leader;
-  }
-  Classification classified = classify(attempt);
-  Outcome outcome{classified.type, operation.value, std::move(classified.error)};
-  if (outcome.type == EventType::ok && attempt.kind == OperationKind::read) {
-    outcome.value = attempt.body_understood ? std::move(*read) : Nil{};
-  }
-  return outcome;
+  if (is_redirection(answer)) return {EventType::fail, operation.value, not_leader};
+  // A 2xx is enough only if no rule describes success.
+  if (std::ranges::count(request.answers, Meaning::ok, &AnswerPattern::is) > 0) result.reset();
+  return classify_response(operation, answer, std::move(result));
 }
 
 std::optional<std::string> text_at(const std::string& body, const std::string& pointer) {

@@ -8,8 +8,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/json/monotonic_resource.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <cassert>
 #include <optional>
@@ -45,16 +43,8 @@ std::string put_text(const std::string& key, const Value& value, std::uint64_t b
 constexpr std::chrono::milliseconds pause_before_retry{30};
 constexpr std::uint64_t answers_until_one_is_lost = 16;
 
-const Value& argument_in(const Value& map, const std::string& name) {
-  const Value* field = map.find(name);
-  assert(field != nullptr);  // the configuration allows no other workload for this client
-  return *field;
-}
-
 std::int64_t number_in(const Value& map, const std::string& name) {
-  const std::int64_t* number = argument_in(map, name).get_if<std::int64_t>();
-  assert(number != nullptr);
-  return *number;
+  return map.integer_at(name).value();
 }
 
 boost::asio::awaitable<void> wait_for(std::chrono::nanoseconds length) {
@@ -63,63 +53,16 @@ boost::asio::awaitable<void> wait_for(std::chrono::nanoseconds length) {
   co_await timer.async_wait(boost::asio::as_tuple(boost::asio::use_awaitable));
 }
 
-// The parts of an answer's body that affect the outcome.
-struct Body {
-  std::optional<std::int64_t> index;
-  std::optional<std::string> key;
-  std::optional<Value> value;
-  std::optional<bool> definite;
-  std::string code;
-};
-
-std::optional<std::int64_t> index_of(const json::value& value) {
-  if (value.is_int64()) return value.get_int64();
-  if (value.is_uint64()) return static_cast<std::int64_t>(value.get_uint64());
-  return std::nullopt;
-}
-
-// Returns an empty Body if the text is no JSON object. Parses into memory on the stack: answers are small and many.
-Body parse_body(const std::string& text) {
-  unsigned char memory[1024];
-  json::monotonic_resource resource(memory, sizeof memory);
-  boost::system::error_code error;
-  json::value parsed = json::parse(text, error, &resource);
-  Body body;
-  if (error || !parsed.is_object()) return body;
-  for (const json::key_value_pair& field : parsed.get_object()) {
-    const json::value& value = field.value();
-    if (field.key() == "index") body.index = index_of(value);
-    if (field.key() == "definite" && value.is_bool()) body.definite = value.get_bool();
-    if (!value.is_string()) continue;
-    std::string_view string(value.get_string().data(), value.get_string().size());
-    if (field.key() == "key") body.key = string;
-    if (field.key() == "value") body.value = history_value(string);
-    if (field.key() == "code") body.code = string;
-  }
-  return body;
-}
-
-// Whether a 2xx contains what an answer to this operation must contain. An answer about another key is not ours.
-bool is_understood(const Body& body, OperationKind kind, const Operation& operation) {
-  if (operation.f == "increment") return body.index && body.value && body.value->get_if<std::int64_t>() != nullptr;
-  if (kind != OperationKind::read) return body.index.has_value();
-  return body.value.has_value() && (!body.key.has_value() || *body.key == operation.key);
-}
-
-// A field of an answer to a transaction; null: it has none.
-json::value field_in(const std::string& text, std::string_view name) {
-  boost::system::error_code error;
-  json::value parsed = json::parse(text, error);
-  json::value* field = !error && parsed.is_object() ? parsed.get_object().if_contains(name) : nullptr;
-  return field == nullptr ? json::value() : std::move(*field);
+std::optional<bool> flag_in_body(const json::value& body, std::string_view name) {
+  const json::value* field = field_of(body, name);
+  return field != nullptr && field->is_bool() ? std::optional(field->get_bool()) : std::nullopt;
 }
 
 // The value that an access of a transaction has read; nullopt: the answer does not say it.
 std::optional<Value> value_in_result(const json::value& result, const std::string& /*key*/) {
   if (result.is_null()) return Nil{};
-  const json::value* value = field_of(result, "value");
-  if (value == nullptr || !value->is_string()) return std::nullopt;
-  return history_value(value->get_string());
+  const std::optional<std::string_view> value = string_field(result, "value");
+  return value ? std::optional(history_value(*value)) : std::nullopt;
 }
 
 // Sets all keys if each holds the expected value.
@@ -158,36 +101,31 @@ std::string transaction_body(const Value& accesses, std::uint64_t bytes) {
   return fmt::format(R"({{"then":[{}]}})", fmt::join(operations, ","));
 }
 
+// The value of the operation if it is ok; nullopt: the body lacks what a response to this operation must contain.
+std::optional<Value> raftd_result(const Operation& operation, const json::value& body) {
+  const std::optional<std::string_view> text = string_field(body, "value");
+  Value value = text ? history_value(*text) : Value();
+  if (operation.f == "read") {
+    if (!text || string_field(body, "key").value_or(operation.key) != operation.key) return std::nullopt;
+    return value;
+  }
+  const json::value* field = field_of(body, "index");
+  if (field == nullptr || !(field->is_int64() || field->is_uint64())) return std::nullopt;
+  const std::int64_t index = field->is_int64() ? field->get_int64() : static_cast<std::int64_t>(field->get_uint64());
+  if (operation.f == "txn") return with_values_read(operation.value, field_of(body, "results"), value_in_result);
+  if (operation.f == "change") return index;
+  if (operation.f == "cas-all" && !flag_in_body(body, "succeeded")) return std::nullopt;
+  if (operation.f != "increment") return operation.value;
+  if (value.get_if<std::int64_t>() == nullptr) return std::nullopt;
+  return Map{{"value", value}, {"index", index}};
+}
+
 Outcome raftd_outcome(const Operation& operation, const HttpAnswer& answer) {
-  Body body;
-  if (answer.reach == Reach::answered) body = parse_body(answer.body);
-  OperationKind kind = operation_kind(operation.f);
-  Attempt attempt{.kind = kind,
-                  .reach = answer.reach,
-                  .transport_error = answer.transport_error,
-                  .status = answer.status,
-                  .body_understood = is_understood(body, kind, operation),
-                  .definite = body.definite,
-                  .code = body.code};
-  Classification classified = classify(attempt);
-  Outcome outcome{classified.type, operation.value, std::move(classified.error)};
-  if (classified.type == EventType::ok && kind == OperationKind::read) {
-    outcome.value = body.value.value_or(Nil{});  // only a 404 has no value
-  }
-  if (classified.type == EventType::ok && operation.f == "txn") {
-    const json::value results = field_in(answer.body, "results");
-    std::optional<Value> answered = with_values_read(operation.value, &results, value_in_result);
-    if (!answered) return {EventType::info, operation.value, "bad-answer"};
-    outcome.value = std::move(*answered);
-  }
-  if (classified.type == EventType::ok && operation.f == "cas-all") {
-    const json::value succeeded = field_in(answer.body, "succeeded");
-    if (!succeeded.is_bool()) return {EventType::info, operation.value, "bad-answer"};
-    if (!succeeded.get_bool()) return {EventType::fail, operation.value, "mismatch"};
-  }
-  if (classified.type == EventType::ok && operation.f == "change") outcome.value = *body.index;
-  if (classified.type == EventType::ok && operation.f == "increment") {
-    outcome.value = Map{{"value", *body.value}, {"index", *body.index}};
+  const json::value body = json_or_null(answer.body);
+  Outcome outcome = classify_response(operation, answer, raftd_result(operation, body), flag_in_body(body, "definite"),
+                                      std::string(string_field(body, "code").value_or("")));
+  if (outcome.type == EventType::ok && operation.f == "cas-all" && flag_in_body(body, "succeeded") == false) {
+    return {EventType::fail, operation.value, "mismatch"};
   }
   return outcome;
 }
@@ -215,7 +153,7 @@ boost::asio::awaitable<Outcome> RaftdClient::invoke(const Operation& operation, 
 boost::asio::awaitable<Outcome> RaftdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   if (operation.f == "watch") co_return co_await watch(operation, timeout);
   if (!session_.empty() && operation.f != "read") co_return co_await change_in_session(operation, timeout);
-  write_request(operation);
+  request_ = request_for(operation);
   HttpAnswer answer = co_await connections_.front()->exchange(request_, timeout);
   co_return raftd_outcome(operation, answer);
 }
@@ -231,7 +169,7 @@ boost::asio::awaitable<Outcome> RaftdClient::watch(const Operation& operation, s
 boost::asio::awaitable<Outcome> RaftdClient::change_in_session(const Operation& operation,
                                                                std::chrono::nanoseconds timeout) {
   if (serial_ == 0) ++sessions_;
-  write_request(operation);
+  request_ = request_for(operation);
   request_.headers.emplace_back("Session", fmt::format("{}-{}", session_, sessions_));
   request_.headers.emplace_back("Serial", std::to_string(++serial_));
   Outcome outcome = co_await repeated(operation, timeout, ++changes_ % answers_until_one_is_lost == 0);
@@ -243,7 +181,7 @@ boost::asio::awaitable<Outcome> RaftdClient::change_in_session(const Operation& 
 }
 
 boost::asio::awaitable<Outcome> RaftdClient::increment(const Operation& operation, std::chrono::nanoseconds timeout) {
-  write_request(operation);
+  request_ = request_for(operation);
   Outcome outcome = co_await repeated(operation, timeout, /*loses_first_answer=*/false);
   if (outcome.type != EventType::ok) co_return outcome;
   co_await send_again(operation, timeout, outcome);
@@ -293,46 +231,25 @@ HttpConnection& RaftdClient::next_connection() {
   return *connections_[at_];
 }
 
-void RaftdClient::write_request(const Operation& operation) {
-  std::string path = "/kv/" + percent_encoded(operation.key);
-  request_.body.clear();
-  request_.headers.clear();
-  if (operation.f == "txn" || operation.f == "cas-all" || operation.f == "change") {
-    request_.method = "POST";
-    request_.target = "/txn";
-    request_.body = operation.f == "txn"       ? transaction_body(operation.value, value_bytes_)
-                    : operation.f == "cas-all" ? cas_body(operation.value, value_bytes_)
-                                               : change_body(operation.value, value_bytes_);
-    return;
-  }
+HttpRequest RaftdClient::request_for(const Operation& operation) const {
+  const Value& value = operation.value;
+  if (operation.f == "txn") return {"POST", "/txn", transaction_body(value, value_bytes_)};
+  if (operation.f == "cas-all") return {"POST", "/txn", cas_body(value, value_bytes_)};
+  if (operation.f == "change") return {"POST", "/txn", change_body(value, value_bytes_)};
+  const std::string path = "/kv/" + percent_encoded(operation.key);
+  if (operation.f == "read") return {"GET", path + "?read=" + percent_encoded(read_mode_)};
+  if (operation.f == "write") return {"PUT", path, fmt::format(R"({{"value":{}}})", json_text(value, value_bytes_))};
   if (operation.f == "increment") {
-    request_.method = "POST";
-    request_.target = path + "/add";
-    request_.body = fmt::format(R"({{"delta":{}}})", number_in(operation.value, "delta"));
-    request_.headers.emplace_back("Session", *argument_in(operation.value, "session").get_if<std::string>());
-    request_.headers.emplace_back("Serial", std::to_string(number_in(operation.value, "serial")));
-    return;
+    return {"POST",
+            path + "/add",
+            fmt::format(R"({{"delta":{}}})", number_in(value, "delta")),
+            {{"Session", value.text_at("session")}, {"Serial", std::to_string(number_in(value, "serial"))}}};
   }
-  switch (operation_kind(operation.f)) {
-    case OperationKind::read:
-      request_.method = "GET";
-      request_.target = path + "?read=" + percent_encoded(read_mode_);
-      return;
-    case OperationKind::write:
-      assert(operation.f == "write");  // the configuration allows no other workload for this client
-      request_.method = "PUT";
-      request_.target = path;
-      request_.body = fmt::format(R"({{"value":{}}})", json_text(operation.value, value_bytes_));
-      return;
-    case OperationKind::cas:
-      const List* pair = operation.value.get_if<List>();
-      assert(pair != nullptr && pair->size() == 2);
-      request_.method = "POST";
-      request_.target = path + "/cas";
-      request_.body = fmt::format(R"({{"expected":{},"value":{}}})", json_text((*pair)[0], value_bytes_),
-                                  json_text((*pair)[1], value_bytes_));
-      return;
-  }
+  assert(operation.f == "cas");  // the configuration allows no other workload for this client
+  const List& pair = *value.get_if<List>();
+  return {"POST", path + "/cas",
+          fmt::format(R"({{"expected":{},"value":{}}})", json_text(pair.at(0), value_bytes_),
+                      json_text(pair.at(1), value_bytes_))};
 }
 
 }  // namespace ordeal::harness

@@ -59,14 +59,14 @@ class RaftdClient final : public KeyValueClient {
                                            bool loses_first_answer);
   boost::asio::awaitable<void> send_again(const workloads::Operation& operation, std::chrono::nanoseconds timeout,
                                           Outcome& outcome);
-  void write_request(const workloads::Operation& operation);
+  HttpRequest request_for(const workloads::Operation& operation) const;
   HttpConnection& next_connection();
 
   std::vector<std::unique_ptr<HttpConnection>> connections_;  // that to the client's own node, then those for repeating
   std::size_t at_ = 0;                                        // index of the connection that is used for repeating now
   std::string read_mode_;
   std::uint64_t value_bytes_;
-  HttpRequest request_;  // reused to avoid allocations
+  HttpRequest request_;  // of the present operation
   std::string session_;  // empty: there is none
   std::uint64_t sessions_ = 0, serial_ = 0, changes_ = 0;
   std::optional<HttpRequest> overtaken_;  // the last increment that returned ok

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <charconv>
 #include <string_view>
@@ -32,8 +31,7 @@ struct Heard {
 };
 
 std::string_view text_in_line(const json::value& value, std::string_view name) {
-  const json::value* field = field_of(value, name);
-  return field == nullptr || !field->is_string() ? std::string_view() : std::string_view(field->get_string());
+  return string_field(value, name).value_or("");
 }
 
 void hear_change(std::int64_t revision, std::string key, Value value, Value previous, bool more, Heard& heard) {
@@ -46,8 +44,8 @@ void hear_change(std::int64_t revision, std::string key, Value value, Value prev
 // A line without a key says that nothing has changed, or why the stream ends.
 void hear_raftd(const json::value& line, Heard& heard) {
   const auto value_at = [&](const char* name) -> Value {
-    const json::value* field = field_of(line, name);
-    return field == nullptr || !field->is_string() ? Value() : history_value(text_in_line(line, name));
+    const std::optional<std::string_view> text = string_field(line, name);
+    return text ? history_value(*text) : Value();
   };
   const json::value* revision = field_of(line, "revision");
   if (field_of(line, "key") == nullptr || revision == nullptr || !revision->is_int64()) {
@@ -87,9 +85,8 @@ void hear_etcd(const json::value& line, Heard& heard) {
 Heard heard_in(std::string_view stream, WatchDialect dialect) {
   Heard heard;
   for (std::size_t end = 0; (end = stream.find('\n')) != std::string_view::npos; stream.remove_prefix(end + 1)) {
-    boost::system::error_code error;
-    const json::value line = json::parse(json::string_view(stream.data(), end), error);
-    if (error) continue;
+    const json::value line = json_or_null(stream.substr(0, end));
+    if (line.is_null()) continue;
     dialect == WatchDialect::raftd ? hear_raftd(line, heard) : hear_etcd(line, heard);
   }
   return heard;

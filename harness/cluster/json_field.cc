@@ -24,6 +24,12 @@ const json::value* field_of(const json::value& answer, std::string_view name) {
   return answer.is_object() ? answer.get_object().if_contains({name.data(), name.size()}) : nullptr;
 }
 
+std::optional<std::string_view> string_field(const json::value& answer, std::string_view name) {
+  const json::value* field = field_of(answer, name);
+  if (field == nullptr || !field->is_string()) return std::nullopt;
+  return std::string_view(field->get_string());
+}
+
 std::string as_text(const json::value* value) {
   if (value == nullptr) return "";
   return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);

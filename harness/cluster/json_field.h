@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,6 +18,9 @@ boost::json::value json_or_null(std::string_view text);
 
 // `name` is a key such as `role`, or a JSON pointer such as `/header/raft_term`. nullptr: there is no such field.
 const boost::json::value* field_of(const boost::json::value& answer, std::string_view name);
+
+// The field if it is a string.
+std::optional<std::string_view> string_field(const boost::json::value& answer, std::string_view name);
 
 // The value as a person would write it into YAML: 6, "6", true, ["http://10.77.0.6:2380"]. Empty for nullptr.
 std::string as_text(const boost::json::value* value);
