@@ -5,10 +5,10 @@ ordeal_library(harness_clients PART_OF harness_busy
           odd_node.cc raftd_client.cc redirected_client.cc templated_client.cc watch_answer.cc wire_value.cc
   LINK harness_http harness_cluster checker workloads boost_io Boost::json)
 
-# A server that misbehaves as written; only tests link it.
+# A key-value server; only tests link it.
 ordeal_library(harness_clients_testing
-  SOURCES testing/key_value_server.cc testing/scripted_server.cc
-  LINK harness_clients boost_io Boost::json Threads::Threads)
+  SOURCES testing/key_value_server.cc
+  LINK harness_clients harness_cluster_testing boost_io Boost::json Threads::Threads)
 
 ordeal_test(harness_clients_test
   SOURCES base64_test.cc classify_test.cc etcd_client_test.cc templated_client_test.cc raftd_client_test.cc redirected_client_test.cc set_and_counter_test.cc

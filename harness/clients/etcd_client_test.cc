@@ -11,7 +11,7 @@
 
 #include "harness/clients/etcd_answer.h"
 #include "harness/clients/testing/asker.h"
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "workloads/set.h"
 
 namespace ordeal::harness {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/clients/testing/asker.h"
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 
 namespace ordeal::harness {
 namespace {

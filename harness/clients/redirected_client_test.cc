@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "harness/clients/testing/asker.h"
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "harness/config/http_section.h"
 
 namespace ordeal::harness {

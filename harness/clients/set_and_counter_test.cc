@@ -10,7 +10,7 @@
 
 #include "harness/clients/client.h"
 #include "harness/clients/testing/asker.h"
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "workloads/set.h"
 
 namespace ordeal::harness {

@@ -13,7 +13,7 @@
 #include "harness/clients/http_answer.h"
 #include "harness/clients/testing/asker.h"
 #include "harness/clients/testing/key_value_server.h"
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/http_section.h"
 #include "workloads/set.h"

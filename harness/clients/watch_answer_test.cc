@@ -8,7 +8,7 @@
 
 #include "harness/clients/base64.h"
 #include "harness/clients/testing/asker.h"
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "workloads/watch.h"
 
 namespace ordeal::harness {

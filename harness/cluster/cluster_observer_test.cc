@@ -6,9 +6,9 @@
 #include <stdexcept>
 
 #include "checker/status/leader_claim.h"
-#include "harness/clients/testing/scripted_server.h"
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/testing/fake_cluster.h"
+#include "harness/cluster/testing/scripted_server.h"
 
 namespace ordeal::harness {
 namespace {

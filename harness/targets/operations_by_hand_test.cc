@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "harness/run/testing/register_stub.h"
 
 namespace ordeal::harness {

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 #include "harness/config/http_section.h"
 #include "harness/run/testing/recorded_history.h"
 #include "harness/run/testing/register_stub.h"

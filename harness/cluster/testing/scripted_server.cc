@@ -1,4 +1,4 @@
-#include "harness/clients/testing/scripted_server.h"
+#include "harness/cluster/testing/scripted_server.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
