@@ -11,7 +11,7 @@ ordeal_library(harness_cluster PART_OF harness_waiting
 # A server that misbehaves as written; only tests link it.
 ordeal_library(harness_cluster_testing
   SOURCES testing/scripted_server.cc
-  LINK fmt::fmt Threads::Threads)
+  LINK Threads::Threads)
 
 if(ORDEAL_TESTS)
   add_executable(fake_node testing/fake_node.cc)

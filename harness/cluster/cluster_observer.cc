@@ -35,6 +35,7 @@ constexpr milliseconds leader_poll_timeout{300};
 constexpr milliseconds command_poll_timeout{800};  // includes the start of a process
 constexpr milliseconds status_poll_timeout{1000};
 constexpr milliseconds query_timeout{500};
+constexpr milliseconds down_node_backoff{1000};
 
 // All polls share their ticks, so that the thread wakes once for all nodes.
 steady_clock::time_point next_poll_tick(milliseconds interval) {
@@ -93,6 +94,8 @@ struct ObservedNode {
   std::map<ProbeKind, ProbeResult> last;  // the last usable responses in this life
   std::optional<checker::LeaderClaim> recorded_claim;
   steady_clock::time_point claim_requested;
+  bool down = false;
+  std::map<ProbeKind, steady_clock::time_point> backoff_until;
 
   // Used only by the observer's thread.
   std::unique_ptr<HttpConnection> idle_connection;
@@ -120,11 +123,14 @@ struct ClusterObserver::State {
     std::unique_lock lock(mutex);
     const std::shared_ptr<const NodeProbes> probes = node.probes;
     ProbeResult result{.node = probes->node, .kind = kind, .life = node.life, .sent = steady_clock::now()};
+    const bool backs_off = result.sent < node.backoff_until[kind];
     lock.unlock();
 
     const auto request = probes->requests.find(kind);
     if (request == probes->requests.end()) {
       result.answer.error = "the target file does not define this probe";
+    } else if (backs_off) {
+      result.answer = {.error = "connection refused", .refused = true};
     } else if (request->second.question.request.url.starts_with("http://" + probes->endpoint + "/")) {
       std::unique_ptr<HttpConnection> connection = std::move(node.idle_connection);
       if (node.connection_life != result.life) connection.reset();
@@ -141,6 +147,7 @@ struct ClusterObserver::State {
 
     lock.lock();
     if (result.life != node.life) result.answer = {.error = "the node exited during the request"};
+    if (node.down && result.answer.refused && !backs_off) node.backoff_until[kind] = result.sent + down_node_backoff;
     result.parse(*probes);
     remember(node, result);
     co_return result;
@@ -304,7 +311,14 @@ void ClusterObserver::node_ended(const nemesis::Node& name, bool all_programs) {
   node.last.clear();
   if (!all_programs) return;
   node.recorded_claim.reset();
+  node.down = true;
   state_->claims.withdraw(name);
+}
+
+void ClusterObserver::node_started(const nemesis::Node& name) {
+  const std::lock_guard lock(state_->mutex);
+  state_->nodes.at(name).down = false;
+  state_->nodes.at(name).backoff_until.clear();
 }
 
 std::optional<nemesis::Node> ClusterObserver::leader() const {

@@ -44,6 +44,8 @@ class ClusterObserver final : public ClusterStatus {
   void set_probes(const NodeProbes& probes);  // after the variables of a node have changed
   // Ends a node's life. If only one of its programs has ended, its claim to lead remains.
   void node_ended(const nemesis::Node& node, bool all_programs = true);
+  // Until this is called, a node that has ended and refuses connections is contacted only once a second.
+  void node_started(const nemesis::Node& node);
 
   // The highest claim of the last second. A claim ends early if its node denies it, refuses connections or exits.
   std::optional<nemesis::Node> leader() const;

@@ -193,6 +193,8 @@ TEST_F(ClusterObserverTest, FindsTheHighestClaimAndCallsItNewOnlyOnce) {
   cluster.kill_as_announced("n2");
   EXPECT_THAT(observer.unresponsive({}), ElementsAre("n2"));
   EXPECT_THAT(observer.unresponsive({"n2"}), ElementsAre());
+  cluster.start_again("n2");  // ends the backoff
+  EXPECT_THAT(observer.unresponsive({}), ElementsAre());
 }
 
 TEST_F(ClusterObserverTest, WithoutAStatusRecordsEachChangeOfAClaimAndEachLeaderThatIsFound) {

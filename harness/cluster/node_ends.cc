@@ -39,6 +39,7 @@ void NodeProcesses::watch(Node& node, os::Process process) {
     node.running = true;
     node.ready.reset();
   }
+  observer_->node_started(node.name());
   if (listeners_.began) listeners_.began(node.name(), pid);
   const auto await_end = [](NodeProcesses& cluster, Node& watched, ExitWatch exit) -> asio::awaitable<void> {
     const int status = co_await exit.wait();
@@ -81,6 +82,7 @@ void NodeProcesses::tell_end(Node& node, const NodeExit& exit) {
 
 void NodeProcesses::began_elsewhere(const nemesis::Node& name, pid_t process) {
   Node& node = at(name);
+  observer_->node_started(name);
   const std::lock_guard lock(mutex_);
   node.session = process;
   node.elsewhere = node.running = true;
