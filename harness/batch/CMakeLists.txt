@@ -1,1 +1,7 @@
-# Runs many runs in parallel.
+# Executes many runs in parallel: run_spec (what to run), run_outcome (how it ended), throttle (how many) <- run_batch.
+ordeal_library(harness_batch PART_OF harness_waiting
+  SOURCES machine_use.cc run_outcome.cc
+  LINK harness_children harness_run harness_config harness_report harness_cluster)
+ordeal_test(harness_batch_test
+  SOURCES run_outcome_test.cc throttle_test.cc
+  LINK harness_batch)

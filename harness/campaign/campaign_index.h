@@ -12,7 +12,7 @@
 
 #include "harness/campaign/database.h"
 #include "harness/campaign/known_failures.h"
-#include "harness/campaign/played_run.h"
+#include "harness/batch/run_outcome.h"
 #include "harness/campaign/problem.h"
 #include "harness/campaign/rate.h"
 #include "harness/report/model/results.h"

@@ -9,9 +9,9 @@
 #include <stdexcept>
 
 #include "harness/campaign/kept_folders.h"
-#include "harness/campaign/machine_use.h"
+#include "harness/batch/machine_use.h"
 #include "harness/campaign/moved_folder.h"
-#include "harness/campaign/throttle.h"
+#include "harness/batch/throttle.h"
 #include "harness/children/crew.h"
 #include "harness/config/input_file.h"
 #include "harness/config/plan.h"

@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-#include "harness/campaign/played_run.h"
+#include "harness/batch/run_outcome.h"
 #include "harness/campaign/rate.h"
 #include "harness/campaign/recorded_run.h"
 

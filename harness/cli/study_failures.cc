@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/campaign/machine_use.h"
+#include "harness/batch/machine_use.h"
 #include "harness/campaign/replay.h"
 #include "harness/cli/program.h"
 #include "harness/report/diagnosis/fingerprint.h"

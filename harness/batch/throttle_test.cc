@@ -1,4 +1,4 @@
-#include "harness/campaign/throttle.h"
+#include "harness/batch/throttle.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/campaign/machine_use.h"
+#include "harness/batch/machine_use.h"
 
 #include <sched.h>
 

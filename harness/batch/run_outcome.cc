@@ -1,4 +1,4 @@
-#include "harness/campaign/played_run.h"
+#include "harness/batch/run_outcome.h"
 
 #include <fmt/format.h>
 #include <signal.h>
