@@ -1,6 +1,7 @@
 #include "harness/batch/run_outcome.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <signal.h>
 #include <sys/wait.h>
 
@@ -8,119 +9,106 @@
 #include <cstring>
 #include <fstream>
 
-#include "harness/children/last_words.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/record/run_events.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
-
-using checker::Verdict;
-
 namespace {
 
-// The signal that ended a run; 0: none did. A sandbox reports the signal of its harness as exit code 128 + signal.
-int signal_of_run(int wait_status) {
-  if (WIFSIGNALED(wait_status)) return WTERMSIG(wait_status);
-  const int signal = WEXITSTATUS(wait_status) - 128;
-  return signal > 0 && signal < NSIG ? signal : 0;
+// The groups of the last match, concatenated. Patterns match at the start of a line. Quoted output of nodes is
+// indented, so it is never taken for a message of ordeal.
+std::string last_match(re2::StringPiece log, const std::string& pattern) {
+  const re2::RE2 regex("(?m)^" + pattern + "()", re2::RE2::Latin1);
+  std::string first, second;
+  while (re2::RE2::FindAndConsume(&log, regex, &first, &second)) continue;
+  return first + second;
 }
 
-// The error by which a run reports that the harness in its sandbox crashed; empty: there is none.
-std::string reported_crash(const std::filesystem::path& output) {
-  constexpr std::string_view error = "ordeal: error: ";
-  std::ifstream in(output);
-  for (std::string line; std::getline(in, line);) {
-    if (line.starts_with(std::string(error) + "ordeal crashed: ")) return line.substr(error.size());
+RunOutcome outcome_of_signal(int signal, const std::string& log) {
+  const char* name = ::sigabbrev_np(signal);
+  std::string reason =
+      "ordeal ended with " + (name != nullptr ? fmt::format("SIG{}", name) : os::describe_status(signal));
+  if (signal == SIGINT || signal == SIGTERM || signal == SIGHUP) {
+    return {.status = RunStatus::inconclusive, .end = RunEnd::interrupted, .reason = reason};
   }
-  return "";
-}
-
-// What the C or C++ runtime printed before it aborted ordeal; empty: nothing. Quoted output of nodes is indented, so
-// their assertions do not match.
-std::string abort_message(const std::filesystem::path& output) {
-  std::ifstream in(output);
-  for (std::string line; std::getline(in, line);) {
-    // "ordeal: /src/run/recorder.cc:77: void check(const Event&): Assertion `x' failed."
-    const std::size_t assertion = line.find(": Assertion `");
-    if (line.starts_with("ordeal: ") && !line.starts_with("ordeal: error: ") && assertion != std::string::npos) {
-      const std::size_t begin = std::strlen("ordeal: ");
-      const std::filesystem::path place = line.substr(begin, line.find(": ", begin) - begin);
-      return place.filename().string() + line.substr(assertion);
-    }
-    if (line.starts_with("terminate called")) {
-      std::string what;
-      return std::getline(in, what) && what.starts_with("  what():") ? line + what.substr(1) : line;
-    }
+  // What the C or C++ runtime prints before it aborts. Other lines are only progress.
+  for (const char* pattern : {R"(ordeal: (?:[^:\n]*/)?([^:\n]+:\d+): .*(: Assertion `.*))",
+                              R"((terminate called.*)(?:\n ( what\(\):.*))?)"}) {
+    if (const std::string message = last_match(log, pattern); !message.empty()) reason += ": " + message;
   }
-  return "";
+  return {.end = os::is_crash(W_EXITCODE(0, signal)) ? RunEnd::crashed : RunEnd::error, .reason = reason};
 }
 
-std::string why_no_verdict(int wait_status, const std::filesystem::path& output) {
-  const int signal = signal_of_run(wait_status);
-  const char* name = signal == 0 ? nullptr : ::sigabbrev_np(signal);
-  const std::string end = name != nullptr ? fmt::format("SIG{}", name) : os::describe_status(wait_status);
-  // After a signal the last line is only progress output. Otherwise it is the error.
-  const std::string reason = signal != 0 ? abort_message(output) : last_words(output);
-  return fmt::format("ordeal ended with {}{}{}", end, reason.empty() ? "" : ": ", reason);
-}
-
-}  // namespace
-
-RunStatus counted_as(const Results& results) {
-  switch (results.verdict) {
-    case Verdict::invalid:
-    case Verdict::unavailable:  // a target is not blamed for its machine
-      return RunStatus::failed;
-    case Verdict::unknown:
-    case Verdict::not_exercised:
-      return RunStatus::silent;
-    case Verdict::valid:
-      break;
+RunEnd stage_of_error(const RunFolder& run) {
+  if (std::filesystem::exists(run.results())) return RunEnd::error;
+  std::ifstream history(run.history());  // read as text, because the error may have left a partial event
+  if (!history) return RunEnd::not_started;
+  for (std::string line; std::getline(history, line);) {
+    if (line.find(fmt::format("\"{}\"", stage::load_began)) != std::string::npos) return RunEnd::error;
   }
-  const bool starved = 4 * results.overloaded >= results.load_ended - results.load_began;
-  return results.overloaded.count() > 0 && starved ? RunStatus::silent : RunStatus::passed;
+  return RunEnd::no_cluster;
 }
 
-// The summary of the finding that determines the fingerprint; if there is none, of the first among the worst findings.
-std::string why_not_passed(const Results& results) {
-  if (results.verdict == Verdict::valid) {
-    return counted_as(results) == RunStatus::silent ? "the machine was overloaded" : "";
-  }
-  const auto is_worst = [&](const checker::Finding& finding) {
+// The finding that determines the fingerprint, or else the first of the worst findings.
+std::string decisive_finding(const Results& results) {
+  auto worst = std::ranges::find_if(results.findings, [&](const checker::Finding& finding) {
     return finding.verdict == results.verdict && results.fingerprint.starts_with(finding.check);
-  };
-  auto worst = std::ranges::find_if(results.findings, is_worst);
+  });
   if (worst == results.findings.end()) {
     worst = std::ranges::find(results.findings, results.verdict, &checker::Finding::verdict);
   }
   if (worst == results.findings.end()) return "";
-  if (worst->summary.find("not " + worst->check) != std::string::npos)
-    return worst->summary;  // it names the check already
-  return fmt::format("{}: {}", worst->check, worst->summary);
+  const bool names_check = worst->summary.find("not " + worst->check) != std::string::npos;
+  return names_check ? worst->summary : fmt::format("{}: {}", worst->check, worst->summary);
 }
 
-PlayedRun read_played_run(const std::filesystem::path& path, int wait_status, const std::filesystem::path& output) {
+}  // namespace
+
+const char* label_of(RunStatus status) {
+  constexpr const char* labels[] = {"passed", "FAILED", "inconclusive", "HARNESS FAILURE"};
+  return labels[static_cast<int>(status)];
+}
+
+ExitCode exit_code_of(RunStatus status) {
+  constexpr ExitCode codes[] = {ExitCode::valid, ExitCode::violated, ExitCode::inconclusive, ExitCode::harness_failure};
+  return codes[static_cast<int>(status)];
+}
+
+RunOutcome classify_run(Results results) {
+  RunOutcome outcome{.status = RunStatus::passed, .end = RunEnd::checked};
+  if (const ExitCode code = exit_code_of(results.verdict); code != ExitCode::valid) {
+    outcome.status = code == ExitCode::violated ? RunStatus::failed : RunStatus::inconclusive;
+    outcome.reason = decisive_finding(results);
+  } else if (results.overloaded.count() > 0 && 4 * results.overloaded >= results.load_ended - results.load_began) {
+    outcome = {.status = RunStatus::inconclusive, .end = RunEnd::overloaded, .reason = "the machine was overloaded"};
+  }
+  outcome.results = std::move(results);
+  return outcome;
+}
+
+RunOutcome classify_run(const std::filesystem::path& directory, int wait_status, const std::string& log) {
   // A crash counts even if the run went on to a verdict, as a scenario does that is repeated.
-  if (std::string crash = reported_crash(output); !crash.empty()) {
-    return {.outcome = RunStatus::harness_failure, .why = std::move(crash), .crashed = true};
+  if (const std::string crash = last_match(log, "ordeal: error: (ordeal crashed: .*)"); !crash.empty()) {
+    return {.end = RunEnd::crashed, .reason = crash};
   }
-  const RunFolder folder(path);
-  const int code = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : -1;
-  const bool judged = code >= 0 && code <= static_cast<int>(ExitCode::inconclusive);
-  if (!judged || !std::filesystem::exists(folder.results())) {
-    const int signal = signal_of_run(wait_status);
-    const bool was_stopped = signal == SIGINT || signal == SIGTERM || signal == SIGHUP;
-    const bool was_skipped = code == static_cast<int>(ExitCode::inconclusive);
-    return {.outcome = was_stopped || was_skipped ? RunStatus::silent : RunStatus::harness_failure,
-            .why = why_no_verdict(wait_status, output),
-            .crashed = os::is_crash(W_EXITCODE(0, signal))};
+  // A sandbox reports the signal that ended its harness as exit code 128 + signal.
+  const int signal = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : WEXITSTATUS(wait_status) - 128;
+  if (signal > 0 && signal < NSIG) return outcome_of_signal(signal, log);
+  const RunFolder run(directory);
+  const auto code = static_cast<ExitCode>(WEXITSTATUS(wait_status));
+  if (code <= ExitCode::inconclusive && std::filesystem::exists(run.results())) return classify_run(results_in(run));
+  if (code == ExitCode::inconclusive) {
+    return {.status = RunStatus::inconclusive, .end = RunEnd::skipped, .reason = "not supported by the target"};
   }
-  PlayedRun run{.results = results_in(folder)};
-  run.outcome = counted_as(*run.results);
-  run.why = why_not_passed(*run.results);
-  return run;
+  std::string reason = "ordeal ended with " + os::describe_status(wait_status);
+  if (const std::string error = last_error(log); !error.empty()) reason += ": " + error;
+  return {.end = code == ExitCode::usage ? RunEnd::rejected : stage_of_error(run), .reason = reason};
+}
+
+std::string last_error(const std::string& log) {
+  const std::string error = last_match(log, "ordeal: error: (.*)");
+  return error.empty() ? last_match(log, "(.+)") : error;
 }
 
 }  // namespace ordeal::harness

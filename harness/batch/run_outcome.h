@@ -1,4 +1,4 @@
-// Reads the result of a run that was played as a child process. Any thread.
+// Classifies how a run ended. Every command that counts runs uses this classification. Any thread.
 
 #pragma once
 
@@ -7,34 +7,53 @@
 #include <optional>
 #include <string>
 
+#include "harness/report/model/exit_code.h"
 #include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 
-// The index stores these numbers, so they must not change.
-enum class RunStatus : std::uint8_t {
-  passed = 0,
-  failed = 1,
-  silent = 2,           // inconclusive: the run proves nothing, for example because the machine was overloaded
-  harness_failure = 3,  // ordeal crashed, hung, or ended with an error
-};
+// The index of a campaign stores these numbers, so they must not change.
+enum class RunStatus : std::uint8_t { passed = 0, failed = 1, inconclusive = 2, harness_failure = 3 };
 
 constexpr bool is_conclusive(RunStatus status) {
   return status == RunStatus::passed || status == RunStatus::failed;
 }
 
-struct PlayedRun {
-  RunStatus outcome = RunStatus::silent;
-  std::optional<Results> results{};  // nullopt: it produced none
-  std::string why{};                 // the reason if it did not pass
-  bool crashed = false;              // a harness failure by a signal such as SIGABRT or SIGSEGV
+const char* label_of(RunStatus status);  // "passed", "FAILED", ...
+ExitCode exit_code_of(RunStatus status);
+
+enum class RunEnd : std::uint8_t {
+  checked,  // the verdict determines the status
+  // Inconclusive:
+  overloaded,   // valid, but the machine was too slow for at least a quarter of the load
+  skipped,      // the target does not support the scenario
+  interrupted,  // by a signal, before it had results
+  // Harness failures:
+  rejected,     // usage error
+  not_started,  // an error before any node was started, such as a missing sandbox
+  no_cluster,   // the nodes did not become ready
+  error,        // a later error
+  crashed,      // by a signal such as SIGABRT or SIGSEGV
+  hung,
 };
 
-RunStatus counted_as(const Results& results);        // pure
-std::string why_not_passed(const Results& results);  // pure; empty: it passed
+struct RunOutcome {
+  RunStatus status = RunStatus::harness_failure;
+  RunEnd end = RunEnd::error;
+  std::string reason{};              // why it did not pass
+  std::optional<Results> results{};  // present if it ended as `checked` or `overloaded`
+  std::string log{};                 // its standard error
 
-// `folder` is the run's folder, `wait_status` how its process ended, and `output` a file with what it printed.
-// Results that a crashed run left behind never count as its verdict.
-PlayedRun read_played_run(const std::filesystem::path& folder, int wait_status, const std::filesystem::path& output);
+  bool saw_overload() const { return results && results->overloaded.count() > 0; }
+  checker::Verdict verdict() const { return end == RunEnd::checked ? results->verdict : checker::Verdict::unknown; }
+};
+
+RunOutcome classify_run(Results results);  // pure
+
+// Classifies a process of ordeal that has ended. Results that a crashed run left in `directory` never count.
+RunOutcome classify_run(const std::filesystem::path& directory, int wait_status, const std::string& log);
+
+// The last error in the output of ordeal, or else the last line.
+std::string last_error(const std::string& log);
 
 }  // namespace ordeal::harness

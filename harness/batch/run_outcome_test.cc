@@ -34,18 +34,37 @@ TEST(ChildRun, IsAHarnessFailureByNameWhateverResultsItLeft) {
       {W_EXITCODE(255, 0), "ordeal: error: n1 is not ready\n  raftd: a.cc:1: f(): Assertion `x' failed.\n", false,
        RunStatus::harness_failure, "ordeal ended with exit status 255: n1 is not ready"},
       {W_EXITCODE(0, 0), "", false, RunStatus::harness_failure, "ordeal ended with exit status 0"},
-      {W_EXITCODE(2, 0), "1 skipped\n", false, RunStatus::silent, "ordeal ended with exit status 2: 1 skipped"},
-      {W_EXITCODE(0, SIGTERM), "", false, RunStatus::silent, "ordeal ended with SIGTERM"},
+      {W_EXITCODE(2, 0), "", false, RunStatus::inconclusive, "not supported by the target"},
+      {W_EXITCODE(0, SIGTERM), "", false, RunStatus::inconclusive, "ordeal ended with SIGTERM"},
   };
   Results valid;
   valid.verdict = checker::Verdict::valid;
   for (const auto& [wait_status, output, has_results, status, why] : table) {
     const TemporaryFolder folder;
-    folder.write("output", output);
     if (has_results) folder.write("results.json", to_json(valid));
-    const PlayedRun run = read_played_run(folder.path(), wait_status, folder.path() / "output");
-    EXPECT_EQ(run.outcome, status) << why;
-    EXPECT_EQ(run.why, why);
+    const RunOutcome run = classify_run(folder.path(), wait_status, output);
+    EXPECT_EQ(run.status, status) << why;
+    EXPECT_EQ(run.reason, why);
+  }
+}
+
+TEST(RunOutcome, OverloadDiscountsAValidRunButNeverAFailure) {
+  using checker::Verdict;
+  const struct {
+    Verdict verdict;
+    int overloaded_s;
+    RunStatus status;
+  } table[] = {{Verdict::valid, 1, RunStatus::passed},
+               {Verdict::valid, 2, RunStatus::inconclusive},
+               {Verdict::invalid, 8, RunStatus::failed},
+               {Verdict::unavailable, 0, RunStatus::failed},
+               {Verdict::not_exercised, 0, RunStatus::inconclusive}};
+  for (const auto& row : table) {
+    Results results;
+    results.verdict = row.verdict;
+    results.load_ended = std::chrono::seconds(8);
+    results.overloaded = std::chrono::seconds(row.overloaded_s);
+    EXPECT_EQ(classify_run(results).status, row.status) << row.overloaded_s;
   }
 }
 
@@ -55,9 +74,9 @@ TEST(ReasonForAFailure, NamesTheCheckOnce) {
   results.verdict = finding.verdict = checker::Verdict::invalid;
   finding.check = "linearizable";
   finding.summary = "not linearizable: key 1";
-  EXPECT_EQ(why_not_passed(results), "not linearizable: key 1");
+  EXPECT_EQ(classify_run(results).reason, "not linearizable: key 1");
   finding.summary = "stale read";
-  EXPECT_EQ(why_not_passed(results), "linearizable: stale read");
+  EXPECT_EQ(classify_run(results).reason, "linearizable: stale read");
 }
 
 }  // namespace

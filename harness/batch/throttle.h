@@ -18,9 +18,8 @@ namespace ordeal::harness {
 
 class Throttle {
  public:
-  // It begins with `usual`, and busy processors alone do not bring it below that. `fixed`: the number never changes.
-  Throttle(int usual, int most, bool fixed = false)
-      : usual_(std::clamp(usual, 1, most)), most_(most), fixed_(fixed), limit_(usual_), ceiling_(most) {}
+  // It begins with `usual`, and busy processors alone do not bring it below that.
+  Throttle(int usual, int most) : usual_(std::clamp(usual, 1, most)), most_(most), limit_(usual_), ceiling_(most) {}
 
   int limit() const { return limit_; }
 
@@ -30,7 +29,6 @@ class Throttle {
 
   // For a while `running` runs went on, and the processors were idle for this share of it.
   void observe_idle(double share, int running) {
-    if (fixed_) return;
     ++now_;
     if (share <= spare) last_busy_ = now_;
     if (share < none && limit_ > usual_) --limit_;
@@ -39,7 +37,6 @@ class Throttle {
 
   // A run has ended.
   void observe(Moment began, bool overloaded) {
-    if (fixed_) return;
     ++now_;
     quiet_ = overloaded ? 0 : quiet_ + 1;
     if (overloaded && began >= last_lowered_) {
@@ -57,7 +54,6 @@ class Throttle {
   static constexpr double none = 0.03, spare = 0.12, plenty = 0.6;  // shares of idle time
 
   const int usual_, most_;
-  const bool fixed_;
   int limit_, ceiling_;
   Moment now_ = 0, last_busy_ = 0, last_lowered_ = 0;
   int quiet_ = 0;  // runs since the last overload, or since more were allowed

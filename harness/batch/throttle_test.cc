@@ -55,12 +55,5 @@ TEST(Throttle, OneBusySecondCountsOnceHoweverManyRunsSawItAndIsOverWhenTheProces
   EXPECT_EQ(throttle.limit(), 12);
 }
 
-TEST(Throttle, AFixedNumberStays) {
-  Throttle throttle(4, 8, /*fixed=*/true);
-  throttle.observe_idle(1, 4);
-  observe(throttle, 10, true);
-  EXPECT_EQ(throttle.limit(), 4);
-}
-
 }  // namespace
 }  // namespace ordeal::harness

@@ -197,9 +197,9 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
   }
   if (const auto seed = section.find("seed")) campaign.seed = seed_of(*seed);
   if (const auto budget = section.find("budget")) campaign.budget = duration_of(*budget);
-  const auto at_once = section.find("jobs");
-  if (at_once && at_once->node.text != "auto") {
-    campaign.at_once = static_cast<int>(whole_number_of(*at_once, 1, 1000));
+  const auto jobs = section.find("jobs");
+  if (jobs && jobs->node.text != "auto") {
+    campaign.jobs = static_cast<int>(whole_number_of(*jobs, 1, 1000));
   }
   if (const auto replays = section.find("replays")) {
     campaign.replays = static_cast<int>(whole_number_of(*replays, 0, 1000));

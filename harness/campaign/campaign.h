@@ -15,6 +15,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/batch/run_spec.h"
+
 namespace ordeal::harness {
 
 struct CampaignPlan {
@@ -24,6 +26,7 @@ struct CampaignPlan {
   double weight = 1;               // how often it comes, relative to the others
   std::vector<std::string> set{};  // overrides, as for `ordeal run --set`
   int times = 0;                   // no more than so often on each build; 0: without an end
+  RunLimits limits{};              // parse_campaign() leaves the default, because it does not read plans
 };
 
 // One of the builds that are compared: a program, or another target. For empty fields the plan's values apply.
@@ -51,7 +54,7 @@ struct Campaign {
   std::vector<std::uint64_t> seeds{};   // empty: they are drawn until the budget is used up
   std::optional<std::uint64_t> seed{};  // determines all draws; nullopt: it is drawn itself
   std::chrono::nanoseconds budget = std::chrono::hours(1);
-  int at_once = 0;                     // 0: as many as the machine can bear
+  int jobs = 0;                        // 0: as many as the machine can bear
   int replays = 0;                     // for each new failure, at the end
   std::chrono::nanoseconds shrink{0};  // for all new failures together, after that
   KeepRules keep{};

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/batch/run_outcome.h"
 #include "harness/campaign/database.h"
 #include "harness/campaign/known_failures.h"
-#include "harness/batch/run_outcome.h"
 #include "harness/campaign/problem.h"
 #include "harness/campaign/rate.h"
 #include "harness/report/model/results.h"
@@ -46,7 +46,7 @@ struct RunRow {
   std::string plan{}, workload{}, build{}, build_text{}, target{};
   std::uint64_t seed = 0;
   std::string started{};
-  RunStatus outcome = RunStatus::silent;
+  RunStatus outcome = RunStatus::inconclusive;
   std::string verdict{};      // of its results, or one of the two constants above
   std::string fingerprint{};  // only for a failure
   std::string why{};          // the reason if it did not pass

@@ -150,7 +150,7 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
     index.add_run(id, run(number++, RunStatus::failed, fingerprint), {});
   }
   index.add_run(id, run(number++, RunStatus::passed), {});
-  index.add_run(id, run(number++, RunStatus::silent), {});
+  index.add_run(id, run(number++, RunStatus::inconclusive), {});
   index.end_campaign(id, "2026-12-18T06:00:00Z");
   const std::vector<KnownFailure> known{{.failure = "known/*", .link = "javascript:alert(1)", .until = {}},
                                         {.failure = "never/seen", .link = {}, .until = {}}};

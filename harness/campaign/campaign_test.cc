@@ -34,7 +34,7 @@ keep: {failures: 2, size: 5GiB}
   EXPECT_NEAR(scenarios, 0.5, 1e-9) << "all of them together";
   EXPECT_EQ(campaign.builds.size(), 2U);
   EXPECT_EQ(campaign.budget, std::chrono::hours(8));
-  EXPECT_EQ(campaign.at_once, 0);
+  EXPECT_EQ(campaign.jobs, 0);
   EXPECT_EQ(campaign.keep.size, std::uint64_t{5} << 30);
 }
 
@@ -83,7 +83,7 @@ TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {
 
 TEST(CampaignAliases, AreReadAsTheCurrentNames) {
   const Campaign campaign = parsed("{name: x, at-once: 3, plans: [{scenario: drawn}]}");
-  EXPECT_EQ(campaign.at_once, 3);
+  EXPECT_EQ(campaign.jobs, 3);
   EXPECT_EQ(campaign.plans.at(0).file.string(), "random");
   EXPECT_EQ(campaign.plans.at(0).name, "drawn") << "stored runs have this name";
 }

@@ -9,17 +9,15 @@ namespace ordeal::harness {
 namespace fs = std::filesystem;
 
 void copy_folder(const fs::path& from, const fs::path& to) {
-  fs::create_directories(to);
-  for (const fs::directory_entry& entry : fs::directory_iterator(from)) {
-    const fs::path copy = to / entry.path().filename();
-    if (entry.is_symlink()) {
-      fs::copy_symlink(entry.path(), copy);
-    } else if (entry.is_directory()) {
-      copy_folder(entry.path(), copy);
-    } else if (entry.is_regular_file()) {
-      fs::copy_file(entry.path(), copy);
-      make_sparse(copy);  // as it may have been before
-    }
+  if (fs::is_symlink(from)) {
+    fs::copy_symlink(from, to);
+  } else if (fs::is_directory(from)) {
+    fs::create_directories(to);
+    for (const fs::directory_entry& entry : fs::directory_iterator(from))
+      copy_folder(entry, to / entry.path().filename());
+  } else if (fs::is_regular_file(from)) {
+    fs::copy_file(from, to);
+    make_sparse(to);  // as it may have been before
   }
 }
 

@@ -165,7 +165,7 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
     build_is_conclusive[run.build] |= is_conclusive(run.outcome);
     if (run.outcome == RunStatus::harness_failure) night.harness_failures.push_back(run);
     night.load_s += run.load_s;
-    if (run.outcome == RunStatus::silent) night.silent_runs.push_back(run);
+    if (run.outcome == RunStatus::inconclusive) night.silent_runs.push_back(run);
     if (!run.workload.empty()) workloads.insert(run.workload);
   }
   night.silent = static_cast<int>(night.silent_runs.size());

@@ -2,18 +2,13 @@
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <map>
 #include <set>
 #include <stdexcept>
 
 #include "harness/campaign/kept_folders.h"
-#include "harness/batch/machine_use.h"
 #include "harness/campaign/moved_folder.h"
-#include "harness/batch/throttle.h"
-#include "harness/children/crew.h"
-#include "harness/config/input_file.h"
 #include "harness/config/plan.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
@@ -35,242 +30,124 @@ std::string workload_of(const fs::path& plan_yaml) {
   return std::string(workloads::name_of(load_plan(plan_yaml, {}).workload));
 }
 
-constexpr double least_free_memory = 0.25;
-constexpr std::chrono::milliseconds idle_window{750};
-// When a campaign has what it looked for, how long the other runs may take to tell what they have found.
-constexpr std::chrono::seconds grace_when_enough{1};
-constexpr int most_failures_to_run = 8;  // as long as no run has come to a verdict
-
-class Player {
+class LocalCampaign {
  public:
-  Player(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options, CampaignIndex& index)
-      : campaign_(campaign), row_(row), options_(options), index_(index), throttle_(throttle_for(campaign)) {
+  LocalCampaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options, CampaignIndex& index)
+      : campaign_(campaign), row_(row), options_(options), index_(index) {
     for (const RunRow& run : index.runs(row.id)) done_.insert(run.number);
     if (!options.scratch.empty()) fs::create_directories(options.scratch);
   }
 
-  CampaignEnd play() {
-    CampaignEnd end = CampaignEnd::done;
-    while (true) {
-      if (options_.interrupted()) {
-        options_.say(fmt::format("interrupted: stopping {}", counted(crew_.size(), "run")));
-        cut_short();
-        return CampaignEnd::interrupted;
-      }
-      if (end == CampaignEnd::done) end = start_more();
-      if (crew_.size() == 0) break;
-      look_at_processors(static_cast<int>(crew_.size()));
-      for (const ChildCrew::Ended& ended : crew_.wait()) {
-        if (!options_.interrupted() || counts_when_cut_short(ended)) store(ended);
-      }
-      if (enough_) {
-        cut_short(Clock::now() + grace_when_enough);
-        return CampaignEnd::enough;
-      }
-      if (failed_to_run_ >= most_failures_to_run && judged_ == 0) {
-        cut_short();
-        return CampaignEnd::hopeless;
-      }
-    }
-    return end;
+  CampaignEnd run() {
+    const BatchEnd end =
+        run_batch({.next = std::bind_front(&LocalCampaign::next, this),
+                   .finished = std::bind_front(&LocalCampaign::record, this),
+                   .should_stop = [&] { return end_ == CampaignEnd::enough || end_ == CampaignEnd::hopeless; },
+                   .grace = std::chrono::seconds(1)},
+                  options_.batch);
+    index_.spend(row_.id, spent().count());
+    return end == BatchEnd::interrupted ? CampaignEnd::interrupted : end_;
   }
 
  private:
-  struct Playing {
-    DrawnRun run;
-    std::string started;
-    Throttle::Moment began = 0;
-  };
-
-  static Throttle throttle_for(const Campaign& campaign) {
-    const int processors = usable_cpus();
-    if (campaign.at_once > 0) return {campaign.at_once, campaign.at_once, /*fixed=*/true};
-    return {2 * processors, 16 * processors};
+  std::chrono::duration<double> spent() const {
+    return std::chrono::duration<double>(row_.spent_s) + (Clock::now() - began_);
   }
 
-  fs::path folder_of(std::uint64_t number) const {
-    return fs::absolute(options_.store) / row_.folder / fmt::format("{:05}", number);
-  }
-  // The folder in which the run is played: on the scratch disk if one is set, else the folder where it stays.
-  fs::path played_in(std::uint64_t number) const {
-    if (options_.scratch.empty()) return folder_of(number);
-    // Other campaigns may share the scratch directory. The name stays the same on --resume, which removes leftovers.
-    const std::size_t campaign = std::hash<std::string>()(
-        fmt::format("{} {} {}", (fs::absolute(options_.store) / row_.folder).string(), row_.seed, row_.started));
-    return fs::absolute(options_.scratch) / fmt::format("ordeal-{:016x}-{:05}", campaign, number);
-  }
-  fs::path output_of(std::uint64_t number) const { return folder_of(number).string() + ".log"; }
-
-  nanoseconds left() const {
-    const auto before = std::chrono::duration_cast<nanoseconds>(std::chrono::duration<double>(row_.spent_s));
-    return campaign_.budget - before - (Clock::now() - began_);
-  }
-
-  nanoseconds usual_length() const { return judged_length_ / std::max(judged_, 1); }
-
-  void look_at_processors(int running) {
-    if (Clock::now() < looked_at_ + idle_window) return;
-    const ProcessorTime now = processor_time();
-    throttle_.observe_idle(idle_share(processors_, now), running);
-    processors_ = now;
-    looked_at_ = Clock::now();
-  }
-
-  void note_spent_time() {
-    index_.spend(row_.id, row_.spent_s + std::chrono::duration<double>(Clock::now() - began_).count());
-  }
-
-  bool is_of_missing_build(std::uint64_t number) const {
-    const std::optional<DrawnRun> run = drawn_run(campaign_, row_.seed, number);
-    return run && options_.missing.contains(run->build);
-  }
-
-  // Starts runs until there are enough, or until no more may be started.
-  CampaignEnd start_more() {
-    while (crew_.size() < static_cast<std::size_t>(throttle_.limit())) {
-      while (done_.contains(next_) || !options_.shard.has(next_, campaign_.builds.size()) || is_of_missing_build(next_))
-        ++next_;
-      const std::optional<DrawnRun> run = drawn_run(campaign_, row_.seed, next_);
-      // A run that would end long after the budget is not started, except for the first one.
-      if (!run || left() <= nanoseconds(0) || (usual_length() > left() && !done_.empty())) break;
-      if (crew_.size() > 0 && free_memory() < least_free_memory) break;  // until a run has ended
-      if (!has_room()) return CampaignEnd::disk_full;
-      start(*run);
-      ++next_;
+  std::optional<RunSpec> next(std::size_t running) {
+    // A run that would end long after the budget is not started.
+    if (end_ != CampaignEnd::done || spent() + checked_length_ / std::max(checked_, 1) >= campaign_.budget)
+      return std::nullopt;
+    while (true) {
+      if (done_.contains(++number_) || !options_.shard.has(number_, campaign_.builds.size())) continue;
+      const std::optional<DrawnRun> run = drawn_run(campaign_, row_.seed, number_);
+      if (!run || !has_room(running + 1)) return std::nullopt;
+      if (!options_.missing.contains(run->build)) return prepare(*run);
     }
-    return CampaignEnd::done;
   }
 
-  // Each running run may still need as much space as the largest so far.
-  bool has_room() {
+  // Each run may need as much space as the largest so far.
+  bool has_room(std::size_t runs) {
     std::uint64_t free = fs::space(options_.store).available;
     if (!options_.scratch.empty()) free = std::min<std::uint64_t>(free, fs::space(options_.scratch).available);
-    const std::uint64_t wanted = campaign_.keep.free + (crew_.size() + 1) * largest_;
+    const std::uint64_t wanted = campaign_.keep.free + runs * largest_;
     if (free >= wanted) return true;
     const std::string text =
         fmt::format("no more runs were started: the disk has {} of free space, and keep.free and the next runs need {}",
                     bytes_text(free), bytes_text(wanted));
     options_.say(text);
     index_.add_problem(row_.id, {.kind = ProblemKind::stopped_early, .text = text});
+    end_ = CampaignEnd::disk_full;
     return false;
   }
 
-  void start(const DrawnRun& run) {
-    for (const fs::path& folder : {folder_of(run.number), played_in(run.number)}) {
-      fs::remove_all(folder);  // left by a run that was killed
-      fs::create_directories(folder.parent_path());
-    }
-    fs::remove(output_of(run.number));
-    crew_.start({.id = run.number,
-                 .words = command_of(run),
-                 .output = output_of(run.number),
-                 .patience = options_.patience[run.plan]});
-    playing_[run.number] = {
-        .run = run, .started = utc_text(std::chrono::system_clock::now()), .began = throttle_.now()};
+  RunSpec prepare(const DrawnRun& run) {
+    running_[run.number] = {.number = run.number,
+                            .plan = campaign_.plans[run.plan].name,
+                            .build = campaign_.builds[run.build].name,
+                            .seed = run.seed,
+                            .started = utc_text(std::chrono::system_clock::now()),
+                            .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
+    RunSpec spec = spec_of(campaign_, run);
+    spec.binary = options_.binaries[run.build];
+    spec.directory = fs::absolute(options_.store) / running_[run.number].folder;
+    if (options_.scratch.empty()) return spec;
+    // Other campaigns may share the scratch directory. The name stays the same on --resume, which removes leftovers.
+    const std::size_t hash = std::hash<std::string>()(
+        fmt::format("{} {} {}", spec.directory.parent_path().string(), row_.seed, row_.started));
+    spec.directory = fs::absolute(options_.scratch) / fmt::format("ordeal-{:016x}-{:05}", hash, run.number);
+    return spec;
   }
 
-  std::vector<std::string> command_of(const DrawnRun& run) const {
-    const CampaignPlan& plan = campaign_.plans[run.plan];
-    const CampaignBuild& build = campaign_.builds[run.build];
-    std::vector<std::string> words{options_.program.string(),
-                                   plan.is_scenario ? "scenario" : "run",
-                                   plan.file.string(),
-                                   "--compact",
-                                   "--run-dir",
-                                   played_in(run.number).string()};
-    if (const fs::path& binary = options_.binaries[run.build]; !binary.empty()) {
-      words.insert(words.end(), {"--binary", binary.string()});
+  void record(const RunSpec& run, const RunOutcome& outcome) {
+    constexpr int max_failures_without_verdict = 8;
+    const RunFolder directory(run.directory);
+    const bool passed = outcome.status == RunStatus::passed,
+               harness_failed = outcome.status == RunStatus::harness_failure;
+    RunRow row = std::move(running_.extract(run.id).mapped());
+    row.workload = workload_of(directory.plan());
+    row.outcome = outcome.status;
+    row.verdict = harness_failed ? harness_failure_verdict : missing_verdict;
+    row.why = outcome.reason;
+    row.bytes = bytes_of(directory);
+    row.kept = !fs::exists(run.directory) ? Kept::nothing : passed ? Kept::results : Kept::all;
+    if (outcome.results) {
+      tell_results(*outcome.results, row);
+      ++checked_;
+      checked_length_ += outcome.results->ended;
     }
-    words.insert(words.end(), {"--seed", std::to_string(run.seed)});
-    if (plan.file == varied_scenario && !campaign_.left_out.empty()) {
-      words.push_back(fmt::format("--without={}", fmt::join(campaign_.left_out, ",")));
-    }
-    if (plan.is_scenario) {
-      if (!build.target.empty()) words.insert(words.end(), {"--target", build.target});
-      return words;
-    }
-    for (const std::string& override : plan.set) words.insert(words.end(), {"--set", override});
-    if (!build.target.empty()) words.insert(words.end(), {"--set", "target=" + build.target});
-    return words;
-  }
-
-  void store(const ChildCrew::Ended& ended) {
-    const Playing playing = playing_.at(ended.id);
-    playing_.erase(ended.id);
-    const RunFolder folder(played_in(ended.id));
-    PlayedRun played = read_played_run(folder.path(), ended.wait_status, output_of(ended.id));
-    if (ended.hung) played = {.outcome = RunStatus::harness_failure, .why = "ordeal hung and was killed"};
-    RunRow row{.number = ended.id,
-               .plan = campaign_.plans[playing.run.plan].name,
-               .workload = workload_of(folder.plan()),
-               .build = campaign_.builds[playing.run.build].name,
-               .seed = playing.run.seed,
-               .started = playing.started,
-               .outcome = played.outcome,
-               .verdict = played.outcome == RunStatus::harness_failure ? harness_failure_verdict : missing_verdict,
-               .why = played.why,
-               .folder = (fs::path(row_.folder) / folder_of(ended.id).filename()).string()};
-    if (played.results) tell_results(*played.results, row);
-    const bool green = played.outcome == RunStatus::passed;
-    row.bytes = bytes_of(folder);
-    row.kept = !fs::exists(folder.path()) ? Kept::nothing : green ? Kept::results : Kept::all;
-    if (!options_.scratch.empty() && row.kept != Kept::nothing) move_folder(folder.path(), folder_of(ended.id));
-    index_.add_run(row_.id, row, played.results);
-    note_spent_time();
-    if (played.results) fs::remove(output_of(ended.id));
-    done_.insert(ended.id);
-    if (played.outcome == RunStatus::harness_failure) ++failed_to_run_;
+    if (!options_.scratch.empty()) move_to_store(run.directory, options_.store / row.folder);
+    index_.add_run(row_.id, row, outcome.results);
+    index_.spend(row_.id, spent().count());
     largest_ = std::max(largest_, row.bytes);
-    if (played.results) {
-      ++judged_;
-      judged_length_ += played.results->ended;
-    }
-    throttle_.observe(playing.began, played.results && played.results->overloaded.count() > 0);
-    if (!green) shrink_store(campaign_, options_.store, index_);
+    if (!passed) shrink_store(campaign_, options_.store, index_);
     options_.ended(row);
-    enough_ = enough_ || options_.is_enough(row);
+    if (harness_failed && checked_ == 0 && ++harness_failures_ >= max_failures_without_verdict)
+      end_ = CampaignEnd::hopeless;
+    if (options_.is_enough(row)) end_ = CampaignEnd::enough;
   }
 
-  // A run that has already found a violation counts, and so does a crash. Other errors may result from the signal.
-  bool counts_when_cut_short(const ChildCrew::Ended& ended) const {
-    const PlayedRun played = read_played_run(played_in(ended.id), ended.wait_status, output_of(ended.id));
-    return played.crashed || played.outcome == RunStatus::failed;
-  }
-
-  // Ends the running runs early. Those that do not count will be repeated when the campaign is resumed. Those that have
-  // not ended by `deadline` are killed.
-  void cut_short(Clock::time_point deadline = Clock::time_point::max()) {
-    crew_.ask_to_end();
-    while (crew_.size() > 0) {
-      if (Clock::now() > deadline) crew_.kill();
-      for (const ChildCrew::Ended& ended : crew_.wait()) {
-        if (counts_when_cut_short(ended)) store(ended);
-      }
+  static void move_to_store(const std::string& from, const std::string& to) {
+    fs::create_directories(fs::path(to).parent_path());
+    for (const char* suffix : {"", ".log"}) {
+      fs::remove_all(to + suffix);  // left by a campaign that was killed
+      if (fs::exists(from + suffix)) move_folder(from + suffix, to + suffix);
     }
-    for (const auto& [number, playing] : playing_) {
-      fs::remove_all(played_in(number));
-      fs::remove(output_of(number));
-    }
-    note_spent_time();
   }
 
   const Campaign& campaign_;
   const CampaignRow& row_;
   const CampaignOptions& options_;
   CampaignIndex& index_;
-  Throttle throttle_;
-  ChildCrew crew_;
-  std::map<std::uint64_t, Playing> playing_;
-  std::set<std::uint64_t> done_;
-  std::uint64_t next_ = 1;
-  bool enough_ = false;
-  std::uint64_t largest_ = 0;     // size of the largest run folder so far
-  int failed_to_run_ = 0;         // how many runs came to no verdict
-  int judged_ = 0;                // how many came to one,
-  nanoseconds judged_length_{0};  // and how long these took together
   const Clock::time_point began_ = Clock::now();
-  Clock::time_point looked_at_ = began_;
-  ProcessorTime processors_ = processor_time();  // at that time
+  CampaignEnd end_ = CampaignEnd::done;
+  std::set<std::uint64_t> done_;  // before the campaign was resumed
+  std::map<std::uint64_t, RunRow> running_;
+  std::uint64_t number_ = 0;   // of the last run that was started or skipped
+  std::uint64_t largest_ = 0;  // size of the largest run directory so far
+  int harness_failures_ = 0;
+  int checked_ = 0;                // how many runs reached a verdict,
+  nanoseconds checked_length_{0};  // and how long they took together
 };
 
 // Writes the report again, since the old one has links to files that are removed.
@@ -288,7 +165,7 @@ void leave_results_of(const RunFolder& folder) {
 CampaignEnd play_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
                           CampaignIndex& index) {
   shrink_store(campaign, options.store, index);  // first, since the new runs may need that space
-  return Player(campaign, row, options, index).play();
+  return LocalCampaign(campaign, row, options, index).run();
 }
 
 void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex& index) {

@@ -1,5 +1,5 @@
-// Plays a campaign: starts runs as child processes until its budget, its seeds or the disk are used up, and adds each
-// to the index when it ends. Only for the main thread.
+// Executes a campaign as a batch: starts runs until its budget, its seeds or the disk are used up, and adds each run to
+// the index when it ends. Main thread only.
 
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/batch/run_batch.h"
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/campaign_index.h"
 #include "harness/campaign/drawn_run.h"
@@ -17,17 +18,15 @@
 namespace ordeal::harness {
 
 struct CampaignOptions {
-  std::filesystem::path program;  // the path of ordeal
+  BatchOptions batch{};
   std::filesystem::path store;
-  std::vector<std::filesystem::path> binaries{};     // for each build; empty: the target's own
-  std::set<std::size_t> missing{};                   // builds that could not be made; their runs are skipped
-  std::vector<std::chrono::nanoseconds> patience{};  // the longest time for a run, for each plan
+  std::vector<std::filesystem::path> binaries{};  // for each build; empty: the target's own
+  std::set<std::size_t> missing{};                // builds that could not be made; their runs are skipped
   Shard shard{};
-  std::filesystem::path scratch{};  // where runs are played, on a disk of this machine; empty: in the store
+  std::filesystem::path scratch{};  // where runs are executed, on a disk of this machine; empty: in the store
   std::function<void(const RunRow& run)> ended;
   std::function<bool(const RunRow& run)> is_enough;  // true: the campaign ends after this run
   std::function<void(const std::string& line)> say;
-  std::function<bool()> interrupted;
 };
 
 // hopeless: none of the first runs came to a verdict.

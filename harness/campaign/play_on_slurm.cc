@@ -157,7 +157,7 @@ class ClusterNight {
     const Clock::time_point began = Clock::now();
     Clock::time_point next_look = began;
     while (std::ranges::any_of(shards_, &ShardState::open)) {
-      if (options_.interrupted()) {
+      if (options_.batch.interrupted()) {
         options_.say("interrupted: cancelling the jobs");
         return CampaignEnd::interrupted;
       }

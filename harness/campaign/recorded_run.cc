@@ -45,42 +45,23 @@ RecordedRun read_recorded_run(const RunFolder& folder) {
   return run;
 }
 
-StagedRun::StagedRun(const RecordedRun& run, const fs::path& folder)
-    : folder_(fs::absolute(folder)),
-      // A scenario is named after its file.
-      scenario_(run.scenario ? folder_ / "scenario" / (run.plan.name + ".yaml") : fs::path()),
-      schedule_(run.schedule.has_value()),
-      patience_(patience_for(run.plan)) {
-  fs::create_directories(folder_);
-  const fs::path target = folder_ / "target.yaml";
+RunSpec stage_run(const RecordedRun& run, const fs::path& directory) {
+  const auto write = [&](const fs::path& name, const std::string& content) {
+    fs::create_directories(directory / name.parent_path());
+    write_file(directory / name, content);
+    return fs::absolute(directory / name);
+  };
   Plan plan = run.plan;
-  plan.target = target.string();
-  write_file(target, run.target_yaml);
-  write_file(folder_ / "plan.yaml", to_yaml(plan));
+  plan.target = write("target.yaml", run.target_yaml);
+  RunSpec spec{.file = write("plan.yaml", to_yaml(plan)), .seed = plan.seed, .limits = limits_of(plan)};
   if (run.scenario) {
-    fs::create_directories(scenario_.parent_path());
-    write_file(scenario_, *run.scenario);
+    spec.is_scenario = true;
+    spec.file = write("scenario/" + plan.name + ".yaml", *run.scenario);  // a scenario is named after its file
+    spec.target = plan.target;
+  } else if (run.schedule) {
+    spec.schedule = write("schedule.jsonl", nemesis::to_json_lines(*run.schedule));
   }
-  if (schedule_) write_file(folder_ / "schedule.jsonl", nemesis::to_json_lines(*run.schedule));
-}
-
-std::vector<std::string> StagedRun::command(const fs::path& program, const fs::path& binary, const fs::path& into,
-                                            std::optional<std::uint64_t> seed) const {
-  std::vector<std::string> words{program.string()};
-  if (!scenario_.empty()) {
-    words.insert(words.end(), {"scenario", scenario_, "--target", folder_ / "target.yaml"});
-  } else {
-    words.insert(words.end(), {"run", folder_ / "plan.yaml"});
-    if (schedule_) words.insert(words.end(), {"--schedule", folder_ / "schedule.jsonl"});
-    if (seed) words.insert(words.end(), {"--seed", std::to_string(*seed)});
-  }
-  if (!binary.empty()) words.insert(words.end(), {"--binary", binary.string()});
-  words.insert(words.end(), {"--run-dir", into.string()});
-  return words;
-}
-
-std::chrono::nanoseconds patience_for(const Plan& plan) {
-  return plan.duration + plan.recovery_within + 2 * plan.check_time_limit + std::chrono::minutes(2);
+  return spec;
 }
 
 }  // namespace ordeal::harness

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <vector>
 
+#include "harness/batch/run_spec.h"
 #include "harness/config/plan.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
@@ -27,26 +27,8 @@ struct RecordedRun {
 // Throws ConfigError, naming the folder and the cure, if it is no run folder.
 RecordedRun read_recorded_run(const RunFolder& folder);
 
-// Puts the files for a new run into a folder, and makes the command that plays it.
-class StagedRun {
- public:
-  // Writes the files: plan.yaml, target.yaml, and schedule.jsonl or scenario.yaml.
-  StagedRun(const RecordedRun& run, const std::filesystem::path& folder);
-
-  // `program` is ordeal, `binary` the nodes' program, `into` the new run's folder. `seed` replaces the plan's.
-  std::vector<std::string> command(const std::filesystem::path& program, const std::filesystem::path& binary,
-                                   const std::filesystem::path& into,
-                                   std::optional<std::uint64_t> seed = std::nullopt) const;
-  std::chrono::nanoseconds patience() const { return patience_; }  // a run that takes longer hangs
-
- private:
-  std::filesystem::path folder_;
-  std::filesystem::path scenario_;  // the scenario's file; empty: there is none
-  bool schedule_;
-  std::chrono::nanoseconds patience_;
-};
-
-// How long a run of this plan may take, including start, recovery and judgement.
-std::chrono::nanoseconds patience_for(const Plan& plan);
+// Writes the input files of the run into `directory`: plan.yaml, target.yaml, and the schedule or scenario. The result
+// executes them, once the caller has added a binary and a run directory.
+RunSpec stage_run(const RecordedRun& run, const std::filesystem::path& directory);
 
 }  // namespace ordeal::harness

@@ -99,7 +99,7 @@ TEST_F(OldNames, GiveTheSameScenarioAlsoInNestedSteps) {
 TEST_F(OldNames, GiveTheSameCampaign) {
   for (const std::string& yaml : old_spellings(renamed_campaign)) {
     const Campaign campaign = parse_campaign(yaml, "x.yaml", ORDEAL_CONFIGS);
-    EXPECT_EQ(campaign.at_once, 7);
+    EXPECT_EQ(campaign.jobs, 7);
     EXPECT_EQ(campaign.plans.at(0).file, "random");
   }
 }

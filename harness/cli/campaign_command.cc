@@ -17,7 +17,6 @@
 #include "harness/campaign/merge.h"
 #include "harness/campaign/play_campaign.h"
 #include "harness/campaign/play_on_slurm.h"
-#include "harness/campaign/recorded_run.h"
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/campaign_report.h"
 #include "harness/cli/fitted_plan.h"
@@ -111,28 +110,18 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
   return row;
 }
 
-// Finds every reason why a plan cannot run on a build before the first run.
-std::vector<std::chrono::nanoseconds> try_plans(const Campaign& campaign, const CampaignOptions& options) {
-  for (const CampaignBuild& build : campaign.builds) {
-    if (!build.target.empty()) load_target(build.target, config_folder());
-  }
-  std::vector<std::chrono::nanoseconds> patience;
-  for (const CampaignPlan& plan : campaign.plans) {
-    if (plan.is_scenario) {
-      patience.push_back(std::chrono::minutes(5));
-      continue;
-    }
-    std::chrono::nanoseconds longest{0};
-    for (std::size_t at = 0; at < campaign.builds.size(); ++at) {
-      if (options.missing.contains(at)) continue;
+// Finds every reason why a plan cannot run on a build before the first run, and sets the plans' limits.
+void validate_plans(Campaign& campaign, const CampaignOptions& options) {
+  for (std::size_t at = 0; at < campaign.builds.size(); ++at) {
+    const std::string& target = campaign.builds[at].target;
+    if (!target.empty()) load_target(target, config_folder());
+    for (CampaignPlan& plan : campaign.plans) {
+      if (plan.is_scenario || options.missing.contains(at)) continue;
       std::vector<std::string> overrides = plan.set;
-      if (!campaign.builds[at].target.empty()) overrides.push_back("target=" + campaign.builds[at].target);
-      longest =
-          std::max(longest, patience_for(fitted_plan(plan.file, overrides, 1, options.binaries[at].string()).plan));
+      if (!target.empty()) overrides.push_back("target=" + target);
+      plan.limits = limits_of(fitted_plan(plan.file, overrides, 1, options.binaries[at].string()).plan);
     }
-    patience.push_back(longest);
   }
-  return patience;
 }
 
 // A build that fails is left out, so that the others still get their runs. Returns a problem for each.
@@ -155,11 +144,10 @@ std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& cam
 }
 
 void print_run(const RunRow& run) {
-  const char* words[] = {"passed", "FAILED", "inconclusive", "HARNESS FAILURE"};
   const std::string& detail = is_conclusive(run.outcome) ? run.fingerprint : run.why;
   const std::string build = run.build == "as installed" ? "the default binary" : run.build;  // stores have that name
-  print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, words[static_cast<int>(run.outcome)],
-                             run.plan, build, run.seed, detail.empty() ? "" : "; ", detail));
+  print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, label_of(run.outcome), run.plan, build,
+                             run.seed, detail.empty() ? "" : "; ", detail));
 }
 
 // Executes the runs and studies the failures. Marks the campaign as ended unless something stops it early.
@@ -213,7 +201,7 @@ Night play_night(const CampaignFlags& flags) {
   }
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);
-  CampaignOptions options{.program = program_file(),
+  CampaignOptions options{.batch = {.jobs = campaign.jobs},
                           .store = flags.store,
                           .shard = shard_of(flags.shard),
                           .scratch = flags.scratch,
@@ -223,13 +211,12 @@ Night play_night(const CampaignFlags& flags) {
                                 return flags.stop_on_failure && run.outcome == RunStatus::failed &&
                                        find_known(known, run.fingerprint, today()) == nullptr;
                               },
-                          .say = say,
-                          .interrupted = interrupted};
+                          .say = say};
   remember_interruptions();
   const os::Descriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));
   const std::vector<Problem> failed_builds = make_builds(flags, campaign, options);
-  options.patience = try_plans(campaign, options);
+  validate_plans(campaign, options);
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);
   say(fmt::format("campaign {}, seed {}; storing runs in {}", campaign.name, row.seed,
@@ -281,7 +268,7 @@ Action declare_campaign(CLI::App& app) {
   app.add_option("--target", flags->target, "Name or path of the target to test (overrides the plans)")
       ->type_name("TARGET");
   app.add_flag("--stop-on-failure", flags->stop_on_failure, "Stop at the first new failure");
-  app.add_option(flag_names("campaign", "--jobs"), flags->at_once,
+  app.add_option(flag_names("campaign", "--jobs"), flags->jobs,
                  "Number of runs in parallel (overrides the campaign file)")
       ->check(CLI::Range(1, 1000));
   app.add_option("--seed", flags->seed,

@@ -116,6 +116,30 @@ TEST_F(OrdealRunsOnClusters, PlayNoScenarioByGuessingWhatAnAdapterCanDo) {
   EXPECT_TRUE(contains(refused.err, "the adapter did not report its supported operations")) << refused.err;
 }
 
+TEST_F(OrdealRunsOnClusters, CallNoMutantASurvivorWhoseRunWasSkippedOrBroke) {
+  write_all(folder_ / "fixed.yaml", "extends: raftd\nname: fixed\nmembers: ~\n");
+  const Finished matrix = ordeal({"scenario", "replace-a-server", "split-brain", "--matrix", "--mutants", "/bin/false",
+                                  "--target", "./fixed.yaml"});
+  EXPECT_EQ(matrix.exit_code, 255) << matrix.err;
+  EXPECT_FALSE(contains(matrix.out, "SURVIVED")) << matrix.out;
+  EXPECT_TRUE(contains(matrix.out, "0 killed, 0 survived, 1 skipped, 1 harness failure")) << matrix.out;
+}
+
+TEST_F(OrdealRunsOnClusters, ScoreAnyBuildAsAMutant) {
+  const Finished score = ordeal(
+      {"mutants", "--binary", "/bin/false", "--plan", "./short.yaml", "--seeds", "1", "--no-controls", "--json"});
+  EXPECT_EQ(score.exit_code, 2) << score.err;
+  EXPECT_TRUE(contains(score.out, R"("name":"false","tier":"-","status":"broken")")) << score.out;
+}
+
+TEST_F(OrdealRunsOnClusters, ExecuteTheVersionCommandOncePerBatch) {
+  write_all(folder_ / "counted.yaml", "extends: raftd\nname: counted\nversion: {command: [sh, -c, 'echo 1 | tee -a " +
+                                          (folder_ / "calls").string() + "'], pattern: '(1)', at-least: 1}\n");
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1, 2], plans: [{scenario: answer-lost}]}");
+  const Finished night = ordeal({"campaign", "night.yaml", "--target", "./counted.yaml"});
+  EXPECT_EQ(read_all(folder_ / "calls"), "1\n") << night.err;
+}
+
 TEST_F(OrdealRunsOnClusters, LeaveOutScenariosThatTheTargetCannotPlay) {
   write_all(folder_ / "fixed.yaml", "extends: raftd\nname: fixed\nmembers: ~\n");
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1], plans: [{scenario: replace-a-server}, ./short.yaml]}");

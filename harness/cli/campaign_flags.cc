@@ -76,7 +76,7 @@ Campaign load_campaign(const CampaignFlags& flags) {
   if (!flags.budget.empty()) campaign.budget = duration_of_flag("--budget", flags.budget, "30m or 8h");
   if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink, "30m or 8h");
   if (flags.seed) campaign.seed = flags.seed;
-  if (flags.at_once > 0) campaign.at_once = flags.at_once;
+  if (flags.jobs > 0) campaign.jobs = flags.jobs;
   if (!flags.known.empty()) campaign.known = flags.known;
   if (!flags.shard.empty() && !campaign.seed && campaign.seeds.empty()) {
     throw ConfigError(
@@ -128,7 +128,7 @@ void refuse_another_engine(const CampaignFlags& flags, const CampaignRow& row) {
 
 std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Campaign& campaign, std::uint64_t seed,
                                           const CampaignOptions& options) {
-  std::vector<std::string> words{options.program.string(), "campaign", flags.words.front(), "--seed",
+  std::vector<std::string> words{options.batch.program.string(), "campaign", flags.words.front(), "--seed",
                                  std::to_string(seed)};
   const auto add = [&](const char* flag, const std::string& value) {
     if (!value.empty()) words.push_back(fmt::format("{}={}", flag, value));
@@ -138,7 +138,7 @@ std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Camp
   add("--known", flags.known);
   add("--target", flags.target);
   add("--scratch", flags.scratch);
-  if (flags.at_once > 0) add("--jobs", std::to_string(flags.at_once));
+  if (flags.jobs > 0) add("--jobs", std::to_string(flags.jobs));
   for (const std::string& binary : flags.binaries) add("--binary", binary);
   for (const std::string& name : flags.left_out) add("--without", name);
   for (std::size_t at = 0; at < campaign.builds.size(); ++at) {

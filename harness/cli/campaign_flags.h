@@ -27,7 +27,7 @@ struct CampaignFlags {
   std::vector<std::string> built;   // NAME=PROGRAM: builds that exist already; without a program: left out
   std::vector<std::string> binaries, left_out;
   std::optional<std::uint64_t> seed;
-  int at_once = 0;
+  int jobs = 0;
   bool stop_on_failure = false;
   bool resume = false;
   bool json = false;

@@ -1,28 +1,21 @@
 // `ordeal compare PLAN --targets A,B`: runs the same seeds and schedules on each target, and prints one table.
-//
-// Each run is an `ordeal run` of its own. They run one after the other, so that none disturbs the timing of another.
 
 #include <fmt/format.h>
-#include <poll.h>
-#include <sys/wait.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <optional>
-#include <random>
 
-#include "harness/children/child.h"
-#include "harness/children/last_words.h"
+#include "harness/batch/machine_use.h"
+#include "harness/batch/run_batch.h"
 #include "harness/cli/fitted_plan.h"
-#include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/plan.h"
-#include "harness/config/target.h"
 #include "harness/report/comparison.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/report/model/results_json.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
@@ -39,54 +32,9 @@ struct CompareFlags {
   std::vector<std::string> overrides;
   std::vector<std::uint64_t> seeds;
   std::string store = "store";
+  int jobs = 0;
   bool json = false;
 };
-
-struct Contestant {
-  std::string named;  // as the user named it
-  Target target;
-  std::string run_name;  // the name of its run folders: PLAN-TARGET
-};
-
-std::vector<std::string> with_target(const CompareFlags& flags, const std::string& target) {
-  std::vector<std::string> overrides = flags.overrides;
-  overrides.push_back("target=" + target);
-  return overrides;
-}
-
-// Finds every reason why a target cannot run this plan before the first run.
-std::vector<Contestant> contestants(const CompareFlags& flags) {
-  std::vector<Contestant> all;
-  for (const std::string& name : flags.targets) {
-    FittedPlan fitted = fitted_plan(flags.plan, with_target(flags, name), std::nullopt, "");
-    const std::string run_name = fitted.plan.name + "-" + fitted.target.name;
-    all.push_back({.named = name, .target = std::move(fitted.target), .run_name = run_name});
-  }
-  return all;
-}
-
-std::vector<std::uint64_t> seeds_of(const CompareFlags& flags) {
-  if (!flags.seeds.empty()) return flags.seeds;
-  const Plan plan = load_plan(find_plan(flags.plan, config_folder()), with_target(flags, flags.targets.front()));
-  std::random_device device;
-  return {plan.seed.value_or(device())};
-}
-
-// nullopt: interrupted, and nothing of the run is left running.
-std::optional<int> run_child(const CompareFlags& flags, const Contestant& one, std::uint64_t seed,
-                             const fs::path& output) {
-  std::vector<std::string> words{program_file(), "run", flags.plan, "--seed", std::to_string(seed)};
-  for (const std::string& override : with_target(flags, one.named)) words.insert(words.end(), {"--set", override});
-  words.insert(words.end(), {"--set", "name=" + one.run_name, "--store", flags.store});
-  Child child(words, output);
-  pollfd ended{.fd = child.pollable(), .events = POLLIN, .revents = 0};
-  while (!child.wait_status()) {
-    if (interrupted()) return std::nullopt;
-    ::poll(&ended, 1, 250);
-  }
-  const int status = *child.wait_status();
-  return WIFEXITED(status) ? WEXITSTATUS(status) : static_cast<int>(ExitCode::harness_failure);
-}
 
 Stalls stalls_of(const RunFolder& folder, const Results& results) {
   std::vector<std::chrono::nanoseconds> ok;
@@ -98,87 +46,70 @@ Stalls stalls_of(const RunFolder& folder, const Results& results) {
   return longest_stalls(ok, spans.spans(), results.load_began, results.load_ended);
 }
 
-ComparedRun read_run(const RunFolder& folder, const Contestant& one, std::uint64_t seed) {
-  const Results results = results_in(folder);
-  ComparedRun run{.target = one.target.name, .seed = seed, .verdict = checker::to_string(results.verdict)};
-  for (const checker::Finding& finding : results.findings) {
-    if (finding.verdict == results.verdict && results.verdict != checker::Verdict::valid && run.why.empty()) {
-      run.why = fmt::format("{}: {}", finding.check, finding.summary);
-    }
-  }
+ComparedRun compared_run(const std::string& target, const RunSpec& spec, const RunOutcome& outcome) {
+  ComparedRun run{.target = target,
+                  .seed = *spec.seed,
+                  .verdict = outcome.status == RunStatus::harness_failure ? "harness failure"
+                                                                          : checker::to_string(outcome.verdict()),
+                  .why = outcome.reason,
+                  .folder = as_typed(spec.directory)};
+  if (!outcome.results) return run;
+  const Results& results = *outcome.results;
   const double load = std::chrono::duration<double>(results.load_ended - results.load_began).count();
   if (load > 0) run.ok_per_second = static_cast<double>(all_operations(results).ok) / load;
   run.latencies = results.latencies;
   run.longest_stall = results.longest_stall;
-  run.stalls = stalls_of(folder, results);
-  run.folder = as_typed(folder.path());
+  run.stalls = stalls_of(RunFolder(spec.directory), results);
   return run;
 }
 
-// The newest run folder of this target; nullopt: there is none.
-std::optional<fs::path> latest_run(const CompareFlags& flags, const Contestant& one) {
-  const fs::path link = fs::path(flags.store) / one.run_name / "latest";
-  return fs::exists(link) ? std::optional(fs::canonical(link)) : std::nullopt;
-}
-
-struct Compared {
-  ComparedRun run;
-  int code = 0;
-  std::string schedule{};  // the text of the schedule; empty: there is no run folder
-};
-
-// nullopt: interrupted.
-std::optional<Compared> compare_one(const CompareFlags& flags, const Contestant& one, std::uint64_t seed,
-                                    const fs::path& output) {
-  const std::optional<fs::path> before = latest_run(flags, one);
-  const std::optional<int> code = run_child(flags, one, seed, output);
-  if (!code) return std::nullopt;
-  Compared compared{.run = {.target = one.target.name, .seed = seed, .verdict = "harness failure"}, .code = *code};
-  const std::optional<fs::path> after = latest_run(flags, one);
-  const bool ran = after && after != before;
-  if (ran) compared.schedule = read_file(RunFolder(*after).schedule());
-  const bool judged = ran && compared.code < static_cast<int>(ExitCode::usage);
-  if (judged) {
-    compared.run = read_run(RunFolder(*after), one, seed);
-  } else {
-    compared.run.why = last_words(output);
-    if (ran) compared.run.folder = as_typed(*after);
+// The runs by seed, then by target. Finds every reason why a target cannot run the plan, and the targets' `names`.
+std::vector<RunSpec> runs_to_compare(CompareFlags flags, std::vector<std::string>& names) {
+  std::vector<RunSpec> by_target, runs;
+  for (const std::string& target : flags.targets) {
+    RunSpec& run = by_target.emplace_back(RunSpec{.file = flags.plan, .overrides = flags.overrides});
+    run.overrides.push_back("target=" + target);
+    const FittedPlan fitted = fitted_plan(flags.plan, run.overrides, std::nullopt, "");
+    const std::string name = fitted.plan.name + "-" + names.emplace_back(fitted.target.name);
+    run.overrides.push_back("name=" + name);
+    run.limits = limits_of(fitted.plan);
+    run.series = fs::path(flags.store) / name;
+    if (flags.seeds.empty()) flags.seeds = {*fitted.plan.seed};
   }
-  fmt::print(stderr, "ordeal: {}, seed {}: {}\n", one.target.name, seed, compared.run.verdict);
-  return compared;
+  for (const std::uint64_t seed : flags.seeds) {
+    for (const RunSpec& run : by_target) runs.emplace_back(run).seed = seed;
+  }
+  return runs;
 }
 
 int compare(const CompareFlags& flags) {
-  const std::vector<Contestant> all = contestants(flags);
+  std::vector<std::string> names;
+  const std::vector<RunSpec> runs = runs_to_compare(flags, names);
   remember_interruptions();
   outlive_readers();
-  const std::vector<std::uint64_t> seeds = seeds_of(flags);
-  fs::create_directories(flags.store);
-  const fs::path output = fs::absolute(flags.store) / "compare.log";
-  std::vector<ComparedRun> runs;
+  std::vector<ComparedRun> table;
+  std::map<std::uint64_t, std::string> schedule_of_seed;
   ExitCode code = ExitCode::valid;
-  for (const std::uint64_t seed : seeds) {
-    std::optional<std::string> schedule;
-    for (const Contestant& one : all) {
-      const std::optional<Compared> compared = interrupted() ? std::nullopt : compare_one(flags, one, seed, output);
-      if (!compared) continue;
-      code = worse(code, static_cast<ExitCode>(compared->code));
-      if (!compared->schedule.empty() && schedule.value_or(compared->schedule) != compared->schedule) {
-        fmt::print(stderr,
-                   "ordeal: seed {}: {} has a different fault schedule, because `faults: swarm` depends on the "
-                   "target's knobs\n",
-                   seed, one.target.name);
-      }
-      if (!schedule && !compared->schedule.empty()) schedule = compared->schedule;
-      runs.push_back(compared->run);
-    }
-  }
-  const std::size_t missing = seeds.size() * all.size() - runs.size();
-  if (missing > 0) {
-    fmt::print(stderr, "ordeal: interrupted; {} of {} runs are not in the table\n", missing, missing + runs.size());
+  const auto add_row = [&](const RunSpec& run, const RunOutcome& outcome) {
+    const ComparedRun& row = table.emplace_back(compared_run(names[run.id % names.size()], run, outcome));
+    fmt::print(stderr, "ordeal: {}, seed {}: {}\n", row.target, row.seed, row.verdict);
+    code = worse(code, outcome.end == RunEnd::rejected ? ExitCode::usage : exit_code_of(outcome.status));
+    if (!outcome.results) return;
+    const std::string schedule = read_file(RunFolder(run.directory).schedule());
+    if (schedule_of_seed.try_emplace(row.seed, schedule).first->second == schedule) return;
+    fmt::print(stderr,
+               "ordeal: seed {}: {} has a different fault schedule, because `faults: swarm` depends on the "
+               "target's knobs\n",
+               row.seed, row.target);
+  };
+  const int default_jobs = runs.front().limits.uses_hosts ? 1 : std::max(1, usable_cpus() / 4);
+  run_in_order(runs, add_row, {.jobs = flags.jobs > 0 ? flags.jobs : default_jobs});
+  if (table.size() < runs.size()) {
+    fmt::print(stderr, "ordeal: interrupted; {} of {} runs are not in the table\n", runs.size() - table.size(),
+               runs.size());
     code = worse(code, ExitCode::inconclusive);
   }
-  fmt::print("{}", flags.json ? to_json(runs) + "\n" : to_table(runs));
+  fmt::print("{}", flags.json ? to_json(table) + "\n" : to_table(table));
   return static_cast<int>(code);
 }
 
@@ -196,6 +127,7 @@ Action declare_compare(CLI::App& app) {
                  "Comma-separated seeds; each target runs once per seed (default: the plan's seed, or random)")
       ->delimiter(',')
       ->transform(seed_number());
+  add_jobs(app, flags->jobs, "one per four CPUs, so that runs do not distort each other's figures");
   add_set(app, flags->overrides);
   add_jepsen_flags(app, flags->overrides);
   add_store(app, flags->store, "the runs, in subdirectories named PLAN-TARGET");
@@ -205,7 +137,7 @@ Action declare_compare(CLI::App& app) {
       "Exit codes:\n"
       "  0    Every run is valid\n"
       "  1    A run is invalid or unavailable\n"
-      "  2    No run failed, but a run is unknown or not-exercised, or the command was interrupted\n"
+      "  2    No run failed, but a run is inconclusive, or the command was interrupted\n"
       "  254  Usage error, or a target does not support the plan; nothing was started\n"
       "  255  Harness failure in any run");
   return [flags] { return compare(*flags); };

@@ -58,18 +58,18 @@ TEST_F(AnInterruption, EndsAllScenarios) {
 }
 
 TEST_F(AnInterruption, EndsAComparisonWithTheTableOfWhatWasDone) {
-  const Finished compared = interrupted(
-      {"compare", "short.yaml", "--targets", "raftd,raftd-snapshots", "--seeds", "1,2,3,4", "--set", "duration=3s"},
-      "seed 1: ", SIGTERM);
+  const Finished compared = interrupted({"compare", "short.yaml", "--targets", "raftd,raftd-snapshots", "--seeds",
+                                         "1,2,3,4", "--set", "duration=3s", "--jobs", "1"},
+                                        "seed 1: ", SIGTERM);
   EXPECT_EQ(compared.exit_code, 2) << compared.out << compared.err;
   EXPECT_TRUE(contains(compared.err, "of 8 runs are not in the table")) << compared.err;
   EXPECT_TRUE(contains(compared.out, "raftd ")) << compared.out;
 }
 
 TEST_F(AnInterruption, EndsTheScoringOfMutants) {
-  const Finished scored = interrupted(
-      {"mutants", "--only", "clean", "--plan", (folder_ / "short.yaml").string(), "--seeds", "4", "--budget", "6s"},
-      "seed 1: ", SIGTERM);
+  const Finished scored = interrupted({"mutants", "--only", "clean", "--plan", (folder_ / "short.yaml").string(),
+                                       "--seeds", "4", "--budget", "6s", "--jobs", "1"},
+                                      "seed 1: ", SIGTERM);
   EXPECT_EQ(scored.exit_code, 2) << scored.out << scored.err;
   EXPECT_TRUE(contains(scored.err, "interrupted; the table omits these unfinished")) << scored.err;
 }

@@ -30,7 +30,7 @@ constexpr Subcommand subcommands[] = {
     {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink},
     {"serve", "Browse runs and campaigns in a web browser", declare_serve},
     {"doctor", "Check which features and faults this machine supports", declare_doctor},
-    {"mutants", "Measure how many planted raftd bugs are found, and how fast", declare_mutants},
+    {"mutants", "Measure how many planted bugs are found, and how fast", declare_mutants},
     {"compare", "Run one plan on several targets and compare the results", declare_compare},
     {"targets", "Explain a target file and test it on a cluster", declare_targets},
     {"scenario", "Run step-by-step test scenarios and check their histories", declare_scenario},

@@ -8,10 +8,10 @@
 
 #include "harness/campaign/replay.h"
 #include "harness/cli/given_path.h"
-#include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/target_binary.h"
+#include "harness/cluster/probe_cache.h"
 #include "harness/cluster/version.h"
 #include "harness/config/aliases.h"
 #include "harness/report/model/exit_code.h"
@@ -28,9 +28,9 @@ namespace fs = std::filesystem;
 struct ReplayFlags {
   std::string run;
   int times = 10;
-  int jobs = 1;
+  int jobs = 0;
   std::string binary;  // empty: the program of the recorded run
-  bool as_drawn = false;
+  bool retarget = false;
   std::string store = "store";
 };
 
@@ -46,17 +46,10 @@ fs::path binary_for(const ReplayFlags& flags, const RecordedRun& run) {
   return binary;
 }
 
-void print_replay(const Replay& replay) {
-  const PlayedRun& run = replay.run;
-  std::string text = "passed";
-  if (run.outcome == RunStatus::failed) {
-    text = fmt::format("FAILED  {}; {}", run.results->fingerprint, as_typed(replay.folder));
-  } else if (run.outcome == RunStatus::silent) {
-    text = "inconclusive: " + run.why;
-  } else if (run.outcome == RunStatus::harness_failure) {
-    text = "HARNESS FAILURE: " + run.why;
-  }
-  fmt::print(stderr, "{:>4}  {}\n", replay.number, text);
+void print_replay(const RunSpec& run, const RunOutcome& outcome) {
+  const bool failed = outcome.status == RunStatus::failed;
+  const std::string detail = failed ? outcome.results->fingerprint + "; " + as_typed(run.directory) : outcome.reason;
+  fmt::print(stderr, "{:>4}  {}{}{}\n", run.id, label_of(outcome.status), detail.empty() ? "" : "  ", detail);
 }
 
 void print_tally(const ReplayTally& tally, const RecordedRun& run) {
@@ -65,15 +58,16 @@ void print_tally(const ReplayTally& tally, const RecordedRun& run) {
     const char* same = run.results && fingerprint == run.results->fingerprint ? "  (same as the recorded run)" : "";
     fmt::print("  {:>4} x     {}{}\n", times, fingerprint, same);
   }
-  if (tally.silent > 0) fmt::print("not counted  {} (last reason: {})\n", tally.silent, tally.why_silent);
+  if (tally.inconclusive > 0) fmt::print("not counted  {} (last reason: {})\n", tally.inconclusive, tally.last_reason);
 }
 
 int replay_run(const ReplayFlags& flags) {
   must_exist(flags.run);
   RecordedRun run = read_recorded_run(RunFolder(flags.run));
-  if (flags.as_drawn && run.schedule) {
+  if (flags.retarget && run.schedule) {
     for (nemesis::ScheduledFault& fault : *run.schedule) fault.aim.reset();
   }
+  const ProbeCache probe_cache;
   const fs::path binary = binary_for(flags, run);
   const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), *run.plan.seed);
   fmt::print(stderr, "ordeal: replaying {} on {}, seed {}{}; storing failed runs in {}\n", run.plan.name,
@@ -81,17 +75,15 @@ int replay_run(const ReplayFlags& flags) {
              run.schedule ? ", " + counted(run.schedule->size(), "scheduled fault") : "", as_typed(folder));
   remember_interruptions();
   outlive_readers();
-  const ReplayTally tally = replay(run, {.program = program_file(),
+  const ReplayTally tally = replay(run, {.batch = {.jobs = flags.jobs},
                                          .binary = binary,
-                                         .folder = folder,
+                                         .directory = folder,
                                          .times = flags.times,
-                                         .jobs = flags.jobs,
-                                         .ended = [](const Replay& one, const ReplayTally&) { print_replay(one); },
-                                         .interrupted = interrupted});
+                                         .finished = print_replay});
   print_tally(tally, run);
   if (tally.rate.failed > 0) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
-  return static_cast<int>(tally.started() < flags.times || tally.silent > 0 ? ExitCode::inconclusive : ExitCode::valid);
+  return static_cast<int>(tally.rate.runs < flags.times ? ExitCode::inconclusive : ExitCode::valid);
 }
 
 }  // namespace
@@ -100,11 +92,11 @@ Action declare_replay(CLI::App& app) {
   auto flags = std::make_shared<ReplayFlags>();
   app.add_option("RUN", flags->run, "Run directory of a plan or scenario")->required();
   app.add_option("--times", flags->times, "Number of replays")->check(CLI::Range(1, 100'000))->capture_default_str();
-  app.add_option("--jobs", flags->jobs, "Number of runs in parallel")->check(CLI::Range(1, 64))->capture_default_str();
+  add_jobs(app, flags->jobs);
   app.add_option("--binary", flags->binary,
                  "Test this binary instead of the recorded binary, for example to verify a fix")
       ->type_name("FILE");
-  app.add_flag(flag_names("replay", "--retarget"), flags->as_drawn,
+  app.add_flag(flag_names("replay", "--retarget"), flags->retarget,
                "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
   add_store(app, flags->store, "the failed replays");
   app.footer(

@@ -45,6 +45,10 @@ void add_store(CLI::App& app, std::string& store, const std::string& keeps) {
       ->capture_default_str();
 }
 
+void add_jobs(CLI::App& app, int& jobs, const std::string& by_default) {
+  app.add_option("--jobs", jobs, "Number of runs in parallel")->check(CLI::Range(1, 1000))->default_str(by_default);
+}
+
 CLI::Validator seed_number() {
   const auto complaint = [](std::string& text) -> std::string {
     std::uint64_t seed = 0;

@@ -16,6 +16,9 @@ namespace ordeal::harness {
 // --store DIR, else $ORDEAL_STORE, else ./store. `keeps` says in the help what is kept there.
 void add_store(CLI::App& app, std::string& store, const std::string& keeps);
 
+// --jobs N, for BatchOptions. `by_default` describes the initial value of `jobs`.
+void add_jobs(CLI::App& app, int& jobs, const std::string& by_default = "as many as the machine sustains");
+
 // Checks a flag that takes seeds: whole numbers from 0. CLI11 alone reads -1 as 18446744073709551615, and 010 as 8.
 CLI::Validator seed_number();
 

@@ -1,14 +1,17 @@
-// `ordeal scenario NAME...|all|list`: plays directed tests from configs/scenarios, each on a cluster of its own.
+// `ordeal scenario NAME...|all|list`: runs directed tests from configs/scenarios, each on a cluster of its own.
 
 #include <fmt/format.h>
+#include <sys/wait.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include "harness/batch/run_batch.h"
 #include "harness/cli/fitted_plan.h"
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
@@ -18,7 +21,9 @@
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
+#include "harness/mutants/mutant_folder.h"
 #include "harness/report/model/exit_code.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
@@ -43,6 +48,7 @@ struct ScenarioFlags {
   bool matrix = false;
   std::vector<std::string> mutants;  // for the matrix; empty: the mutants that each scenario names
   bool steps = false;
+  int jobs = 0;
   std::optional<std::uint64_t> seed;  // of a drawn scenario
   std::vector<std::string> left_out;  // these are left out of `all`, and of the scenarios that are varied
 };
@@ -51,7 +57,7 @@ struct Loaded {
   std::string as_typed;  // as the user typed it: a name or a path
   Scenario scenario;
   std::string yaml;
-  std::uint64_t seed = 0;  // the seed from which it was drawn
+  std::optional<std::uint64_t> seed{};  // of a generated scenario
 };
 
 Loaded load(const std::string& name, const fs::path& file) {
@@ -93,10 +99,7 @@ Loaded load_drawn(const std::string& name, const ScenarioFlags& flags, const Tar
       name == varied_scenario ? vary_scenario(seed, directed_scenarios(flags), target) : draw_scenario(seed, target);
   yaml.replace(0, yaml.find('\n'), "name: " + name);  // as typed, so that scripts with an old name find their runs
   Scenario scenario = parse_scenario(yaml, name + ".yaml");
-  return {.as_typed = fmt::format("{} --seed {}", name, seed),
-          .scenario = std::move(scenario),
-          .yaml = std::move(yaml),
-          .seed = seed};
+  return {.as_typed = name, .scenario = std::move(scenario), .yaml = std::move(yaml), .seed = seed};
 }
 
 std::vector<Loaded> chosen_scenarios(const ScenarioFlags& flags, const Target& target) {
@@ -116,150 +119,159 @@ int list_scenarios() {
   return static_cast<int>(ExitCode::valid);
 }
 
-// What the table says about a scenario that was played.
-struct Row {
-  std::string word{};    // "passed", "FAILED", "skipped", ...
-  std::string detail{};  // the first finding that is not valid
-  ExitCode code = ExitCode::valid;
-  fs::path folder{};
-  double seconds = 0;
+struct TestedTarget : TargetFile {
+  fs::path binary{};
 };
 
-Row row_of(const PlayedScenario& played) {
-  if (!played.results || played.exit_code > static_cast<int>(ExitCode::inconclusive)) {
-    return {.word = "ERROR",
-            .detail = fmt::format("exit code {}", played.exit_code),
-            .code = ExitCode::harness_failure,
-            .folder = played.folder};
-  }
-  const Results& results = *played.results;
-  Row row{.code = exit_code_of(results.verdict), .folder = played.folder};
-  row.word = row.code == ExitCode::valid ? "passed" : checker::to_string(results.verdict);
-  row.seconds = std::chrono::duration<double>(results.ended).count();
-  for (const checker::Finding& finding : results.findings) {
-    if (finding.verdict == results.verdict && finding.verdict != Verdict::valid && row.detail.empty()) {
-      row.detail = fmt::format("{}: {}", finding.check, finding.summary);
-    }
-    if (finding.check != "steps" || finding.verdict != Verdict::valid) continue;
-    if (!finding.details.empty()) {
-      const std::size_t skipped = finding.details.size();
-      row.detail = fmt::format("{} {} skipped, see the report", skipped, skipped == 1 ? "step" : "steps");
-    }
-  }
-  return row;
+// Executes the scenario once, in this process.
+RunOutcome execute_scenario(const Loaded& loaded, const TestedTarget& target, const ScenarioFlags& flags,
+                            fs::path& directory) {
+  std::string command = fmt::format("{} scenario {}", program_as_typed(), loaded.as_typed);
+  if (loaded.seed) command += fmt::format(" --seed {}", *loaded.seed);
+  command += " --target " + flags.target + (flags.binary.empty() ? "" : " --binary " + flags.binary);
+  const PlayedScenario played = play_scenario({.scenario = for_target(loaded.scenario, target.target),
+                                               .scenario_yaml = loaded.yaml,
+                                               .seed = loaded.seed.value_or(0),
+                                               .target = target.target,
+                                               .target_yaml = target.yaml,
+                                               .binary = target.binary,
+                                               .store = flags.store,
+                                               .folder = flags.folder,
+                                               .repeat_command = command,
+                                               .compact = flags.compact,
+                                               .say_steps = flags.steps});
+  directory = played.folder;
+  return classify_run(directory, W_EXITCODE(played.exit_code, 0), /*log=*/"");
 }
 
 // Whether the only problem is that a step missed its state. A directed test depends on a narrow order of events, so a
 // second attempt may reach it.
-bool may_be_chance(const Scenario& scenario, const PlayedScenario& played) {
-  if (scenario.explores || !played.results || played.results->verdict != Verdict::not_exercised) return false;
-  return std::ranges::all_of(played.results->findings, [&](const checker::Finding& finding) {
-    return finding.check == "steps" || finding.verdict != Verdict::not_exercised;
-  });
+bool only_missed_a_state(const RunOutcome& outcome) {
+  return outcome.verdict() == Verdict::not_exercised &&
+         std::ranges::all_of(outcome.results->findings, [](const checker::Finding& finding) {
+           return finding.check == "steps" || finding.verdict != Verdict::not_exercised;
+         });
 }
 
-Row play_one(const Loaded& loaded, const Target& target, const std::string& target_yaml, const fs::path& binary,
-             const ScenarioFlags& flags) {
-  const Scenario scenario = for_target(loaded.scenario, target);
-  const std::vector<std::string> reasons = why_not_playable(scenario, target);
-  if (!reasons.empty()) return {.word = "skipped", .detail = reasons.front(), .code = ExitCode::inconclusive};
-  std::string command = fmt::format("{} scenario {} --target {}", program_as_typed(), loaded.as_typed, flags.target);
-  if (!flags.binary.empty()) command += " --binary " + flags.binary;
-  const ScenarioRequest request{.scenario = scenario,
-                                .scenario_yaml = loaded.yaml,
-                                .seed = loaded.seed,
-                                .target = target,
-                                .target_yaml = target_yaml,
-                                .binary = binary,
-                                .store = flags.store,
-                                .folder = flags.folder,
-                                .repeat_command = command,
-                                .compact = flags.compact,
-                                .say_steps = flags.steps};
-  const PlayedScenario played = play_scenario(request);
-  if (!may_be_chance(scenario, played) || interrupted()) return row_of(played);
-  const std::string first = row_of(played).detail;
-  if (!flags.folder.empty()) fs::remove_all(flags.folder);
-  Row row = row_of(play_scenario(request));
-  if (row.code == ExitCode::valid) row.detail = "on the second attempt; the first was inconclusive: " + first;
-  return row;
+// Prints a row for each run, and the totals. In a matrix the runs are expected to fail.
+class ScenarioTable {
+ public:
+  explicit ScenarioTable(const ScenarioFlags& flags) : flags_(flags) {}
+
+  void add(const std::string& title, const RunOutcome& outcome, const fs::path& directory = {}) {
+    ++(outcome.end == RunEnd::skipped ? skipped_ : counts_[outcome.status]);
+    const std::chrono::duration<double> length = outcome.results ? outcome.results->ended : std::chrono::seconds(0);
+    fmt::print(stderr, "{}", outcome.log);
+    fmt::print("{:<36} {:<13} {:6.1f} s  {}\n", title, label(outcome), length.count(), detail(outcome));
+    const bool is_expected = outcome.status == (flags_.matrix ? RunStatus::failed : RunStatus::passed);
+    if (!is_expected && !directory.empty()) fmt::print("{:<36} {}\n", "", as_typed(directory));
+    std::fflush(stdout);
+    // With `all`, a scenario that needs more than the target offers may be skipped. One that the user named may not.
+    if (is_expected || (outcome.end == RunEnd::skipped && asks_for_all(flags_) && !flags_.matrix)) return;
+    code_ = worse(code_, worse(ExitCode::inconclusive, exit_code_of(outcome.status)));
+  }
+
+  // `runs` excludes the skipped ones. Returns the exit code.
+  int finish(std::size_t runs) {
+    const std::size_t passed = counts_[RunStatus::passed], failed = counts_[RunStatus::failed],
+                      inconclusive = counts_[RunStatus::inconclusive], errors = counts_[RunStatus::harness_failure];
+    const std::size_t missing = runs - passed - failed - inconclusive - errors;
+    if (missing > 0) fmt::print("interrupted; {} of {} were not run\n", missing, runs);
+    fmt::print("{}, {} skipped{}{}\n",
+               flags_.matrix ? fmt::format("mutants: {} killed, {} survived", failed, passed)
+                             : fmt::format("{} passed, {} failed", passed, failed),
+               skipped_, inconclusive > 0 ? fmt::format(", {} inconclusive", inconclusive) : "",
+               errors > 0 ? ", " + counted(errors, "harness failure") : "");
+    const bool is_incomplete = missing > 0 || (runs == 0 && !flags_.matrix);
+    return static_cast<int>(worse(code_, is_incomplete ? ExitCode::inconclusive : ExitCode::valid));
+  }
+
+ private:
+  std::string label(const RunOutcome& outcome) const {
+    if (outcome.end == RunEnd::skipped) return "skipped";
+    if (outcome.status == RunStatus::harness_failure) return "ERROR";
+    if (outcome.status == RunStatus::passed) return flags_.matrix ? "SURVIVED" : "passed";
+    return flags_.matrix && outcome.status == RunStatus::failed ? "killed" : checker::to_string(outcome.verdict());
+  }
+
+  static std::string detail(const RunOutcome& outcome) {
+    if (outcome.status != RunStatus::passed) return outcome.reason;
+    for (const checker::Finding& finding : outcome.results->findings) {
+      if (finding.check != "steps" || finding.details.empty()) continue;
+      return counted(finding.details.size(), "step") + " skipped, see the report";
+    }
+    return outcome.reason;
+  }
+
+  const ScenarioFlags& flags_;
+  std::map<RunStatus, std::size_t> counts_;
+  std::size_t skipped_ = 0;
+  ExitCode code_ = ExitCode::valid;
+};
+
+void run_single_scenario(const Loaded& loaded, const TestedTarget& target, const ScenarioFlags& flags,
+                         ScenarioTable& table) {
+  fs::path directory;
+  RunOutcome outcome = execute_scenario(loaded, target, flags, directory);
+  if (!loaded.scenario.explores && only_missed_a_state(outcome) && !interrupted()) {
+    fmt::print(stderr, "ordeal: repeating {}; the first attempt was inconclusive: {}\n", loaded.scenario.name,
+               outcome.reason);
+    if (!flags.folder.empty()) fs::remove_all(flags.folder);
+    outcome = execute_scenario(loaded, target, flags, directory);
+  }
+  // As with `ordeal run`, the exit code of a single run is its verdict. The row still mentions the overload.
+  if (outcome.end == RunEnd::overloaded) outcome.status = RunStatus::passed;
+  table.add(loaded.scenario.name, outcome, directory);
 }
 
-void print_row(const std::string& name, const Row& row) {
-  fmt::print("{:<36} {:<13} {:6.1f} s  {}\n", name, row.word, row.seconds, row.detail);
-  if (row.code != ExitCode::valid && !row.folder.empty()) fmt::print("{:<36} {}\n", "", as_typed(row.folder));
-  std::fflush(stdout);
-}
-
-// A signal ends the whole command, not only the scenario that is being played.
-bool cut_short(std::size_t played, std::size_t total) {
-  if (!interrupted()) return false;
-  fmt::print("interrupted; {} of {} were not run", total - played, total);
-  return true;
-}
-
-int play_all(const ScenarioFlags& flags) {
-  auto [target, target_yaml] = load_target_file(flags.target, config_folder());
-  require_abilities(target);
-  const std::vector<Loaded> scenarios = chosen_scenarios(flags, target);
+int run_scenarios(const ScenarioFlags& flags) {
+  TestedTarget target{load_target_file(flags.target, config_folder())};
+  require_abilities(target.target);
+  const std::vector<Loaded> scenarios = chosen_scenarios(flags, target.target);
   if (!flags.folder.empty() && scenarios.size() > 1)
     throw ConfigError("--run-dir: a run directory holds a single run; name one scenario, or use --store");
-  const fs::path binary = target_binary(flags.binary, target);
-  ExitCode code = ExitCode::valid;
-  int passed = 0, failed = 0, skipped = 0, open = 0;  // open: what was played says nothing about the target
+  if (!flags.matrix) target.binary = target_binary(flags.binary, target.target);
   remember_interruptions();
   outlive_readers();
-  for (std::size_t i = 0; i < scenarios.size(); ++i) {
-    if (cut_short(i, scenarios.size())) {
-      code = worse(code, ExitCode::inconclusive);
-      break;
-    }
-    const Loaded& loaded = scenarios[i];
-    const Row row = play_one(loaded, target, target_yaml, binary, flags);
-    print_row(loaded.scenario.name, row);
-    const bool was_skipped = row.word == "skipped";
-    const bool was_open = row.code == ExitCode::inconclusive;
-    ++(row.code == ExitCode::valid ? passed : was_skipped ? skipped : was_open ? open : failed);
-    // With `all`, a scenario that needs more than the target offers may be skipped. One that the user named may not.
-    if (!was_skipped || !asks_for_all(flags)) code = worse(code, row.code);
-  }
-  fmt::print("{} passed, {} failed, {} skipped{}\n", passed, failed, skipped,
-             open == 0 ? "" : fmt::format(", {} inconclusive", open));
-  if (passed + failed == 0) code = worse(code, ExitCode::inconclusive);
-  return static_cast<int>(code);
-}
-
-// Plays each scenario on its mutants, and shows what failed it, and where.
-int play_matrix(ScenarioFlags flags) {
-  auto [target, target_yaml] = load_target_file(flags.target, config_folder());
-  require_abilities(target);
-  const std::vector<Loaded> scenarios = chosen_scenarios(flags, target);
-  std::vector<std::pair<const Loaded*, std::string>> matrix;
+  ScenarioTable table(flags);
+  std::vector<RunSpec> runs;
+  std::vector<std::string> titles;
   for (const Loaded& loaded : scenarios) {
-    const std::vector<std::string>& mutants = flags.mutants.empty() ? loaded.scenario.mutants : flags.mutants;
-    for (const std::string& mutant : mutants) matrix.emplace_back(&loaded, mutant);
+    const auto obstacles = why_not_playable(for_target(loaded.scenario, target.target), target.target);
+    const auto add = [&](const std::string& title, const fs::path& binary) {
+      if (!obstacles.empty())
+        return table.add(title,
+                         {.status = RunStatus::inconclusive, .end = RunEnd::skipped, .reason = obstacles.front()});
+      titles.push_back(title);
+      runs.push_back({.is_scenario = true,
+                      .file = loaded.as_typed,
+                      .target = flags.target,
+                      .binary = binary,
+                      .seed = loaded.seed ? loaded.seed : flags.seed,
+                      .without = flags.left_out,
+                      .print_steps = flags.steps,
+                      .compact = flags.compact,
+                      .limits = {.timeout = std::chrono::hours(1)},
+                      .series = fs::path(flags.store) / loaded.scenario.name});
+    };
+    if (!flags.matrix) {
+      add(loaded.scenario.name, flags.binary);
+      continue;
+    }
+    for (const std::string& mutant : flags.mutants.empty() ? loaded.scenario.mutants : flags.mutants) {
+      add(fmt::format("{:<36} {:<26}", loaded.scenario.name, mutant),
+          mutant_binary(mutant, mutant_folder(), program_file()));
+    }
   }
-  remember_interruptions();
-  outlive_readers();
-  ExitCode code = ExitCode::valid;
-  std::size_t failing = 0, living = 0;
-  for (std::size_t i = 0; i < matrix.size(); ++i) {
-    if (interrupted()) break;
-    const auto& [loaded, mutant] = matrix[i];
-    flags.binary = (program_file().parent_path() / ("raftd-mutant-" + mutant)).string();
-    const Row row = play_one(*loaded, target, target_yaml, target_binary(flags.binary, target), flags);
-    const bool fails = row.code == ExitCode::violated;
-    if (!fails && interrupted()) continue;  // an interrupted run proves nothing
-    ++(fails ? failing : living);
-    // Here a mutant is supposed to fail; if it passes, the scenario has proven nothing.
-    code = worse(code, fails ? ExitCode::valid : row.code == ExitCode::valid ? ExitCode::inconclusive : row.code);
-    fmt::print("{:<36} {:<26} {:<9} {}\n", loaded->scenario.name, mutant, fails ? "killed" : "SURVIVED", row.detail);
-    std::fflush(stdout);
+  if (scenarios.size() > 1 || flags.matrix) {
+    const auto print = [&](const RunSpec& run, const RunOutcome& outcome) {
+      table.add(titles[run.id], outcome, run.directory);
+    };
+    run_in_order(runs, print, {.jobs = flags.jobs});
+  } else if (!runs.empty()) {
+    run_single_scenario(scenarios.front(), target, flags, table);
   }
-  const std::size_t played = failing + living;
-  if (played < matrix.size() && cut_short(played, matrix.size())) code = worse(code, ExitCode::inconclusive);
-  fmt::print("mutants: {} killed, {} survived", failing, living);
-  return static_cast<int>(code);
+  return table.finish(runs.size());
 }
 
 }  // namespace
@@ -283,10 +295,11 @@ Action declare_scenario(CLI::App& app) {
   app.add_flag("--compact", flags->compact,
                "Save space: keep only the results of passing runs, and compress other runs");
   app.add_flag("--matrix", flags->matrix,
-               "Run each scenario against the raftd mutants that it should detect (build them first)")
+               "Run each scenario against the mutants that it should detect (build them first)")
       ->excludes(folder);
-  app.add_option("--mutants", flags->mutants,
-                 "With --matrix, use these mutants instead of those listed in each scenario")
+  app.add_option(
+         "--mutants", flags->mutants,
+         "With --matrix, use these mutants (names, or paths of binaries) instead of those listed in each scenario")
       ->delimiter(',')
       ->type_name("NAME,...");
   app.add_option("--seed", flags->seed, "Seed for `random` and `varied` (default: chosen at random)")
@@ -294,23 +307,22 @@ Action declare_scenario(CLI::App& app) {
   app.add_option("--without", flags->left_out, "Exclude these scenarios from `all` and `varied`")
       ->delimiter(',')
       ->type_name("NAME,...");
+  add_jobs(app, flags->jobs);
   app.add_flag("--steps", flags->steps, "Print each step and its result");
   app.footer(
       "Example: ordeal scenario list\n"
       "         ordeal scenario all\n"
       "         ordeal scenario all --matrix\n"
       "         ordeal scenario random --seed 7\n"
-      "         ordeal scenario split-brain --steps --binary build/release/bin/raftd-mutant-no-stepdown\n"
+      "         ordeal scenario split-brain --steps --binary ./patched/raftd\n"
       "\nExit codes:\n"
       "  0    Every scenario passed (`all` skips scenarios that the target does not support)\n"
       "  1    A scenario was invalid or unavailable\n"
       "  2    A scenario was inconclusive, a named scenario was skipped, or a mutant survived\n"
       "  254  Usage error\n"
       "  255  Harness failure");
-  return [flags] {
-    if (flags->matrix) return play_matrix(*flags);
-    return flags->names == std::vector<std::string>{"list"} ? list_scenarios() : play_all(*flags);
-  };
+  return
+      [flags] { return flags->names == std::vector<std::string>{"list"} ? list_scenarios() : run_scenarios(*flags); };
 }
 
 }  // namespace ordeal::harness

@@ -10,6 +10,7 @@
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
+#include "harness/cluster/probe_cache.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
@@ -24,7 +25,7 @@ namespace fs = std::filesystem;
 struct ShrinkFlags {
   std::string run;
   std::string budget = "10m";
-  int jobs = 1;
+  int jobs = 0;
   std::string binary;  // empty: the program of the recorded run
   std::string to;      // empty: shrunk.yaml in the run folder
   std::string store = "store";
@@ -39,6 +40,7 @@ int shrink(const ShrinkFlags& flags) {
   const fs::path file = flags.to.empty() ? folder.shrunk_plan() : fs::path(flags.to);
   remember_interruptions();
   outlive_readers();
+  const ProbeCache probe_cache;  // one for the batches of all candidates
   const ShrunkRun small =
       shrink_run(run, {.program = program_file(),
                        .binary = binary,
@@ -76,7 +78,7 @@ Action declare_shrink(CLI::App& app) {
                  "Stop trying smaller candidates after this time; measuring the result takes additional time")
       ->type_name("DURATION")
       ->capture_default_str();
-  app.add_option("--jobs", flags->jobs, "Number of runs in parallel")->check(CLI::Range(1, 64))->capture_default_str();
+  add_jobs(app, flags->jobs);
   app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
   app.add_option("--to", flags->to,
                  "Write the shrunk plan to this file and the shrunk scenario next to it (default: shrunk.yaml in the "

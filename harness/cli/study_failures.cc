@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "harness/batch/machine_use.h"
 #include "harness/campaign/replay.h"
 #include "harness/cli/program.h"
+#include "harness/cluster/probe_cache.h"
 #include "harness/report/diagnosis/fingerprint.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/process/interruption.h"
@@ -27,12 +27,10 @@ class FailureStudy {
                  counted(static_cast<std::uint64_t>(campaign_.replays), "replay"));
       const RecordedRun recorded = read_recorded_run(RunFolder(store_ / run.folder));
       const std::filesystem::path folder = empty_folder_beside(run);
-      const ReplayTally tally = replay(recorded, {.program = program_file(),
+      const ReplayTally tally = replay(recorded, {.batch = {.jobs = campaign_.jobs},
                                                   .binary = recorded.build.program,
-                                                  .folder = folder,
-                                                  .times = campaign_.replays,
-                                                  .jobs = jobs(),
-                                                  .interrupted = interrupted});
+                                                  .directory = folder,
+                                                  .times = campaign_.replays});
       index_.tell_replays(run.id, tally.rate);
       std::filesystem::remove_all(folder);
     }
@@ -52,7 +50,7 @@ class FailureStudy {
           shrink_run(recorded, {.program = program_file(),
                                 .binary = recorded.build.program,
                                 .folder = empty_folder_beside(*run),
-                                .jobs = jobs(),
+                                .jobs = campaign_.jobs,
                                 .budget = (end - std::chrono::steady_clock::now()) / (2 * (runs.end() - run)),
                                 .say = say,
                                 .interrupted = is_over});
@@ -64,12 +62,6 @@ class FailureStudy {
   }
 
  private:
-  // As many as a campaign begins with, but no more than it takes to learn that a plan passes.
-  int jobs() const {
-    constexpr int most = 4;
-    return campaign_.at_once > 0 ? campaign_.at_once : std::clamp(2 * usable_cpus(), 1, most);
-  }
-
   std::filesystem::path empty_folder_beside(const RunRow& run) const {
     std::filesystem::path folder = store_ / (run.folder + "-replays");
     std::filesystem::remove_all(folder);  // left by a campaign that was killed
@@ -101,6 +93,7 @@ void study_failures(const Campaign& campaign, const Night& night, const std::fil
     const auto is_like = [&](const RunRow& other) { return same_failure(run.fingerprint, other.fingerprint); };
     (std::ranges::any_of(first, is_like) ? others : first).push_back(run);
   }
+  const ProbeCache probe_cache;
   FailureStudy study(campaign, store, index);
   study.replay_each(runs);
   const auto end = std::chrono::steady_clock::now() + campaign.shrink;

@@ -11,6 +11,7 @@
 
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/printable.h"
+#include "harness/cluster/probe_cache.h"
 #include "harness/cluster/sha256.h"
 #include "harness/config/config_error.h"
 
@@ -48,13 +49,17 @@ struct ReportedVersion {
 ReportedVersion ask_version(const Target& target, const std::filesystem::path& binary) {
   const NodeVariables variables{.node = {}, .ip = {}, .data = {}, .members = {}, .binary = binary};
   const std::vector<std::string> command = substitute(target.version->command, variables);
-  const ProbeAnswer answer = output_of(command, find_executable(target, command.front(), binary));
   const std::string asked = fmt::format("{}", fmt::join(command, " "));
+  ProbeAnswer answer;
+  const std::string version = cached_probe(asked + "\n" + target.version->pattern, binary, [&] {
+    answer = output_of(command, find_executable(target, command.front(), binary));
+    std::string match;
+    if (answer.status != 0)
+      re2::RE2::PartialMatch(answer.body, re2::RE2(target.version->pattern, re2::RE2::Quiet), &match);
+    return match;
+  });
+  if (!version.empty()) return {.version = version, .why_not = {}};
   if (answer.status == 0) return {.version = {}, .why_not = fmt::format("{}: {}", asked, answer.error)};
-  std::string version;
-  if (re2::RE2::PartialMatch(answer.body, re2::RE2(target.version->pattern, re2::RE2::Quiet), &version)) {
-    return {.version = version, .why_not = {}};
-  }
   return {.version = {},
           .why_not = fmt::format("`{}` printed no version that matches {}: {}", asked, target.version->pattern,
                                  printable_answer(answer.body, 200))};
@@ -85,7 +90,7 @@ void require_version(const Target& target, const std::filesystem::path& binary) 
 Build build_of(const Target& target, const std::filesystem::path& binary) {
   Build build{.program = std::filesystem::absolute(binary).string()};
   if (target.version) build.version = ask_version(target, binary).version;
-  build.sha256 = sha256_of_file(binary);
+  build.sha256 = cached_probe("sha256", binary, [&] { return sha256_of_file(binary); });
   return build;
 }
 

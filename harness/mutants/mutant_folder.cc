@@ -4,10 +4,11 @@
 
 #include <algorithm>
 
+#include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/plain_text.h"
-#include "harness/config/suggestion.h"
+#include "harness/config/reader.h"
 #include "harness/mutants/scores_json.h"
 
 namespace ordeal::harness {
@@ -38,32 +39,35 @@ Scores load_scores(const fs::path& folder) {
   return scores_from_json(read_input_file(file, "scores file"), quotable_path(file));
 }
 
-namespace {
-
-fs::path named_file(const fs::path& folder, const std::string& name) {
-  const fs::path file = folder / (name + ".yaml");
-  if (fs::is_regular_file(file)) return file;
-  const std::vector<std::string> names = yaml_files(folder);
-  const std::vector<std::string_view> known(names.begin(), names.end());
-  throw ConfigError(fmt::format("{}: no such plan; {}", quotable_path(file), suggestion(name, known)));
+fs::path mutant_binary(const std::string& name, const fs::path& folder, const fs::path& program) {
+  if (name.find('/') != std::string::npos) {
+    if (const auto binary = find_binary(fs::absolute(name), {})) return *binary;
+    throw ConfigError(fmt::format("{}: no such file, or the file is not executable", quotable_path(name)));
+  }
+  const YamlNode root = parse_document(read_input_file(folder / "builds.yaml", "builds file"), folder / "builds.yaml");
+  const Section builds({root, ""}, {"prefix", "install"});
+  fs::path binary =
+      program.parent_path() / (text_of(builds.require("prefix", "specify how binaries are named")) + name);
+  if (!find_binary(binary, {})) {
+    throw ConfigError(fmt::format("the mutants are not built ({} is missing); {}", quotable_path(binary),
+                                  text_of(builds.require("install", "specify how to build the mutants"))));
+  }
+  if (std::error_code no_patch;
+      fs::last_write_time(binary) < fs::last_write_time(folder / (name + ".patch"), no_patch)) {
+    fmt::print(stderr, "ordeal: warning: {} is older than its patch; rebuild it\n", binary.string());
+  }
+  return binary;
 }
 
-}  // namespace
-
 fs::path find_mutant_plan(const std::string& name, const fs::path& configs) {
-  constexpr std::string_view scenarios = "scenarios/";
-  if (name.starts_with(scenarios) && !name.ends_with(".yaml")) {
-    return named_file(configs / "scenarios", name.substr(scenarios.size()));
+  if (constexpr std::string_view prefix = "scenarios/"; name.starts_with(prefix) && !name.ends_with(".yaml")) {
+    return find_named_file(name.substr(prefix.size()), {configs / "scenarios"}, "scenario");
   }
-  if (name.find('/') != std::string::npos || name.ends_with(".yaml")) {
-    for (const fs::path& file : {fs::path(name), configs.parent_path() / name}) {
-      if (fs::is_regular_file(file)) return file;
-    }
-    throw ConfigError(fmt::format("{}: no such plan", quotable_path(name)));
+  const fs::path named = find_named_file(name, {configs / "campaigns", configs / "mutants", configs}, "plan");
+  for (const fs::path& file : {named, configs.parent_path() / named}) {
+    if (fs::is_regular_file(file)) return file;
   }
-  const fs::path shipped = configs / (name + ".yaml");
-  const bool of_mutants = fs::is_regular_file(configs / "mutants" / (name + ".yaml"));
-  return !of_mutants && fs::is_regular_file(shipped) ? shipped : named_file(configs / "mutants", name);
+  throw ConfigError(fmt::format("{}: no such plan", quotable_path(name)));
 }
 
 }  // namespace ordeal::harness

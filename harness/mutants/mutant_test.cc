@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
 #include "harness/config/testing/refusal.h"
 #include "harness/mutants/mutant_folder.h"
@@ -36,13 +37,12 @@ TEST(Mutant, IsWhatTheHeaderOfItsPatchSays) {
   EXPECT_EQ(mutant.rule, "a majority is more than half (Raft §5.2)");
   EXPECT_EQ(mutant.real, "NuRaft ed1c153");
   EXPECT_EQ(mutant.plan, "halves-of-four");
-  EXPECT_EQ(mutant.files, std::vector<std::string>{"target-raftd/raft/quorum.cc"});
 }
 
 TEST(Mutant, RefusesAPatchWithPlaceAndCure) {
   const std::string good = header + "\n" + diff;
   const std::pair<std::string, std::string> cases[] = {
-      {replaced(good, "T2", "T5"), "1: Tier is `T5`; it must be T1, T2, T3, T4 or control"},
+      {replaced(good, "T2", "T5"), "1: unknown tier `T5`; use T1, T2, T3, T4 or control"},
       {replaced(good, "Kind: bug", "Kind: feature"), "2: Kind is `feature`; it must be bug, equivalent or slow"},
       {replaced(good, "Rule:", "Rul:"), "5: `Rul` is not a valid header key; did you mean Rule?"},
       {replaced(good, "Real: NuRaft ed1c153\n", ""),
@@ -52,19 +52,9 @@ TEST(Mutant, RefusesAPatchWithPlaceAndCure) {
       {" lost\n" + good, "1: this indented line has no value to continue; start it with a key such as `Rule:`"},
       {header, "7: the diff is missing; the header must be followed by `--- a/FILE` and `+++ b/FILE`"},
       {replaced(good, "Kind: bug", "Kind: slow"),
-       "15: Tier and Kind disagree; a control is equivalent or slow, and everything else is a bug"},
+       "2: Tier and Kind disagree; a control is equivalent or slow, and everything else is a bug"},
       {replaced(replaced(good, "Kind: bug", "Kind: slow"), "T2", "control"),
-       "15: a control of kind slow must be named slow-NAME.patch"},
-      {replaced(good, "+++ b/target-raftd/raft/quorum.cc", "+++ b/target-raftd/raft/log.cc"),
-       "10: `target-raftd/raft/quorum.cc` is renamed to `target-raftd/raft/log.cc`; a mutant changes "
-       "files, it does not move them"},
-      {header + "\n--- a/harness/run/run.cc\n+++ b/harness/run/run.cc\n@@ -1 +1 @@\n-a\n+b\n",
-       "10: `harness/run/run.cc` is not a raftd source file; expected a .cc or .h file under "
-       "target-raftd/"},
-      {replaced(good, "@@ -1,3 +1,3 @@\n", ""),
-       "11: invalid line in the unified diff; regenerate the patch with target-raftd/mutants/edit"},
-      {header + "\n--- a/target-raftd/raft/log.cc\n+++ b/target-raftd/raft/log.cc\n",
-       "10: the diff changes nothing; it needs a hunk that begins with `@@`"},
+       "2: a control of kind slow must be named slow-NAME.patch"},
   };
   for (const auto& one : cases) {
     EXPECT_EQ(refusal_by([&] { parse_mutant(one.first, "quorum-half", "quorum-half.patch"); }),
@@ -72,11 +62,20 @@ TEST(Mutant, RefusesAPatchWithPlaceAndCure) {
   }
 }
 
-TEST(Mutant, TiersAreAListOfNames) {
-  EXPECT_EQ(parse_tiers("T1,T3", "--tier"), (std::vector<Tier>{Tier::t1, Tier::t3}));
-  EXPECT_EQ(parse_tiers("control", "--tier"), std::vector<Tier>{Tier::control});
-  EXPECT_THROW(parse_tiers("T1,T9", "--tier"), ConfigError);
-  EXPECT_THROW(parse_tiers("", "--tier"), ConfigError);
+TEST(Mutant, TiersHaveNames) {
+  EXPECT_EQ(parse_tier("T3", "--tier"), Tier::t3);
+  EXPECT_EQ(parse_tier("control", "--tier"), Tier::control);
+  EXPECT_THROW(parse_tier("T9", "--tier"), ConfigError);
+  EXPECT_THROW(parse_tier("", "--tier"), ConfigError);
+}
+
+TEST(Mutant, ItsBinaryIsAPathOrIsNamedByTheDirectoryOfMutants) {
+  const TemporaryFolder folder;
+  folder.write("builds.yaml", "{prefix: fa, install: run make}");
+  EXPECT_EQ(mutant_binary("lse", folder.path(), "/bin/ordeal"), "/bin/false");
+  EXPECT_EQ(mutant_binary("/bin/true", folder.path(), "/bin/ordeal").filename(), "true");
+  EXPECT_EQ(refusal_by([&] { mutant_binary("-x", folder.path(), "/bin/ordeal"); }),
+            "the mutants are not built (/bin/fa-x is missing); run make");
 }
 
 // Checks the real mutants, so that an unreadable header or a missing plan is found here, not after an hour of scoring.

@@ -52,11 +52,17 @@ double median(const std::vector<double>& values) {  // `values` are sorted
 
 }  // namespace
 
-RunOutcome outcome_of(const Results& results) {
-  RunOutcome outcome;
-  outcome.verdict = results.verdict;
-  outcome.load = results.load_ended - results.load_began;
-  outcome.length = results.ended - results.load_began;
+RunScore score_of(const RunOutcome& outcome) {
+  if (outcome.end == RunEnd::no_cluster) {
+    return {.end = Detection::broken,
+            .verdict = Verdict::unavailable,
+            .detail = "the cluster did not start: " + last_error(outcome.log)};
+  }
+  if (!outcome.results) return {.end = Detection::failed, .detail = outcome.reason};
+  const Results& results = *outcome.results;
+  RunScore score{.verdict = outcome.verdict(), .detail = outcome.reason};
+  score.load = results.load_ended - results.load_began;
+  score.length = results.ended - results.load_began;
   const std::vector<NodeExit> crashes = unexpected_exits(results);
   const NodeExit* crash = crashes.empty() ? nullptr : &crashes.front();
   // The worst finding comes first: a violation counts more than a loss of availability. Findings about exits, and log
@@ -65,39 +71,35 @@ RunOutcome outcome_of(const Results& results) {
     for (const Finding& finding : results.findings) {
       if (finding.verdict != verdict || finding.check == "exits") continue;
       if (crash != nullptr && (finding.check == "log-alarms" || moment_of(finding, results) >= crash->time)) continue;
-      outcome.end = RunEnd::killed;
-      outcome.by = finding.check;
-      outcome.detail = finding.summary;
-      return outcome;
+      score.end = Detection::killed;
+      score.by = finding.check;
+      score.detail = finding.summary;
+      return score;
     }
   }
   if (crash != nullptr) {
     const bool found = does_not_come_back(*crash, results);
-    outcome.end = found ? RunEnd::killed : RunEnd::broken;
-    if (found) outcome.by = "exits";
-    outcome.detail = in_words(*crash);
-    return outcome;
+    score.end = found ? Detection::killed : Detection::broken;
+    if (found) score.by = "exits";
+    score.detail = in_words(*crash);
   }
-  for (const Finding& finding : results.findings) {
-    if (finding.verdict == results.verdict && finding.verdict != Verdict::valid) outcome.detail = finding.summary;
-  }
-  return outcome;
+  return score;
 }
 
 std::string to_string(MutantStatus status) {
   return status == MutantStatus::killed ? "killed" : status == MutantStatus::broken ? "broken" : "survived";
 }
 
-bool add_run(SeedScore& score, const RunOutcome& run) {
+bool add_run(SeedScore& score, const RunScore& run) {
   ++score.runs;
   score.load += run.load;
   score.length += run.length;
-  const bool tells_more = run.end == RunEnd::killed || (score.detail.empty() && run.end != RunEnd::undecided);
+  const bool tells_more = run.end == Detection::killed || (score.detail.empty() && run.end != Detection::undecided);
   if (tells_more || run.verdict > score.worst) score.detail = run.detail;
   score.worst = checker::worse(score.worst, run.verdict);
-  score.failed |= run.end == RunEnd::failed;
-  if (run.end == RunEnd::undecided) return false;
-  score.status = run.end == RunEnd::killed ? MutantStatus::killed : MutantStatus::broken;
+  score.failed |= run.end == Detection::failed;
+  if (run.end == Detection::undecided) return false;
+  score.status = run.end == Detection::killed ? MutantStatus::killed : MutantStatus::broken;
   score.by = run.by;
   return true;
 }

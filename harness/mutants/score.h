@@ -18,36 +18,35 @@
 #include <vector>
 
 #include "checker/verdict.h"
+#include "harness/batch/run_outcome.h"
 #include "harness/mutants/mutant.h"
-#include "harness/report/model/results.h"
 
 namespace ordeal::harness {
 
 using Seconds = std::chrono::duration<double>;
 
-// `failed`: the harness itself failed, which says nothing about raftd.
-enum class RunEnd : std::uint8_t { undecided, killed, broken, failed };
+// `failed`: the harness itself failed, which says nothing about the mutant.
+enum class Detection : std::uint8_t { undecided, killed, broken, failed };
 
-struct RunOutcome {
-  RunEnd end = RunEnd::undecided;
+struct RunScore {
+  Detection end = Detection::undecided;
   checker::Verdict verdict = checker::Verdict::valid;
-  std::string by;      // if killed: the check that found the bug
-  std::string detail;  // one sentence
-  Seconds load{0};     // duration of the load under faults
-  Seconds length{0};   // from the start of load to the end of the run
+  std::string by{};      // if killed: the check that found the bug
+  std::string detail{};  // one sentence
+  Seconds load{0};       // duration of the load under faults
+  Seconds length{0};     // from the start of load to the end of the run
 };
 
 // The result of one run. A check has killed the mutant if it found a violation or a loss of availability before any
 // node crashed; if a node ended by itself before that, the mutant is broken. There is one exception: a node that a
 // fault had ended may refuse to run when it is started again, although its disk is whole. Finding that takes a harness,
-// so then `exits` killed the mutant.
-RunOutcome outcome_of(const Results& results);
+// so then `exits` killed the mutant. A mutant that forms no cluster is broken.
+RunScore score_of(const RunOutcome& outcome);
 
 enum class MutantStatus : std::uint8_t { killed, survived, broken };
 std::string to_string(MutantStatus status);
 
 struct SeedScore {
-  std::uint64_t seed = 0;
   MutantStatus status = MutantStatus::survived;
   std::string by, detail;
   Seconds load{0};
@@ -58,7 +57,7 @@ struct SeedScore {
 };
 
 // Adds the next run of this seed. True: the run was decisive, and no further one is needed.
-bool add_run(SeedScore& score, const RunOutcome& run);
+bool add_run(SeedScore& score, const RunScore& run);
 
 // The seed of run `run` (from 0) of `seed`: seed itself, then seed + 1000, seed + 2000, ...
 std::uint64_t seed_of_run(std::uint64_t seed, int run);

@@ -42,7 +42,7 @@ Results results(std::vector<Finding> findings, std::vector<NodeExit> exits = {})
   return results;
 }
 
-TEST(RunOutcome, NamesTheCheckThatFoundTheBugUnlessACrashCameFirst) {
+TEST(RunScore, NamesTheCheckThatFoundTheBugUnlessACrashCameFirst) {
   NodeExit killed_by_nemesis = crash(seconds(3));
   killed_by_nemesis.expected = true;
   NodeExit other_killed_by_nemesis = killed_by_nemesis;
@@ -50,38 +50,39 @@ TEST(RunOutcome, NamesTheCheckThatFoundTheBugUnlessACrashCameFirst) {
   const struct {
     std::string about;
     Results results;
-    RunEnd end;
+    Detection end;
     std::string by;
   } cases[] = {
-      {"all is well", results({finding("linearizable", Verdict::valid)}), RunEnd::undecided, ""},
-      {"a violation", results({finding("linearizable", Verdict::invalid)}), RunEnd::killed, "linearizable"},
+      {"all is well", results({finding("linearizable", Verdict::valid)}), Detection::undecided, ""},
+      {"a violation", results({finding("linearizable", Verdict::invalid)}), Detection::killed, "linearizable"},
       {"a violation outranks unavailability",
-       results({finding("liveness", Verdict::unavailable), finding("set", Verdict::invalid)}), RunEnd::killed, "set"},
-      {"no progress", results({finding("liveness", Verdict::unavailable)}), RunEnd::killed, "liveness"},
-      {"a checker that gave up", results({finding("linearizable", Verdict::unknown)}), RunEnd::undecided, ""},
-      {"nothing happened", results({finding("exercised", Verdict::not_exercised)}), RunEnd::undecided, ""},
-      {"a crash alone", results({}, {crash(seconds(5))}), RunEnd::broken, ""},
+       results({finding("liveness", Verdict::unavailable), finding("set", Verdict::invalid)}), Detection::killed,
+       "set"},
+      {"no progress", results({finding("liveness", Verdict::unavailable)}), Detection::killed, "liveness"},
+      {"a checker that gave up", results({finding("linearizable", Verdict::unknown)}), Detection::undecided, ""},
+      {"nothing happened", results({finding("exercised", Verdict::not_exercised)}), Detection::undecided, ""},
+      {"a crash alone", results({}, {crash(seconds(5))}), Detection::broken, ""},
       {"a crash and its line in the log", results({finding("log-alarms", Verdict::invalid)}, {crash(seconds(5))}),
-       RunEnd::broken, ""},
-      {"an alarm without a crash", results({finding("log-alarms", Verdict::invalid)}), RunEnd::killed, "log-alarms"},
+       Detection::broken, ""},
+      {"an alarm without a crash", results({finding("log-alarms", Verdict::invalid)}), Detection::killed, "log-alarms"},
       {"a violation before a crash", results({witnessed("linearizable", seconds(4))}, {crash(seconds(5))}),
-       RunEnd::killed, "linearizable"},
+       Detection::killed, "linearizable"},
       {"a violation after a crash", results({witnessed("linearizable", seconds(6))}, {crash(seconds(5))}),
-       RunEnd::broken, ""},
+       Detection::broken, ""},
       {"no way back after a crash", results({finding("liveness", Verdict::unavailable)}, {crash(seconds(5))}),
-       RunEnd::broken, ""},
+       Detection::broken, ""},
       {"it was killed and refuses to start again", results({}, {killed_by_nemesis, refusal(seconds(5))}),
-       RunEnd::killed, "exits"},
+       Detection::killed, "exits"},
       {"it was killed and crashes when started again", results({}, {killed_by_nemesis, crash(seconds(5))}),
-       RunEnd::broken, ""},
-      {"it refuses to start at all", results({}, {refusal(seconds(5))}), RunEnd::broken, ""},
+       Detection::broken, ""},
+      {"it refuses to start at all", results({}, {refusal(seconds(5))}), Detection::broken, ""},
       {"it ends by itself after another one was killed", results({}, {other_killed_by_nemesis, refusal(seconds(5))}),
-       RunEnd::broken, ""},
-      {"the nemesis killed it", results({}, {killed_by_nemesis}), RunEnd::undecided, ""},
+       Detection::broken, ""},
+      {"the nemesis killed it", results({}, {killed_by_nemesis}), Detection::undecided, ""},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.about);
-    const RunOutcome outcome = outcome_of(c.results);
+    const RunScore outcome = score_of(classify_run(c.results));
     EXPECT_EQ(outcome.end, c.end);
     EXPECT_EQ(outcome.by, c.by);
     EXPECT_EQ(outcome.load, Seconds(10));
@@ -89,14 +90,14 @@ TEST(RunOutcome, NamesTheCheckThatFoundTheBugUnlessACrashCameFirst) {
   }
 }
 
-RunOutcome alive(double load) {
-  RunOutcome outcome;
+RunScore alive(double load) {
+  RunScore outcome;
   outcome.load = Seconds(load);
   outcome.length = Seconds(load + 1);
   return outcome;
 }
 
-RunOutcome ended(RunEnd end, const std::string& by, double length, Verdict verdict = Verdict::invalid) {
+RunScore ended(Detection end, const std::string& by, double length, Verdict verdict = Verdict::invalid) {
   return {.end = end,
           .verdict = verdict,
           .by = by,
@@ -105,17 +106,16 @@ RunOutcome ended(RunEnd end, const std::string& by, double length, Verdict verdi
           .length = Seconds(length)};
 }
 
-SeedScore seed(std::uint64_t number, const std::vector<RunOutcome>& runs) {
+SeedScore seed(const std::vector<RunScore>& runs) {
   SeedScore score;
-  score.seed = number;
-  for (const RunOutcome& run : runs) add_run(score, run);
+  for (const RunScore& run : runs) add_run(score, run);
   return score;
 }
 
 TEST(SeedScore, IsDecidedByTheFirstRunThatIsNotUndecided) {
   SeedScore score;
   EXPECT_FALSE(add_run(score, alive(20)));
-  EXPECT_TRUE(add_run(score, ended(RunEnd::killed, "set", 7)));
+  EXPECT_TRUE(add_run(score, ended(Detection::killed, "set", 7)));
   EXPECT_EQ(score.status, MutantStatus::killed);
   EXPECT_EQ(score.by, "set");
   EXPECT_EQ(score.runs, 2);
@@ -125,8 +125,8 @@ TEST(SeedScore, IsDecidedByTheFirstRunThatIsNotUndecided) {
 
 TEST(SeedScore, TellsOfTheProofIfASearchGoesOnAfterACrashAndFindsOne) {
   SeedScore score;
-  add_run(score, {.end = RunEnd::broken, .verdict = checker::Verdict::invalid, .by = "", .detail = "n1 ended"});
-  add_run(score, {.end = RunEnd::killed, .verdict = checker::Verdict::invalid, .by = "set", .detail = "7 is lost"});
+  add_run(score, {.end = Detection::broken, .verdict = checker::Verdict::invalid, .by = "", .detail = "n1 ended"});
+  add_run(score, {.end = Detection::killed, .verdict = checker::Verdict::invalid, .by = "set", .detail = "7 is lost"});
   EXPECT_EQ(score.status, MutantStatus::killed);
   EXPECT_EQ(score.detail, "7 is lost");
 }
@@ -138,11 +138,11 @@ TEST(SeedScore, GivesEveryRunASeedOfItsOwn) {
 }
 
 TEST(MutantScore, IsKilledOnlyWhenEverySeedKilledIt) {
-  const SeedScore killed_5 = seed(1, {ended(RunEnd::killed, "linearizable", 5)});
-  const SeedScore killed_9 = seed(2, {ended(RunEnd::killed, "linearizable", 9)});
-  const SeedScore killed_7 = seed(3, {ended(RunEnd::killed, "counter", 7)});
-  const SeedScore survived = seed(4, {alive(20), alive(20)});
-  const SeedScore broken = seed(5, {ended(RunEnd::broken, "", 3, Verdict::unavailable)});
+  const SeedScore killed_5 = seed({ended(Detection::killed, "linearizable", 5)});
+  const SeedScore killed_9 = seed({ended(Detection::killed, "linearizable", 9)});
+  const SeedScore killed_7 = seed({ended(Detection::killed, "counter", 7)});
+  const SeedScore survived = seed({alive(20), alive(20)});
+  const SeedScore broken = seed({ended(Detection::broken, "", 3, Verdict::unavailable)});
   const struct {
     std::string about;
     std::vector<SeedScore> seeds;
@@ -173,15 +173,15 @@ TEST(MutantScore, IsKilledOnlyWhenEverySeedKilledIt) {
 }
 
 TEST(ControlScore, IsTheWorstVerdictOfItsRuns) {
-  RunOutcome unknown = alive(20);
+  RunScore unknown = alive(20);
   unknown.verdict = Verdict::unknown;
   const auto status = [](const std::vector<SeedScore>& seeds) { return control_score("clean", seeds).status; };
-  EXPECT_EQ(status({seed(1, {alive(20)}), seed(2, {alive(20)})}), "valid");
-  EXPECT_EQ(status({seed(1, {alive(20), unknown, alive(20)})}), "unknown");
-  EXPECT_EQ(status({seed(1, {unknown}), seed(2, {ended(RunEnd::killed, "liveness", 2, Verdict::unavailable)})}),
+  EXPECT_EQ(status({seed({alive(20)}), seed({alive(20)})}), "valid");
+  EXPECT_EQ(status({seed({alive(20), unknown, alive(20)})}), "unknown");
+  EXPECT_EQ(status({seed({unknown}), seed({ended(Detection::killed, "liveness", 2, Verdict::unavailable)})}),
             "unavailable");
-  EXPECT_EQ(status({seed(1, {ended(RunEnd::broken, "", 2, Verdict::unavailable)})}), "unavailable");
-  EXPECT_EQ(status({seed(1, {ended(RunEnd::failed, "", 2, Verdict::valid)})}), "harness-failure");
+  EXPECT_EQ(status({seed({ended(Detection::broken, "", 2, Verdict::unavailable)})}), "unavailable");
+  EXPECT_EQ(status({seed({ended(Detection::failed, "", 2, Verdict::valid)})}), "harness-failure");
 }
 
 TEST(Scores, ExitWithZeroOnlyWhenEverythingWasKilledAndNoControlRaisedAnAlarm) {

@@ -48,53 +48,38 @@ std::string lines_of(const std::vector<Score>& scores) {
   return lines;
 }
 
-std::string word(const json::object& object, const char* name) {
-  const json::value& value = object.at(name);
-  return value.is_null() ? std::string() : json::value_to<std::string>(value);
+// A field that is missing or null has the default value.
+template <typename Value>
+Value field_in(const json::value& object, const char* name) {
+  const json::value* value = object.as_object().if_contains(name);
+  return value == nullptr || value->is_null() ? Value{} : json::value_to<Value>(*value);
 }
 
-template <typename Number>
-Number number_in(const json::object& object, const char* name) {
-  const json::value* value = object.if_contains(name);
-  return value == nullptr ? Number{} : value->to_number<Number>();
+MutantScore mutant_of(const json::value& object) {
+  const auto status = field_in<std::string>(object, "status");
+  return {.name = field_in<std::string>(object, "name"),
+          .tier = parse_tier(field_in<std::string>(object, "tier"), "tier"),
+          .plan = field_in<std::string>(object, "plan"),
+          .status = status == "killed"   ? MutantStatus::killed
+                    : status == "broken" ? MutantStatus::broken
+                                         : MutantStatus::survived,
+          .by = field_in<std::string>(object, "by"),
+          .median_s = field_in<std::optional<double>>(object, "median_s"),
+          .max_s = field_in<std::optional<double>>(object, "max_s"),
+          .kills_s = field_in<std::vector<double>>(object, "kills_s"),
+          .runs = field_in<int>(object, "runs"),
+          .seeds = field_in<int>(object, "seeds"),
+          .killed_seeds = field_in<int>(object, "killed_seeds"),
+          .load_s = field_in<double>(object, "load_s"),
+          .detail = field_in<std::string>(object, "detail")};
 }
 
-std::optional<double> optional_number(const json::object& object, const char* name) {
-  const json::value& value = object.at(name);
-  return value.is_null() ? std::nullopt : std::optional(value.to_number<double>());
-}
-
-MutantScore mutant_of(const json::object& object) {
-  MutantScore score;
-  score.name = word(object, "name");
-  score.tier = parse_tiers(word(object, "tier"), "tier").front();
-  const std::string status = word(object, "status");
-  score.status = status == "killed"   ? MutantStatus::killed
-                 : status == "broken" ? MutantStatus::broken
-                                      : MutantStatus::survived;
-  score.by = word(object, "by");
-  score.median_s = optional_number(object, "median_s");
-  score.max_s = optional_number(object, "max_s");
-  if (const json::value* kills = object.if_contains("kills_s")) {
-    score.kills_s = json::value_to<std::vector<double>>(*kills);
-  }
-  score.runs = number_in<int>(object, "runs");
-  score.seeds = number_in<int>(object, "seeds");
-  score.killed_seeds = number_in<int>(object, "killed_seeds");
-  score.load_s = number_in<double>(object, "load_s");
-  if (object.contains("plan")) score.plan = word(object, "plan");
-  if (object.contains("detail")) score.detail = word(object, "detail");
-  return score;
-}
-
-ControlScore control_of(const json::object& object) {
-  ControlScore score;
-  score.name = word(object, "name");
-  score.status = word(object, "status");
-  score.runs = number_in<int>(object, "runs");
-  score.load_s = number_in<double>(object, "load_s");
-  if (object.contains("detail")) score.detail = word(object, "detail");
-  return score;
+ControlScore control_of(const json::value& object) {
+  return {.name = field_in<std::string>(object, "name"),
+          .status = field_in<std::string>(object, "status"),
+          .runs = field_in<int>(object, "runs"),
+          .load_s = field_in<double>(object, "load_s"),
+          .detail = field_in<std::string>(object, "detail")};
 }
 
 }  // namespace
@@ -107,9 +92,8 @@ Scores scores_from_json(std::string_view content, const std::string& file) {
   Scores scores;
   try {
     const json::value value = json::parse({content.data(), content.size()});
-    for (const json::value& one : value.at("mutants").as_array()) scores.mutants.push_back(mutant_of(one.as_object()));
-    for (const json::value& one : value.at("controls").as_array())
-      scores.controls.push_back(control_of(one.as_object()));
+    for (const json::value& one : value.at("mutants").as_array()) scores.mutants.push_back(mutant_of(one));
+    for (const json::value& one : value.at("controls").as_array()) scores.controls.push_back(control_of(one));
   } catch (const std::exception& error) {
     throw ConfigError(fmt::format("{}: invalid scores file ({}); regenerate it with `ordeal mutants --json {}`", file,
                                   error.what(), file));

@@ -31,7 +31,7 @@ std::size_t longest_name(const Scores& scores) {
 
 std::string tier_lines(const Scores& scores) {
   std::string lines;
-  for (const Tier tier : {Tier::t1, Tier::t2, Tier::t3, Tier::t4}) {
+  for (const Tier tier : {Tier::t1, Tier::t2, Tier::t3, Tier::t4, Tier::unrated}) {
     int total = 0, killed = 0, partly = 0, broken = 0;
     for (const MutantScore& score : scores.mutants) {
       if (score.tier != tier) continue;

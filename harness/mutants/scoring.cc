@@ -1,153 +1,118 @@
 #include "harness/mutants/scoring.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <poll.h>
 
-#include <list>
-#include <memory>
+#include <algorithm>
+#include <stdexcept>
 
-#include "harness/children/child.h"
+#include "harness/campaign/drawn_run.h"
+#include "harness/config/config_error.h"
 #include "harness/config/units.h"
-#include "harness/mutants/run_outcome.h"
 
 namespace ordeal::harness {
 namespace {
 
-namespace fs = std::filesystem;
-using namespace std::chrono_literals;
-using Clock = std::chrono::steady_clock;
-
-// Starting a cluster is not worth it for less load than this.
-constexpr auto least_load = 3s;
-
-// A trial that is in progress; its runs follow each other.
-class Playing {
- public:
-  Playing(std::size_t number, const Trial& trial, const ScoringOptions& options)
-      : number_(number), trial_(trial), options_(options) {
-    score_.seed = trial.seed;
-    start();
-  }
-
-  std::size_t number() const { return number_; }
-  int pollable() const { return child_->pollable(); }
-  const SeedScore& score() const { return score_; }
-  fs::path last_run() const { return fs::exists(store() / "latest") ? fs::canonical(store() / "latest") : store(); }
-
-  // Looks whether the child has ended, and starts the next one. True: the trial is over.
-  bool over() {
-    const std::optional<int> status = child_->wait_status();
-    if (!status) {
-      if (Clock::now() > give_up_at_) child_->kill();
-      return false;
-    }
-    child_.reset();
-    const EndedRun ended{.store = store(), .output = output(), .wait_status = *status};
-    const bool searched = plan().kind == ScoredPlan::Kind::campaign;
-    const RunOutcome outcome = searched ? outcome_of_search(ended, Clock::now() - began_) : outcome_of(ended);
-    const bool decided = add_run(score_, outcome);
-    // A search ends at its first failure. If that was a crash, the rest of the budget may still bring a proof.
-    const bool goes_on = searched ? outcome.end == RunEnd::broken : !decided;
-    if (!decided && score_.worst == checker::Verdict::valid) fs::remove_all(run_folder());
-    if (!goes_on || !more_to_run()) return true;
-    start();
-    return false;
-  }
-
- private:
-  fs::path run_folder() const {
-    return options_.folder / trial_.name / fmt::format("seed-{}", trial_.seed) / fmt::format("run-{}", run_);
-  }
-  fs::path store() const { return run_folder() / "store"; }
-  fs::path output() const { return run_folder() / "output.log"; }
-
-  std::chrono::nanoseconds left() const {
-    return trial_.budget - std::chrono::duration_cast<std::chrono::nanoseconds>(score_.load);
-  }
-  bool more_to_run() const { return left() >= least_load || score_.runs < trial_.least_runs; }
-
-  // The plan of the run that is in progress or begins now.
-  const ScoredPlan& plan() const { return trial_.plans[static_cast<std::size_t>(score_.runs) % trial_.plans.size()]; }
-
-  void start() {
-    run_ = score_.runs + 1;
-    fs::create_directories(run_folder());
-    began_ = Clock::now();
-    give_up_at_ = began_ + plan().patience;
-    child_ = std::make_unique<Child>(command(), output());
-  }
-
-  std::vector<std::string> command() const {
-    constexpr const char* subcommands[] = {"run", "scenario", "campaign"};
-    std::vector<std::string> words{options_.program.string(), subcommands[static_cast<int>(plan().kind)],
-                                   plan().file.string(),      "--binary",
-                                   trial_.binary.string(),    "--store",
-                                   store().string()};
-    words.insert(words.end(), {"--seed", std::to_string(seed_of_run(trial_.seed, score_.runs))});
-    if (plan().kind == ScoredPlan::Kind::campaign) {
-      const auto budget = std::chrono::duration_cast<std::chrono::milliseconds>(left());
-      words.insert(words.end(), {"--stop-on-failure", "--budget", plan_duration(budget)});
-      if (options_.jobs > 1) words.push_back(fmt::format("--jobs={}", options_.jobs));
-      if (!plan().without.empty()) words.push_back(fmt::format("--without={}", fmt::join(plan().without, ",")));
-      return words;
-    }
-    if (plan().kind == ScoredPlan::Kind::scenario) return words;
-    if (left() < plan().duration && score_.runs >= trial_.least_runs) {
-      const auto rest = std::chrono::duration_cast<std::chrono::milliseconds>(left());
-      words.insert(words.end(), {"--set", "duration=" + plan_duration(rest)});
-    }
-    return words;
-  }
-
-  const std::size_t number_;
-  const Trial& trial_;
-  const ScoringOptions& options_;
-  SeedScore score_;
-  int run_ = 0;
-  Clock::time_point began_, give_up_at_;
-  std::unique_ptr<Child> child_;
-};
-
-// A search has runs of its own at the same time, so it goes on alone.
-std::size_t at_once(const Trial& trial, const ScoringOptions& options) {
-  const bool searches = trial.plans.front().kind == ScoredPlan::Kind::campaign;
-  return searches ? 1 : static_cast<std::size_t>(options.jobs);
+bool is_search(const Trial& trial) {
+  return std::ranges::any_of(trial.plans, [](const ScoredPlan& plan) { return plan.campaign.has_value(); });
 }
 
-void wait_for_one(const std::list<Playing>& playing) {
-  std::vector<pollfd> ended;
-  for (const Playing& one : playing) ended.push_back({.fd = one.pollable(), .events = POLLIN, .revents = 0});
-  ::poll(ended.data(), ended.size(), 250);
+// Whether a run that proved nothing may be replaced by another.
+bool may_repeat(const Trial& trial) {
+  constexpr int max_repeats = 3;  // so that a trial also ends on a machine that stays overloaded
+  return trial.started - trial.running - trial.score.runs <= max_repeats;
+}
+
+std::optional<RunSpec> next_run_of(const Trial& trial) {
+  constexpr Seconds min_load{3};  // less is not worth starting a cluster
+  const bool search = is_search(trial);
+  const int number = search ? trial.started : trial.score.runs;
+  const Seconds left = trial.budget - trial.score.load;
+  const bool is_required = trial.score.runs + trial.running < trial.min_runs && may_repeat(trial);
+  if (trial.is_finished || (trial.running > 0 && !search) || (left < min_load && !is_required)) return std::nullopt;
+  const auto turn = static_cast<std::size_t>(number);
+  const ScoredPlan& plan = trial.plans[turn % trial.plans.size()];
+  if (plan.campaign) {
+    const auto run = drawn_run(*plan.campaign, trial.seed, turn / trial.plans.size() + 1);
+    return run ? std::optional(spec_of(*plan.campaign, *run)) : std::nullopt;
+  }
+  RunSpec run = plan.run;
+  run.seed = seed_of_run(trial.seed, number);
+  if (left < plan.duration && !is_required) {
+    run.overrides.push_back("duration=" + plan_duration(std::chrono::floor<std::chrono::milliseconds>(left)));
+  }
+  return run;
+}
+
+// Returns whether the run decides the trial.
+bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
+  const bool search = is_search(trial);
+  if (outcome.end == RunEnd::rejected && (!search || trial.checked == 0)) throw ConfigError(last_error(outcome.log));
+  if (outcome.end == RunEnd::skipped && !search) throw ConfigError(run.file + ": " + outcome.reason);
+  if (outcome.end == RunEnd::not_started && !search) throw std::runtime_error(last_error(outcome.log));
+  if (outcome.results) ++trial.checked;
+  const bool is_ignored =
+      search ? outcome.status == RunStatus::inconclusive : outcome.end == RunEnd::overloaded && may_repeat(trial);
+  if (is_ignored || outcome.status == RunStatus::passed) {
+    std::filesystem::remove_all(run.directory);
+  } else {
+    trial.evidence = run.directory;
+  }
+  // A search keeps the machine busy, so a cluster that does not start there is no evidence against the build.
+  const RunScore score =
+      search && !outcome.results ? RunScore{.end = Detection::failed, .detail = outcome.reason} : score_of(outcome);
+  if (is_ignored || !add_run(trial.score, score)) return false;
+  // A search continues after a crash, since a check may still prove the bug. It gives up on a build that never starts.
+  constexpr int max_runs_without_verdict = 8;
+  const bool never_starts = trial.checked == 0 && trial.score.runs >= max_runs_without_verdict;
+  return !search || trial.score.status == MutantStatus::killed || never_starts;
+}
+
+// `trials` is a single search, or contains none.
+void run_together(std::span<Trial> trials, const ScoringOptions& options) {
+  const auto began = std::chrono::steady_clock::now();
+  const auto update = [&](Trial& trial, bool is_decided) {
+    if (trial.is_finished) return;
+    SeedScore& score = trial.score;
+    if (is_search(trial)) score.load = score.length = std::chrono::steady_clock::now() - began;
+    const bool is_over_budget = score.load >= trial.budget && score.runs >= trial.min_runs;
+    trial.is_finished = is_decided || is_over_budget || (trial.running == 0 && !next_run_of(trial));
+    if (trial.is_finished && score.runs == 0) score.worst = checker::Verdict::unknown;
+    if (trial.is_finished) options.finished(trial);
+  };
+  const auto next = [&](std::size_t) -> std::optional<RunSpec> {
+    for (std::size_t id = 0; id < trials.size(); ++id) {
+      Trial& trial = trials[id];
+      std::optional<RunSpec> run = next_run_of(trial);
+      if (!run) continue;
+      ++trial.running;
+      run->id = id;
+      run->binary = trial.binary;
+      run->directory = options.directory / trial.name / fmt::format("seed-{}/run-{}", trial.seed, ++trial.started);
+      return run;
+    }
+    return std::nullopt;
+  };
+  const auto finished = [&](const RunSpec& run, const RunOutcome& outcome) {
+    Trial& trial = trials[run.id];
+    --trial.running;
+    if (!trial.is_finished) update(trial, count_run(trial, run, outcome));
+  };
+  const auto should_stop = [&] {
+    options.tick();
+    update(trials.front(), /*is_decided=*/false);  // the budget of a search also runs out between two runs
+    return std::ranges::all_of(trials, &Trial::is_finished);
+  };
+  run_batch({.next = next, .finished = finished, .should_stop = should_stop}, options.batch);
 }
 
 }  // namespace
 
-std::vector<std::optional<SeedScore>> play(const std::vector<Trial>& trials, const ScoringOptions& options) {
-  std::vector<std::optional<SeedScore>> scores(trials.size());
-  std::list<Playing> playing;
-  std::size_t next = 0;
-  while (next < trials.size() || !playing.empty()) {
-    if (options.interrupted()) break;  // destroying `playing` ends the children
-    while (next < trials.size() && playing.size() < at_once(trials[next], options)) {
-      playing.emplace_back(next, trials[next], options);
-      ++next;
-    }
-    wait_for_one(playing);
-    for (auto one = playing.begin(); one != playing.end();) {
-      if (!one->over()) {
-        ++one;
-        continue;
-      }
-      scores[one->number()] = one->score();
-      options.finished(one->number(), one->score(), one->last_run());
-      one = playing.erase(one);
-    }
-    std::vector<std::size_t> running;
-    for (const Playing& one : playing) running.push_back(one.number());
-    options.tick(running);
+void run_trials(std::span<Trial> trials, const ScoringOptions& options) {
+  for (auto first = trials.begin(); first != trials.end();) {
+    const auto last = is_search(*first) ? first + 1 : std::find_if(first, trials.end(), is_search);
+    run_together({first, last}, options);
+    first = last;
   }
-  return scores;
 }
 
 }  // namespace ordeal::harness

@@ -1,5 +1,4 @@
-// Runs mutants and controls, several at the same time, until every seed has killed its mutant or used up its budget. To
-// be called from the main thread, which must be the only one.
+// Tests builds as a batch, until each seed has killed its mutant or used up its budget. Main thread only.
 
 #pragma once
 
@@ -7,45 +6,47 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "harness/batch/run_batch.h"
+#include "harness/campaign/campaign.h"
 #include "harness/mutants/score.h"
 
 namespace ordeal::harness {
 
 struct ScoredPlan {
-  // A scenario has no budget and takes as long as it needs. A campaign uses the whole budget, with many runs at once.
-  enum class Kind : std::uint8_t { plan, scenario, campaign };
-
-  std::filesystem::path file;
-  Kind kind = Kind::plan;
-  std::vector<std::string> without{};    // for a campaign: scenarios that are left out
-  std::chrono::nanoseconds duration{0};  // for a plan: duration of the load
-  std::chrono::nanoseconds patience{0};  // a run that lasts longer counts as hanging
+  RunSpec run{};                         // a plan or scenario
+  std::chrono::nanoseconds duration{0};  // of a plan's load
+  std::optional<Campaign> campaign{};    // generates the runs instead
 };
 
-// One seed of one mutant or control.
+// One seed of one build. Its runs follow each other, beside those of other trials, and its budget is time under load.
+// A trial with a campaign is a search: it has the whole machine, and counts the wall-clock time that a user would wait.
 struct Trial {
   std::string name;
-  std::filesystem::path binary;
+  std::filesystem::path binary;   // empty: the target's own
   std::vector<ScoredPlan> plans;  // the runs take turns through them
   std::uint64_t seed = 1;
-  std::chrono::nanoseconds budget{0};  // of load
-  int least_runs = 0;                  // even if they need more than the budget
+  Seconds budget{0};
+  int min_runs = 1;  // even if they exceed the budget
+  // Filled in by run_trials():
+  SeedScore score{};
+  std::filesystem::path evidence{};           // the last run that counted and did not pass
+  int started = 0, running = 0, checked = 0;  // runs
+  bool is_finished = false;                   // stays false after an interruption
 };
 
 struct ScoringOptions {
-  std::filesystem::path program;  // the path of `ordeal`
-  std::filesystem::path folder;   // keeps the decisive runs; the others are removed
-  int jobs = 1;                   // runs at the same time; 1: a search has as many as the machine bears
-  std::function<void(std::size_t trial, const SeedScore& score, const std::filesystem::path& run)> finished;
-  std::function<void(const std::vector<std::size_t>& running)> tick;  // called about four times a second
-  std::function<bool()> interrupted;                                  // called as often; true: stop at once
+  BatchOptions batch{};
+  std::filesystem::path directory;  // keeps the runs that did not pass
+  std::function<void(const Trial&)> finished = [](const Trial&) {};
+  std::function<void()> tick = [] {};  // called at least four times a second
 };
 
-// The score of each trial, in the same order; nullopt: interrupted before the trial was finished. Throws what
-// outcome_of(EndedRun) throws, and std::system_error.
-std::vector<std::optional<SeedScore>> play(const std::vector<Trial>& trials, const ScoringOptions& options);
+// Throws if a run is rejected (ConfigError) or cannot start, because then no run can measure anything.
+void run_trials(std::span<Trial> trials, const ScoringOptions& options);
 
 }  // namespace ordeal::harness

@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/campaign/campaign_index.h"
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
@@ -16,29 +15,25 @@ namespace {
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 
-// ordeal run PLAN --binary FILE --store DIR --seed N [--set duration=D], or
-// ordeal scenario FILE --binary FILE --store DIR --seed N, or
-// ordeal campaign FILE --binary FILE --store DIR --seed N --stop-on-failure --budget D [--jobs=N] [--without=NAMES]
+// ordeal run|scenario FILE --run-dir DIR --binary FILE --seed N [--set duration=D]
 constexpr const char* script = R"(#!/bin/sh
 here=$(dirname "$0")
-binary=$(basename "$4"); store=$6; seed=$8
+binary=$(basename "$6"); run=$4; seed=$8
 echo "$1 $binary $(basename "$2") $seed ${10}" >>"$here/calls"
-[ "$1" = campaign ] && {
-  echo "begins ${12}" >>"$here/searches"; cp -r "$here/searched-$seed" "$store"; echo ends >>"$here/searches"; exit 1
-}
-mkdir -p "$store/run"; ln -sfn run "$store/latest"
+mkdir -p "$run"; exec >&2
 end=$binary
+[ "$binary" = by-plan ] && end=$2
 [ "$binary" = killed-in-third-run ] && { end=valid; [ "$seed" = 2001 ] && end=killed; }
 case $end in
   usage) echo "ordeal: error: plan.yaml:1:1: bad plan"; exit 254 ;;
   no-sandbox) echo "ordeal: error: no namespaces here; ask the machine's owner"; exit 255 ;;
-  never-ready) echo '{"value":"run-began"}' >"$store/run/history.jsonl"
+  never-ready) echo '{"value":"run-began"}' >"$run/history.jsonl"
     echo "ordeal: error: n1: ended before all nodes were ready"; exit 255 ;;
-  crashed-ordeal) echo '{"value":"load-began"}' >"$store/run/history.jsonl"; kill -SEGV $$ ;;
-  hangs) echo '{"value":"load-began"}' >"$store/run/history.jsonl"; exec sleep 1000 ;;
+  crashed-ordeal) echo '{"value":"load-began"}' >"$run/history.jsonl"; kill -SEGV $$ ;;
+  hangs) echo '{"value":"load-began"}' >"$run/history.jsonl"; exec sleep 1000 ;;
 esac
-echo '{"value":"load-began"}' >"$store/run/history.jsonl"
-cp "$here/$end.json" "$store/run/results.json"
+echo '{"value":"load-began"}' >"$run/history.jsonl"
+cp "$here/$end.json" "$run/results.json"
 [ "$end" = valid ]
 )";
 
@@ -51,6 +46,8 @@ class Scoring : public testing::Test {
     results.load_ended = 20s;
     results.ended = 21s;
     folder_.write("valid.json", to_json(results));
+    results.overloaded = 20s;
+    folder_.write("overloaded.json", to_json(results));
     results.load_ended = 3s;
     results.ended = 4s;
     results.verdict = checker::Verdict::invalid;
@@ -65,34 +62,29 @@ class Scoring : public testing::Test {
     Trial trial;
     trial.name = name;
     trial.binary = "/bin/" + name;
-    trial.plans = {{.file = "kills.yaml", .duration = 20s, .patience = 1min}};
+    trial.plans = {{.run = {.file = "kills.yaml"}, .duration = 20s}};
     trial.seed = seed;
     trial.budget = 50s;
     return trial;
   }
 
-  // What the search with this seed leaves: a run for each of these ends.
-  void let_search_find(std::uint64_t seed, const std::vector<std::string>& ends) {
-    const fs::path store = folder_.path() / ("searched-" + std::to_string(seed));
-    CampaignIndex index(store);
-    const std::int64_t night = index.begin_campaign({.name = "general", .folder = "night"});
-    std::uint64_t number = 0;
-    for (const std::string& end : ends) {
-      const fs::path run = fs::path("night") / end;
-      fs::create_directories(store / run);
-      fs::copy_file(folder_.path() / (end + ".json"), store / run / "results.json");
-      const RunStatus outcome = end == "valid" ? RunStatus::passed : RunStatus::failed;
-      index.add_run(night, {.number = ++number, .outcome = outcome, .folder = run.string()}, std::nullopt);
-    }
+  // A search with one run for each of these ends.
+  static Trial search(const std::vector<std::string>& ends, const std::string& build = "by-plan") {
+    Campaign campaign{.builds = {{}}, .seeds = {7}};
+    for (const std::string& end : ends) campaign.plans.push_back({.file = end});
+    Trial searching = trial(build);
+    searching.plans = {{.campaign = campaign}};
+    searching.budget = 1h;
+    return searching;
   }
 
-  std::vector<std::optional<SeedScore>> played(const std::vector<Trial>& trials, int jobs = 1) {
-    return play(trials, {.program = program(),
-                         .folder = folder_.path() / "runs",
-                         .jobs = jobs,
-                         .finished = [this](std::size_t, const SeedScore&, const fs::path& run) { kept_ = run; },
-                         .tick = [](const auto&) {},
-                         .interrupted = [this] { return interrupted_; }});
+  std::vector<std::optional<SeedScore>> scored(std::vector<Trial> trials, int jobs = 1) {
+    run_trials(trials, {.batch = {.jobs = jobs, .program = program(), .interrupted = [this] { return interrupted_; }},
+                        .directory = folder_.path() / "runs",
+                        .finished = [this](const Trial& one) { kept_ = one.evidence; }});
+    std::vector<std::optional<SeedScore>> scores;
+    for (const Trial& one : trials) scores.push_back(one.is_finished ? std::optional(one.score) : std::nullopt);
+    return scores;
   }
 
   std::string calls() const { return text_of(folder_.path() / "calls"); }
@@ -103,7 +95,7 @@ class Scoring : public testing::Test {
 };
 
 TEST_F(Scoring, RunsUntilTheBudgetOfLoadIsUsedUp) {
-  const auto scores = played({trial("valid")});
+  const auto scores = scored({trial("valid")});
   EXPECT_EQ(scores.at(0)->status, MutantStatus::survived);
   EXPECT_EQ(scores.at(0)->load, Seconds(60));
   EXPECT_EQ(calls(), "run valid kills.yaml 1 \nrun valid kills.yaml 1001 \nrun valid kills.yaml 2001 duration=10s\n");
@@ -111,7 +103,7 @@ TEST_F(Scoring, RunsUntilTheBudgetOfLoadIsUsedUp) {
 }
 
 TEST_F(Scoring, StopsAtTheRunThatKilledAndKeepsIt) {
-  const auto scores = played({trial("killed-in-third-run"), trial("killed", 2)}, 2);
+  const auto scores = scored({trial("killed-in-third-run"), trial("killed", 2)}, 2);
   EXPECT_EQ(scores.at(0)->status, MutantStatus::killed);
   EXPECT_EQ(scores.at(0)->by, "set");
   EXPECT_EQ(scores.at(0)->runs, 3);
@@ -122,77 +114,79 @@ TEST_F(Scoring, StopsAtTheRunThatKilledAndKeepsIt) {
 
 TEST_F(Scoring, TakesItsPlansInTurnAndAllOfThemWhenAsked) {
   Trial clean = trial("valid");
-  clean.plans.push_back({.file = "partitions.yaml", .duration = 20s, .patience = 1min});
+  clean.plans.push_back({.run = {.file = "partitions.yaml"}, .duration = 20s});
   clean.budget = 0s;
-  clean.least_runs = 3;
-  EXPECT_EQ(played({clean}).at(0)->runs, 3);
+  clean.min_runs = 3;
+  EXPECT_EQ(scored({clean}).at(0)->runs, 3);
   EXPECT_EQ(calls(), "run valid kills.yaml 1 \nrun valid partitions.yaml 1001 \nrun valid kills.yaml 2001 \n");
 }
 
 TEST_F(Scoring, AScenarioIsPlayedAgainAndAgainWithASeedForWhatItDrawsAndNoDuration) {
   Trial trial = Scoring::trial("valid");
-  trial.plans = {{.file = "split-brain.yaml", .kind = ScoredPlan::Kind::scenario, .patience = 1min}};
+  trial.plans = {{.run = {.is_scenario = true, .file = "split-brain.yaml"}}};
   trial.budget = 30s;
-  EXPECT_EQ(played({trial}).at(0)->runs, 2);
+  EXPECT_EQ(scored({trial}).at(0)->runs, 2);
   EXPECT_EQ(calls(), "scenario valid split-brain.yaml 1 \nscenario valid split-brain.yaml 1001 \n");
 }
 
-TEST_F(Scoring, ASearchCountsForWhatItsFailedRunsProve) {
-  let_search_find(1, {"valid", "killed"});
-  Trial trial = Scoring::trial("any");
-  trial.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .without = {"a", "b"}, .patience = 1min}};
-  const SeedScore score = played({trial}).at(0).value();
-  EXPECT_EQ(score.status, MutantStatus::killed);
-  EXPECT_EQ(score.by, "set");
-  EXPECT_EQ(calls(), "campaign any general 1 --budget\n");
-}
-
-TEST_F(Scoring, ASearchThatEndedAtACrashGoesOnForAProof) {
+TEST_F(Scoring, ASearchContinuesUntilACheckProvesTheBug) {
   Results crashed;
+  crashed.verdict = checker::Verdict::unavailable;
   crashed.exits.push_back({.node = "n1", .time = 1s, .expected = false, .status = "signal 6", .last_lines = {}});
   folder_.write("crashed.json", to_json(crashed));
-  let_search_find(1, {"crashed"});
-  let_search_find(1001, {"killed"});
-  Trial search = trial("any");
-  search.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .patience = 1min}};
-  const SeedScore score = played({search}).at(0).value();
-  EXPECT_EQ(score.status, MutantStatus::killed);
-  EXPECT_EQ(score.runs, 2);
+  const struct {
+    std::vector<std::string> ends;
+    MutantStatus status;
+    int runs;
+  } table[] = {{{"valid", "killed", "valid"}, MutantStatus::killed, 2},
+               {{"crashed", "no-sandbox", "killed"}, MutantStatus::killed, 3},
+               {{"crashed", "valid"}, MutantStatus::broken, 2},
+               {{"overloaded", "valid"}, MutantStatus::survived, 1},
+               {std::vector<std::string>(20, "never-ready"), MutantStatus::broken, 8}};
+  for (const auto& row : table) {
+    const SeedScore score = scored({search(row.ends)}).at(0).value();
+    EXPECT_EQ(score.status, row.status) << row.ends.front();
+    EXPECT_EQ(score.runs, row.runs) << row.ends.front();
+    EXPECT_EQ(score.by, row.status == MutantStatus::killed ? "set" : "");
+  }
 }
 
-TEST_F(Scoring, SearchesGoOnOneAfterAnotherEachWithAllTheRunsAtOnce) {
-  let_search_find(1, {});
-  Trial search = trial("any");
-  search.plans = {{.file = "general", .kind = ScoredPlan::Kind::campaign, .patience = 1min}};
-  played({search, search, search}, 4);
-  EXPECT_EQ(text_of(folder_.path() / "searches"),
-            "begins --jobs=4\nends\nbegins --jobs=4\nends\nbegins --jobs=4\nends\n");
+TEST_F(Scoring, SearchesFollowEachOtherWithTheirRunsInParallel) {
+  const auto scores = scored({search({"hangs", "killed"}), search({"last"}, "valid")}, 4);
+  EXPECT_EQ(scores.at(0)->status, MutantStatus::killed);
+  EXPECT_TRUE(calls().ends_with("run valid last 7 \n")) << calls();
+}
+
+TEST_F(Scoring, OverloadedRunsNeverMakeAControlValid) {
+  for (const auto& score : scored({trial("overloaded"), search({"overloaded"})})) {
+    EXPECT_EQ(score->worst, checker::Verdict::unknown);
+  }
 }
 
 TEST_F(Scoring, CallsBrokenWhatFormsNoCluster) {
-  const auto scores = played({trial("never-ready")});
+  const auto scores = scored({trial("never-ready")});
   EXPECT_EQ(scores.at(0)->status, MutantStatus::broken);
   EXPECT_EQ(scores.at(0)->detail, "the cluster did not start: n1: ended before all nodes were ready");
   EXPECT_FALSE(scores.at(0)->failed);
 }
 
 TEST_F(Scoring, NeverBlamesTheTargetForTheHarness) {
-  EXPECT_TRUE(played({trial("crashed-ordeal")}).at(0)->failed);
-  EXPECT_THROW(played({trial("no-sandbox")}), std::runtime_error);
-  EXPECT_THROW(played({trial("usage")}), ConfigError);
+  EXPECT_TRUE(scored({trial("crashed-ordeal")}).at(0)->failed);
+  EXPECT_THROW(scored({trial("no-sandbox")}), std::runtime_error);
+  EXPECT_THROW(scored({trial("usage")}), ConfigError);
 }
 
 TEST_F(Scoring, GivesUpARunThatHangs) {
   Trial hanging = trial("hangs");
-  hanging.plans.front().patience = 10ms;
-  const auto scores = played({hanging});
+  hanging.plans.front().run.limits.timeout = 10ms;
+  const auto scores = scored({hanging});
   EXPECT_TRUE(scores.at(0)->failed);
-  EXPECT_EQ(scores.at(0)->detail.substr(0, 34), "ordeal itself ended with signal 9:");
+  EXPECT_EQ(scores.at(0)->detail, "ordeal hung and was killed");
 }
 
 TEST_F(Scoring, LeavesOutWhatWasInterrupted) {
   interrupted_ = true;
-  EXPECT_FALSE(played({trial("valid")}).at(0).has_value());
+  EXPECT_FALSE(scored({trial("valid")}).at(0).has_value());
 }
 
 }  // namespace

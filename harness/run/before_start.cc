@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "harness/cluster/find_binary.h"
+#include "harness/cluster/probe_cache.h"
 #include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/sandbox/sandbox.h"
@@ -93,15 +94,20 @@ void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, co
 }
 
 void require_mechanisms(const Mechanisms& mechanisms) {
-  const auto refuse_if = [](const std::string& why, const std::string& faults) {
-    if (!why.empty()) throw SandboxError(fmt::format("{} faults are unavailable", faults), why);
+  const auto require = [&](Mechanism mechanism, const std::string& faults, auto why_unavailable) {
+    if (!mechanisms.contains(mechanism)) return;
+    cached_probe(faults, {}, [&] {
+      if (const std::string why = why_unavailable(); !why.empty())
+        throw SandboxError(faults + " faults are unavailable", why);
+      return "available";
+    });
   };
-  if (mechanisms.contains(Mechanism::clocks)) refuse_if(nemesis::why_no_clock_control(), "clock");
-  if (mechanisms.contains(Mechanism::disks)) refuse_if(nemesis::why_no_disk_filter(), "disk");
-  if (mechanisms.contains(Mechanism::packets)) {
+  require(Mechanism::clocks, "clock", nemesis::why_no_clock_control);
+  require(Mechanism::disks, "disk", nemesis::why_no_disk_filter);
+  require(Mechanism::packets, "packet", [] {
     const Probe queue = probe_packets();
-    if (!queue.works) throw SandboxError("packet faults are unavailable: " + queue.detail, queue.cure);
-  }
+    return queue.works ? "" : queue.detail + "; " + queue.cure;
+  });
 }
 
 void require_target_for(const nemesis::NemesisSpec& faults, const Target& target, const std::filesystem::path& binary) {

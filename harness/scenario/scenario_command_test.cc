@@ -104,7 +104,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
   const EndedProgram strict = ordeal({"scenario", name, "--steps", "--target", folder_.write("apart.yaml", target)});
   EXPECT_EQ(strict.exit_code, 1) << strict.output;
   EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: expected the value 1, got nil"), HasSubstr("-> ok, 1"),
-                                   HasSubstr("linearizable: stale read, not linearizable")));
+                                   HasSubstr("stale read, not linearizable")));
   const std::string weak = folder_.write("apart.yaml", target + "consistency: linearizable-writes\n");
   const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
   EXPECT_EQ(allowed.exit_code, 0) << allowed.output;

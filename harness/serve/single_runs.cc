@@ -16,12 +16,13 @@ constexpr std::size_t most_compared = 5000;  // by one call: microseconds each, 
 constexpr std::size_t saved_at_once = 500;
 
 RunRow row_of(const Results& results, const std::string& folder) {
+  const RunOutcome outcome = classify_run(results);
   RunRow run{.plan = results.plan,
              .build = std::filesystem::path(results.build.program).filename().string(),
              .seed = results.seed,
              .started = results.started.empty() ? time_in(folder) : results.started,
-             .outcome = counted_as(results),
-             .why = why_not_passed(results),
+             .outcome = outcome.status,
+             .why = outcome.reason,
              .folder = folder,
              .kept = Kept::all};
   tell_results(results, run);
@@ -75,7 +76,7 @@ std::optional<RunRow> SingleRuns::read(const std::string& folder) const {
     return row_of(results_from_json(store_.read(file, longest_results), file), folder);
   } catch (const std::exception& damaged) {
     return RunRow{.started = time_in(folder),
-                  .outcome = RunStatus::silent,
+                  .outcome = RunStatus::inconclusive,
                   .verdict = "unknown",
                   .why = damaged.what(),
                   .folder = folder,

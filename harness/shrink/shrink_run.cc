@@ -146,7 +146,7 @@ class Shrink {
   Rate measure(const auto& playable, int wanted) {
     ReplayOptions all = options_for_runs();
     all.times = runs_at_the_end;
-    all.enough = [&](const ReplayTally& tally) {
+    all.is_enough = [&](const ReplayTally& tally) {
       return tally.rate.runs - tally.rate.failed > runs_at_the_end - wanted;
     };
     return replay(with(playable), all).rate;
@@ -169,15 +169,16 @@ class Shrink {
   Rate ask(const RecordedRun& run, const std::function<bool(const Rate&)>& enough) {
     ReplayOptions question = options_for_runs();
     question.times = most_runs_a_question;
-    question.enough = [&](const ReplayTally& tally) { return enough(tally.rate); };
-    question.ended = [&](const Replay& replay, const ReplayTally&) {
-      if (replay.run.outcome != RunStatus::failed || !replay.run.results) return;
-      const Results& results = *replay.run.results;
+    question.is_enough = [&](const ReplayTally& tally) { return enough(tally.rate); };
+    question.finished = [&](const RunSpec&, const RunOutcome& outcome) {
+      if (outcome.status != RunStatus::failed) return;
+      const Results& results = *outcome.results;
       slowest_failure_ = std::max(slowest_failure_, results.load_ended - results.load_began);
     };
     slowest_failure_ = {};
     const ReplayTally tally = replay(run, question);
-    if (tally.rate.runs == 0 && tally.silent > 0) options_.say("all runs were inconclusive: " + tally.why_silent);
+    if (tally.rate.runs == 0 && tally.inconclusive > 0)
+      options_.say("all runs were inconclusive: " + tally.last_reason);
     has_counted_ = has_counted_ || tally.rate.runs > 0;
     return tally.rate;
   }
@@ -204,13 +205,11 @@ class Shrink {
   }
 
   ReplayOptions options_for_runs() {
-    return {.program = options_.program,
+    return {.batch = {.jobs = options_.jobs, .program = options_.program, .interrupted = options_.interrupted},
             .binary = options_.binary,
-            .folder = options_.folder / std::to_string(++question_),
-            .jobs = options_.jobs,
-            .other_seeds = true,
-            .like = run_.results->fingerprint,
-            .interrupted = options_.interrupted};
+            .directory = options_.folder / std::to_string(++question_),
+            .vary_seed = true,
+            .like = run_.results->fingerprint};
   }
 
   Shrunk result_of(const auto& best, std::size_t size, std::size_t size_before) const {

@@ -1,0 +1,167 @@
+#include "harness/batch/run_batch.h"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <csignal>
+#include <list>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "harness/batch/machine_use.h"
+#include "harness/batch/throttle.h"
+#include "harness/cluster/probe_cache.h"
+#include "harness/run/directory/run_folder.h"
+#include "os/process.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+class BatchLoop {
+ public:
+  BatchLoop(const Batch& batch, const BatchOptions& options) : batch_(batch), options_(options) {}
+
+  BatchEnd run() {
+    while (true) {
+      if (end_ == BatchEnd::complete) cancel_if_requested();
+      while (end_ == BatchEnd::complete && has_capacity()) {
+        std::optional<RunSpec> next = batch_.next(jobs_.size());
+        if (!next) break;
+        start(std::move(*next));
+      }
+      if (jobs_.empty()) return end_;
+      wait();
+      jobs_.remove_if([&](Job& job) { return collect(job); });
+    }
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  struct Job {
+    RunSpec spec;
+    fs::path log;
+    Throttle::Moment began;
+    Clock::time_point deadline;
+    os::Process process;
+    bool killed = false;
+  };
+
+  void cancel_if_requested() {
+    if (!options_.interrupted() && !batch_.should_stop()) return;
+    end_ = options_.interrupted() ? BatchEnd::interrupted : BatchEnd::stopped;
+    for (Job& job : jobs_) {
+      job.process.signal(SIGTERM);
+      if (end_ == BatchEnd::stopped) job.deadline = Clock::now() + batch_.grace;
+    }
+  }
+
+  bool has_capacity() const {
+    constexpr double min_free_memory = 0.25;
+    if (jobs_.empty()) return true;
+    if (options_.jobs == 0 && jobs_.back().spec.limits.uses_hosts) return false;
+    return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs : throttle_.limit()) &&
+           free_memory() >= min_free_memory;
+  }
+
+  void start(RunSpec spec) {
+    if (spec.series.empty()) {
+      fs::remove_all(spec.directory);  // left by a batch that was killed
+      fs::create_directories(fs::absolute(spec.directory).parent_path());
+    } else {
+      const auto now = std::chrono::system_clock::now();
+      spec.directory =
+          RunFolder::create(spec.series.parent_path(), spec.series.filename(), spec.seed.value_or(0), now).path();
+    }
+    const fs::path log = spec.directory.string() + ".log";
+    write_file(log, "");  // its error explains what is wrong with the store
+    const os::Descriptor errors = os::open_file(log, O_WRONLY | O_APPEND);
+    const os::Command command{
+        .arguments = command_line(options_.program, spec), .errors = errors.get(), .dies_with_thread = true};
+    jobs_.push_back({.spec = spec,
+                     .log = log,
+                     .began = throttle_.now(),
+                     .deadline = Clock::now() + spec.limits.timeout,
+                     .process = os::Process(command)});
+  }
+
+  void wait() {
+    constexpr std::chrono::milliseconds poll_interval{250}, idle_window{750};
+    std::vector<pollfd> exits;
+    for (Job& job : jobs_) {
+      job.killed = Clock::now() >= job.deadline;
+      if (job.killed) job.process.kill();
+      exits.push_back({.fd = job.process.pollable(), .events = POLLIN, .revents = 0});
+    }
+    ::poll(exits.data(), exits.size(), poll_interval.count());
+    if (Clock::now() < sampled_at_ + idle_window) return;
+    const ProcessorTime before = std::exchange(cpu_time_, processor_time());
+    throttle_.observe_idle(idle_share(before, cpu_time_), static_cast<int>(jobs_.size()));
+    sampled_at_ = Clock::now();
+  }
+
+  // Returns false while the job is running.
+  bool collect(Job& job) {
+    const std::optional<int> status = job.process.wait_status();
+    if (!status) return false;
+    const std::string log = read_file(job.log);
+    RunOutcome outcome = classify_run(job.spec.directory, *status, log);
+    if (job.killed && !outcome.results && outcome.end != RunEnd::crashed) {
+      outcome = {.end = RunEnd::hung, .reason = "ordeal hung and was killed"};
+    }
+    outcome.log = log;
+    throttle_.observe(job.began, outcome.saw_overload());
+    // A batch system signals all processes of a job, so a run may end before the loop has cancelled it.
+    const bool cancelled = end_ != BatchEnd::complete || options_.interrupted();
+    const bool counts = !cancelled || outcome.status == RunStatus::failed || outcome.end == RunEnd::crashed;
+    std::error_code ignored;  // leftover files do no harm
+    if (outcome.results || !counts) fs::remove(job.log, ignored);
+    if (!counts && job.spec.series.empty()) fs::remove_all(job.spec.directory, ignored);
+    if (counts) batch_.finished(job.spec, outcome);
+    return true;
+  }
+
+  const Batch& batch_;
+  const BatchOptions& options_;
+  const ProbeCache probe_cache_;
+  Throttle throttle_{2 * usable_cpus(), 16 * usable_cpus()};
+  std::list<Job> jobs_;
+  BatchEnd end_ = BatchEnd::complete;
+  Clock::time_point sampled_at_ = Clock::now();
+  ProcessorTime cpu_time_ = processor_time();
+};
+
+}  // namespace
+
+BatchEnd run_batch(const Batch& batch, const BatchOptions& options) {
+  return BatchLoop(batch, options).run();
+}
+
+BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options) {
+  std::size_t started = 0, reported = 0;
+  std::set<std::size_t> repeats;
+  std::map<std::size_t, std::pair<RunSpec, RunOutcome>> unreported;
+  const auto next = [&](std::size_t running) -> std::optional<RunSpec> {
+    if (!repeats.empty()) return running == 0 ? std::optional(runs[*repeats.begin()]) : std::nullopt;
+    if (started == runs.size()) return std::nullopt;
+    runs[started].id = started;
+    return runs[started++];
+  };
+  const auto collect = [&](const RunSpec& run, const RunOutcome& outcome) {
+    const bool was_repeated = repeats.erase(run.id) > 0;
+    if (!was_repeated && outcome.status == RunStatus::inconclusive && outcome.saw_overload()) {
+      repeats.insert(run.id);
+      return;
+    }
+    unreported.try_emplace(run.id, run, outcome);
+    while (unreported.contains(reported)) std::apply(finished, unreported.extract(reported++).mapped());
+  };
+  const BatchEnd end = run_batch({.next = next, .finished = collect}, options);
+  for (const auto& [id, run] : unreported) std::apply(finished, run);  // an interruption leaves gaps
+  return end;
+}
+
+}  // namespace ordeal::harness

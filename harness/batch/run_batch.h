@@ -1,0 +1,47 @@
+// The loop that executes runs in parallel, each as a child process. It limits their number (throttle.h), kills a run
+// that hangs, classifies each run, and stops at an interruption. No run outlives the call. The log of a run without
+// results stays in DIRECTORY.log. Main thread only.
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "harness/batch/run_outcome.h"
+#include "harness/batch/run_spec.h"
+#include "harness/run/process/interruption.h"
+
+namespace ordeal::harness {
+
+struct BatchOptions {
+  int jobs = 0;  // runs in parallel; 0: as many as the machine sustains
+  std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe");
+  std::function<bool()> interrupted = harness::interrupted;
+};
+
+// `run.directory` is set, even for a run of a series.
+using RunHandler = std::function<void(const RunSpec& run, const RunOutcome& outcome)>;
+
+struct Batch {
+  // Called whenever another run may start. nullopt: none for now; the batch is complete if none is running either.
+  std::function<std::optional<RunSpec>(std::size_t running)> next;
+  RunHandler finished;
+  std::function<bool()> should_stop = [] { return false; };  // called after each run, and four times a second
+  std::chrono::nanoseconds grace{0};  // how long runs may take to write their results after should_stop()
+};
+
+enum class BatchEnd : std::uint8_t { complete, stopped, interrupted };
+
+// A stop or an interruption cancels the running runs. A cancelled run is reported only if it has failed or crashed,
+// because any other outcome may result from the signal. Otherwise its directory is removed, unless it is in a series.
+BatchEnd run_batch(const Batch& batch, const BatchOptions& options);
+
+// Executes a fixed list and reports in the order of the list, with the position as `id`. Each of these runs needs an
+// outcome of its own, so a run that was inconclusive on an overloaded machine is repeated once, alone.
+BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options);
+
+}  // namespace ordeal::harness

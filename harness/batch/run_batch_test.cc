@@ -1,0 +1,133 @@
+#include "harness/batch/run_batch.h"
+
+#include <gmock/gmock.h>
+
+#include "harness/cluster/probe_cache.h"
+#include "harness/cluster/testing/temporary_folder.h"
+#include "harness/report/model/results_json.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+using namespace std::chrono_literals;
+using ::testing::ElementsAre;
+
+// In place of ordeal, a shell executes the `file` of each run as a script.
+class RunBatch : public testing::Test {
+ protected:
+  RunBatch() {
+    fs::permissions(options_.program, fs::perms::owner_all);
+    Results results;
+    results.load_ended = 4s;
+    root_.write("valid", to_json(results));
+    results.overloaded = 1s;
+    root_.write("overloaded", to_json(results));
+    results.verdict = checker::Verdict::invalid;
+    root_.write("invalid", to_json(results));
+  }
+
+  RunSpec run(const std::string& script) {
+    return {.file = script, .directory = root_.path() / std::to_string(runs_++)};
+  }
+  bool exists(const char* name) const { return fs::exists(root_.path() / name); }
+
+  std::vector<std::string> reports_of(const std::vector<RunSpec>& runs) {
+    std::vector<std::string> reports;
+    const auto report = [&](const RunSpec& one, const RunOutcome& outcome) {
+      reports.push_back(std::to_string(one.id) + " " +
+                        (outcome.reason.empty() ? label_of(outcome.status) : outcome.reason));
+    };
+    run_in_order(runs, report, options_);
+    return reports;
+  }
+
+  TemporaryFolder root_;
+  int runs_ = 0;
+  BatchOptions options_{.jobs = 3, .program = root_.write("ordeal", R"sh(#!/bin/sh
+cd "$(dirname "$0")"; run=$4; mkdir -p "$run"
+end() { cp "$1" "$run/results.json"; exit; }
+await() { until [ -e "$1" ]; do sleep 0.01; done; }
+eval "$2"
+)sh")};
+};
+
+TEST_F(RunBatch, RunsInParallelAndReportsInOrder) {
+  EXPECT_THAT(
+      reports_of({run("await 3; end valid"), run("end invalid"), run("end valid"), run("echo why >&2; exit 255")}),
+      ElementsAre("0 passed", "1 FAILED", "2 passed", "3 ordeal ended with exit status 255: why"));
+  EXPECT_FALSE(exists("0.log"));
+  EXPECT_TRUE(exists("3.log"));
+}
+
+TEST_F(RunBatch, KeepsAFixedNumberOfJobsAndOtherwiseRunsAloneOnHosts) {
+  for (const int jobs : {3, 0}) {
+    options_.jobs = jobs;
+    std::size_t most = 0, left = 8;
+    const auto next = [&](std::size_t running) -> std::optional<RunSpec> {
+      most = std::max(most, running + 1);
+      if (left == 0) return std::nullopt;
+      --left;
+      RunSpec spec = run("end overloaded");
+      spec.limits.uses_hosts = true;
+      return spec;
+    };
+    EXPECT_EQ(run_batch({.next = next, .finished = [](auto&, auto&) {}}, options_), BatchEnd::complete);
+    EXPECT_EQ(most, jobs == 0 ? 1U : 3U);
+  }
+}
+
+TEST_F(RunBatch, KillsARunThatHangs) {
+  RunSpec hanging = run("await never");
+  hanging.limits.timeout = 0s;
+  EXPECT_THAT(reports_of({hanging}), ElementsAre("0 ordeal hung and was killed"));
+}
+
+TEST_F(RunBatch, RepeatsAnOverloadedRunOfAListOnce) {
+  EXPECT_THAT(reports_of({run("mkdir tried && end overloaded; end valid"), run("echo >>attempts; end overloaded")}),
+              ElementsAre("0 passed", "1 the machine was overloaded"));
+  EXPECT_EQ(content_of(root_.path() / "attempts"), "\n\n");
+}
+
+TEST_F(RunBatch, ReportsOnlyFailuresAmongInterruptedRunsAndStartsNoMore) {
+  options_.jobs = 2;
+  options_.interrupted = [&] { return exists("a") && exists("b"); };
+  EXPECT_THAT(reports_of({run("trap 'end valid' TERM; : >a; await never"),
+                          run("trap 'end invalid' TERM; : >b; await never"), run(": >c")}),
+              ElementsAre("1 FAILED"));
+  EXPECT_FALSE(exists("0") || exists("0.log") || exists("c"));
+}
+
+TEST_F(RunBatch, StopsAnEndlessBatchEvenIfItsRunsIgnoreTheSignal) {
+  const Batch endless{.next = [&](std::size_t) { return run("trap '' TERM; : >a; await never"); },
+                      .finished = [](auto&, auto& outcome) { ADD_FAILURE() << outcome.reason; },
+                      .should_stop = [&] { return exists("a"); }};
+  EXPECT_EQ(run_batch(endless, options_), BatchEnd::stopped);
+}
+
+TEST_F(RunBatch, CreatesTheDirectoryOfASeriesAndSharesAProbeCacheThatEndsWithTheBatch) {
+  reports_of({{.file = R"sh([ -d "$ORDEAL_PROBE_CACHE" ] && ln -s "$ORDEAL_PROBE_CACHE" cache && end valid)sh",
+               .series = root_.path() / "store/name"}});
+  EXPECT_TRUE(exists("store/name/latest/results.json"));
+  EXPECT_FALSE(exists("cache"));
+}
+
+TEST(ProbeCache, KeepsASuccessUntilItsFileChanges) {
+  const TemporaryFolder root;
+  const fs::path binary = root.write("binary", "old");
+  const auto probe = [&](const char* name, const char* result) {
+    return cached_probe(name, binary, [&] { return result; });
+  };
+  EXPECT_EQ(probe("hash", "without a cache"), "without a cache");
+  const ProbeCache cache;
+  EXPECT_EQ(probe("hash", ""), "");
+  EXPECT_EQ(probe("hash", "first"), "first");
+  { const ProbeCache nested; }
+  EXPECT_EQ(probe("hash", "second"), "first");
+  EXPECT_EQ(probe("version", "1.0"), "1.0");
+  root.write("binary", "rebuilt");
+  EXPECT_EQ(probe("hash", "third"), "third");
+}
+
+}  // namespace
+}  // namespace ordeal::harness

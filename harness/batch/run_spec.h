@@ -1,0 +1,44 @@
+// Describes one run of a plan or scenario, and builds the command line that executes it. Pure; any thread.
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ordeal::harness {
+
+struct Plan;
+
+struct RunLimits {
+  std::chrono::nanoseconds timeout = std::chrono::minutes(5);  // a run that takes longer has hung
+  bool uses_hosts = false;                                     // two runs on the same hosts would disturb each other
+};
+
+RunLimits limits_of(const Plan& plan);
+
+// Empty fields keep the values of the plan or scenario.
+struct RunSpec {
+  std::size_t id = 0;  // for the client of the batch
+  bool is_scenario = false;
+  std::string file{};  // a path or a name, as on the command line
+  std::string target{};
+  std::filesystem::path binary{};
+  std::optional<std::uint64_t> seed{};
+  std::vector<std::string> overrides{};  // plans only: PATH=VALUE
+  std::filesystem::path schedule{};      // plans only
+  std::vector<std::string> without{};    // scenarios that `varied` must not modify
+  bool print_steps = false;              // scenarios only
+  bool compact = false;
+  RunLimits limits{};
+  // Set one of these. The batch replaces `directory`, or creates a new run directory in `series`, which is STORE/NAME.
+  std::filesystem::path directory{}, series{};
+};
+
+// `program` is the path of ordeal.
+std::vector<std::string> command_line(const std::filesystem::path& program, const RunSpec& run);
+
+}  // namespace ordeal::harness
