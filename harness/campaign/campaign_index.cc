@@ -55,29 +55,15 @@ constexpr const char* run_columns =
     "why, run.folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
     "replays, replays_failed, shrunk, shrunk_to";
 
-RunRow run_of(const Statement& row) {
-  int at = 0;
-  RunRow run;
-  run.id = row.number(at++);
-  run.number = static_cast<std::uint64_t>(row.number(at++));
-  for (std::string* text : {&run.plan, &run.workload, &run.build, &run.build_text, &run.target}) *text = row.text(at++);
-  run.seed = static_cast<std::uint64_t>(row.number(at++));
-  run.started = row.text(at++);
-  run.outcome = static_cast<RunStatus>(row.number(at++));
-  for (std::string* text : {&run.verdict, &run.fingerprint, &run.why, &run.folder}) *text = row.text(at++);
-  run.kept = static_cast<Kept>(row.number(at++));
-  run.bytes = static_cast<std::uint64_t>(row.number(at++));
-  for (double* real : {&run.load_s, &run.longest_stall_s, &run.first_verdict_s}) *real = row.real(at++);
-  run.ok_operations = static_cast<std::uint64_t>(row.number(at++));
-  run.replays.runs = static_cast<int>(row.number(at++));
-  run.replays.failed = static_cast<int>(row.number(at++));
-  for (std::string* text : {&run.shrunk, &run.shrunk_to}) *text = row.text(at++);
-  return run;
-}
-
 std::vector<RunRow> runs_of(Statement rows) {
   std::vector<RunRow> runs;
-  while (rows.step()) runs.push_back(run_of(rows));
+  RunRow run;
+  while (rows.next(run.id, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed,
+                   run.started, run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes,
+                   run.load_s, run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.replays.runs,
+                   run.replays.failed, run.shrunk, run.shrunk_to)) {
+    runs.push_back(run);
+  }
   return runs;
 }
 
@@ -86,17 +72,11 @@ constexpr const char* campaign_columns =
 
 std::vector<CampaignRow> campaigns_of(Statement rows) {
   std::vector<CampaignRow> campaigns;
-  while (rows.step()) {
-    campaigns.push_back({.id = rows.number(0),
-                         .name = rows.text(1),
-                         .started = rows.text(2),
-                         .ended = rows.text(3),
-                         .seed = static_cast<std::uint64_t>(rows.number(4)),
-                         .folder = rows.text(5),
-                         .spent_s = rows.real(6),
-                         .shard_count = static_cast<std::uint64_t>(rows.number(8)),
-                         .definition = rows.text(9)});
-    std::istringstream shards(rows.text(7));
+  CampaignRow row;
+  for (std::string list; rows.next(row.id, row.name, row.started, row.ended, row.seed, row.folder, row.spent_s, list,
+                                   row.shard_count, row.definition);) {
+    campaigns.push_back(row);
+    std::istringstream shards(list);
     for (std::uint64_t shard = 0; shards >> shard;) campaigns.back().shards.push_back(shard);
   }
   return campaigns;
@@ -105,16 +85,6 @@ std::vector<CampaignRow> campaigns_of(Statement rows) {
 std::filesystem::path file_in(const std::filesystem::path& store) {
   std::filesystem::create_directories(store);
   return store / file_name;
-}
-
-std::int64_t schema_version(Database& database) {
-  Statement version = database.prepare("PRAGMA user_version");
-  version.step();
-  return version.number(0);
-}
-
-std::int64_t signed_of(std::uint64_t number) {  // SQLite has no unsigned numbers
-  return static_cast<std::int64_t>(number);
 }
 
 }  // namespace
@@ -141,9 +111,9 @@ bool matches(const RunFilter& filter, const RunRow& run) {
 
 CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(file_in(store)) {
   database_.run_all("PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL");
-  if (schema_version(database_) == newest_version) return;  // many open it, and few have to write
+  if (database_.user_version() == newest_version) return;  // many open it, and few have to write
   Transaction transaction(database_);
-  const std::int64_t found = schema_version(database_);  // another process may have been quicker
+  const std::int64_t found = database_.user_version();  // another process may have been quicker
   if (found > newest_version) {
     throw ConfigError(
         fmt::format("{}: written by a newer ordeal (index version {}; this version supports up to {}); upgrade ordeal",
@@ -158,8 +128,8 @@ std::int64_t CampaignIndex::begin_campaign(const CampaignRow& campaign) {
   database_.run(
       "INSERT INTO campaign (name, started, ended, seed, folder, shards, shard_count, definition) "
       "VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
-      campaign.name, campaign.started, campaign.ended, signed_of(campaign.seed), campaign.folder,
-      fmt::format("{}", fmt::join(campaign.shards, " ")), signed_of(campaign.shard_count), campaign.definition);
+      campaign.name, campaign.started, campaign.ended, campaign.seed, campaign.folder,
+      fmt::format("{}", fmt::join(campaign.shards, " ")), campaign.shard_count, campaign.definition);
   return database_.last_id();
 }
 
@@ -197,27 +167,18 @@ void CampaignIndex::begin_attempt(std::int64_t campaign, const std::vector<Known
 }
 
 std::vector<KnownFailure> CampaignIndex::known_failures(std::int64_t campaign) {
-  Statement rows =
-      database_.prepare("SELECT failure, link, until FROM known WHERE campaign = ? ORDER BY rowid", campaign);
-  std::vector<KnownFailure> known;
-  while (rows.step()) known.push_back({.failure = rows.text(0), .link = rows.text(1), .until = rows.text(2)});
-  return known;
+  return database_.prepare("SELECT failure, link, until FROM known WHERE campaign = ? ORDER BY rowid", campaign)
+      .rows(&KnownFailure::failure, &KnownFailure::link, &KnownFailure::until);
 }
 
 void CampaignIndex::add_problem(std::int64_t campaign, const Problem& problem) {
-  database_.run("INSERT OR IGNORE INTO problem VALUES (?, ?, ?, ?)", campaign, static_cast<int>(problem.kind),
-                problem.subject, problem.text);
+  database_.run("INSERT OR IGNORE INTO problem VALUES (?, ?, ?, ?)", campaign, problem.kind, problem.subject,
+                problem.text);
 }
 
 std::vector<Problem> CampaignIndex::problems(std::int64_t campaign) {
-  Statement rows =
-      database_.prepare("SELECT kind, subject, text FROM problem WHERE campaign = ? ORDER BY rowid", campaign);
-  std::vector<Problem> problems;
-  while (rows.step()) {
-    problems.push_back(
-        {.kind = static_cast<ProblemKind>(rows.number(0)), .subject = rows.text(1), .text = rows.text(2)});
-  }
-  return problems;
+  return database_.prepare("SELECT kind, subject, text FROM problem WHERE campaign = ? ORDER BY rowid", campaign)
+      .rows(&Problem::kind, &Problem::subject, &Problem::text);
 }
 
 void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std::optional<Results>& results) {
@@ -226,14 +187,12 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
       "INSERT INTO run (campaign, number, plan, workload, build, build_text, target, seed, started, outcome, verdict, "
       "fingerprint, why, folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations) "
       "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-      campaign, signed_of(run.number), run.plan, run.workload, run.build, run.build_text, run.target,
-      signed_of(run.seed), run.started, static_cast<int>(run.outcome), run.verdict, run.fingerprint, run.why,
-      run.folder, static_cast<int>(run.kept), signed_of(run.bytes), run.load_s, run.longest_stall_s,
-      run.first_verdict_s, signed_of(run.ok_operations));
+      campaign, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed, run.started,
+      run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes, run.load_s,
+      run.longest_stall_s, run.first_verdict_s, run.ok_operations);
   const std::int64_t id = database_.last_id();
   const auto cover = [&](Covered kind, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
-    database_.run("INSERT INTO coverage VALUES (?, ?, ?, ?, ?)", id, static_cast<int>(kind), what, signed_of(times),
-                  signed_of(with_effect));
+    database_.run("INSERT INTO coverage VALUES (?, ?, ?, ?, ?)", id, kind, what, times, with_effect);
   };
   if (results) {
     for (const auto& [fault, counts] : results->faults)
@@ -255,9 +214,7 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
                                 const CampaignRow& campaign) {
   const AttachedDatabase other(database_, store / file_name, "other");
   Transaction transaction(database_);
-  Statement newest = database_.prepare("SELECT ifnull(max(id), 0) FROM main.run");
-  newest.step();
-  const std::int64_t last_before = newest.number(0);
+  const auto last_before = database_.prepare("SELECT ifnull(max(id), 0) FROM main.run").single<std::int64_t>();
   constexpr const char* same =
       "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
       "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to";
@@ -279,7 +236,7 @@ void CampaignIndex::keep_no_folder_of(std::int64_t campaign) {
 }
 
 void CampaignIndex::keep(std::int64_t run, Kept kept, std::uint64_t bytes) {
-  database_.run("UPDATE run SET kept = ?, bytes = ? WHERE id = ?", static_cast<int>(kept), signed_of(bytes), run);
+  database_.run("UPDATE run SET kept = ?, bytes = ? WHERE id = ?", kept, bytes, run);
 }
 
 void CampaignIndex::tell_replays(std::int64_t run, const Rate& rate) {
@@ -325,59 +282,39 @@ std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) 
 }
 
 std::vector<CampaignTally> CampaignIndex::tallies(int most) {
-  Statement rows = database_.prepare(
-      "SELECT night.id, sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3), "
-      "count(DISTINCT nullif(fingerprint, '')) "
-      "FROM (SELECT id FROM campaign ORDER BY started DESC, id DESC LIMIT ?) night "
-      "JOIN run ON run.campaign = night.id GROUP BY night.id",
-      most);
   std::vector<CampaignTally> tallies;
-  for (CampaignRow& campaign : nights("", most)) {
-    const bool has_problems = !problems(campaign.id).empty();
-    tallies.push_back({.campaign = std::move(campaign), .has_problems = has_problems});
-  }
-  while (rows.step()) {
-    const auto tally =
-        std::ranges::find(tallies, rows.number(0), [](const CampaignTally& one) { return one.campaign.id; });
-    if (tally == tallies.end()) continue;  // it began just now
-    int at = 1;
-    for (std::uint64_t* count :
-         {&tally->passed, &tally->failed, &tally->silent, &tally->harness_failures, &tally->fingerprints}) {
-      *count = static_cast<std::uint64_t>(rows.number(at++));
-    }
+  for (const CampaignRow& campaign : nights("", most)) {
+    CampaignTally tally{.campaign = campaign, .has_problems = !problems(campaign.id).empty()};
+    Statement sums = database_.prepare(
+        "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3), "
+        "count(DISTINCT nullif(fingerprint, '')) FROM run WHERE campaign = ?",
+        campaign.id);
+    sums.next(tally.passed, tally.failed, tally.silent, tally.harness_failures, tally.fingerprints);
+    tallies.push_back(tally);
   }
   return tallies;
 }
 
 std::vector<CoverageRow> CampaignIndex::coverage(std::int64_t campaign, Covered what) {
-  Statement rows = database_.prepare(
-      "SELECT what, sum(times), sum(with_effect) FROM coverage JOIN run ON run.id = coverage.run "
-      "WHERE campaign = ? AND kind = ? GROUP BY what ORDER BY what",
-      campaign, static_cast<int>(what));
-  std::vector<CoverageRow> all;
-  while (rows.step()) {
-    all.push_back({.what = rows.text(0),
-                   .times = static_cast<std::uint64_t>(rows.number(1)),
-                   .with_effect = static_cast<std::uint64_t>(rows.number(2))});
-  }
-  return all;
+  return database_
+      .prepare(
+          "SELECT what, sum(times), sum(with_effect) FROM coverage JOIN run ON run.id = coverage.run "
+          "WHERE campaign = ? AND kind = ? GROUP BY what ORDER BY what",
+          campaign, what)
+      .rows(&CoverageRow::what, &CoverageRow::times, &CoverageRow::with_effect);
 }
 
 std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaign_name) {
-  Statement rows = database_.prepare(
-      "SELECT fingerprint, min(CASE WHEN name = ? THEN campaign END), max(run.started) "
-      "FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY fingerprint",
-      campaign_name);
-  std::vector<SeenFailure> seen;
-  while (rows.step()) {
-    seen.push_back({.fingerprint = rows.text(0), .first_campaign = rows.number(1), .last_seen = rows.text(2)});
-  }
-  return seen;
+  return database_
+      .prepare(
+          "SELECT fingerprint, min(CASE WHEN name = ? THEN campaign END), max(run.started) "
+          "FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY fingerprint",
+          campaign_name)
+      .rows(&SeenFailure::fingerprint, &SeenFailure::first_campaign, &SeenFailure::last_seen);
 }
 
 std::string CampaignIndex::first_started() {
-  Statement row = database_.prepare("SELECT min(started) FROM campaign");
-  return row.step() ? row.text(0) : "";
+  return database_.prepare("SELECT min(started) FROM campaign").single<std::string>();
 }
 
 }  // namespace ordeal::harness

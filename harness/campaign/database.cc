@@ -24,12 +24,6 @@ void Statement::require(int code) {
   if (code != SQLITE_OK) refuse_database(database_, file_);
 }
 
-void Statement::bind(int at, std::int64_t value) {
-  require(sqlite3_bind_int64(statement_.get(), at, value));
-}
-void Statement::bind(int at, double value) {
-  require(sqlite3_bind_double(statement_.get(), at, value));
-}
 void Statement::bind(int at, const std::string& value) {
   require(sqlite3_bind_text(statement_.get(), at, value.data(), static_cast<int>(value.size()), SQLITE_TRANSIENT));
 }
@@ -40,16 +34,9 @@ bool Statement::step() {
   return code == SQLITE_ROW;
 }
 
-std::int64_t Statement::number(int column) const {
-  return sqlite3_column_int64(statement_.get(), column);
-}
-double Statement::real(int column) const {
-  return sqlite3_column_double(statement_.get(), column);
-}
-std::string Statement::text(int column) const {
-  const auto* text = reinterpret_cast<const char*>(sqlite3_column_text(statement_.get(), column));
-  return text == nullptr ? ""
-                         : std::string(text, static_cast<std::size_t>(sqlite3_column_bytes(statement_.get(), column)));
+void Statement::read(int at, std::string& value) const {
+  const unsigned char* text = sqlite3_column_text(statement_.get(), at);
+  value.assign(text, text + sqlite3_column_bytes(statement_.get(), at));
 }
 
 Database::Database(const std::filesystem::path& file) : file_(file.string()), database_(nullptr, sqlite3_close) {

@@ -1,8 +1,7 @@
 // A small SQLite file. Prepares statements with bound values, and reads their rows. Throws std::runtime_error with the
 // name of the file. One thread.
 //
-//   Statement rows = database.prepare("SELECT name FROM campaign WHERE id = ?", 7);
-//   while (rows.step()) use(rows.text(0));
+//   database.prepare("SELECT id, name FROM campaign WHERE seed = ?", 7).rows(&CampaignRow::id, &CampaignRow::name)
 
 #pragma once
 
@@ -12,6 +11,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace ordeal::harness {
 
@@ -19,17 +19,41 @@ class Statement {
  public:
   Statement(sqlite3* database, const std::string& file, const std::string& sql);
 
-  void bind(int at, std::int64_t value);  // parameters are numbered from 1
-  void bind(int at, int value) { bind(at, std::int64_t{value}); }
-  void bind(int at, double value);
+  // Parameters are numbered from 1. Enums and unsigned numbers are stored as signed integers.
   void bind(int at, const std::string& value);
+  void bind(int at, double value) { require(sqlite3_bind_double(statement_.get(), at, value)); }
+  void bind(int at, auto value) { require(sqlite3_bind_int64(statement_.get(), at, static_cast<std::int64_t>(value))); }
 
-  bool step();                            // goes to the next row; false: there is none
-  std::int64_t number(int column) const;  // columns are numbered from 0
-  double real(int column) const;
-  std::string text(int column) const;  // empty for NULL
+  // Reads the columns of the next row, in order; NULL is 0 or empty. Returns false after the last row.
+  bool next(auto&... columns) {
+    if (!step()) return false;
+    int at = 0;
+    (read(at++, columns), ...);
+    return true;
+  }
+  // Reads all rows, each column into its member.
+  template <typename Row, typename... Columns>
+  std::vector<Row> rows(Columns Row::*... members) {
+    std::vector<Row> all;
+    for (Row row; next(row.*members...);) all.push_back(row);
+    return all;
+  }
+  // The first column of the first row.
+  template <typename Value>
+  Value single() {
+    Value value{};
+    next(value);
+    return value;
+  }
+  bool step();  // like next(), without reading
 
  private:
+  void read(int at, std::string& value) const;
+  void read(int at, double& value) const { value = sqlite3_column_double(statement_.get(), at); }
+  template <typename Integer>
+  void read(int at, Integer& value) const {
+    value = static_cast<Integer>(sqlite3_column_int64(statement_.get(), at));
+  }
   void require(int code);
 
   sqlite3* database_;
@@ -56,6 +80,7 @@ class Database {
     }
   }
   void run_all(const std::string& sql);  // executes several statements without values
+  int user_version() { return prepare("PRAGMA user_version").single<int>(); }
   std::int64_t last_id() const;
   const std::string& file() const { return file_; }
 

@@ -172,10 +172,7 @@ CampaignRow merge_campaigns(const std::vector<fs::path>& stores, const fs::path&
   }
   index.spend(merged.id, merged.spent_s);
   for (const Part& part : parts) {
-    for (const fs::path& from : remnants_of(part)) {
-      const fs::path to = into / merged.folder / from.filename();
-      fs::is_directory(from) ? copy_folder(from, to) : fs::copy(from, to);
-    }
+    for (const fs::path& from : remnants_of(part)) copy_folder(from, into / merged.folder / from.filename());
     index.add_runs_of(part.store, part.campaign, merged);
     add_problems_of(part, merged, index);
     if (part.campaign.ended.empty()) {

@@ -1,5 +1,5 @@
-// Copies and moves run folders. What is neither file, folder nor link is not copied, such as the socket of a node. Any
-// thread.
+// Copies and moves run folders and their logs. What is neither file, folder nor link is not copied, such as the socket
+// of a node. Any thread.
 
 #pragma once
 

@@ -14,14 +14,9 @@ constexpr int version = 1;  // of the table; one of another version is made anew
 
 std::unique_ptr<Database> opened(const fs::path& file) {
   auto database = std::make_unique<Database>(file);
-  const auto is_this_version = [&] {
-    Statement found = database->prepare("PRAGMA user_version");
-    found.step();
-    return found.number(0) == version;
-  };
-  if (is_this_version()) return database;
+  if (database->user_version() == version) return database;
   Transaction transaction(*database);
-  if (!is_this_version()) {  // another process may have been quicker
+  if (database->user_version() != version) {  // another process may have been quicker
     database->run_all(fmt::format(
         "DROP TABLE IF EXISTS single_run;"
         "CREATE TABLE single_run (folder TEXT PRIMARY KEY, stamp INTEGER NOT NULL, plan TEXT, build TEXT, "
@@ -56,21 +51,12 @@ std::vector<RememberedRun> RememberedRuns::load() {
     Statement rows = database_->prepare(
         "SELECT folder, plan, build, build_text, target, started, verdict, fingerprint, why, stamp, seed, outcome, "
         "load_s, longest_stall_s, first_verdict_s, ok_operations FROM single_run");
-    while (rows.step()) {
-      RememberedRun one;
-      RunRow& run = one.run;
-      int at = 0;
-      for (std::string* text : {&run.folder, &run.plan, &run.build, &run.build_text, &run.target, &run.started,
-                                &run.verdict, &run.fingerprint, &run.why}) {
-        *text = rows.text(at++);
-      }
-      one.stamp = static_cast<std::uint64_t>(rows.number(at++));
-      run.seed = static_cast<std::uint64_t>(rows.number(at++));
-      run.outcome = static_cast<RunStatus>(rows.number(at++));
-      for (double* real : {&run.load_s, &run.longest_stall_s, &run.first_verdict_s}) *real = rows.real(at++);
-      run.ok_operations = static_cast<std::uint64_t>(rows.number(at));
-      run.kept = Kept::all;
-      runs.push_back(std::move(one));
+    std::uint64_t stamp = 0;
+    RunRow run{.kept = Kept::all};
+    while (rows.next(run.folder, run.plan, run.build, run.build_text, run.target, run.started, run.verdict,
+                     run.fingerprint, run.why, stamp, run.seed, run.outcome, run.load_s, run.longest_stall_s,
+                     run.first_verdict_s, run.ok_operations)) {
+      runs.push_back({stamp, run});
     }
   } catch (const std::runtime_error&) {
     database_.reset();
@@ -81,7 +67,6 @@ std::vector<RememberedRun> RememberedRuns::load() {
 
 void RememberedRuns::save(const std::vector<RememberedRun>& runs) {
   if (!database_ || runs.empty()) return;
-  const auto signed_of = [](std::uint64_t number) { return static_cast<std::int64_t>(number); };
   try {
     Transaction transaction(*database_);
     for (const auto& [stamp, run] : runs) {
@@ -90,8 +75,8 @@ void RememberedRuns::save(const std::vector<RememberedRun>& runs) {
           "why, stamp, seed, outcome, load_s, longest_stall_s, first_verdict_s, ok_operations) "
           "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
           run.folder, run.plan, run.build, run.build_text, run.target, run.started, run.verdict, run.fingerprint,
-          run.why, signed_of(stamp), signed_of(run.seed), static_cast<int>(run.outcome), run.load_s,
-          run.longest_stall_s, run.first_verdict_s, signed_of(run.ok_operations));
+          run.why, stamp, run.seed, run.outcome, run.load_s, run.longest_stall_s, run.first_verdict_s,
+          run.ok_operations);
     }
     transaction.commit();
   } catch (const std::runtime_error&) {  // the disk is full, for example
