@@ -3,7 +3,6 @@
 #pragma once
 
 #include <filesystem>
-#include <functional>
 
 #include "harness/campaign/campaign.h"
 
@@ -12,7 +11,6 @@ namespace ordeal::harness {
 // Returns the path of the program; empty: the target's own is used. A revision is cloned once, below `store`/builds,
 // and its command runs in that clone; without a revision the command runs in the working directory. Throws
 // std::runtime_error, which says what failed and where its output is.
-std::filesystem::path make_build(const CampaignBuild& build, const std::filesystem::path& store,
-                                 const std::function<bool()>& interrupted);
+std::filesystem::path make_build(const CampaignBuild& build, const std::filesystem::path& store);
 
 }  // namespace ordeal::harness

@@ -11,7 +11,6 @@
 #include "harness/campaign/merge.h"
 #include "harness/campaign/slurm.h"
 #include "harness/children/death_watch.h"
-#include "harness/children/last_words.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
@@ -246,7 +245,7 @@ class ClusterNight {
   }
 
   std::string last_word_of(const ShardState& shard) const {
-    const std::string words = last_words(log_of(shard));
+    const std::string words = last_error(read_file(log_of(shard)));
     if (!words.empty()) return words;
     return fmt::format("{} is empty; check that all Slurm nodes share the store", as_typed(log_of(shard)));
   }

@@ -9,7 +9,7 @@
 #include <ostream>
 #include <thread>
 
-#include "harness/children/child.h"
+#include "harness/children/testing/child.h"
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/testing/temporary_folder.h"

@@ -133,7 +133,7 @@ std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& cam
       const auto built = built_already(flags, build.name);
       if (built && built->empty())
         throw std::runtime_error(fmt::format("build {}: --built specifies no binary", build.name));
-      options.binaries.back() = built ? *built : make_build(build, options.store, interrupted);
+      options.binaries.back() = built ? *built : make_build(build, options.store);
     } catch (const std::runtime_error& error) {
       options.missing.insert(options.binaries.size() - 1);
       options.say(fmt::format("warning: skipping {}", error.what()));

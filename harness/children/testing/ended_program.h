@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/children/child.h"
+#include "harness/children/testing/child.h"
 
 namespace ordeal::harness {
 

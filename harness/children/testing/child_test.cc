@@ -1,4 +1,4 @@
-#include "harness/children/child.h"
+#include "harness/children/testing/child.h"
 
 #include <gtest/gtest.h>
 #include <poll.h>
