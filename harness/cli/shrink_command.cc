@@ -42,13 +42,11 @@ int shrink(const ShrinkFlags& flags) {
   outlive_readers();
   const ProbeCache probe_cache;  // one for the batches of all candidates
   const ShrunkRun small =
-      shrink_run(run, {.program = program_file(),
+      shrink_run(run, {.batch = {.jobs = flags.jobs},
                        .binary = binary,
-                       .folder = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
-                       .jobs = flags.jobs,
+                       .directory = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
                        .budget = budget,
-                       .say = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); },
-                       .interrupted = interrupted});
+                       .report = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); }});
   if (interrupted()) fmt::print(stderr, "ordeal: interrupted; the result may not be minimal\n");
   const std::string program = binary.empty() ? "" : " --binary " + as_typed(binary);
   if (small.plan) {
@@ -86,8 +84,8 @@ Action declare_shrink(CLI::App& app) {
       ->type_name("FILE");
   add_store(app, flags->store, "the temporary runs");
   app.footer(
-      "Removes and shortens faults and reduces the number of nodes, clients and keys, as long as most runs\n"
-      "still fail in the same way. Then tries to express the result as a scenario with few steps.\n\n"
+      "Removes steps and faults, shortens them, and reduces the nodes, clients and keys, as long as most runs\n"
+      "still fail in the same way. A shrunk plan is also written as a scenario.\n\n"
       "Example: ordeal shrink store/latest --budget 20m --jobs 2\n\n"
       "Exit codes:\n"
       "  0    A shrunk plan or scenario was written\n"

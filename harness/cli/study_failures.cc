@@ -47,17 +47,15 @@ class FailureStudy {
         fmt::print(stderr, "ordeal: shrinking run {}: {}\n", run->number, line);
       };
       const ShrunkRun small =
-          shrink_run(recorded, {.program = program_file(),
+          shrink_run(recorded, {.batch = {.jobs = campaign_.jobs, .interrupted = is_over},
                                 .binary = recorded.build.program,
-                                .folder = empty_folder_beside(*run),
-                                .jobs = campaign_.jobs,
+                                .directory = empty_folder_beside(*run),
                                 .budget = (end - std::chrono::steady_clock::now()) / (2 * (runs.end() - run)),
-                                .say = say,
-                                .interrupted = is_over});
-      // The index names one file: the scenario, where there are both.
-      if (small.plan) keep(*run, *small.plan, "fault", folder.shrunk_plan());
+                                .report = say});
+      // The index names one file: the plan if there are both, because its rate rests on more runs.
       const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);
       if (is_smaller) keep(*run, *small.scenario, "step", folder.shrunk_scenario());
+      if (small.plan) keep(*run, *small.plan, "fault", folder.shrunk_plan());
     }
   }
 

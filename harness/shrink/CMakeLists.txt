@@ -1,8 +1,7 @@
-# Makes failures small. Pure: last_faults (where to begin), smaller_plan, fewer_steps (what to ask next), plan_as_steps
-# <- shrink_run (asks, by playing runs).
+# Shrinks failed runs. Pure: fault_script (where a plan starts), minimize (what to try next) <- shrink_run (runs the candidates).
 ordeal_library(harness_shrink PART_OF harness_waiting
-  SOURCES fewer_steps.cc last_faults.cc plan_as_steps.cc shrink_run.cc smaller_plan.cc
-  LINK harness_campaign harness_scenario harness_config nemesis_plan)
+  SOURCES fault_script.cc minimize.cc shrink_run.cc
+  LINK harness_campaign harness_generate harness_script harness_config nemesis_plan)
 ordeal_test(harness_shrink_test
-  SOURCES fewer_steps_test.cc last_faults_test.cc plan_as_steps_test.cc smaller_plan_test.cc
+  SOURCES fault_script_test.cc minimize_test.cc
   LINK harness_shrink)

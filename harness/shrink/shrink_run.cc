@@ -7,226 +7,207 @@
 
 #include "harness/campaign/replay.h"
 #include "harness/config/config_error.h"
+#include "harness/generate/from_plan.h"
 #include "harness/report/text/quantities.h"
-#include "harness/shrink/fewer_steps.h"
-#include "harness/shrink/last_faults.h"
-#include "harness/shrink/plan_as_steps.h"
-#include "harness/shrink/smaller_plan.h"
+#include "harness/script/scenario.h"
+#include "harness/shrink/fault_script.h"
+#include "harness/shrink/minimize.h"
 
 namespace ordeal::harness {
 namespace {
 
+using script::Script;
 using Clock = std::chrono::steady_clock;
 
-constexpr int most_runs_a_question = 12;  // if it is still undecided then, the majority decides
-constexpr int runs_at_the_end = 10;       // to measure the final rate
+constexpr int max_runs_per_test = 12;  // if the test is still undecided then, the majority decides
+constexpr int runs_per_measurement = 10;
 
-class Shrink {
+// A step's expectation holds only after all earlier steps. So a shrunk scenario is not strict.
+Script as_shrunk_scenario(Script script) {
+  script.settings.name = "shrunk-scenario";
+  script.description = "The steps that reproduce a recorded failure";
+  script.strict = false;
+  return script;
+}
+
+class Shrinker {
  public:
-  Shrink(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
-  ~Shrink() {
+  Shrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
+  ~Shrinker() {
     std::error_code ignored;  // leftover files do no harm
-    std::filesystem::remove_all(options_.folder, ignored);
+    std::filesystem::remove_all(options_.directory, ignored);
   }
-  Shrink(const Shrink&) = delete;
-  Shrink& operator=(const Shrink&) = delete;
+  Shrinker(const Shrinker&) = delete;
+  Shrinker& operator=(const Shrinker&) = delete;
 
-  ShrunkRun of_plan() {
-    const std::size_t faults_before = faults_until_failure(run_);
-    const std::optional<Plan> first = failing_plan(faults_before);
-    if (!first) return give_up();
-    std::vector<Plan> smaller_ones{*first};
-    shrunk(*first, [&](const Plan& smaller, const std::string& what) { return try_one(smaller, what, smaller_ones); });
-    Measured<Plan> best = smallest_that_fails_often(smaller_ones);
+  ShrunkRun shrink_scenario() {
+    const Script all = as_shrunk_scenario(compile(parse(*run_.scenario, run_.plan.name), target_).script);
+    if (!fails(all, "a scenario of " + counted(all.steps.size(), "step"))) return give_up();
+    const Measured best = search(all);
+    return best.rate.failed == 0 ? give_up() : ShrunkRun{.scenario = result(best, all.steps.size())};
+  }
+
+  ShrunkRun shrink_plan() {
+    const std::optional<Script> first = reproduce_plan();
+    Measured best = first ? search(*first) : Measured{};
     if (best.rate.failed == 0) return give_up();
-    tie_to_events(best);
-    const std::optional<WrittenSteps> steps = plan_as_steps(best.what, target_);
-    best.what.seed.reset();  // it fails with other seeds, too
-    return {.plan = result_of(best, best.what.nemesis.faults.size(), faults_before),
-            .scenario = steps ? fewest_of(*steps) : std::nullopt};
-  }
+    try_triggers(best);
+    best.script.settings.seed.reset();  // it fails with other seeds, too
+    ShrunkRun shrunk{.plan = result(best, faults_before_failure(run_))};
+    if (best.script.steps.empty()) return shrunk;
 
-  ShrunkRun of_scenario() {
-    std::optional<Shrunk> fewest = fewest_of(written_steps(*run_.scenario).value());
-    return fewest ? ShrunkRun{.scenario = std::move(fewest)} : give_up();
+    as_plan_ = false;
+    Plan plan = to_plan(best.script);
+    plan.seed = run_.plan.seed;
+    const Script steps = as_shrunk_scenario(from_plan(plan, schedule_of(plan)));
+    if (fails(steps, "the plan as a scenario")) shrunk.scenario = result({steps, last_rate_}, steps.steps.size());
+    return shrunk;
   }
 
  private:
-  template <typename Playable>  // a Plan, or WrittenSteps
   struct Measured {
-    Playable what;
+    Script script;
     Rate rate;
   };
 
   ShrunkRun give_up() const {
-    if (options_.interrupted()) {
-      options_.say("stopped before the failure was reproduced");
-    } else if (has_counted_) {
-      options_.say("the failure reproduces too rarely to be shrunk; measure its rate with `ordeal replay`");
+    if (interrupted()) {
+      options_.report("stopped before the failure was reproduced");
+    } else if (any_conclusive_) {
+      options_.report("the failure reproduces too rarely to be shrunk; measure its rate with `ordeal replay`");
     }
     return {};
   }
 
-  std::optional<Shrunk> fewest_of(const WrittenSteps& all) {
-    const auto size_of = [](const WrittenSteps& scenario) { return counted(scenario.steps.size(), "step"); };
-    if (!tell(still_fails(all), "a scenario of " + size_of(all))) return std::nullopt;
-    std::vector<WrittenSteps> smaller_ones{all};
-    with_fewer_steps(all, [&](const WrittenSteps& fewer) { return try_one(fewer, size_of(fewer), smaller_ones); });
-    const Measured<WrittenSteps> best = smallest_that_fails_often(smaller_ones);
-    if (best.rate.failed == 0) return std::nullopt;
-    return result_of(best, best.what.steps.size(), all.steps.size());
-  }
-
-  template <typename Playable>
-  std::optional<bool> try_one(const Playable& smaller, const std::string& what, std::vector<Playable>& failing) {
-    if (time_is_up()) return std::nullopt;
-    const bool fails = tell(still_fails(smaller), what);
-    if (fails) failing.push_back(smaller);
-    return fails;
-  }
-
-  // One failure more in ten runs is chance.
-  void tie_to_events(Measured<Plan>& best) {
-    constexpr int clearly_more = 2;
-    for (const Plan& tied : tied_to_events(best.what, target_)) {
-      const int wanted = best.rate.failed + clearly_more;
-      if (time_is_up() || wanted >= runs_at_the_end) return;
-      const Rate rate = measure(tied, wanted);
-      options_.say(fmt::format("failure rate with event-triggered faults: {}", to_string(rate)));
-      if (rate.failed >= wanted) best = {tied, rate};
-    }
-  }
-
-  // Tries the last three faults, then three times as many, in the end all of them. If striking once does not fail twice
-  // in a row, the same faults are tried again_and_again().
-  std::optional<Plan> failing_plan(std::size_t all) {
-    constexpr std::size_t first = 3;
-    for (std::size_t size = std::min(first, all);; size = std::min(3 * size, all)) {
-      const Plan once = plan_of_last_faults(run_, size, Whom::as_drawn);
-      const std::string what =
-          size == all ? counted(all, "recorded fault") : fmt::format("the last {} of {}", size, counted(all, "fault"));
-      if (tell(fails_twice(once), what)) return once;
-      if (all > 0) {
-        Plan again = again_and_again(once);
-        if (tell(still_fails(again), what + ", injected repeatedly")) {
-          again.duration = std::min<std::chrono::nanoseconds>(again.duration, 3 * slowest_failure());
-          return again;
-        }
+  // Tries the last three faults, then three times as many, and finally all. Faults that do not fail twice in a row are
+  // tried with repetition.
+  std::optional<Script> reproduce_plan() {
+    const std::size_t all = faults_before_failure(run_);
+    for (std::size_t count = std::min<std::size_t>(3, all);; count = std::min(3 * count, all)) {
+      const Script once = last_faults(run_, count, FaultTargets::chosen_again);
+      const std::string what = count == all ? counted(all, "recorded fault")
+                                            : fmt::format("the last {} of {}", count, counted(all, "fault"));
+      if (report(measure(once, 2, 2).failed >= 2, what)) return once;
+      if (all > 0 && fails(repeated(once), what + ", injected repeatedly")) {
+        Script script = repeated(once);
+        script.settings.duration = std::min<script::Duration>(script.settings.duration, 3 * slowest_failure_);
+        return script;
       }
-      if (size == all || options_.interrupted()) break;
+      if (count == all || interrupted()) break;
     }
-    const Plan plan = plan_of_last_faults(run_, all, Whom::as_struck);
-    if (tell(still_fails(plan), fmt::format("{} on the recorded nodes", counted(all, "fault")))) return plan;
-    return std::nullopt;
+    const Script exact = last_faults(run_, all, FaultTargets::recorded);
+    return fails(exact, counted(all, "fault") + " on the recorded nodes") ? std::optional(exact) : std::nullopt;
   }
 
-  bool tell(bool fails, const std::string& what) const {
-    if (!options_.interrupted()) options_.say(fmt::format("{:<7}with {}", fails ? "fails" : "passes", what));
-    return fails;
-  }
-
-  // Two failures in a row may be chance, and each of many smaller plans had its chance. So the last plans are measured
-  // again, the smallest first, until one fails in half of its runs.
-  template <typename Playable>
-  Measured<Playable> smallest_that_fails_often(const std::vector<Playable>& failing) {
-    constexpr std::size_t most = 5;
-    Measured<Playable> best{failing.back(), {}};
-    for (std::size_t at = 0; at < std::min(most, failing.size()) && !options_.interrupted(); ++at) {
-      const Playable& one = failing[failing.size() - 1 - at];
-      options_.say("measuring how often the result fails; this is not limited by --budget");
-      const Rate rate = measure(one, runs_at_the_end / 2);
-      options_.say(fmt::format("failure rate: {}", to_string(rate)));
-      if (at == 0 || rate.failed * best.rate.runs > best.rate.failed * rate.runs) best = {one, rate};
+  // Among many candidates, some fail twice in a row by chance. So the last five that were accepted are measured, the
+  // smallest first, until one fails in half of its runs.
+  Measured search(const Script& first) {
+    std::vector<Script> accepted{first};
+    minimize(first, [&](const Script& candidate, const std::string& change) -> std::optional<bool> {
+      if (time_is_up()) return std::nullopt;
+      if (!fails(candidate, change)) return false;
+      accepted.push_back(candidate);
+      return true;
+    });
+    Measured best{};
+    for (int left = 5; left > 0 && !accepted.empty() && !interrupted(); --left, accepted.pop_back()) {
+      options_.report("measuring how often the result fails; this is not limited by --budget");
+      const Rate rate = measure(accepted.back(), runs_per_measurement / 2, runs_per_measurement);
+      options_.report("failure rate: " + to_string(rate));
+      if (best.rate.runs == 0 || rate.failed * best.rate.runs > best.rate.failed * rate.runs)
+        best = {accepted.back(), rate};
       if (2 * rate.failed >= rate.runs) break;
     }
     return best;
   }
 
-  // Ends early when `wanted` failures can no longer come.
-  Rate measure(const auto& playable, int wanted) {
-    ReplayOptions all = options_for_runs();
-    all.times = runs_at_the_end;
-    all.is_enough = [&](const ReplayTally& tally) {
-      return tally.rate.runs - tally.rate.failed > runs_at_the_end - wanted;
-    };
-    return replay(with(playable), all).rate;
+  void try_triggers(Measured& best) {
+    for (const Script& triggered : with_triggers(best.script, target_)) {
+      const int wanted = best.rate.failed + 2;  // one more failure in ten runs may be chance
+      if (time_is_up() || wanted >= runs_per_measurement || !is_valid(triggered)) continue;
+      const Rate rate = measure(triggered, wanted, runs_per_measurement);
+      options_.report("failure rate with event-triggered faults: " + to_string(rate));
+      if (rate.failed >= wanted) best = {triggered, rate};
+    }
   }
 
-  bool time_is_up() const { return Clock::now() - began_ > options_.budget || options_.interrupted(); }
-
-  bool still_fails(const auto& playable) {
-    const Rate rate = ask(with(playable), [](const Rate& so_far) { return is_failing(so_far).has_value(); });
-    return is_failing(rate).value_or(2 * rate.failed > rate.runs);
-  }
-
-  // Costs a run or two.
-  bool fails_twice(const Plan& plan) {
+  bool fails(const Script& candidate, const std::string& what) {
+    if (!is_valid(candidate)) return false;
     const Rate rate =
-        ask(with(plan), [](const Rate& so_far) { return so_far.runs > so_far.failed || so_far.failed == 2; });
-    return rate.failed >= 2 && rate.failed == rate.runs;
+        run(candidate, max_runs_per_test, [](const Rate& so_far) { return is_failing(so_far).has_value(); });
+    return report(is_failing(rate).value_or(2 * rate.failed > rate.runs), what);
   }
 
-  Rate ask(const RecordedRun& run, const std::function<bool(const Rate&)>& enough) {
-    ReplayOptions question = options_for_runs();
-    question.times = most_runs_a_question;
-    question.is_enough = [&](const ReplayTally& tally) { return enough(tally.rate); };
-    question.finished = [&](const RunSpec&, const RunOutcome& outcome) {
+  // Ends early when `wanted` failures in `runs` conclusive runs have become impossible.
+  Rate measure(const Script& candidate, int wanted, int runs) {
+    return run(candidate, runs_per_measurement,
+               [&](const Rate& rate) { return rate.runs >= runs || rate.runs - rate.failed > runs - wanted; });
+  }
+
+  Rate run(const Script& candidate, int times, const std::function<bool(const Rate&)>& is_enough) {
+    RecordedRun staged{.plan = as_plan_ ? to_plan(candidate) : candidate.settings,
+                       .target_yaml = run_.target_yaml,
+                       .build = run_.build};
+    staged.plan.seed = run_.plan.seed;
+    if (!as_plan_) staged.scenario = text_of(candidate);
+    slowest_failure_ = std::chrono::seconds(2);
+    const auto record_time = [&](const RunSpec&, const RunOutcome& outcome) {
       if (outcome.status != RunStatus::failed) return;
-      const Results& results = *outcome.results;
-      slowest_failure_ = std::max(slowest_failure_, results.load_ended - results.load_began);
+      const auto load = outcome.results->load_ended - outcome.results->load_began;
+      slowest_failure_ = std::max(slowest_failure_, std::chrono::ceil<std::chrono::seconds>(load));
     };
-    slowest_failure_ = {};
-    const ReplayTally tally = replay(run, question);
+    const ReplayTally tally =
+        replay(staged, {.batch = options_.batch,
+                        .binary = options_.binary,
+                        .directory = options_.directory / std::to_string(++batches_),
+                        .times = times,
+                        .vary_seed = true,
+                        .like = run_.results->fingerprint,
+                        .is_enough = [&](const ReplayTally& so_far) { return is_enough(so_far.rate); },
+                        .finished = record_time});
     if (tally.rate.runs == 0 && tally.inconclusive > 0)
-      options_.say("all runs were inconclusive: " + tally.last_reason);
-    has_counted_ = has_counted_ || tally.rate.runs > 0;
-    return tally.rate;
+      options_.report("all runs were inconclusive: " + tally.last_reason);
+    any_conclusive_ = any_conclusive_ || tally.rate.runs > 0;
+    return last_rate_ = tally.rate;
   }
 
-  // Of the last question, in whole seconds of load.
-  std::chrono::seconds slowest_failure() const {
-    return std::max(std::chrono::ceil<std::chrono::seconds>(slowest_failure_), std::chrono::seconds(2));
+  // A reduction may break a rule of the settings: a fault names a node that is gone, or readers outnumber the clients.
+  bool is_valid(const Script& candidate) const {
+    try {
+      if (as_plan_) parse_plan(text_of(candidate), "the candidate", {});
+      if (!as_plan_) parse(text_of(candidate), candidate.settings.name);
+      return true;
+    } catch (const ConfigError&) {
+      return false;
+    }
   }
 
-  RecordedRun with(const Plan& plan) const {
-    return {.plan = plan,
-            .target_yaml = run_.target_yaml,
-            .schedule = {},
-            .scenario = {},
-            .build = run_.build,
-            .results = {}};
+  script::Scenario parse(const std::string& yaml, const std::string& name) const {
+    return script::parse_scenario(yaml, name + ".yaml", target_.name);
+  }
+  std::string text_of(const Script& script) const { return as_plan_ ? to_yaml(to_plan(script)) : to_yaml(script); }
+  bool interrupted() const { return options_.batch.interrupted(); }
+  bool time_is_up() const { return Clock::now() - start_ > options_.budget || interrupted(); }
+
+  bool report(bool failed, const std::string& what) const {
+    if (!interrupted()) options_.report(fmt::format("{:<7}with {}", failed ? "fails" : "passes", what));
+    return failed;
   }
 
-  RecordedRun with(const WrittenSteps& scenario) const {
-    RecordedRun run = with(run_.plan);
-    run.plan.name = shrunk_scenario;
-    run.scenario = to_yaml(scenario);
-    return run;
-  }
-
-  ReplayOptions options_for_runs() {
-    return {.batch = {.jobs = options_.jobs, .program = options_.program, .interrupted = options_.interrupted},
-            .binary = options_.binary,
-            .directory = options_.folder / std::to_string(++question_),
-            .vary_seed = true,
-            .like = run_.results->fingerprint};
-  }
-
-  Shrunk result_of(const auto& best, std::size_t size, std::size_t size_before) const {
-    return {
-        .size = size,
-        .size_before = size_before,
-        .rate = best.rate,
-        .text = fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint, to_yaml(best.what))};
+  Shrunk result(const Measured& best, std::size_t size_before) const {
+    return {best.script.steps.size(), size_before, best.rate,
+            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint, text_of(best.script))};
   }
 
   const RecordedRun& run_;
   const ShrinkOptions& options_;
   const Target target_ = parse_target(run_.target_yaml, "target.yaml");
-  const Clock::time_point began_ = Clock::now();
-  int question_ = 0;
-  bool has_counted_ = false;  // some run was worth counting
-  std::chrono::nanoseconds slowest_failure_{0};
+  const Clock::time_point start_ = Clock::now();
+  bool as_plan_ = !run_.scenario;  // the kind of file in which candidates are run and printed
+  int batches_ = 0;
+  bool any_conclusive_ = false;
+  Rate last_rate_;                           // of the last batch
+  std::chrono::seconds slowest_failure_{0};  // of the last batch, from the start of the load
 };
 
 }  // namespace
@@ -235,20 +216,15 @@ std::string why_not_shrunk(const RecordedRun& run) {
   if (!run.results || run.results->fingerprint.empty()) {
     return "nothing to shrink: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict";
   }
-  if (!run.scenario) return "";
-  if (run.results->fingerprint.starts_with("steps/")) {
-    return "cannot shrink this run: it failed the expectation of a step, which depends on all earlier steps; the "
-           "report names the step";
-  }
-  return written_steps(*run.scenario)
-             ? ""
-             : "cannot shrink this scenario: several steps share a line; put each step on its own line";
+  if (!run.results->fingerprint.starts_with("steps/")) return "";
+  return "cannot shrink this run: it failed the expectation of a step, which depends on all earlier steps; the report "
+         "names the step";
 }
 
 ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options) {
   if (const std::string why = why_not_shrunk(run); !why.empty()) throw ConfigError(why);
-  Shrink shrink(run, options);
-  return run.scenario ? shrink.of_scenario() : shrink.of_plan();
+  Shrinker shrinker(run, options);
+  return run.scenario ? shrinker.shrink_scenario() : shrinker.shrink_plan();
 }
 
 }  // namespace ordeal::harness

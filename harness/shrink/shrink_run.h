@@ -1,5 +1,5 @@
-// Shrinks a run that failed, by playing smaller plans (smaller_plan.h) and scenarios (fewer_steps.h). Only for the main
-// thread, since it starts child processes.
+// Shrinks a failed run: reproduces the failure, runs the candidates of minimize.h, and measures how often the result
+// fails. Main thread only, because it starts child processes.
 
 #pragma once
 
@@ -9,20 +9,18 @@
 #include <optional>
 #include <string>
 
+#include "harness/batch/run_batch.h"
 #include "harness/campaign/rate.h"
 #include "harness/campaign/recorded_run.h"
 
 namespace ordeal::harness {
 
 struct ShrinkOptions {
-  std::filesystem::path program;  // the path of ordeal
-  std::filesystem::path binary;   // the nodes' program; empty: the target's own
-  std::filesystem::path folder;   // for the runs; removed at the end
-  int jobs = 1;                   // how many at the same time
-  // For trying smaller ones. Finding a first one that fails, and measuring the last, may take longer.
-  std::chrono::nanoseconds budget = std::chrono::minutes(10);
-  std::function<void(const std::string& line)> say;
-  std::function<bool()> interrupted;
+  BatchOptions batch;
+  std::filesystem::path binary;     // empty: the target's own
+  std::filesystem::path directory;  // for the runs; removed at the end
+  std::chrono::nanoseconds budget;  // limits the search, but neither the reproduction nor the measurement
+  std::function<void(const std::string& line)> report;
 };
 
 // A plan or a scenario that fails as the run did.
@@ -32,13 +30,13 @@ struct Shrunk {
   std::string text;  // of its file, with the rate in a comment
 };
 
-// Both are empty if the run does not fail often enough to compare; the user was told so by `say`.
+// Both are empty if the failure is too rare, which has then been reported.
 struct ShrunkRun {
-  std::optional<Shrunk> plan{};      // of a run that played one
-  std::optional<Shrunk> scenario{};  // of a plan only if its faults fail as steps, too
+  std::optional<Shrunk> plan{};      // for a run of a plan
+  std::optional<Shrunk> scenario{};  // for a plan, only if one fixed schedule of its faults also fails
 };
 
-// The reason, with its cure; empty: it can be shrunk.
+// The reason, with a hint; empty: the run can be shrunk.
 std::string why_not_shrunk(const RecordedRun& run);
 
 // Throws ConfigError with why_not_shrunk().

@@ -1,4 +1,4 @@
-#include "harness/shrink/last_faults.h"
+#include "harness/shrink/fault_script.h"
 
 #include <gtest/gtest.h>
 
@@ -31,8 +31,8 @@ RecordedRun failed_run() {
 
 TEST(LastFaults, BeginAfterASecondAndLeaveTimeToFail) {
   const RecordedRun run = failed_run();
-  EXPECT_EQ(faults_until_failure(run), 8U);
-  const Plan plan = plan_of_last_faults(run, 3, Whom::as_drawn);
+  EXPECT_EQ(faults_before_failure(run), 8U);
+  const Plan plan = to_plan(last_faults(run, 3, FaultTargets::chosen_again));
   ASSERT_EQ(plan.nemesis.faults.size(), 3U);
   EXPECT_EQ(plan.nemesis.faults[0].at, 1s) << "it was at 12 s";
   EXPECT_EQ(plan.nemesis.faults[2].at, 5s);
@@ -40,29 +40,36 @@ TEST(LastFaults, BeginAfterASecondAndLeaveTimeToFail) {
 }
 
 TEST(LastFaults, KeepTheirTimesWhenAllAreAskedFor) {
-  const Plan plan = plan_of_last_faults(failed_run(), 8, Whom::as_struck);
+  const Plan plan = to_plan(last_faults(failed_run(), 8, FaultTargets::recorded));
   ASSERT_EQ(plan.nemesis.faults.size(), 8U);
   EXPECT_EQ(plan.nemesis.faults[0].at, 2s);
   EXPECT_EQ(plan.duration, 23s);
 }
 
 TEST(LastFaults, MakeAPlanThatCanBeUsedAlsoWhenAFaultHealedAtOnce) {
-  for (const Whom whom : {Whom::as_drawn, Whom::as_struck}) {
-    const Plan plan = plan_of_last_faults(failed_run(), 3, whom);
-    EXPECT_NO_THROW(parse_plan(to_yaml(plan), "plan", {}));
-    EXPECT_NO_THROW(parse_plan(to_yaml(again_and_again(plan)), "plan", {}));
+  for (const FaultTargets targets : {FaultTargets::chosen_again, FaultTargets::recorded}) {
+    const script::Script faults = last_faults(failed_run(), 3, targets);
+    EXPECT_NO_THROW(parse_plan(to_yaml(to_plan(faults)), "plan", {}));
+    EXPECT_NO_THROW(parse_plan(to_yaml(to_plan(repeated(faults))), "plan", {}));
   }
 }
 
-TEST(LastFaults, ComeAgainAndAgainAsCloseToEachOtherAsTheyWere) {
+TEST(LastFaults, AreRepeatedAsDenselyAsTheyWereRecorded) {
   RecordedRun run = failed_run();
-  EXPECT_EQ(again_and_again(plan_of_last_faults(run, 1, Whom::as_drawn)).nemesis.interval, 1s);
-  const Plan apart = again_and_again(plan_of_last_faults(run, 3, Whom::as_drawn));
+  EXPECT_EQ(to_plan(repeated(last_faults(run, 1, FaultTargets::chosen_again))).nemesis.interval, 1s);
+  const Plan apart = to_plan(repeated(last_faults(run, 3, FaultTargets::chosen_again)));
   EXPECT_EQ(apart.nemesis.interval, 2s);
   EXPECT_EQ(apart.nemesis.at_once, 1);
   EXPECT_GT(nemesis::draw_schedule(apart.nemesis, apart.duration, 1).size(), 6U);
   run.schedule->at(6).lasting = 3s;  // until the next one has begun
-  EXPECT_EQ(again_and_again(plan_of_last_faults(run, 3, Whom::as_drawn)).nemesis.at_once, 2);
+  EXPECT_EQ(to_plan(repeated(last_faults(run, 3, FaultTargets::chosen_again))).nemesis.at_once, 2);
+}
+
+TEST(LastFaults, AreTriggeredOnlyByEventsThatTheTargetCanShow) {
+  const auto triggered = with_triggers(last_faults(failed_run(), 3, FaultTargets::chosen_again), Target{});
+  ASSERT_EQ(triggered.size(), 2U) << "without `leader` nobody knows what the leader sends";
+  EXPECT_EQ(to_string(to_plan(triggered[0]).nemesis.faults.back().when.value()), "acknowledged 1");
+  EXPECT_TRUE(with_triggers(triggered[0], Target{}).empty()) << "they have triggers already";
 }
 
 }  // namespace

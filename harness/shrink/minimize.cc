@@ -1,0 +1,161 @@
+#include "harness/shrink/minimize.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "harness/generate/mutate.h"
+#include "harness/report/text/quantities.h"
+#include "harness/script/names.h"
+
+namespace ordeal::harness {
+namespace {
+
+using script::Inject;
+using script::Script;
+using script::Step;
+
+// Restricts a fault on several nodes to the leader or to any one node; a list of nodes, to its first or its last.
+void narrow(Inject& inject, bool first_choice) {
+  const auto choose = [&](auto& choice, auto leader, auto any) {
+    if (!inject.aim && (choice == leader || choice == any)) return;
+    choice = first_choice ? leader : any;
+    inject.aim.reset();
+  };
+  if (!inject.nodes.empty()) inject.nodes = {first_choice ? inject.nodes.front() : inject.nodes.back()};
+  if (!inject.nodes.empty() || inject.links) return;
+  std::visit(
+      [&](auto& fault) {
+        using nemesis::NodeChoice, nemesis::PartitionKind, nemesis::Selector;
+        if constexpr (requires { fault.selector; }) {
+          choose(fault.selector, Selector{NodeChoice::leader}, Selector{NodeChoice::one});
+        } else if constexpr (requires { fault.graph; }) {
+          fault.graph.reset();
+          choose(fault.kind, PartitionKind::isolate_leader, PartitionKind::isolate_one);
+        }
+      },
+      inject.fault);
+}
+
+// Durations below 200 ms would make a script no easier to understand.
+void halve(script::Duration& duration) {
+  using std::chrono::milliseconds;
+  if (duration >= milliseconds(400)) duration = std::chrono::ceil<milliseconds>(duration / 2);
+}
+
+void set_nodes(Script& script, int nodes) {
+  const int removed = std::exchange(script.settings.nodes, nodes) - nodes;
+  for (Step& step : script.steps) {
+    if (script::awaited<script::Leader>(step) == nullptr) continue;
+    script::Names& followers = std::get<script::Leader>(std::get<script::Await>(step.action).what).followers;
+    followers.resize(followers.size() - std::min(followers.size(), static_cast<std::size_t>(removed)));
+  }
+}
+
+class Search {
+ public:
+  Search(Script failing, const StillFails& still_fails) : best_(std::move(failing)), still_fails_(still_fails) {}
+
+  Script run() {
+    remove_steps();
+    const Script before = best_;
+    for (std::size_t index = 0; index < best_.steps.size(); ++index) reduce_parameters(index);
+    reduce_settings();
+    if (best_ != before) remove_steps();  // some may have become unnecessary
+    return best_;
+  }
+
+ private:
+  bool accept(Script candidate, const std::string& change) {
+    if (stopped_ || candidate == best_ || !is_well_formed(candidate)) return false;
+    const std::optional<bool> fails = still_fails_(candidate, change);
+    stopped_ = !fails;
+    if (fails == true) best_ = std::move(candidate);
+    return fails == true;
+  }
+
+  bool try_edit(const std::string& change, const std::function<void(Script&)>& edit) {
+    Script candidate = best_;
+    edit(candidate);
+    return accept(std::move(candidate), change);
+  }
+
+  // Under load, the last faults are the likeliest cause, so blocks are removed from the start. Otherwise they are
+  // removed from the end, which frees the names that earlier steps bind.
+  void remove_steps() {
+    for (int size = std::max(1, static_cast<int>(best_.steps.size() / 2)); size > 0; size /= 2) {
+      int count = 0;
+      for (Step& step : best_.steps) step.line = count++;  // identifies the step while others are removed
+      for (int done = 0; done < count && !stopped_; done += size) {
+        remove_block(best_.has_load ? done : count - done - size, size);
+      }
+    }
+  }
+
+  void remove_block(int first_line, int size) {
+    Script candidate = best_;
+    for (std::size_t index = candidate.steps.size(); index-- > 0;) {
+      const int line = candidate.steps[index].line;
+      if (line >= first_line && line < first_line + size) generate::remove_step(candidate, index);
+    }
+    const bool only_faults =
+        std::ranges::all_of(best_.steps, [](const Step& step) { return std::holds_alternative<Inject>(step.action); });
+    accept(candidate, fmt::format("{} of {}", candidate.steps.size(),
+                                  counted(best_.steps.size(), only_faults ? "fault" : "step")));
+  }
+
+  void reduce_parameters(std::size_t index) {
+    const auto fault = [&](Script& script) { return std::get_if<Inject>(&script.steps[index].action); };
+    const auto shorten = [&](Script& script) {
+      if (fault(script) && fault(script)->duration) halve(*fault(script)->duration);
+      if (script::awaited<script::Elapsed>(script.steps[index]) == nullptr) return;
+      halve(std::get<script::Elapsed>(std::get<script::Await>(script.steps[index].action).what).duration);
+    };
+    if (fault(best_)) {
+      try_edit("a fault on a single node", [&](Script& script) { narrow(*fault(script), true); });
+      try_edit("a fault on a single node", [&](Script& script) { narrow(*fault(script), false); });
+      try_edit("a fault without its trigger", [&](Script& script) { fault(script)->when.reset(); });
+    }
+    while (try_edit(fault(best_) ? "a shorter fault" : "a shorter wait", shorten)) continue;
+  }
+
+  void reduce_settings() {
+    // Only odd numbers are tried, because clusters usually have an odd size.
+    for (int nodes = best_.settings.nodes / 2 * 2 - 1; nodes >= 3; nodes -= 2) {
+      if (!try_edit(fmt::format("{} nodes", nodes), [&](Script& script) { set_nodes(script, nodes); })) break;
+    }
+    if (!best_.has_load) return;
+    for (int clients = best_.settings.clients / 2; clients >= 2; clients /= 2) {
+      if (!try_edit(fmt::format("{} clients", clients), [&](Script& script) { script.settings.clients = clients; }))
+        break;
+    }
+    const auto use_one_key = [](auto& workload) {
+      if constexpr (requires { workload.keys; }) workload.keys = 1;
+    };
+    try_edit("one key", [&](Script& script) { std::visit(use_one_key, script.settings.workload); });
+  }
+
+  Script best_;
+  const StillFails& still_fails_;
+  bool stopped_ = false;
+};
+
+}  // namespace
+
+Script minimize(Script failing, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).run();
+}
+
+std::optional<bool> is_failing(const Rate& rate) {
+  constexpr double often = 0.6, seldom = 0.2, wrong = 0.1;
+  const double evidence =
+      rate.failed * std::log(often / seldom) + (rate.runs - rate.failed) * std::log((1 - often) / (1 - seldom));
+  const double bound = std::log((1 - wrong) / wrong) - 1e-9;  // so that exactly two failures are enough
+  if (evidence >= bound) return true;
+  if (evidence <= -bound) return false;
+  return std::nullopt;
+}
+
+}  // namespace ordeal::harness
