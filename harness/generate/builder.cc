@@ -1,5 +1,7 @@
 #include "harness/generate/builder.h"
 
+#include "harness/script/syntax.h"
+
 namespace ordeal::harness::generate {
 
 script::Expectation any_outcome() {
@@ -39,10 +41,7 @@ Heal Builder::drop(const Names& from, const Names& to) {
 }
 
 Heal Builder::delay(const Names& from, const Names& to, Duration by, bool reorder) {
-  nemesis::Packets packets{.kind = reorder ? nemesis::PacketKind::late : nemesis::PacketKind::delay};
-  (reorder ? packets.settings.period : packets.settings.delay) = by;
-  packets.settings.jitter = Duration::zero();
-  return add_named('d', {.fault = packets, .links = script::Links{from, to}});
+  return add_named('d', {.fault = script::constant_delay(by, reorder), .links = script::Links{from, to}});
 }
 
 void Builder::heal(const Heal& fault) {

@@ -191,6 +191,10 @@ Script mutate(Script base, std::uint64_t seed, const Target& target) {
   base.description = fmt::format("Random variation of {}; seed {}", base.settings.name, seed);
   base.settings.name = varied_scenario;
   base.strict = false;
+  for (Step& step : base.steps) {  // a search gains more from many runs than from long waits
+    const auto* sleep = script::awaited<script::Elapsed>(step);
+    if (sleep != nullptr && sleep->duration > 1s) step.action = script::Await{script::Elapsed{1s}};
+  }
   Mutator(base, seed, target).mutate();
   return base;
 }
@@ -202,9 +206,8 @@ Script mutate_one_of(Names scenarios, const std::function<script::Scenario(const
     script::Scenario scenario = load(name);
     scenario.fallback.reset();
     const script::Compiled compiled = compile(scenario, target);
-    if (!compiled.unsupported.empty() || !is_safe_to_mutate(scenario.script)) continue;
-    scenario.script.settings.knobs = compiled.script.settings.knobs;  // a scenario may list alternatives
-    return mutate(scenario.script, seed, target);
+    if (compiled.unsupported.empty() && is_safe_to_mutate(compiled.script))
+      return mutate(compiled.script, seed, target);
   }
   throw ConfigError(fmt::format(
       "varied: target {} supports no scenario that can be varied; `ordeal list scenarios --target TARGET` shows why",

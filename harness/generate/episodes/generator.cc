@@ -5,6 +5,7 @@
 #include <array>
 
 #include "harness/clients/deadline.h"
+#include "harness/cluster/cluster_status.h"
 
 namespace ordeal::harness::generate {
 
@@ -55,7 +56,7 @@ void Generator::wait(milliseconds min, milliseconds max) {
 }
 
 void Generator::wait_for_status_polls(int polls) {
-  const milliseconds time = polls * 150ms + 10ms;
+  const milliseconds time = polls * status_interval + 10ms;
   wait(time, time);
 }
 
