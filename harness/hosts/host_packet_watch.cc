@@ -22,28 +22,25 @@ class HostPacketWatch final : public nemesis::PacketWatch {
     if (!nodes_.peer_port()) {
       throw ClusterError("cannot watch packets: the peer port is unknown; set peer-port in the target file");
     }
-    const std::vector<Node> places = nodes_.nodes();
     {
       const std::lock_guard lock(mutex_);
-      watches_[id] = {.count = count, .on_seen = std::move(seen), .places = places};
+      watches_[id] = {.count = count, .on_seen = std::move(seen)};
     }
-    for (const Node& place : places) {
+    for (const Node& place : nodes_.all_nodes()) {
       nodes_.when_seen(place, id, [this, id, place](const Frame& event) { arrived(id, place, event.text("sender")); });
     }
   }
 
   void follow(std::uint64_t id, const Node& sender) override {
-    std::vector<Node> places;
     {
       const std::lock_guard lock(mutex_);
       Watched& watched = watches_.at(id);
       if (watched.seen || watched.sender == sender) return;
       watched.sender = sender;
       watched.passed = 0;
-      places = watched.places;
     }
     std::vector<std::future<Frame>> answers;
-    for (const Node& place : places) answers.push_back(nodes_.ask(place, next_from(sender, id)));
+    for (const Node& place : nodes_.all_nodes()) answers.push_back(nodes_.ask(place, next_from(sender, id)));
     for (std::future<Frame>& answer : answers) answer.get();
   }
 
@@ -53,11 +50,7 @@ class HostPacketWatch final : public nemesis::PacketWatch {
   }
 
   void end(std::uint64_t id) override {
-    const std::vector<Node> places = [&] {
-      const std::lock_guard lock(mutex_);
-      return watches_.at(id).places;
-    }();
-    for (const Node& place : places) {
+    for (const Node& place : nodes_.all_nodes()) {
       nodes_.forget_seen(place, id);
       nodes_.tell(place, {{"do", "unwatch-packets"}, {"id", id}});
     }
@@ -69,7 +62,6 @@ class HostPacketWatch final : public nemesis::PacketWatch {
   struct Watched {
     std::int64_t count = 1;
     std::function<void()> on_seen{};
-    std::vector<Node> places{};
     Node sender{};
     std::int64_t passed = 0;
     std::optional<std::pair<Node, Node>> seen{};
