@@ -1,8 +1,6 @@
 #include "harness/agent/agent_files.h"
 
-#include <algorithm>
 #include <cstdint>
-#include <fstream>
 #include <system_error>
 #include <utility>
 
@@ -16,19 +14,14 @@ AgentFiles::AgentFiles(std::filesystem::path folder, std::function<void(Frame)> 
 void AgentFiles::send_rest(const std::filesystem::path& file, const std::string& event, const std::string& name,
                            std::uintmax_t& sent) const {
   constexpr std::size_t most = 1 << 18;
-  std::ifstream in(file, std::ios::binary);
-  in.seekg(static_cast<std::streamoff>(sent));
-  std::string part(most, '\0');
-  while (in.read(part.data(), most), in.gcount() > 0) {
-    const auto size = static_cast<std::size_t>(in.gcount());
+  const os::Descriptor in = os::open_file(file);
+  for (std::string part; sent < in.size() && !(part = in.read_at(sent, most)).empty(); sent += part.size()) {
     // Databases allocate much more than they write: etcd 64 MB for each log file.
-    const bool empty = std::all_of(part.begin(), part.begin() + in.gcount(), [](char byte) { return byte == 0; });
-    if (empty) {
-      tell_({{{"event", event}, {"file", name}, {"zeros", size}}});
+    if (part.find_first_not_of('\0') == std::string::npos) {
+      tell_({{{"event", event}, {"file", name}, {"zeros", part.size()}}});
     } else {
-      tell_({{{"event", event}, {"file", name}}, part.substr(0, size)});
+      tell_({{{"event", event}, {"file", name}}, part});
     }
-    sent += size;
   }
 }
 

@@ -13,6 +13,8 @@
 #include <thread>
 #include <utility>
 
+#include <boost/algorithm/string/replace.hpp>
+#include <boost/json/value_from.hpp>
 #include "harness/agent/agent_files.h"
 #include "harness/cluster/node_processes.h"
 #include "harness/config/schedule_file.h"
@@ -31,13 +33,6 @@ using std::chrono::steady_clock;
 // lost the network.
 constexpr std::chrono::seconds longest_silence{30};
 constexpr std::chrono::milliseconds output_interval{100};
-
-std::string replaced(std::string text, const std::string& old, const std::string& by) {
-  for (std::size_t at = 0; (at = text.find(old, at)) != std::string::npos; at += by.size()) {
-    text.replace(at, old.size(), by);
-  }
-  return text;
-}
 
 // The node processes as the injectors on this host see them.
 class NodesOfHost final : public NodeProcesses {
@@ -117,11 +112,9 @@ class Agent {
 
   // On a thread of its own, since a command may take long.
   void run_command(const Frame& question) {
-    Question command{.way = Question::Way::command};
-    for (const boost::json::value& word : question.fields.at("words").as_array()) {
-      command.command.push_back(
-          replaced(std::string(word.as_string()), question.text("folder"), (task_.folder / "nodes" / node_).native()));
-    }
+    Question command{.way = Question::Way::command, .command = question.strings("words")};
+    for (std::string& argument : command.command)
+      boost::replace_all(argument, question.text("folder"), (task_.folder / "nodes" / node_).native());
     std::thread([this, asked = nodes_->question(node_, command), within = question.number("within"),
                  reply = question.number("ask")] {
       const ProbeAnswer answer = ask_and_wait(asked, std::chrono::milliseconds(within));
@@ -180,11 +173,8 @@ class Agent {
   }
 
   static nemesis::Nodes names_in(const Frame& question, std::string_view field) {
-    nemesis::Nodes names;
-    for (const boost::json::value& name : question.fields.at({field.data(), field.size()}).as_array()) {
-      names.emplace(name.as_string());
-    }
-    return names;
+    const std::vector<std::string> names = question.strings(field);
+    return {names.begin(), names.end()};
   }
 
   // Of the other nodes only the harness knows which are damaged.
@@ -270,12 +260,10 @@ class Agent {
 
   void tell_end(const NodeExit& exit) {
     files_->send_outputs();
-    boost::json::array lines;
-    for (const std::string& line : exit.last_lines) lines.push_back(boost::json::string(line));
     tell({{{"event", "ended"},
            {"expected", exit.expected ? 1 : 0},
            {"status", exit.status},
-           {"last_lines", std::move(lines)}}});
+           {"last_lines", boost::json::value_from(exit.last_lines)}}});
   }
 
   void tell(Frame frame) {

@@ -1,12 +1,9 @@
 #include "harness/check/machine.h"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <cstdio>
 #include <fstream>
 #include <limits>
 #include <memory>
@@ -28,14 +25,9 @@ std::filesystem::path own_group() {
 
 // The memory that this process has in use: the second number of /proc/self/statm, which counts pages.
 std::size_t resident_memory() {
-  const int file = ::open("/proc/self/statm", O_RDONLY | O_CLOEXEC);
-  if (file < 0) return 0;
-  std::array<char, 128> text = {};
-  const ssize_t size = ::read(file, text.data(), text.size() - 1);
-  ::close(file);
-  unsigned long long all = 0, resident = 0;
-  if (size <= 0 || std::sscanf(text.data(), "%llu %llu", &all, &resident) != 2) return 0;
-  return static_cast<std::size_t>(resident) * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  std::size_t all = 0, resident = 0;
+  std::ifstream("/proc/self/statm") >> all >> resident;
+  return resident * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
 }
 
 }  // namespace

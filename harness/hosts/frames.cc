@@ -8,6 +8,7 @@
 #include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <boost/json/value_to.hpp>
 #include <cerrno>
 #include <cstdint>
 #include <stdexcept>
@@ -38,6 +39,10 @@ std::int64_t Frame::number(std::string_view field) const {
   const json::value* value = fields.if_contains({field.data(), field.size()});
   boost::system::error_code error;
   return value == nullptr ? 0 : value->to_number<std::int64_t>(error);
+}
+
+std::vector<std::string> Frame::strings(std::string_view field) const {
+  return json::value_to<std::vector<std::string>>(fields.at(field));
 }
 
 bool FrameReader::read_more(steady_clock::time_point deadline) {

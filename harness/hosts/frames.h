@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -25,6 +26,7 @@ struct Frame {
   // Return "" or 0 if there is no such field.
   std::string text(std::string_view field) const;
   std::int64_t number(std::string_view field) const;
+  std::vector<std::string> strings(std::string_view field) const;  // throws unless the field is a list of strings
 };
 
 // One thread at a time. The descriptor stays the caller's.

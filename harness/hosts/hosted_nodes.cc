@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include <boost/json/value_from.hpp>
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/log_limit.h"
 #include "harness/hosts/host_packet_watch.h"
@@ -37,14 +38,6 @@ std::string other_binary(const HostConnection& connection) {
   return programs.size() > 2 ? programs[1].native() : "";
 }
 
-std::vector<std::string> lines_of(const Frame& frame) {
-  std::vector<std::string> lines;
-  if (const auto* reported = frame.fields.if_contains("last_lines"); reported != nullptr && reported->is_array()) {
-    for (const boost::json::value& line : reported->get_array()) lines.emplace_back(line.as_string());
-  }
-  return lines;
-}
-
 std::future<Frame> ask_host(const Hosts& hosts, const nemesis::Node& node, boost::json::object question) {
   const auto host = std::ranges::find(hosts, node, &HostOfNode::node);
   if (host == hosts.end()) throw ClusterError(fmt::format("{}: this cluster has no such node", node));
@@ -53,11 +46,9 @@ std::future<Frame> ask_host(const Hosts& hosts, const nemesis::Node& node, boost
 
 // Lets the agent run the question's command. The agent knows the node's folder under another name.
 std::future<Frame> run_on_host(const Hosts& hosts, const NodeQuestion& question, milliseconds within) {
-  boost::json::array words;
-  for (const std::string& word : question.question.command) words.push_back(boost::json::string(word));
   return ask_host(hosts, question.node.name,
                   {{"do", "run-command"},
-                   {"words", std::move(words)},
+                   {"words", boost::json::value_from(question.question.command)},
                    {"folder", question.folder.native()},
                    {"within", within.count()}});
 }
@@ -149,9 +140,7 @@ void HostedNodes::tell_others(const nemesis::Node& node, int number, bool spare)
 
 void HostedNodes::start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside) {
   tell_others(node, number, false);
-  boost::json::array others;
-  for (const nemesis::Node& other : beside) others.push_back(boost::json::string(other));
-  ask(node, {{"do", "start-anew"}, {"number", number}, {"beside", std::move(others)}}).get();
+  ask(node, {{"do", "start-anew"}, {"number", number}, {"beside", boost::json::value_from(beside)}}).get();
   note_place(node, number, false);
 }
 
@@ -255,7 +244,7 @@ void HostedNodes::hear(const nemesis::Node& node, const Frame& event) {
                    .time = clock_(),
                    .expected = event.number("expected") > 0,
                    .status = event.text("status"),
-                   .last_lines = lines_of(event)});
+                   .last_lines = event.strings("last_lines")});
 }
 
 // Appends a part of a file; the parts arrive in their order.

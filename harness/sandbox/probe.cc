@@ -31,7 +31,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr int patience_ms = 3000;  // for a packet between two namespaces of this machine
+constexpr std::chrono::seconds probe_timeout{3};  // for a packet between two namespaces of this machine
 
 using ProbeAttempt = std::function<std::string()>;  // returns how it works, or throws
 
@@ -106,53 +106,52 @@ int socket_in(const SandboxNode& node) {
   return made;
 }
 
-void send_packet(int from, const SandboxNode& to) {
-  sockaddr_in address = address_of(to);
-  sendto(from, "x", 1, 0, reinterpret_cast<sockaddr*>(&address), sizeof address);
-}
-
-bool arrives(int at, int within_ms) {
-  pollfd polled{.fd = at, .events = POLLIN, .revents = 0};
-  char byte = 0;
-  return poll(&polled, 1, within_ms) == 1 && recv(at, &byte, 1, 0) == 1;
-}
-
-void require_packet(int from, const SandboxNode& to, int at) {
-  send_packet(from, to);
-  if (!arrives(at, patience_ms))
+// Two nodes with a working link from n1 to n2.
+struct TestLink {
+  TestLink() { require_delivery(); }
+  void send() const {
+    sockaddr_in address = address_of(n2);
+    sendto(at_n1, "x", 1, 0, reinterpret_cast<sockaddr*>(&address), sizeof address);
+  }
+  bool arrives(std::chrono::milliseconds timeout) const {
+    char byte = 0;
+    return os::await_ready(at_n2, POLLIN, std::chrono::steady_clock::now() + timeout) && recv(at_n2, &byte, 1, 0) == 1;
+  }
+  void require_delivery() const {
+    send();
+    if (arrives(probe_timeout)) return;
     throw SandboxError(
         "a test packet between two nodes did not arrive",
         "a firewall may be filtering bridged traffic: sudo sysctl -w net.bridge.bridge-nf-call-iptables=0");
-}
+  }
+
+  const Network network{2};
+  const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
+  const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
+};
 
 std::string try_network() {
-  const Network network(2);
-  const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
+  const TestLink link;
   addrinfo *found = nullptr, hints{};
   hints.ai_family = AF_INET;
   if (getaddrinfo("n2", nullptr, &hints, &found) != 0)
     throw SandboxError("the name n2 does not resolve", "/etc/nsswitch.conf needs a line `hosts: files dns`");
   freeaddrinfo(found);
-  const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
-  require_packet(at_n1, n2, at_n2);
   return "sent a packet from n1 to n2 over a bridge and two veth pairs";
 }
 
 std::string try_firewall() {
-  const Network network(2);
-  const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
-  const auto firewall = nemesis::sandbox_firewall(n1.network_namespace);
-  const nemesis::RuleSet partition{.matches = {{n2.address}}};
-  const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
-  require_packet(at_n2, n1, at_n1);
+  const TestLink link;
+  const auto firewall = nemesis::sandbox_firewall(link.n2.network_namespace);
+  const nemesis::RuleSet partition{.matches = {{link.n1.address}}};
   firewall->add(partition);
-  send_packet(at_n2, n1);
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
-  while (firewall->dropped(partition)[n2.address] == 0)
+  link.send();
+  const auto deadline = std::chrono::steady_clock::now() + probe_timeout;
+  while (firewall->dropped(partition)[link.n1.address] == 0)
     if (std::chrono::steady_clock::now() > deadline)
       throw SandboxError("the firewall did not count the dropped test packet",
                          "load the kernel module: sudo modprobe nft_counter");
-  if (arrives(at_n1, 0))
+  if (link.arrives({}))
     throw SandboxError("a test packet got past a firewall rule that drops it", "check the kernel log: dmesg");
   return fmt::format("{} dropped and counted a packet", firewall->name());
 }
@@ -172,7 +171,7 @@ std::string try_starvation() {
   const os::Process child = os::Process::fork(pause);
   const pid_t process = child.pid();
   kill(process, SIGSTOP);
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+  const auto deadline = std::chrono::steady_clock::now() + probe_timeout;
   while (nemesis::state_of(process) != nemesis::ProcessState::stopped && std::chrono::steady_clock::now() < deadline)
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   const bool stopped = nemesis::state_of(process) == nemesis::ProcessState::stopped;
@@ -186,18 +185,15 @@ std::string try_starvation() {
 
 // Delays every packet from n1 to n2. That tests the queue, its rule and the verdict.
 std::string try_queue() {
-  const Network network(2);
-  const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
-  const int at_n1 = socket_in(n1), at_n2 = socket_in(n2);
-  require_packet(at_n1, n2, at_n2);
+  const TestLink link;
   nemesis::PacketDelays delays;
-  const std::uint16_t queue = delays.listen(n2.name, n2.network_namespace);
-  delays.strike(1, {n1.name, n2.name, n1.address}, {.kind = nemesis::PacketKind::delay});
-  nemesis::sandbox_firewall(n2.network_namespace)
-      ->add({.action = nemesis::RuleSet::Action::impair, .matches = {{n1.address}}, .queue = queue});
-  require_packet(at_n1, n2, at_n2);
+  const std::uint16_t queue = delays.listen(link.n2.name, link.n2.network_namespace);
+  delays.strike(1, {link.n1.name, link.n2.name, link.n1.address}, {.kind = nemesis::PacketKind::delay});
+  nemesis::sandbox_firewall(link.n2.network_namespace)
+      ->add({.action = nemesis::RuleSet::Action::impair, .matches = {{link.n1.address}}, .queue = queue});
+  link.require_delivery();
   const auto counts = delays.counts(1);
-  if (counts.at({n1.name, n2.name}).delayed != 1)
+  if (counts.at({link.n1.name, link.n2.name}).delayed != 1)
     throw SandboxError("a test packet bypassed NFQUEUE", "load the kernel module: sudo modprobe xt_NFQUEUE");
   return "NFQUEUE held and released a packet, so packet faults work (netem is not needed)";
 }

@@ -36,16 +36,7 @@ std::optional<StoreFile> opened_in(int folder, const char* name) {
 }
 
 std::string read_from(const StoreFile& file, std::uint64_t begin, std::uint64_t most) {
-  std::string text(std::min(file.size - begin, most), '\0');
-  std::size_t length = 0;
-  while (length < text.size()) {
-    const ssize_t got =
-        ::pread(file.descriptor.get(), text.data() + length, text.size() - length, static_cast<off_t>(begin + length));
-    if (got <= 0) break;
-    length += static_cast<std::size_t>(got);
-  }
-  text.resize(length);
-  return text;
+  return file.descriptor.read_at(begin, std::min(file.size - begin, most));
 }
 
 }  // namespace

@@ -1,33 +1,19 @@
 #include "harness/run/directory/sparse_file.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <algorithm>
-#include <string_view>
-#include <vector>
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
-namespace {
-
-constexpr std::size_t piece_bytes = 64 << 10;  // the shortest run of zeros that becomes a hole
-
-bool is_zero(std::string_view bytes) {
-  return std::ranges::all_of(bytes, [](char byte) { return byte == 0; });
-}
-
-}  // namespace
 
 void make_sparse(const std::filesystem::path& file) {
-  const int descriptor = open(file.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-  if (descriptor < 0) return;
-  std::vector<char> piece(piece_bytes);
-  off_t at = 0;
-  for (ssize_t length = 0; (length = pread(descriptor, piece.data(), piece.size(), at)) > 0; at += length) {
-    if (!is_zero({piece.data(), static_cast<std::size_t>(length)})) continue;
-    if (fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, length) != 0) break;
+  constexpr std::size_t piece_bytes = 64 << 10;  // the shortest run of zeros that becomes a hole
+  const os::Descriptor descriptor = os::open_file(file, O_RDWR | O_NOFOLLOW);
+  std::string piece;
+  for (std::uint64_t at = 0; !(piece = descriptor.read_at(at, piece_bytes)).empty(); at += piece.size()) {
+    if (piece.find_first_not_of('\0') != std::string::npos) continue;
+    if (fallocate(descriptor.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, static_cast<off_t>(at),
+                  std::ssize(piece)) != 0)
+      break;
   }
-  close(descriptor);
 }
 
 }  // namespace ordeal::harness

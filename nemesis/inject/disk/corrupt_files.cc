@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <stdexcept>
@@ -34,14 +33,10 @@ os::Descriptor opened(const fs::path& path, int flags) {
 // The length of the file without the zeros at its end.
 std::uint64_t length_of_content(const fs::path& path) {
   const os::Descriptor file = opened(path, O_RDONLY);
-  std::array<char, 65536> piece;
-  std::uint64_t end = fs::file_size(path);
-  while (end > 0) {
-    const std::uint64_t begin = end - std::min<std::uint64_t>(end, piece.size());
-    const ssize_t got = pread(file.get(), piece.data(), end - begin, static_cast<off_t>(begin));
-    if (got < 0) cannot("read", path);
-    for (auto at = static_cast<std::uint64_t>(got); at > 0; --at)
-      if (piece[at - 1] != 0) return begin + at;
+  for (std::uint64_t end = file.size(); end > 0;) {
+    const std::uint64_t begin = end - std::min<std::uint64_t>(end, 65536);
+    const std::size_t last = file.read_at(begin, end - begin).find_last_not_of('\0');
+    if (last != std::string::npos) return begin + last + 1;
     end = begin;
   }
   return 0;

@@ -70,8 +70,7 @@ void NodeDisk::State::end_life() {
 void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of) {
   std::array<pollfd, 2> polled{pollfd{.fd = of->socket.get(), .events = POLLIN, .revents = 0},
                                pollfd{.fd = of->stop.descriptor(), .events = POLLIN, .revents = 0}};
-  while (poll(polled.data(), polled.size(), -1) < 0 && errno == EINTR) {
-  }
+  TEMP_FAILURE_RETRY(poll(polled.data(), polled.size(), -1));
   if (polled[1].revents != 0) return;
   of->listener = os::Descriptor(receive_listener(of->socket.get()));
   of->socket = os::Descriptor();

@@ -109,10 +109,10 @@ class DnsInjector final : public Injector {
 DnsInjector::Names& DnsInjector::names_of(const Node& node) {
   if (const auto known = names_.find(node); known != names_.end()) return known->second;
   const std::filesystem::path file = cluster_.hosts_file(node);
-  std::ifstream in(file);
-  if (!in)
+  const os::Descriptor in = os::open_file(file);
+  if (!in.is_open())
     throw std::runtime_error(fmt::format("{} has no private hosts file; dns-failure works only in the sandbox", node));
-  return names_.try_emplace(node, file, std::string(std::istreambuf_iterator<char>(in), {})).first->second;
+  return names_.try_emplace(node, file, in.read_rest()).first->second;
 }
 
 // The node itself, localhost and the harness can still be found.
