@@ -65,10 +65,10 @@ const std::vector<std::string> checker_layers = {
 const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
                                                          "frontier", "search",  "witness",   "."};
 
-const std::vector<std::string> harness_layers = {"history", "http",     "check",    "config",  "sandbox",  "report",
-                                                 "cluster", "clients",  "children", "hosts",   "script",   "generate",
-                                                 "run",     "execute",  "agent",    "batch",   "campaign", "serve",
-                                                 "mutants", "scenario", "shrink",   "targets", "cli"};
+const std::vector<std::string> harness_layers = {"history", "http",    "check",    "config", "sandbox",  "report",
+                                                 "cluster", "clients", "children", "hosts",  "script",   "generate",
+                                                 "run",     "execute", "agent",    "batch",  "campaign", "serve",
+                                                 "mutants", "shrink",  "targets",  "cli"};
 
 struct Layering {
   std::string path;

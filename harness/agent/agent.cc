@@ -3,19 +3,16 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
 #include <sstream>
 #include <string>
-#include <variant>
 
 #include "harness/agent/agent_work.h"
 #include "harness/agent/host_lock.h"
 #include "harness/agent/undo_host.h"
 #include "harness/cluster/cluster_error.h"
-#include "harness/config/open_choices.h"
 #include "harness/run/before_start.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/sandbox/sandbox.h"
@@ -46,28 +43,20 @@ Login login() {
   return found;
 }
 
-// Whether the plan needs rules of iptables, for which one must be root.
-bool needs_rules(const nemesis::NemesisSpec& faults) {
-  const auto is_of_links = [](const nemesis::FaultSpec& fault) {
-    return std::holds_alternative<nemesis::PartitionSpec>(fault.what) ||
-           std::holds_alternative<nemesis::PacketsSpec>(fault.what);
-  };
-  return std::ranges::any_of(faults.faults, is_of_links) || nemesis::waits_for(faults, nemesis::EventKind::append);
-}
-
 AgentTask prepare(const Frame& hello, const Login& login) {
   AgentTask task{.plan = parse_plan(hello.text("plan"), "plan", {}),
                  .target = parse_target(hello.text("target"), "target"),
+                 .setup = node_setup_of(hello.fields.at("setup")),
                  .clients = login.from,
                  .folder = agent_folder()};
-  task.target = with_knobs(std::move(task.target), task.plan, "plan");
-  const bool rules = needs_rules(task.plan.nemesis);
+  task.target = with_setup(std::move(task.target), task.plan, task.setup);
+  const bool rules = task.setup.uses_firewall;
   if (rules && ::geteuid() != 0) {
     throw ClusterError(
         "partitions, packet faults and faults triggered by `append` require root on the host; log in as root@HOST, or "
-        "remove these faults from the plan");
+        "remove these faults from the plan or scenario");
   }
-  require_mechanisms(mechanisms_for(task.plan.nemesis));
+  require_mechanisms(task.setup.mechanisms);
   make_agent_folder();
   if (rules) prepare_rules(login.from, login.port);
   return task;

@@ -213,7 +213,7 @@ class Agent {
     files_ =
         std::make_unique<AgentFiles>(task_.folder / "nodes" / node_, [this](Frame event) { tell(std::move(event)); });
     if (const std::string other = reported.text("other_binary"); !other.empty()) task_.target.upgrade->binary = other;
-    const Mechanisms mechanisms = mechanisms_for(task_.plan.nemesis);
+    const Mechanisms& mechanisms = task_.setup.mechanisms;
     const auto clock = [now = std::chrono::nanoseconds(reported.number("now")), since = steady_clock::now()] {
       return now + (steady_clock::now() - since);
     };

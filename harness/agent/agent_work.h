@@ -9,12 +9,14 @@
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 #include "harness/hosts/frames.h"
+#include "harness/hosts/node_setup.h"
 
 namespace ordeal::harness {
 
 struct AgentTask {
   Plan plan;
-  Target target;        // with the plan's knobs
+  Target target;  // with the plan's knobs and the setup's arguments
+  NodeSetup setup;
   std::string clients;  // the address from which clients connect
   std::filesystem::path folder;
 };

@@ -7,7 +7,7 @@ ordeal_program(ordeal
     run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc plan_keys.cc playable_scenarios.cc
     scenario_command.cc
     target_binary.cc targets_command.cc
-  LINK harness_agent harness_run harness_history harness_check harness_campaign harness_serve harness_shrink harness_mutants harness_scenario harness_targets CLI11::CLI11
+  LINK harness_agent harness_run harness_history harness_check harness_campaign harness_serve harness_shrink harness_mutants harness_execute harness_generate harness_targets CLI11::CLI11
     Boost::json)
 
 # The version has its own library, so that a new commit recompiles one tiny source.

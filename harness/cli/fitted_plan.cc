@@ -59,7 +59,8 @@ FittedPlan fitted_plan(const std::filesystem::path& file, const std::vector<std:
   if (is_on_another && !sets(overrides, "workload")) leave_out_cas(plan, target.target, file);
   require_abilities(plan.nemesis, target.target, file);
   require_client_for(plan.workload, target.target, file, plan.value_bytes);
-  fitted.target = with_knobs(std::move(target.target), plan, file);
+  with_knobs(target.target, plan, file);  // rejects unknown knobs
+  fitted.target = std::move(target.target);
   fitted.binary = target_binary(binary, fitted.target);
   return fitted;
 }

@@ -16,7 +16,7 @@ namespace ordeal::harness {
 
 struct FittedPlan {
   Plan plan{};      // with its seed, and with the choices of a swarm drawn from it
-  Target target{};  // with the knobs of the plan
+  Target target{};  // as its file defines it
   std::string target_yaml{};
   std::filesystem::path binary{};  // the nodes' program
 };

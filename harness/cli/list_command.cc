@@ -27,7 +27,7 @@
 #include "harness/mutants/mutant_folder.h"
 #include "harness/mutants/scores_table.h"
 #include "harness/report/model/exit_code.h"
-#include "harness/scenario/scenario.h"
+#include "harness/script/scenario.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {
@@ -101,7 +101,8 @@ std::vector<ListRow> scenario_rows() {
   const std::filesystem::path folder = config_folder() / "scenarios";
   for (const std::string& name : yaml_files(folder)) {
     const std::filesystem::path file = folder / (name + ".yaml");
-    rows.push_back({"", name, parse_scenario(read_input_file(file, "scenario"), file.string()).teaches});
+    rows.push_back(
+        {"", name, script::parse_scenario(read_input_file(file, "scenario"), file.string(), "").script.description});
   }
   return rows;
 }

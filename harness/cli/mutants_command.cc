@@ -27,7 +27,7 @@
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/scenario/scenario.h"
+#include "harness/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {
@@ -78,8 +78,8 @@ std::vector<std::string> own_scenarios(const Mutant& mutant) {
   std::erase_if(names, [&](const std::string& name) {
     const fs::path file = config_folder() / "scenarios" / (name + ".yaml");
     return mutant.plan != "scenarios/" + name &&
-           std::ranges::count(parse_scenario(read_input_file(file, "scenario"), file.string()).mutants, mutant.name) ==
-               0;
+           std::ranges::count(script::parse_scenario(read_input_file(file, "scenario"), file.string(), "").mutants,
+                              mutant.name) == 0;
   });
   return names;
 }

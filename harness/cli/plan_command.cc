@@ -32,8 +32,8 @@ int check_plans(const PlanFlags& flags) {
   const Plan plan = load_plan(file, flags.overrides);
   const std::optional<std::uint64_t> seed = flags.seed ? flags.seed : plan.seed;
   const FittedPlan fitted = fitted_plan(file, flags.overrides, seed.value_or(1), flags.binary);
-  require_target_for(fitted.plan.nemesis, fitted.target, fitted.binary);
-  if (fitted.plan.hosts.empty()) require_mechanisms(mechanisms_for(fitted.plan.nemesis));
+  const NodeSetup setup = setup_for({.settings = fitted.plan}, fitted.target, fitted.binary);
+  if (fitted.plan.hosts.empty()) require_mechanisms(setup.mechanisms);
   fmt::print("{}", to_yaml(seed ? fitted.plan : plan));
   std::fflush(stdout);
   fmt::print(stderr, "ordeal: {} is valid, and {}; target binary: {}\n", as_typed(file),

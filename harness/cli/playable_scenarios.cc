@@ -12,7 +12,7 @@
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/run/load/run_adapter.h"
-#include "harness/scenario/scenario.h"
+#include "harness/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {
@@ -29,8 +29,8 @@ std::vector<Playable> judge_scenarios(const std::string& target_name) {
   const std::filesystem::path folder = config_folder() / "scenarios";
   for (const std::string& name : yaml_files(folder)) {
     const std::filesystem::path file = folder / (name + ".yaml");
-    const Scenario scenario = parse_scenario(read_input_file(file, "scenario"), file.string());
-    all.push_back({.scenario = name, .obstacles = why_not_playable(for_target(scenario, target), target)});
+    const auto scenario = script::parse_scenario(read_input_file(file, "scenario"), file.string(), target.name);
+    all.push_back({.scenario = name, .obstacles = script::compile(scenario, target).unsupported});
   }
   return all;
 }

@@ -13,10 +13,12 @@
 #include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/schedule_file.h"
+#include "harness/execute/run_script.h"
+#include "harness/generate/from_plan.h"
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/run/run.h"
+#include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
 namespace {
@@ -57,23 +59,24 @@ std::string repeat_command(const RunOptions& flags, std::uint64_t seed) {
 
 int run_plan(const RunOptions& flags) {
   outlive_readers();
-  FittedPlan fitted = fitted_plan(flags.plan, flags.overrides, flags.seed, flags.binary);
-  RunRequest request{.plan = std::move(fitted.plan),
-                     .target = std::move(fitted.target),
-                     .target_yaml = std::move(fitted.target_yaml),
-                     .binary = std::move(fitted.binary),
-                     .store = flags.store,
-                     .folder = flags.folder,
-                     .keep_going = flags.keep_going,
-                     .compact = flags.compact,
-                     .json = flags.json};
-  if (!flags.schedule.empty()) {
-    request.schedule = schedule_from_json_lines(read_input_file(flags.schedule, "schedule"), flags.schedule);
-    require_schedule_of(request.plan, *request.schedule, flags.schedule);
-  }
-  request.repeat_command = repeat_command(flags, *request.plan.seed);
-  if (const int code = try_adapter(request.target, request.plan.workload); code != 0) return code;
-  return run(request);
+  const auto [plan, target, target_yaml, binary] = fitted_plan(flags.plan, flags.overrides, flags.seed, flags.binary);
+  const nemesis::Schedule schedule =
+      flags.schedule.empty() ? schedule_of(plan)
+                             : schedule_from_json_lines(read_input_file(flags.schedule, "schedule"), flags.schedule);
+  if (!flags.schedule.empty()) require_schedule_of(plan, schedule, flags.schedule);
+  if (const int code = try_adapter(target, plan.workload); code != 0) return code;
+  const RunRequest request{.script = from_plan(plan, schedule),
+                           .target = target,
+                           .target_yaml = target_yaml,
+                           .binary = binary,
+                           .store = flags.store,
+                           .directory = flags.folder,
+                           .sources = {{"schedule.jsonl", nemesis::to_json_lines(schedule)}},
+                           .repeat_command = repeat_command(flags, *plan.seed),
+                           .keep_going = flags.keep_going,
+                           .compact = flags.compact,
+                           .output = flags.json ? RunRequest::Output::json : RunRequest::Output::summary};
+  return run_script(request).exit_code;
 }
 
 }  // namespace

@@ -21,6 +21,9 @@
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
+#include "harness/execute/run_script.h"
+#include "harness/generate/mutate.h"
+#include "harness/generate/random_script.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/text/quantities.h"
@@ -28,9 +31,7 @@
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/scenario/drawn_scenario.h"
-#include "harness/scenario/play_scenario.h"
-#include "harness/scenario/varied_scenario.h"
+#include "harness/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {
@@ -55,15 +56,16 @@ struct ScenarioFlags {
 
 struct Loaded {
   std::string as_typed;  // as the user typed it: a name or a path
-  Scenario scenario;
+  script::Scenario scenario;
   std::string yaml;
   std::optional<std::uint64_t> seed{};  // of a generated scenario
+
+  const std::string& name() const { return scenario.script.settings.name; }
 };
 
-Loaded load(const std::string& name, const fs::path& file) {
-  std::string yaml = read_input_file(file, "scenario");
-  Scenario scenario = parse_scenario(yaml, file.string());
-  return {.as_typed = name, .scenario = std::move(scenario), .yaml = std::move(yaml)};
+Loaded load(const std::string& name, const fs::path& file, const std::string& target_name) {
+  const std::string yaml = read_input_file(file, "scenario");
+  return {.as_typed = name, .scenario = script::parse_scenario(yaml, file.string(), target_name), .yaml = yaml};
 }
 
 fs::path scenario_folder() {
@@ -84,37 +86,37 @@ std::vector<std::string> names_of_all(const ScenarioFlags& flags) {
   return names;
 }
 
-std::vector<std::string> directed_scenarios(const ScenarioFlags& flags) {
-  std::vector<std::string> texts;
-  for (const std::string& name : names_of_all(flags)) {
-    texts.push_back(read_input_file(scenario_folder() / (name + ".yaml"), "scenario"));
-  }
-  return texts;
-}
-
-// Loads a scenario that is drawn or varied by a seed.
-Loaded load_drawn(const std::string& name, const ScenarioFlags& flags, const Target& target) {
+Loaded generate_scenario(const std::string& name, const ScenarioFlags& flags, const Target& target) {
   const std::uint64_t seed = flags.seed ? *flags.seed : drawn_seed();
-  std::string yaml =
-      name == varied_scenario ? vary_scenario(seed, directed_scenarios(flags), target) : draw_scenario(seed, target);
-  yaml.replace(0, yaml.find('\n'), "name: " + name);  // as typed, so that scripts with an old name find their runs
-  Scenario scenario = parse_scenario(yaml, name + ".yaml");
-  return {.as_typed = name, .scenario = std::move(scenario), .yaml = std::move(yaml), .seed = seed};
+  const auto load_shipped = [&](const std::string& shipped) {
+    return load(shipped, scenario_folder() / (shipped + ".yaml"), target.name).scenario;
+  };
+  script::Script script = name == varied_scenario
+                              ? generate::mutate_one_of(names_of_all(flags), load_shipped, seed, target)
+                              : generate::random_script(seed, target);
+  script.settings.name = name;  // as typed, so that scripts with an old name find their runs
+  // What runs is the file that the run directory stores, so reports can cite its lines.
+  const std::string yaml = script::to_yaml(script);
+  return {.as_typed = name,
+          .scenario = script::parse_scenario(yaml, name + ".yaml", target.name),
+          .yaml = yaml,
+          .seed = seed};
 }
 
 std::vector<Loaded> chosen_scenarios(const ScenarioFlags& flags, const Target& target) {
   std::vector<Loaded> scenarios;
   for (const std::string& name : asks_for_all(flags) ? names_of_all(flags) : flags.names) {
-    const bool draws = current_name(AliasScope::scenario_name, "", name) == drawn_scenario || name == varied_scenario;
-    scenarios.push_back(draws ? load_drawn(name, flags, target)
-                              : load(name, find_named_file(name, {scenario_folder()}, "scenario")));
+    const bool is_generated =
+        current_name(AliasScope::scenario_name, "", name) == drawn_scenario || name == varied_scenario;
+    scenarios.push_back(is_generated ? generate_scenario(name, flags, target)
+                                     : load(name, find_named_file(name, {scenario_folder()}, "scenario"), target.name));
   }
   return scenarios;
 }
 
 int list_scenarios() {
   for (const std::string& name : yaml_files(scenario_folder())) {
-    fmt::print("{:<36} {}\n", name, load(name, scenario_folder() / (name + ".yaml")).scenario.teaches);
+    fmt::print("{:<36} {}\n", name, load(name, scenario_folder() / (name + ".yaml"), "").scenario.script.description);
   }
   return static_cast<int>(ExitCode::valid);
 }
@@ -126,22 +128,24 @@ struct TestedTarget : TargetFile {
 // Executes the scenario once, in this process.
 RunOutcome execute_scenario(const Loaded& loaded, const TestedTarget& target, const ScenarioFlags& flags,
                             fs::path& directory) {
+  script::Script script = script::compile(loaded.scenario, target.target).script;
+  const std::optional<std::uint64_t> seed = loaded.seed ? loaded.seed : flags.seed;
+  script.settings.seed = seed.value_or(script.settings.seed.value_or(0));
   std::string command = fmt::format("{} scenario {}", program_as_typed(), loaded.as_typed);
-  if (loaded.seed) command += fmt::format(" --seed {}", *loaded.seed);
+  if (seed) command += fmt::format(" --seed {}", *seed);
   command += " --target " + flags.target + (flags.binary.empty() ? "" : " --binary " + flags.binary);
-  const PlayedScenario played = play_scenario({.scenario = for_target(loaded.scenario, target.target),
-                                               .scenario_yaml = loaded.yaml,
-                                               .seed = loaded.seed.value_or(0),
-                                               .target = target.target,
-                                               .target_yaml = target.yaml,
-                                               .binary = target.binary,
-                                               .store = flags.store,
-                                               .folder = flags.folder,
-                                               .repeat_command = command,
-                                               .compact = flags.compact,
-                                               .say_steps = flags.steps});
-  directory = played.folder;
-  return classify_run(directory, W_EXITCODE(played.exit_code, 0), /*log=*/"");
+  const ScriptRun run = run_script({.script = std::move(script),
+                                    .target = target.target,
+                                    .target_yaml = target.yaml,
+                                    .binary = target.binary,
+                                    .store = flags.store,
+                                    .directory = flags.folder,
+                                    .sources = {{"scenario.yaml", loaded.yaml}},
+                                    .repeat_command = command,
+                                    .compact = flags.compact,
+                                    .output = flags.steps ? RunRequest::Output::log : RunRequest::Output::none});
+  directory = run.directory;
+  return classify_run(directory, W_EXITCODE(run.exit_code, 0), /*log=*/"");
 }
 
 // Whether the only problem is that a step missed its state. A directed test depends on a narrow order of events, so a
@@ -213,15 +217,14 @@ void run_single_scenario(const Loaded& loaded, const TestedTarget& target, const
                          ScenarioTable& table) {
   fs::path directory;
   RunOutcome outcome = execute_scenario(loaded, target, flags, directory);
-  if (!loaded.scenario.explores && only_missed_a_state(outcome) && !interrupted()) {
-    fmt::print(stderr, "ordeal: repeating {}; the first attempt was inconclusive: {}\n", loaded.scenario.name,
-               outcome.reason);
+  if (!loaded.scenario.script.exploratory && only_missed_a_state(outcome) && !interrupted()) {
+    fmt::print(stderr, "ordeal: repeating {}; the first attempt was inconclusive: {}\n", loaded.name(), outcome.reason);
     if (!flags.folder.empty()) fs::remove_all(flags.folder);
     outcome = execute_scenario(loaded, target, flags, directory);
   }
   // As with `ordeal run`, the exit code of a single run is its verdict. The row still mentions the overload.
   if (outcome.end == RunEnd::overloaded) outcome.status = RunStatus::passed;
-  table.add(loaded.scenario.name, outcome, directory);
+  table.add(loaded.name(), outcome, directory);
 }
 
 int run_scenarios(const ScenarioFlags& flags) {
@@ -237,7 +240,7 @@ int run_scenarios(const ScenarioFlags& flags) {
   std::vector<RunSpec> runs;
   std::vector<std::string> titles;
   for (const Loaded& loaded : scenarios) {
-    const auto obstacles = why_not_playable(for_target(loaded.scenario, target.target), target.target);
+    const auto obstacles = script::compile(loaded.scenario, target.target).unsupported;
     const auto add = [&](const std::string& title, const fs::path& binary) {
       if (!obstacles.empty())
         return table.add(title,
@@ -252,15 +255,14 @@ int run_scenarios(const ScenarioFlags& flags) {
                       .print_steps = flags.steps,
                       .compact = flags.compact,
                       .limits = {.timeout = std::chrono::hours(1)},
-                      .series = fs::path(flags.store) / loaded.scenario.name});
+                      .series = fs::path(flags.store) / loaded.name()});
     };
     if (!flags.matrix) {
-      add(loaded.scenario.name, flags.binary);
+      add(loaded.name(), flags.binary);
       continue;
     }
     for (const std::string& mutant : flags.mutants.empty() ? loaded.scenario.mutants : flags.mutants) {
-      add(fmt::format("{:<36} {:<26}", loaded.scenario.name, mutant),
-          mutant_binary(mutant, mutant_folder(), program_file()));
+      add(fmt::format("{:<36} {:<26}", loaded.name(), mutant), mutant_binary(mutant, mutant_folder(), program_file()));
     }
   }
   if (scenarios.size() > 1 || flags.matrix) {

@@ -18,8 +18,7 @@ std::string read_input_file(const std::filesystem::path& file, const std::string
 std::filesystem::path find_named_file(const std::string& name, const std::vector<std::filesystem::path>& folders,
                                       const std::string& what);
 
-// Names that stand for scenarios without a file; they are made anew for each seed (harness/scenario/drawn_scenario.h
-// and varied_scenario.h).
+// The names of scenarios that are generated from a seed (harness/generate) instead of read from a file.
 inline constexpr std::string_view drawn_scenario = "random", varied_scenario = "varied";
 
 // The names of the YAML files in a folder, without .yaml and sorted; empty if there is no such folder.

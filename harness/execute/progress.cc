@@ -25,12 +25,6 @@ nemesis::Nodes bound_nodes(const auto& names, const Bindings& bindings) {
   return nodes;
 }
 
-std::optional<std::int64_t> reported_index(const NodeView& view, const std::string& field) {
-  const auto value = view.status.find(field);
-  if (value == view.status.end() || !std::holds_alternative<std::int64_t>(value->second)) return std::nullopt;
-  return std::get<std::int64_t>(value->second);
-}
-
 Observation lagging(const nemesis::Node& node, const NodeView& view, const std::string& field, std::int64_t goal) {
   if (!view.silent.empty()) return not_yet(fmt::format("{} did not respond: {}", node, view.silent));
   const auto index = reported_index(view, field);
@@ -67,6 +61,12 @@ bool shows_entries(const Traffic& traffic) {
 }
 
 }  // namespace
+
+std::optional<std::int64_t> reported_index(const NodeView& view, const std::string& field) {
+  const auto value = view.status.find(field);
+  if (value == view.status.end() || !std::holds_alternative<std::int64_t>(value->second)) return std::nullopt;
+  return std::get<std::int64_t>(value->second);
+}
 
 bool has_marked_key(std::string_view data) {
   // Base64 turns three bytes into four letters, and the marker has a multiple of three bytes.

@@ -31,6 +31,8 @@ using Traffic = std::map<std::pair<nemesis::Node, nemesis::Node>, LinkSeen>;  //
 // Whether a packet's payload contains script::key_marker, as it is or in base64.
 bool has_marked_key(std::string_view data);
 
+std::optional<std::int64_t> reported_index(const NodeView& view, const std::string& field);
+
 struct ProgressSource {
   std::function<std::map<std::string, NodeView>(const nemesis::Nodes&)> status;
   std::function<Traffic()> traffic;  // called only if script::needs_packet_capture()

@@ -31,13 +31,12 @@ void require_apart(const Hosts& hosts) {
 
 }  // namespace
 
-Hosts connect_hosts(const Plan& plan, const std::string& target_yaml,
-                    const std::vector<std::filesystem::path>& binaries) {
+Hosts connect_hosts(const Plan& plan, const std::string& target_yaml, const NodeSetup& setup) {
   Hosts hosts;
   if (plan.hosts.empty()) return hosts;
   std::vector<CopiedProgram> programs{program_at(std::filesystem::read_symlink("/proc/self/exe"))};
-  for (const std::filesystem::path& binary : binaries) programs.push_back(program_at(binary));
-  const boost::json::object hello{{"plan", to_yaml(plan)}, {"target", target_yaml}};
+  for (const std::string& binary : setup.binaries) programs.push_back(program_at(binary));
+  const boost::json::object hello{{"plan", to_yaml(plan)}, {"target", target_yaml}, {"setup", to_json(setup)}};
   // Starts all logins first, since each takes a while.
   for (const std::string& node : node_names(plan.nodes + plan.spares)) {
     hosts.push_back({.node = node, .connection = std::make_unique<HostConnection>(plan.hosts[hosts.size()])});

@@ -3,13 +3,13 @@
 
 #pragma once
 
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "harness/config/plan.h"
 #include "harness/hosts/host_connection.h"
+#include "harness/hosts/node_setup.h"
 
 namespace ordeal::harness {
 
@@ -20,10 +20,8 @@ struct HostOfNode {
 };
 using Hosts = std::vector<HostOfNode>;
 
-// Connects the hosts of the plan; a plan without hosts has none. `binaries`: the target's program, which is the last,
-// and before it that of its other version, if that is another one. Call it, and destroy its result, while the process
-// has a single thread. Throws ClusterError.
-Hosts connect_hosts(const Plan& plan, const std::string& target_yaml,
-                    const std::vector<std::filesystem::path>& binaries);
+// Connects the hosts of the plan, if it has any, and copies the binaries to them. Call it, and destroy its result,
+// while the process has a single thread. Throws ClusterError.
+Hosts connect_hosts(const Plan& plan, const std::string& target_yaml, const NodeSetup& setup);
 
 }  // namespace ordeal::harness

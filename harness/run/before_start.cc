@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cassert>
 #include <string>
 #include <variant>
 
@@ -21,33 +20,23 @@ namespace {
 
 using nemesis::Mechanism;
 
-void require_events(const nemesis::NemesisSpec& faults, const Target& target) {
-  for (const nemesis::EventKind kind : nemesis::values_of<nemesis::EventKind>()) {
-    const std::string_view key = missing_for(kind, target);
-    if (key.empty() || !nemesis::waits_for(faults, kind)) continue;
-    throw ConfigError(fmt::format("target {0}: the event {2} cannot be detected without {1}; add it to the target file",
-                                  target.name, key, nemesis::name_of(kind)));
+// The faults that the script injects, and those that its plan could have generated with another seed.
+nemesis::NemesisSpec possible_faults(const script::Script& script) {
+  nemesis::NemesisSpec all = script.settings.nemesis;
+  for (const script::Step& step : script.steps) {
+    if (const auto* inject = std::get_if<script::Inject>(&step.action)) {
+      all.faults.push_back(nemesis::entry_of({.fault = inject->fault, .when = inject->when}, {}));
+    } else if (const auto* trigger = script::awaited<nemesis::Trigger>(step)) {
+      all.faults.push_back({.what = nemesis::PauseSpec(), .when = *trigger});  // a pause itself needs nothing
+    }
   }
+  return all;
 }
 
-}  // namespace
-
-std::vector<std::filesystem::path> programs_for(const nemesis::NemesisSpec& faults, const Target& target,
-                                                const std::filesystem::path& binary) {
-  const auto upgrades = [](const nemesis::FaultSpec& fault) {
-    return std::holds_alternative<nemesis::UpgradeSpec>(fault.what);
-  };
-  if (!std::ranges::any_of(faults.faults, upgrades)) return {binary};
-  assert(target.upgrade && "refused by require_abilities()");
-  const std::string& name = target.upgrade->binary;
-  if (name.empty() || name == target.binary) return {binary};
-  if (const auto other = find_binary(name, binary.parent_path())) return {*other, binary};
-  throw ConfigError(fmt::format(
-      "target {}: upgrade.binary: \"{}\" was not found next to {} or on PATH; install it or specify its path",
-      target.name, name, binary.native()));
+template <typename Spec>
+bool includes(const nemesis::NemesisSpec& all) {
+  return std::ranges::any_of(all.faults, [](const auto& fault) { return std::holds_alternative<Spec>(fault.what); });
 }
-
-namespace {
 
 // The nodes that the fault strikes, as far as that is decided before the run.
 std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
@@ -64,10 +53,24 @@ std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
 
 }  // namespace
 
-Mechanisms mechanisms_for(const nemesis::NemesisSpec& faults) {
-  Mechanisms needed{Mechanism::clocks, Mechanism::disks, Mechanism::packets};
-  std::erase_if(needed, [&](Mechanism mechanism) { return !nemesis::needs(faults, mechanism); });
-  return needed;
+NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary) {
+  const nemesis::NemesisSpec faults = possible_faults(script);
+  NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
+  for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets}) {
+    if (nemesis::needs(faults, mechanism)) setup.mechanisms.insert(mechanism);
+  }
+  setup.uses_firewall = setup.mechanisms.contains(Mechanism::packets) || includes<nemesis::PartitionSpec>(faults);
+  if (!includes<nemesis::UpgradeSpec>(faults)) return setup;
+  const std::string& name = target.upgrade.value().binary;
+  if (name.empty() || name == target.binary) return setup;
+  const auto other = find_binary(name, binary.parent_path());
+  if (!other) {
+    throw ConfigError(fmt::format(
+        "target {}: upgrade.binary: \"{}\" was not found next to {} or on PATH; install it or specify its path",
+        target.name, name, binary.native()));
+  }
+  setup.binaries.insert(setup.binaries.begin(), *other);
+  return setup;
 }
 
 void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, const std::string& file) {
@@ -108,11 +111,6 @@ void require_mechanisms(const Mechanisms& mechanisms) {
     const Probe queue = probe_packets();
     return queue.works ? "" : queue.detail + "; " + queue.cure;
   });
-}
-
-void require_target_for(const nemesis::NemesisSpec& faults, const Target& target, const std::filesystem::path& binary) {
-  require_events(faults, target);
-  programs_for(faults, target, binary);
 }
 
 }  // namespace ordeal::harness

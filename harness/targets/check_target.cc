@@ -275,6 +275,7 @@ class Check {
     const FaultTrial trial{.target = target_,
                            .cluster = cluster_,
                            .control = control_,
+                           .recorder = recorder_,
                            .what_is_lost = [this] { return what_is_lost(); },
                            .write = [this] { await_service(); },
                            .unavailable = unavailable_};
@@ -410,7 +411,7 @@ class Check {
   const Unavailable unavailable_;
   const std::chrono::nanoseconds serves_within_ =
       std::max({Plan().recovery_within, target_.elects_within, target_.ready_within});
-  Recorder recorder_{check_.folder / "history.jsonl"};  // of the reads after each fault
+  Recorder recorder_{check_.folder / "history.jsonl"};  // of the faults, and the reads after each
   checker::Process next_process_ = 0;
   std::chrono::nanoseconds slowest_recovery_{0};
   std::optional<bool> clocks_have_effect_;  // nullopt: no clock fault was tried

@@ -7,7 +7,7 @@
 #include <optional>
 #include <thread>
 
-#include "nemesis/inject/injector.h"
+#include "harness/execute/fault_driver.h"
 
 namespace ordeal::harness {
 namespace {
@@ -19,9 +19,8 @@ using nemesis::NodeChoice;
 
 constexpr auto leads_within = 10s;  // beyond the target's own bound
 constexpr auto accepts_changes_within = 10s;
-constexpr auto settle_within = 15s;
 
-// Tries all faults with the same injector, as in a run.
+// Tries all faults with the same driver, as in a run.
 class Trial {
  public:
   explicit Trial(const FaultTrial& trial)
@@ -99,14 +98,10 @@ class Trial {
 
   Struck strike(const Fault& fault, const std::function<void()>& meanwhile = {}) {
     await_leader();
-    const nemesis::ScheduledFault scheduled{.id = ++last_id_, .fault = fault};
-    const nemesis::ClusterView view{.nodes = trial_.cluster.nodes(), .leader = trial_.cluster.leader()};
-    const nemesis::Aim aim = injector_->aim(scheduled, view);
-    if (aim.empty()) return {.evidence = {.note = aim.why_none.empty() ? "no leader is known" : aim.why_none}};
-    injector_->inject(scheduled.id, fault, aim);
+    const FaultState injected = driver_.inject({.fault = fault});
+    if (injected.phase == FaultState::Phase::skipped) return {.evidence = injected.evidence};
     if (meanwhile) meanwhile();
-    Struck struck{.evidence = injector_->heal(scheduled.id)};
-    struck.trouble = injector_->settle(settle_within).value_or("");
+    Struck struck{.evidence = driver_.heal(injected.id), .trouble = driver_.heal_all().value_or("")};
     // A run does not probe `ready` after a restart, so the nodes must serve without a side effect of that probe.
     if (struck.trouble.empty()) struck.trouble = trial_.what_is_lost();
     const auto within = std::chrono::duration_cast<std::chrono::milliseconds>(trial_.target.ready_within);
@@ -146,7 +141,8 @@ class Trial {
 
   const FaultTrial& trial_;
   const std::unique_ptr<nemesis::Injector> injector_;
-  std::uint64_t last_id_ = 0;
+  FaultDriver driver_{
+      {real_time(), trial_.cluster, *injector_, trial_.control, trial_.cluster.observer(), trial_.recorder}};
   bool cluster_is_broken_ = false;
 };
 

@@ -11,6 +11,7 @@
 
 #include "harness/cluster/node_processes.h"
 #include "harness/cluster/target_control.h"
+#include "harness/run/record/recorder.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -27,6 +28,7 @@ struct FaultTrial {
   const Target& target;
   NodeProcesses& cluster;
   TargetControl& control;
+  Recorder& recorder;
   // What the cluster has lost of what it acknowledged, or that it does not serve again; empty: all is well.
   std::function<std::string()> what_is_lost;
   std::function<void()> write;  // tries until one write succeeds; called while a fault that leaves a majority is active

@@ -29,7 +29,6 @@ namespace {
 namespace asio = boost::asio;
 using checker::Event;
 using checker::EventType;
-using checker::Process;
 using Clock = std::chrono::steady_clock;
 
 // With a given rate, operations that are late by at most this much are still done. Later ones are dropped, so that no
@@ -79,7 +78,6 @@ struct Load::State {
   asio::awaitable<void> run_client(std::size_t slot, ClientProcess process);
   asio::awaitable<void> await_burst(asio::steady_timer& timer);
   asio::awaitable<void> take_slot(asio::steady_timer& timer);
-  void begin_operation(const std::string& key);
   void end_operation(const Event& completion);
   void collect_retired_keys(const std::string& returned_key);
   void begin_stop();
@@ -99,6 +97,7 @@ struct Load::State {
   std::unordered_set<std::string> retired_but_open;
 
   ProcessNumbers processes;
+  std::atomic<bool> paused = false;
   std::atomic<std::uint64_t> ok{0}, failed{0}, info{0}, open{0}, written{0};
 
   mutable std::mutex mutex;  // guards the next two
@@ -141,8 +140,13 @@ asio::awaitable<void> Load::State::run_client(std::size_t slot, ClientProcess pr
     co_await await_burst(timer);
     co_await take_slot(timer);
     if (stopping) co_return;
+    ++open;  // first, so that whoever has paused the load and then sees no open operation can rely on it
+    if (paused) {
+      --open;
+      continue;
+    }
     workloads::Operation operation = generator.next(process.number());
-    begin_operation(operation.key);
+    ++open_by_key[operation.key];
     Event completion = co_await clients[slot].invoke(process, operation, patience);
     end_operation(completion);
     if (was_not_served(completion) && !stopping) {
@@ -154,7 +158,7 @@ asio::awaitable<void> Load::State::run_client(std::size_t slot, ClientProcess pr
 
 asio::awaitable<void> Load::State::await_burst(asio::steady_timer& timer) {
   while (!stopping) {
-    const Clock::time_point now = Clock::now(), begin = rhythm.next(now);
+    const Clock::time_point now = Clock::now(), begin = paused ? now + pause_when_not_served : rhythm.next(now);
     if (begin <= now) co_return;
     timer.expires_at(begin);
     co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
@@ -169,11 +173,6 @@ asio::awaitable<void> Load::State::take_slot(asio::steady_timer& timer) {
   if (slot <= now || stopping) co_return;
   timer.expires_at(slot);
   co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
-}
-
-void Load::State::begin_operation(const std::string& key) {
-  ++open_by_key[key];
-  ++open;
 }
 
 void Load::State::end_operation(const Event& completion) {
@@ -231,6 +230,10 @@ void Load::start() {
   state.thread = std::thread([&state] { state.io.run(); });
 }
 
+void Load::set_paused(bool paused) {
+  state_->paused = paused;
+}
+
 void Load::begin_stop() {
   asio::post(state_->io, [state = state_.get()] { state->begin_stop(); });
 }
@@ -250,8 +253,8 @@ std::vector<std::string> Load::take_retired_keys() {
   return std::exchange(state_->retired_keys, {});
 }
 
-Process Load::next_process() const {
-  return state_->processes.first_unused();
+ProcessNumbers& Load::processes() {
+  return state_->processes;
 }
 
 std::exception_ptr Load::failure() const {

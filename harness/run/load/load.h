@@ -57,6 +57,8 @@ struct LoadCounts {
   bool operator==(const LoadCounts&) const = default;
 };
 
+class ProcessNumbers;
+
 class Load {
  public:
   // The generator and the recorder must outlive it. Throws std::invalid_argument if an address is invalid.
@@ -66,6 +68,9 @@ class Load {
   Load& operator=(const Load&) = delete;
 
   void start();
+
+  // While the load is paused, no operation begins.
+  void set_paused(bool paused);
 
   // Like stop(), but returns at once. Any thread.
   void begin_stop();
@@ -79,8 +84,7 @@ class Load {
   // Keys that were retired since the last call: they have no open operation, and this load will not use them again.
   std::vector<std::string> take_retired_keys();
 
-  // The smallest process number that was never used. It may still grow until stop() has returned.
-  checker::Process next_process() const;
+  ProcessNumbers& processes();  // for other clients of the same history
 
   // Why the load stopped by itself (the recorder's disk is full, ...); nullptr: it did not.
   std::exception_ptr failure() const;

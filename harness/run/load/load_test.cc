@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "harness/cluster/testing/scripted_server.h"
+#include "harness/run/load/recorded_client.h"
 #include "harness/run/testing/recorded_history.h"
 #include "harness/run/testing/register_stub.h"
 
@@ -149,7 +150,7 @@ TEST_F(LoadTest, TheHistoryObeysTheContractAndTheCountsAreTheHistorys) {
   std::copy_if(history.begin(), history.end(), std::back_inserter(returns),
                [](const Event& event) { return event.type != EventType::invoke; });
   EXPECT_EQ(generator_.reported, returns) << "the generator is told every return, in the order of the history";
-  EXPECT_EQ(load.next_process(), 8 + static_cast<Process>(load.counts().info));
+  EXPECT_EQ(load.processes().first_unused(), 8 + static_cast<Process>(load.counts().info));
 }
 
 TEST_F(LoadTest, ProcessNumbersAreTheFirstFreeOnesAndEachInfoTakesANewOne) {
@@ -162,7 +163,7 @@ TEST_F(LoadTest, ProcessNumbersAreTheFirstFreeOnesAndEachInfoTakesANewOne) {
   for (const Event& event : recorded(recorder_)) used.insert(event.process);
   EXPECT_EQ(*used.begin(), 100);
   EXPECT_GE(used.size(), load.counts().info);
-  EXPECT_LT(*used.rbegin(), load.next_process());
+  EXPECT_LT(*used.rbegin(), load.processes().first_unused());
 }
 
 TEST_F(LoadTest, ClientsAreSpreadOverTheNodesAndStayThere) {

@@ -43,10 +43,11 @@ Map affects(const nemesis::Fault& fault, bool healed, const nemesis::Aim& aim) {
 }  // namespace
 
 checker::Event fault_event(const nemesis::ScheduledFault& fault, std::string_view phase, const nemesis::Aim& aim,
-                           const nemesis::Evidence& evidence, std::optional<std::chrono::nanoseconds> since) {
+                           const nemesis::Evidence& evidence, std::optional<std::chrono::nanoseconds> since,
+                           const std::string& label) {
   Map value{{"id", static_cast<std::int64_t>(fault.id)},
             {"phase", std::string(phase)},
-            {"fault", nemesis::to_string(fault.fault)}};
+            {"fault", label.empty() ? nemesis::to_string(fault.fault) : label}};
   if (since) value.emplace_back("began_ns", std::int64_t{since->count()});
   if (!aim.nodes.empty()) value.emplace_back("nodes", list_of(aim.nodes));
   if (!aim.grudge.empty()) value.emplace_back("grudge", by_receiver(aim.grudge));

@@ -4,7 +4,7 @@
 // record() returns. So a SIGKILL of the harness loses no event that was recorded. If the disk refuses (full), record()
 // throws std::system_error naming the file, and nothing that was recorded before is lost.
 //
-// The recorder keeps no events, so its memory does not grow with the run. history_tail.h reads the file.
+// The recorder keeps no events, so its memory does not grow with the run. history_source.h reads the file.
 
 #pragma once
 

@@ -53,7 +53,7 @@ struct RunBegan {
 
 enum class StepResult : std::uint8_t { passed, failed, skipped };
 
-// A step of a scenario (harness/scenario).
+// A step of a scenario (harness/script/script.h).
 struct PlayedStep {
   int line = 0;  // in the scenario's file; 0: a step that the harness added at the end
   std::string text;

@@ -1,0 +1,117 @@
+#include "harness/execute/cluster_clients.h"
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
+#include <map>
+#include <thread>
+#include <tuple>
+#include <utility>
+
+#include "harness/config/client_abilities.h"
+#include "harness/run/load/recorded_client.h"
+#include "harness/run/load/reply_check.h"
+
+namespace ordeal::harness {
+
+// The coroutines take copies, since they outlive the step.
+struct ClusterClients::StepClients {
+  // A session guarantee holds for one connection, so each connection of a client is a process of its own.
+  using ConnectionKey = std::tuple<std::string, std::string, std::string, std::uint64_t, script::Names>;
+  struct Connection {
+    RecordedClient client;
+    ClientProcess process;
+  };
+
+  StepClients(Recorder& history, Load* load)
+      : recorder(history), numbers(load != nullptr ? load->processes() : own_numbers) {}
+
+  boost::asio::awaitable<checker::Event> recorded(script::Call call, ClientOptions options) {
+    const ConnectionKey key{call.client, call.at, options.read_mode, call.bytes, call.retry_at};
+    if (!connections.contains(key)) {
+      connections.emplace(key, Connection{{call.at, make_client(options, io), recorder}, ClientProcess(numbers)});
+    }
+    Connection& connection = connections.at(key);
+    const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
+    co_return co_await connection.client.invoke(connection.process, operation, call.timeout);
+  }
+
+  boost::asio::awaitable<checker::Event> unrecorded(script::Call call, ClientOptions options) {
+    const std::unique_ptr<Client> client = make_client(options, io);
+    const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
+    const Outcome outcome = co_await client->invoke(operation, call.timeout);
+    if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(call.at, operation, outcome));
+    checker::Event completion{.type = outcome.type, .f = call.f, .value = outcome.value, .error = outcome.error};
+    co_return completion;
+  }
+
+  Recorder& recorder;
+  ProcessNumbers own_numbers{0};
+  ProcessNumbers& numbers;
+  boost::asio::io_context io{1};
+  std::map<ConnectionKey, Connection> connections;  // used only by the loop's thread
+  std::jthread thread;                              // starts with the first call, and ends after `work`
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
+};
+
+ClusterClients::ClusterClients(const script::Script& script, ClusterSession& session) : session_(session) {
+  if (const Plan& plan = script.settings; script.has_load) {
+    LoadOptions options{.clients = plan.clients,
+                        .rate = plan.rate,
+                        .bursts = plan.bursts,
+                        .seed = *plan.seed,
+                        .value_bytes = plan.value_bytes,
+                        .timeout = plan.timeout,
+                        .read_modes = read_modes_of(plan.workload, session.target().client),
+                        .endpoints = session.endpoints(),
+                        .client = session.target().client};
+    if (!plan.pin.empty()) std::erase_if(options.endpoints, [&](const Endpoint& one) { return one.node != plan.pin; });
+    generator_ = workloads::make_generator(plan.workload, *plan.seed);
+    load_ = std::make_unique<Load>(std::move(options), *generator_, session.recorder());
+  }
+  steps_ = std::make_unique<StepClients>(session.recorder(), load());
+}
+
+ClusterClients::~ClusterClients() = default;
+
+std::future<checker::Event> ClusterClients::send(const script::Call& call) {
+  ClientOptions options{.client = session_.target().client,
+                        .node = call.at,
+                        .address = session_.cluster().endpoint(call.at),
+                        .read_mode = call.read_modes.front(),
+                        .value_bytes = call.bytes};
+  for (const nemesis::Node& node : call.retry_at) options.retry_at.push_back(session_.cluster().endpoint(node));
+  // The request may be redirected only by the node that the step names. If the client could find the leader in another
+  // way, a partitioned node would seem to serve.
+  if (auto& guide = options.client.guide) guide = std::make_shared<ClusterGuide>(ClusterGuide{.nodes = guide->nodes});
+  if (call.recorded) keys_.insert(call.key);
+  if (!steps_->thread.joinable()) steps_->thread = std::jthread([&io = steps_->io] { io.run(); });
+  return boost::asio::co_spawn(steps_->io,
+                               call.recorded ? steps_->recorded(call, options) : steps_->unrecorded(call, options),
+                               boost::asio::use_future);
+}
+
+bool ClusterClients::switch_load(bool on) {
+  if (load_) load_->set_paused(!on);
+  return on || !load_ || load_->counts().open == 0;
+}
+
+workloads::Operation ClusterClients::probe() {
+  if (generator_) return generator_->probe();
+  return {.f = "read", .key = keys_.empty() ? script::Call().key : *keys_.begin(), .value = {}};
+}
+
+std::vector<workloads::Operation> ClusterClients::final_reads() {
+  std::vector<workloads::Operation> reads;
+  if (generator_) reads = generator_->final_reads();
+  for (const std::string& key : keys_) reads.push_back({.f = "read", .key = key, .value = {}});
+  return reads;
+}
+
+checker::Process ClusterClients::next_process() const {
+  return steps_->numbers.first_unused();
+}
+
+}  // namespace ordeal::harness

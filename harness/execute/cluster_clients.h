@@ -1,0 +1,43 @@
+// The clients of a real cluster: the background load, and those that a script's steps name. Each group runs on an event
+// loop with a thread of its own. One thread calls this class.
+
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/execute/environment.h"
+#include "harness/run/cluster_session.h"
+#include "harness/run/load/load.h"
+
+namespace ordeal::harness {
+
+class ClusterClients final : public Clients {
+ public:
+  ClusterClients(const script::Script& script, ClusterSession& session);  // the session must outlive it
+  ~ClusterClients() override;                                             // waits for open operations
+
+  std::future<checker::Event> send(const script::Call& call) override;
+  bool switch_load(bool on) override;
+
+  Load* load() { return load_.get(); }  // nullptr: the script has none
+
+  // Call these when the load has stopped.
+  workloads::Operation probe();                     // a read that shows whether a node serves
+  std::vector<workloads::Operation> final_reads();  // of everything that the history mentions
+  checker::Process next_process() const;            // the first number that was never used
+
+ private:
+  struct StepClients;
+
+  ClusterSession& session_;
+  std::unique_ptr<workloads::Generator> generator_;
+  std::unique_ptr<Load> load_;
+  std::unique_ptr<StepClients> steps_;
+  std::set<std::string> keys_;  // of the steps' recorded calls
+};
+
+}  // namespace ordeal::harness

@@ -1,0 +1,41 @@
+// The seam between a script and the outside world. The executor, the fault driver and the triggers reach time,
+// processes and the network only through these interfaces. run_script.cc connects them to a real cluster, and
+// testing/fake_environment.h to a model in virtual time.
+
+#pragma once
+
+#include <functional>
+#include <future>
+#include <string>
+
+#include "harness/cluster/cluster_status.h"
+#include "harness/execute/scheduler.h"
+#include "harness/run/record/recorder.h"
+#include "harness/script/script.h"
+#include "nemesis/inject/control.h"
+#include "nemesis/inject/injector.h"
+
+namespace ordeal::harness {
+
+// Everything in it must outlive its users.
+struct Environment {
+  Scheduler& scheduler;
+  nemesis::Cluster& cluster;
+  nemesis::Injector& injector;
+  nemesis::Control& control;
+  ClusterStatus& status;
+  Recorder& recorder;
+  std::function<void(const std::string&)> log = [](const std::string&) {};  // any thread
+};
+
+// The clients of a script. Only the executor's thread calls them.
+class Clients {
+ public:
+  virtual ~Clients() = default;
+  // The call names its nodes as n1, n2, ... The completion arrives within the time that Client::invoke guarantees.
+  virtual std::future<checker::Event> send(const script::Call& call) = 0;
+  // Pauses or resumes the background load. False: operations from before the pause are still open.
+  virtual bool switch_load(bool on) = 0;
+};
+
+}  // namespace ordeal::harness

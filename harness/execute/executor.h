@@ -1,0 +1,134 @@
+// Executes the steps of a script in order, and records the outcome of each. Ends at the first step on which the later
+// ones cannot build (outcome.h), or when the run must end for another reason. One thread.
+
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/config/target.h"
+#include "harness/execute/environment.h"
+#include "harness/execute/fault_driver.h"
+#include "harness/execute/outcome.h"
+#include "harness/execute/progress.h"
+#include "harness/script/script.h"
+
+namespace ordeal::harness {
+
+enum class RunState : std::uint8_t {
+  running,
+  interrupted,  // by a signal
+  decided       // the verdict is certain, so further steps would only delay it
+};
+
+class Executor {
+ public:
+  struct Context {
+    Environment environment;
+    FaultDriver& faults;
+    Clients& clients;
+    std::function<Traffic()> traffic;     // needed if script::needs_packet_capture()
+    std::function<RunState()> supervise;  // called after every step, and at least every 50 ms while one waits
+  };
+  // The script and the target must outlive it.
+  Executor(const script::Script& script, const Target& target, Context context);
+
+  bool run();     // false: a step has proved the target invalid or unavailable
+  void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
+
+ private:
+  using Time = Scheduler::Time;
+  using Duration = script::Duration;
+
+  // executor.cc
+  StepOutcome outcome_of(const script::Step& step);
+  void bind_defaults(const script::Step& step);
+  void record(const PlayedStep& step) const;
+  StepOutcome execute(const script::Await& await);
+  StepOutcome execute(const script::Assert& assertion);
+  StepOutcome execute(const script::Let& let);
+  Observation observe(const script::Leader& leader);
+  Observation observe(const script::Conditions& conditions);
+  Observation observe(const script::LogLine& line) const;
+  Observation observe(const script::Progress& progress) { return progress_.check(progress, bindings_); }
+  Observation observe(const script::Elapsed& elapsed) const;
+  Observation bind(const script::Leader& wanted, const nemesis::Node& leader);
+  std::optional<Observation> find_unresponsive_leader(const script::Leader& wanted);
+  void query(const Mentioned& mentioned);
+  // Repeats `observe` until its result holds or can never be decided, at most for `within`. Returns the last result.
+  Observation poll(Duration within, const std::function<Observation()>& observe) const;
+  void back_off(Time began) const;
+
+  // fault_steps.cc
+  std::size_t schedule_leading_faults(std::span<const script::Step> steps);
+  StepOutcome execute(const script::Inject& inject);
+  StepOutcome execute(const script::Heal& heal);
+  StepOutcome inject_now(const script::Inject& inject, std::vector<FaultId>& injected);
+  StepOutcome restore(script::Heal::Kind kind, const nemesis::Node& node);
+  std::vector<FaultId> faults_healed_by(script::Heal::Kind kind, const nemesis::Node& node) const;
+  Observation observe(const script::FaultInjected& awaited) const;
+  Observation observe(const nemesis::Trigger& trigger) const;
+  Observation observe_start_of(FaultId id) const;
+  void report_background_faults_without_effect() const;
+
+  // request_steps.cc
+  StepOutcome execute(const script::Invoke& invoke);
+  StepOutcome execute(const script::Send& send);
+  StepOutcome execute(const script::Receive& receive);
+  StepOutcome execute(const script::SwitchLoad& load);
+  StepOutcome execute(const script::ChangeMember& change);
+  StepOutcome execute(const script::TransferLeadership& transfer);
+  std::future<checker::Event> send(script::Call call) const;
+  nemesis::Reply request(const script::ChangeMember& change, const nemesis::Node& at, Duration timeout);
+  void note_change(const script::ChangeMember& change);
+  void depose(const nemesis::Node& leader);
+  std::optional<nemesis::Node> await_successor(const nemesis::Node& leader, Duration within) const;
+  Observation observe(const script::SameMembers& among) const;
+
+  // service_probe.cc
+  StepOutcome probe_service(const script::Step& step, const std::string& missed);
+  nemesis::Nodes voters() const;
+  nemesis::Nodes failed_nodes() const;
+  nemesis::Nodes healthy_voters() const;
+  Observation try_write() const;
+  Observation await_replication(const nemesis::Nodes& nodes) const;
+
+  Time now() const { return environment_.scheduler.now(); }
+  bool must_end() const { return supervise_() != RunState::running; }
+  const nemesis::Node& node(const std::string& name) const { return bindings_.nodes.at(name); }
+  nemesis::Nodes nodes(const script::Names& names) const;
+  std::optional<nemesis::Node> find_leader(const nemesis::Nodes& except = {}) const {
+    return environment_.status.find_leader(except, /*newly_elected=*/false);
+  }
+
+  const script::Script& script_;
+  const Target& target_;
+  const Environment environment_;
+  FaultDriver& faults_;
+  Clients& clients_;
+  const std::function<RunState()> supervise_;
+  const Time run_start_ = now() - environment_.recorder.now();
+  const Duration service_bound_ = script_.settings.availability_within;  // for a connected majority
+  const Duration default_timeout_ = std::max<Duration>(std::chrono::seconds(15), service_bound_);
+
+  ProgressWatch progress_;
+  Bindings bindings_;
+  bool on_course_ = true;  // every step so far has reached its state
+  std::map<std::string, FaultId> named_faults_;
+  std::map<FaultId, const script::Step*> background_faults_;     // those that begin or end in the background
+  std::map<std::string, std::future<checker::Event>> requests_;  // sent and not yet received
+
+  nemesis::Nodes learners_;   // added, and not yet promoted
+  nemesis::Nodes removed_;    // no longer members, but still running
+  nemesis::Nodes doubtful_;   // their addition or removal is indeterminate
+  nemesis::Nodes attempted_;  // a step expected their addition or removal to fail for the time being
+};
+
+}  // namespace ordeal::harness

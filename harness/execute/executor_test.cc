@@ -1,0 +1,134 @@
+#include "harness/execute/executor.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/execute/testing/fake_environment.h"
+#include "harness/generate/from_plan.h"
+#include "harness/script/scenario.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+using checker::Verdict;
+using ::testing::ElementsAre;
+
+class Execution : public FakeEnvironmentTest {
+ protected:
+  Execution() {
+    nodes_.elected = "n2";
+    for (auto& [node, view] : nodes_.views) view.status = {{"term", 1}, {"commit_index", 5}};
+  }
+
+  // Returns the worst verdict of the recorded steps.
+  Verdict execute(const script::Script& script) {
+    nodes_.actions.clear();
+    FaultDriver faults(environment(time_));
+    Executor executor(script, target_, {environment(time_), faults, nodes_, {}, [this] { return state_; }});
+    executor.run();
+    executor.finish();
+    Verdict worst = Verdict::valid;
+    for (const checker::Event& event : rest_of(history_)) {
+      if (const auto step = step_of(event)) worst = checker::worse(worst, step->verdict);
+    }
+    return worst;
+  }
+
+  // L is n2, F is n1, and G is n3.
+  Verdict execute(const std::string& steps, const std::string& keys = "") {
+    const std::string yaml = fmt::format(
+        "name: x\ndescription: x\n{}\nsteps: [{{await: {{leader: L, followers: [F, G]}}}}, {}]", keys, steps);
+    return execute(script::compile(script::parse_scenario(yaml, "x.yaml", target_.name), target_).script);
+  }
+
+  const Target target_ = load_target_file("raftd", ORDEAL_CONFIGS).target;
+  RunState state_ = RunState::running;
+  RunHistory history_{recorder_.file()};
+};
+
+TEST_F(Execution, OfAPlanInjectsItsScheduleAndLastsItsDuration) {
+  Plan plan;
+  plan.duration = 10min;
+  const nemesis::Kill kill{{nemesis::NodeChoice::leader}};
+  execute(from_plan(plan, {{.id = 1, .at = 1min, .lasting = 1s, .fault = kill},
+                           {.id = 2, .at = 9min, .lasting = 1min, .fault = kill}}));
+  EXPECT_THAT(nodes_.actions, ElementsAre("inject 1 kill n2", "heal 1", "inject 2 kill n2", "heal 2"));
+  EXPECT_EQ(time_.now().time_since_epoch(), 10min);
+  EXPECT_EQ(recorded(recorder_).size(), 4U) << "a plan records no steps";
+}
+
+TEST_F(Execution, DoesWhatTheStepsSpecifyInOrder) {
+  const struct {
+    const char *steps, *actions;
+  } table[] = {
+      {"{kill: [L, F]}, {start: F}", "inject 1 kill n2; inject 2 kill n1; heal 2; heal 1"},
+      {"{pause: L}, {kill: L}, {invoke: {at: F, write: 1}}",
+       "inject 1 pause n2; inject 2 kill n2; heal 1; write at n1; heal 2"},
+      {"{cut: {as: c, between: L, and: [F, G]}}", "inject 1 partition n2>n1 n1,n3>n2 n2>n3; heal 1"},
+      {"{kill: F}, {drop: {as: d, from: L, to: clients}}, {heal: all}",
+       "inject 1 kill n1; inject 2 partition n2>clients; heal 2; heal 1"},
+      {"{pause: {nodes: L, duration: 1s}}, {invoke: {at: F, write: 1}}", "inject 1 pause n2; heal 1; write at n1"},
+      {"{pause: {as: p, nodes: L, duration: 1s}}, {invoke: {at: F, write: 1}}, {sleep: 2s}, {invoke: {at: G, write: "
+       "1}}",
+       "inject 1 pause n2; write at n1; heal 1; write at n3"},
+      {"{starve: {as: s, target: leader, at: 1m}}, {transfer: {from: L, to: G}}, {await: {injected: s}}",
+       "inject 1 starve n3; heal 1"},
+      {"{load: pause}, {await: {when: {that: L.term == 1}}}, {load: resume}", "pause load; resume load"},
+  };
+  for (const auto& row : table) {
+    nodes_.elected = "n2";
+    EXPECT_EQ(execute(row.steps, "load: {workload: {name: register}}"), Verdict::valid) << row.steps;
+    EXPECT_EQ(fmt::to_string(fmt::join(nodes_.actions, "; ")), row.actions);
+  }
+}
+
+TEST_F(Execution, IsInconclusiveIfAFaultNeverHappensUnlessItExplores) {
+  for (const char* steps : {"{kill: {nodes: L, at: 1h}}", "{kill: {nodes: L, when: {fsync: 1}}}",
+                            "{kill: {as: k, nodes: L, when: {fsync: 1}, within: 10ms}}, {await: {injected: k}}",
+                            "{await: {when: {elected: 1}, within: 10ms}}", "{start: L}", "{kill: L}, {kill: L}"}) {
+    EXPECT_EQ(execute(steps), Verdict::not_exercised) << steps;
+    EXPECT_EQ(execute(steps, "exploratory: yes"), Verdict::valid) << steps;
+  }
+  nodes_.faults_take_effect = false;
+  EXPECT_EQ(execute("{drop: {as: d, from: L, to: F}}, {heal: d}"), Verdict::not_exercised);
+  EXPECT_EQ(execute("{drop: {as: d, from: L, to: F, duration: 1s}}, {sleep: 2s}"), Verdict::not_exercised);
+}
+
+TEST_F(Execution, BlamesATimeoutOnTheTargetOnlyIfAConnectedMajorityDoesNotServe) {
+  const struct {
+    const char* steps;
+    bool serves;
+    Verdict verdict;
+  } table[] = {
+      {"{await: L.term > 1}", true, Verdict::not_exercised},
+      {"{await: L.term > 1}", false, Verdict::unavailable},
+      {"{kill: F}, {await: L.term > 1}", false, Verdict::unavailable},
+      {"{kill: F}, {pause: G}, {await: L.term > 1}", false, Verdict::not_exercised},
+      {"{kill: {target: majority, at: 1s}}, {await: L.term > 1}", false, Verdict::not_exercised},
+      {"{kill: F}, {cut: {as: c, between: L, and: G}}, {invoke: {at: L, write: 1}}", false, Verdict::not_exercised},
+  };
+  for (const auto& row : table) {
+    nodes_.serves = row.serves;
+    EXPECT_EQ(execute(row.steps), row.verdict) << row.steps;
+  }
+}
+
+TEST_F(Execution, AppliesAnInvariantOnlyIfEveryEarlierStepReachedItsState) {
+  EXPECT_EQ(execute("{note: {t: L.term}}, {assume: t == 1}, {assert: F.term > t}"), Verdict::invalid);
+  EXPECT_EQ(execute("{note: {t: L.term}}, {assume: t == 2}, {assert: F.term > t}"), Verdict::not_exercised);
+}
+
+TEST_F(Execution, EndsEarlyAndHealsWhenInterruptedOrDecided) {
+  for (const RunState state : {RunState::interrupted, RunState::decided}) {
+    state_ = RunState::running;
+    nodes_.on_inject = [&] { state_ = state; };
+    EXPECT_EQ(execute("{pause: {nodes: L, duration: 1h}}, {kill: F}"),
+              state == RunState::decided ? Verdict::valid : Verdict::unknown);
+    EXPECT_THAT(nodes_.actions, ElementsAre("inject 1 pause n2", "heal 1"));
+    EXPECT_LT(time_.now().time_since_epoch(), 1s);
+  }
+}
+
+}  // namespace
+}  // namespace ordeal::harness

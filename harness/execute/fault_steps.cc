@@ -1,0 +1,156 @@
+// The steps that inject, heal and wait for faults.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/execute/executor.h"
+
+namespace ordeal::harness {
+namespace {
+
+std::string evidence_summary(const nemesis::Evidence& evidence) {
+  std::string text;
+  for (const auto& [name, count] : evidence.counts)
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
+  std::ranges::replace(text, '_', ' ');
+  return text + (text.empty() || evidence.note.empty() ? "" : "; ") + evidence.note;
+}
+
+// A fault without effect proves nothing.
+StepOutcome require_effect(const nemesis::Evidence& evidence) {
+  return {evidence.effect ? StepEnd::passed : StepEnd::missed, evidence_summary(evidence)};
+}
+
+// A step does all of its parts even if one fails, since a search continues. Its outcome is the first failure.
+void add_part(StepOutcome& whole, const StepOutcome& part, const std::string& label = "") {
+  if (whole.failed()) return;
+  whole = part.failed() ? part : passed(whole.detail + (whole.detail.empty() ? "" : "; ") + label + part.detail);
+}
+
+// The step that heals such a fault by its node; Kind::faults: there is none.
+script::Heal::Kind healed_by(const nemesis::Fault& fault) {
+  if (std::holds_alternative<nemesis::Pause>(fault)) return script::Heal::Kind::resume;
+  const bool is_down = std::holds_alternative<nemesis::Kill>(fault) || std::holds_alternative<nemesis::Stop>(fault);
+  return is_down ? script::Heal::Kind::start : script::Heal::Kind::faults;
+}
+
+const char* state_before(script::Heal::Kind kind) {
+  return kind == script::Heal::Kind::start ? "down" : "paused";
+}
+
+}  // namespace
+
+// The driver gets them in one call, so that it knows which of them begin together. Returns their number.
+std::size_t Executor::schedule_leading_faults(std::span<const script::Step> steps) {
+  std::vector<script::Inject> faults;
+  for (const script::Step& step : steps) {
+    const auto* inject = std::get_if<script::Inject>(&step.action);
+    if (inject == nullptr || !inject->is_scheduled()) break;
+    faults.push_back(*inject);
+    record(as_recorded(step, passed("scheduled")));
+  }
+  if (faults.empty()) return 0;
+  const FaultId first = faults_.schedule(faults, bindings_);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    background_faults_[first + i] = &steps[i];
+    if (!faults[i].name.empty()) named_faults_[faults[i].name] = first + i;
+  }
+  return faults.size();
+}
+
+void Executor::report_background_faults_without_effect() const {
+  for (const auto& [id, step] : background_faults_) {
+    FaultState fault = faults_.state(id);
+    if (fault.phase == FaultState::Phase::scheduled) fault.evidence.note = "the scenario ended before the fault's time";
+    if (!fault.evidence.effect) record(as_recorded(*step, require_effect(fault.evidence)));
+  }
+}
+
+StepOutcome Executor::execute(const script::Inject& inject) {
+  script::Inject part = inject;
+  const std::optional<Duration> wait = inject.name.empty() ? std::exchange(part.duration, {}) : std::nullopt;
+  const script::Heal::Kind heal = healed_by(inject.fault);
+  std::vector<FaultId> injected;
+  StepOutcome outcome;
+  if (heal == script::Heal::Kind::faults || !inject.name.empty() || inject.nodes.empty()) {
+    outcome = inject_now(part, injected);
+  } else {
+    // One fault per node, so that each can be started or resumed by itself.
+    for (const std::string& name : inject.nodes) {
+      part.nodes = {name};
+      const StepOutcome redundant{StepEnd::missed, fmt::format("{} was already {}", node(name), state_before(heal))};
+      add_part(outcome, faults_healed_by(heal, node(name)).empty() ? inject_now(part, injected) : redundant,
+               node(name) + ": ");
+      if (heal == script::Heal::Kind::start) restore(script::Heal::Kind::resume, node(name));  // its pause has ended
+    }
+  }
+  if (!wait) return outcome;
+  observe(script::Elapsed{*wait});
+  if (!outcome.failed()) outcome = {};
+  for (const FaultId id : injected) add_part(outcome, require_effect(faults_.heal(id)));
+  return outcome;
+}
+
+StepOutcome Executor::inject_now(const script::Inject& inject, std::vector<FaultId>& injected) {
+  const FaultState fault = faults_.inject(inject, bindings_);
+  injected.push_back(fault.id);
+  if (!inject.name.empty()) named_faults_[inject.name] = fault.id;
+  // The effect of most faults is known only when they heal.
+  const bool is_known =
+      fault.phase == FaultState::Phase::skipped || healed_by(inject.fault) != script::Heal::Kind::faults;
+  return is_known ? require_effect(fault.evidence) : passed(evidence_summary(fault.evidence));
+}
+
+StepOutcome Executor::execute(const script::Heal& heal) {
+  StepOutcome outcome;
+  script::Names names = heal.names;
+  if (heal.kind != script::Heal::Kind::faults) {
+    for (const std::string& name : names) add_part(outcome, restore(heal.kind, node(name)), node(name) + ": ");
+    return outcome;
+  }
+  if (names.empty()) {
+    for (const auto& [name, id] : named_faults_) names.push_back(name);
+  }
+  for (const std::string& name : names) {
+    const auto fault = named_faults_.extract(name);
+    add_part(outcome, require_effect(fault ? faults_.heal(fault.mapped())
+                                           : nemesis::Evidence{.note = "the fault was not active"}));
+  }
+  return outcome;
+}
+
+StepOutcome Executor::restore(script::Heal::Kind kind, const nemesis::Node& node) {
+  StepOutcome outcome{StepEnd::missed, fmt::format("{} was not {}", node, state_before(kind))};
+  for (const FaultId id : faults_healed_by(kind, node)) outcome = passed(evidence_summary(faults_.heal(id)));
+  return outcome;
+}
+
+std::vector<FaultId> Executor::faults_healed_by(script::Heal::Kind kind, const nemesis::Node& node) const {
+  std::vector<FaultId> ids;
+  for (const FaultState& fault : faults_.active()) {
+    if (healed_by(fault.step.fault) == kind && fault.aim.nodes.contains(node)) ids.push_back(fault.id);
+  }
+  return ids;
+}
+
+Observation Executor::observe(const script::FaultInjected& awaited) const {
+  const auto fault = named_faults_.find(awaited.name);
+  return fault == named_faults_.end() ? Observation{.lacking = "the fault was not active"}
+                                      : observe_start_of(fault->second);
+}
+
+Observation Executor::observe(const nemesis::Trigger& trigger) const {
+  const FaultId id = faults_.watch(trigger, bindings_);
+  return poll(Duration::max(), [&] { return observe_start_of(id); });
+}
+
+Observation Executor::observe_start_of(FaultId id) const {
+  const FaultState fault = faults_.state(id);
+  if (fault.phase == FaultState::Phase::scheduled) return {.holds = false, .seen = "its time or trigger has not come"};
+  if (fault.phase != FaultState::Phase::skipped) return {.holds = true, .seen = fault.trigger};
+  return {.lacking = fault.evidence.note.empty() ? fault.trigger : fault.evidence.note};
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,244 @@
+#include "harness/execute/run_script.h"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "harness/execute/cluster_clients.h"
+#include "harness/execute/executor.h"
+#include "harness/execute/freeze_cluster.h"
+#include "harness/execute/wire.h"
+#include "harness/report/text/quantities.h"
+#include "harness/run/before_start.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/run_display.h"
+#include "harness/run/run_life.h"
+#include "harness/run/verdict/online_check.h"
+#include "harness/script/scenario.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Everything that happens inside the sandbox.
+class SandboxedRun {
+ public:
+  SandboxedRun(const RunRequest& request, const NodeSetup& setup, const RunFolder& folder, const Hosts& hosts)
+      : request_(request),
+        folder_(folder),
+        target_(with_setup(request.target, plan_, setup)),
+        session_({.plan = plan_,
+                  .target = target_,
+                  .binary = request.binary,
+                  .folder = folder,
+                  .repeat_command = request.repeat_command,
+                  .mechanisms = setup.mechanisms,
+                  .print = [this](const std::string& line) { print(line); },
+                  .hosts = hosts.empty() ? nullptr : &hosts}) {}
+
+  int run() {
+    enter("starting");
+    if (!session_.start()) return conclude();
+    const bool has_failed = !execute();
+    enter("recovery");
+    if (has_failed) {
+      session_.await_majority(clients_.probe(), clients_.next_process());
+    } else {
+      session_.await_recovery(clients_.probe(), clients_.next_process());
+    }
+    const std::vector<workloads::Operation> reads = clients_.final_reads();
+    enter("final reads");
+    session_.read_at_the_end(reads, [&](std::size_t done) { show(done, reads.size()); });
+    enter("stopping");
+    session_.stop();
+    return conclude();
+  }
+
+ private:
+  // False: a search has found a failure, so the recovery need not be checked.
+  bool execute() {
+    Recorder& recorder = session_.recorder();
+    std::optional<Wire> wire;
+    if (script::needs_packet_capture(script_, target_)) {
+      wire.emplace(session_.cluster(), session_.cluster().all_nodes(), [&] { return recorder.now(); });
+    }
+    // A directed test continues to the step that fails, which explains more than the history does.
+    if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
+    recorder.record(stage_event(stage::load_began));
+    if (load_ != nullptr) load_->start();
+    Executor executor(script_, session_.target(),
+                      {.environment = environment_,
+                       .faults = faults_.emplace(environment_),
+                       .clients = clients_,
+                       .traffic = [&] { return wire->traffic(); },
+                       .supervise = [this] { return supervise(); }});
+    enter("load");
+    const bool steps_hold = executor.run();
+    if (load_ == nullptr) recorder.record(stage_event(stage::load_ended));
+    enter("healing");
+    executor.finish();
+    session_.restart_ended_nodes();
+    if (load_ != nullptr) end_load();
+    online_.reset();
+    return !violated_ && (steps_hold || !script_.is_search());
+  }
+
+  // After healing, the clients continue until one of them has written: a cluster that serves reads but no writes has
+  // not recovered. If that takes too long, the availability check reports it.
+  void end_load() {
+    enter("first write after healing");
+    load_->set_paused(false);
+    const std::uint64_t before = load_->counts().written;
+    const Scheduler::Time deadline = scheduler_.now() + plan_.availability_within + 1s;
+    while (workloads::writes(plan_.workload) && supervise() == RunState::running && load_->counts().written == before &&
+           scheduler_.now() < deadline) {
+      scheduler_.sleep(online_look_interval);
+    }
+    load_->stop();
+    rethrow_failures();
+    session_.recorder().record(stage_event(stage::load_ended));
+  }
+
+  RunState supervise() {
+    rethrow_failures();
+    if (online_ && !violation_reported_) check_online();
+    if (online_ && scheduler_.now() >= next_refresh_) {
+      next_refresh_ = scheduler_.now() + online_look_interval;
+      online_->look(load_ != nullptr ? load_->take_retired_keys() : std::vector<std::string>());
+      const LoadCounts counts = load_counts();
+      show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
+    }
+    // Under load, the rest of the run can still show what a crash has done to the data.
+    if (violated_ || (script_.is_search() && load_ == nullptr && session_.lost_a_node())) return RunState::decided;
+    if (!session_.interrupted()) return RunState::running;
+    if (load_ != nullptr) load_->begin_stop();
+    return RunState::interrupted;
+  }
+
+  // Of the rest of a run with a violation only the final reads matter: they distinguish a lost write from a stale read.
+  void check_online() {
+    const std::optional<checker::Finding> violation = online_->violation();
+    if (!violation) return;
+    violation_reported_ = true;
+    violated_ = !request_.keep_going;
+    if (violated_) faults_->abort();
+    session_.tell_violation(*violation, /*ends_load=*/violated_);
+    if (!violated_) return;  // pausing all nodes for a copy would be a fault of its own
+    if (load_ != nullptr) load_->begin_stop();
+    enter("copying node data");
+    freeze_cluster(session_, *faults_, folder_);
+  }
+
+  int conclude() {
+    enter("checking");
+    const JudgeInput input{
+        .plan = plan_,
+        .target = target_,
+        .folder = folder_,
+        .progress = [this](std::size_t decided, std::size_t total) { show(decided, total); },
+        // A signal that was recorded before has already had its effect, and must not cut the checks short.
+        .cancelled = session_.interruption_recorded() ? std::function<bool()>() : interrupted};
+    const auto print_verdict = [this](const Judgement& judged) {
+      if (request_.output < RunRequest::Output::summary) return;
+      display_.erase();
+      print_results(judged.results, as_typed(folder_.report()), request_.output == RunRequest::Output::json);
+    };
+    return judge_and_report(input, {.compact = request_.compact, .tell = print_verdict});
+  }
+
+  void rethrow_failures() const {
+    session_.rethrow_failures();
+    for (const std::exception_ptr& failure :
+         {faults_->failure(), load_ != nullptr ? load_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
+      if (failure) std::rethrow_exception(failure);
+    }
+  }
+
+  LoadCounts load_counts() const { return load_ != nullptr ? load_->counts() : LoadCounts(); }
+
+  void print(const std::string& line) {
+    if (request_.output != RunRequest::Output::none) display_.print(line);
+  }
+
+  void enter(std::string phase) {
+    phase_ = std::move(phase);
+    show(0, 0);
+  }
+
+  void show(std::size_t checked, std::size_t total) {
+    if (request_.output < RunRequest::Output::summary) return;
+    const LoadCounts counts = load_counts();
+    Status status;
+    status.elapsed = session_.recorder().now();
+    status.duration = plan_.duration;
+    status.phase = phase_;
+    status.counts = {.ok = counts.ok, .fail = counts.fail, .info = counts.info};
+    for (const FaultState& fault : faults_ ? faults_->active() : std::vector<FaultState>())
+      status.faults.push_back(to_string(fault));
+    status.leader = session_.cluster().leader().value_or("");
+    status.checked = checked;
+    status.total = total;
+    status.live = online_.has_value();
+    display_.show(std::move(status));
+  }
+
+  // In the order of their construction.
+  const RunRequest& request_;
+  const script::Script& script_ = request_.script;
+  const Plan& plan_ = script_.settings;
+  const RunFolder& folder_;
+  const Target target_;
+  Scheduler& scheduler_ = real_time();
+  RunDisplay display_;
+  ClusterSession session_;
+  ClusterClients clients_{script_, session_};
+  Load* const load_ = clients_.load();
+  const std::unique_ptr<nemesis::Injector> injector_ = session_.make_injector();
+  const Environment environment_{.scheduler = scheduler_,
+                                 .cluster = session_.cluster(),
+                                 .injector = *injector_,
+                                 .control = session_.control(),
+                                 .status = session_.observer(),
+                                 .recorder = session_.recorder(),
+                                 .log = [this](const std::string& line) { session_.say(line); }};
+  std::optional<FaultDriver> faults_;
+  std::optional<OnlineCheck> online_;
+
+  std::string phase_;
+  Scheduler::Time next_refresh_;
+  bool violation_reported_ = false;
+  bool violated_ = false;  // so the run ends early
+};
+
+}  // namespace
+
+ScriptRun run_script(const RunRequest& request) {
+  const Plan& plan = request.script.settings;
+  const NodeSetup setup = setup_for(request.script, request.target, request.binary);
+  if (plan.hosts.empty()) require_mechanisms(setup.mechanisms);  // otherwise each host checks its own
+  const Hosts hosts = connect_hosts(plan, request.target_yaml, setup);
+  const RunFolder folder = new_run_folder(request.directory, request.store, plan, request.target_yaml);
+  for (const auto& [name, text] : request.sources) write_file(folder.path() / name, text);
+  if (request.output >= RunRequest::Output::summary) {
+    const auto faults = std::ranges::count_if(request.script.steps, [](const script::Step& step) {
+      return std::holds_alternative<script::Inject>(step.action);
+    });
+    fmt::print(stderr, "ordeal: {} on {}, {}, seed {}, {} planned\nordeal: run directory {}\n", plan.name,
+               request.target.name, counted(static_cast<std::uint64_t>(plan.nodes), "node"), *plan.seed,
+               counted(static_cast<std::uint64_t>(faults), "fault"), as_typed(folder.path()));
+  }
+  const auto inside = [&] {
+    spdlog::info("{}: seed {}, target {}", plan.name, *plan.seed, request.target.name);
+    return SandboxedRun(request, setup, folder, hosts).run();
+  };
+  return {folder.path(),
+          run_in_sandbox_with_log(folder, inside, hosts.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine)};
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,149 @@
+// Finds out, after a step has timed out, whether the cluster is unavailable or has merely taken another course.
+//
+// The idea: ignore what the step waited for, and ask only for what every correct Raft provides. If a majority of the
+// voters is running and connected, a write must succeed within the declared bound, and every connected voter must learn
+// that it is committed. For example, `await: F.last_log_index == L.last_log_index` times out
+//
+//   on a system that leaves that index behind an installed snapshot   the write succeeds, F commits it   inconclusive
+//   on a system whose follower never finishes the snapshot            the write succeeds, F stays behind  unavailable
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/config/abilities.h"
+#include "harness/config/client_abilities.h"
+#include "harness/execute/executor.h"
+#include "harness/report/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+template <typename... Kinds>
+bool is_one_of(const nemesis::Fault& fault) {
+  return (std::holds_alternative<Kinds>(fault) || ...);
+}
+
+}  // namespace
+
+StepOutcome Executor::probe_service(const script::Step& step, const std::string& missed) {
+  const auto outcome = [&](StepEnd end, const std::string& why) { return StepOutcome{end, missed + "; " + why}; };
+  const std::string bound = duration_text(service_bound_);
+  // No bound is declared for a slow or erratic node. Raft also guarantees no progress under every partial partition, so
+  // a partition stays only where the script meant the cluster to serve under it.
+  const bool keeps_partitions = on_course_ && (script::awaited<script::Leader>(step) || script::call_in(step));
+  const auto unsettled = faults_.heal_all([&](const nemesis::Fault& fault) {
+    using namespace nemesis;
+    return is_one_of<Partition>(fault) ? !keeps_partitions
+                                       : !is_one_of<Kill, Stop, Pause, PowerFailure, CorruptFile>(fault);
+  });
+  if (unsettled) return outcome(StepEnd::missed, *unsettled);
+  nemesis::Grudge dropped;
+  for (FaultState& fault : faults_.active()) {
+    for (auto& [receiver, senders] : fault.aim.grudge) dropped[receiver].merge(senders);
+  }
+
+  nemesis::Nodes possible_voters = voters();
+  possible_voters.insert(doubtful_.begin(), doubtful_.end());
+  const auto majority = [&] { return connected_majority(possible_voters, failed_nodes(), dropped); };
+  const std::string no_majority =
+      "no majority of the voters is running and connected, so the cluster is not required to serve";
+  if (majority().empty()) return outcome(StepEnd::missed, no_majority);
+  if (const Observation write = poll(service_bound_, [&] { return try_write(); }); write.holds != true) {
+    if (!write.lacking.empty()) return outcome(StepEnd::missed, write.lacking);
+    const nemesis::Nodes still = majority();  // a node may have crashed meanwhile
+    if (still.empty()) return outcome(StepEnd::missed, no_majority);
+    return outcome(StepEnd::unavailable,
+                   fmt::format("no write succeeded within another {}, although {} were running and connected ({})",
+                               bound, fmt::join(still, ", "), write.seen));
+  }
+
+  const std::string serves = "the cluster still accepts writes";
+  if (!dropped.empty() || !reports(target_, "commit_index")) return outcome(StepEnd::missed, serves);
+  const nemesis::Nodes healthy = healthy_voters();
+  const Observation replicated = await_replication(healthy);
+  if (replicated.holds == false) {
+    return outcome(
+        StepEnd::unavailable,
+        fmt::format("a running and connected voter did not catch up within another {}: {}", bound, replicated.seen));
+  }
+  // The configuration is part of the log, so voters that have committed the same entries must agree on it.
+  if (replicated.holds == true && script::awaited<script::SameMembers>(step)) {
+    const script::SameMembers among{{healthy.begin(), healthy.end()}};
+    const Observation agreed = poll(service_bound_, [&] { return observe(among); });
+    if (agreed.holds == false) {
+      return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
+    }
+  }
+  return outcome(StepEnd::missed, serves);
+}
+
+nemesis::Nodes Executor::voters() const {
+  nemesis::Nodes voters;
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    if (!removed_.contains(node) && !learners_.contains(node)) voters.insert(node);
+  }
+  return voters;
+}
+
+// The nodes of which no service can be demanded, including those that may have been removed.
+nemesis::Nodes Executor::failed_nodes() const {
+  nemesis::Nodes failed = faults_.damaged();
+  for (FaultState& fault : faults_.active()) failed.merge(fault.aim.nodes);
+  for (nemesis::Nodes more : {doubtful_, attempted_}) failed.merge(more);
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    if (environment_.cluster.processes(node).empty()) failed.insert(node);
+  }
+  return failed;
+}
+
+nemesis::Nodes Executor::healthy_voters() const {
+  nemesis::Nodes healthy = voters();
+  for (const nemesis::Node& node : failed_nodes()) healthy.erase(node);
+  return healthy;
+}
+
+// Sends one write to every node, since any of them may lead. Holds if one of the writes succeeds.
+Observation Executor::try_write() const {
+  // The key is never read, so the writes can stay out of the history.
+  script::Call call{
+      .at = {}, .f = "write", .key = "ordeal-probe", .value = 1, .timeout = service_bound_ / 2, .recorded = false};
+  const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
+  if (!is_supported()) call.f = "read", call.value = {};
+  if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
+  std::map<nemesis::Node, std::future<checker::Event>> responses;
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    call.at = node;
+    responses[node] = send(call);
+  }
+  Observation observed{.holds = false};
+  for (auto& [node, response] : responses) {
+    const checker::Event completion = response.get();
+    if (completion.type == checker::EventType::ok) observed.holds = true;
+    observed.seen += fmt::format("{}{}: {}", observed.seen.empty() ? "" : ", ", node, completion.error);
+  }
+  return observed;
+}
+
+// Waits until each of the nodes has committed what the most advanced one has committed now. Undecided if only nodes
+// that report no commit index are left.
+Observation Executor::await_replication(const nemesis::Nodes& nodes) const {
+  std::optional<std::int64_t> goal;
+  return poll(service_bound_, [&]() -> Observation {
+    if (goal) try_write();  // some leaders send their commit index only together with entries
+    std::map<nemesis::Node, std::int64_t> committed;
+    std::int64_t largest = 0;
+    for (const auto& [node, view] : environment_.status.query(nodes, /*status=*/true, /*metrics=*/false)) {
+      if (const auto index = reported_index(view, "commit_index"))
+        largest = std::max(largest, committed[node] = *index);
+    }
+    if (!goal) goal = largest;
+    const auto behind = std::ranges::find_if(committed, [&](const auto& one) { return one.second < *goal; });
+    if (behind == committed.end()) return committed.size() == nodes.size() ? Observation{.holds = true} : Observation{};
+    return {.holds = false,
+            .seen = fmt::format("{} has committed {} of {} entries", behind->first, behind->second, *goal)};
+  });
+}
+
+}  // namespace ordeal::harness
