@@ -140,7 +140,8 @@ BatchEnd run_batch(const Batch& batch, const BatchOptions& options) {
   return BatchLoop(batch, options).run();
 }
 
-BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options) {
+BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options,
+                      const std::function<bool()>& should_stop) {
   std::size_t started = 0, reported = 0;
   std::set<std::size_t> repeats;
   std::map<std::size_t, std::pair<RunSpec, RunOutcome>> unreported;
@@ -157,10 +158,13 @@ BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, con
       return;
     }
     unreported.try_emplace(run.id, run, outcome);
-    while (unreported.contains(reported)) std::apply(finished, unreported.extract(reported++).mapped());
+    while (unreported.contains(reported) && !should_stop())
+      std::apply(finished, unreported.extract(reported++).mapped());
   };
-  const BatchEnd end = run_batch({.next = next, .finished = collect}, options);
-  for (const auto& [id, run] : unreported) std::apply(finished, run);  // an interruption leaves gaps
+  const BatchEnd end = run_batch({.next = next, .finished = collect, .should_stop = should_stop}, options);
+  for (const auto& [id, run] : unreported) {  // an interruption leaves gaps
+    if (!should_stop()) std::apply(finished, run);
+  }
   return end;
 }
 

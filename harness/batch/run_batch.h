@@ -41,7 +41,9 @@ enum class BatchEnd : std::uint8_t { complete, stopped, interrupted };
 BatchEnd run_batch(const Batch& batch, const BatchOptions& options);
 
 // Executes a fixed list and reports in the order of the list, with the position as `id`. Each of these runs needs an
-// outcome of its own, so a run that was inconclusive on an overloaded machine is repeated once, alone.
-BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options);
+// outcome of its own, so a run that was inconclusive on an overloaded machine is repeated once, alone. Nothing is
+// reported once should_stop() is true.
+BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options,
+                      const std::function<bool()>& should_stop = Batch().should_stop);
 
 }  // namespace ordeal::harness

@@ -77,6 +77,15 @@ TEST_F(RunBatch, KeepsAFixedNumberOfJobsAndOtherwiseRunsAloneOnHosts) {
   }
 }
 
+TEST_F(RunBatch, AnEarlyStopOfAListDoesNotFavorRunsThatEndSooner) {
+  options_.jobs = 2;
+  std::vector<RunStatus> seen;
+  run_in_order(
+      {run("await 2; end valid"), run("end invalid"), run("await never")},
+      [&](auto&, auto& outcome) { seen.push_back(outcome.status); }, options_, [&] { return !seen.empty(); });
+  EXPECT_THAT(seen, ElementsAre(RunStatus::passed));
+}
+
 TEST_F(RunBatch, KillsARunThatHangs) {
   RunSpec hanging = run("await never");
   hanging.limits.timeout = 0s;

@@ -20,23 +20,20 @@ void ReplayTally::add(const RunOutcome& outcome, const std::string& like) {
 }
 
 ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options) {
-  RunSpec spec = stage_run(recorded, options.directory);
-  spec.binary = options.binary;
+  std::vector<RunSpec> runs(static_cast<std::size_t>(options.times), stage_run(recorded, options.directory));
+  for (std::uint64_t number = 0; RunSpec & run : runs) {
+    run.binary = options.binary;
+    run.directory = options.directory / std::to_string(++number);
+    if (options.vary_seed) run.seed = run.seed.value_or(0) + number;
+  }
   ReplayTally tally;
-  const auto next = [&](std::size_t) -> std::optional<RunSpec> {
-    if (std::cmp_equal(spec.id, options.times)) return std::nullopt;
-    spec.directory = options.directory / std::to_string(++spec.id);
-    if (options.vary_seed) spec.seed = spec.seed.value_or(0) + 1;
-    return spec;
-  };
-  const auto is_enough = [&] { return options.is_enough(tally); };
   const auto count = [&](const RunSpec& run, const RunOutcome& outcome) {
-    if (is_enough()) return;  // only failures are reported after a stop, which would distort the rate
     tally.add(outcome, options.like);
     options.finished(run, outcome);
     if (outcome.status == RunStatus::passed) std::filesystem::remove_all(run.directory);
   };
-  run_batch({.next = next, .finished = count, .should_stop = is_enough}, options.batch);
+  // Failing runs end sooner. Counting runs as they end would overestimate the rate at an early stop.
+  run_in_order(std::move(runs), count, options.batch, [&] { return options.is_enough(tally); });
   return tally;
 }
 

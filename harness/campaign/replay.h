@@ -32,7 +32,7 @@ struct ReplayOptions {
   bool vary_seed = false;  // each run gets another workload
   std::string like{};      // see ReplayTally::add()
   std::function<bool(const ReplayTally&)> is_enough = [](const ReplayTally&) { return false; };
-  RunHandler finished = [](const RunSpec&, const RunOutcome&) {};  // ids begin at 1
+  RunHandler finished = [](const RunSpec&, const RunOutcome&) {};
 };
 
 ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options);

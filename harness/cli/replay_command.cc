@@ -49,7 +49,7 @@ fs::path binary_for(const ReplayFlags& flags, const RecordedRun& run) {
 void print_replay(const RunSpec& run, const RunOutcome& outcome) {
   const bool failed = outcome.status == RunStatus::failed;
   const std::string detail = failed ? outcome.results->fingerprint + "; " + as_typed(run.directory) : outcome.reason;
-  fmt::print(stderr, "{:>4}  {}{}{}\n", run.id, label_of(outcome.status), detail.empty() ? "" : "  ", detail);
+  fmt::print(stderr, "{:>4}  {}{}{}\n", run.id + 1, label_of(outcome.status), detail.empty() ? "" : "  ", detail);
 }
 
 void print_tally(const ReplayTally& tally, const RecordedRun& run) {

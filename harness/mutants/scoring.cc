@@ -51,7 +51,7 @@ bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
   if (outcome.end == RunEnd::not_started && !search) throw std::runtime_error(last_error(outcome.log));
   if (outcome.results) ++trial.checked;
   const bool is_ignored =
-      search ? outcome.status == RunStatus::inconclusive : outcome.end == RunEnd::overloaded && may_repeat(trial);
+      outcome.status == RunStatus::inconclusive && (search || (outcome.saw_overload() && may_repeat(trial)));
   if (is_ignored || outcome.status == RunStatus::passed) {
     std::filesystem::remove_all(run.directory);
   } else {
