@@ -1,5 +1,7 @@
 #include "harness/campaign/known_failures.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 
 #include "harness/config/reader.h"
@@ -10,12 +12,8 @@ namespace {
 // Days are compared as texts, which gives the right order.
 std::string day_of(const Setting& setting) {
   const std::string day = text_of(setting);
-  const auto fits = [&](std::size_t at) {
-    return at == 4 || at == 7 ? day[at] == '-' : day[at] >= '0' && day[at] <= '9';
-  };
-  bool is_day = day.size() == 10;
-  for (std::size_t at = 0; at < day.size() && is_day; ++at) is_day = fits(at);
-  if (!is_day) refuse(setting, described(setting) + " is not a date; expected YYYY-MM-DD, such as 2027-03-01");
+  if (::fnmatch("[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]", day.c_str(), 0) != 0)
+    refuse(setting, described(setting) + " is not a date; expected YYYY-MM-DD, such as 2027-03-01");
   return day;
 }
 

@@ -1,5 +1,6 @@
 #include "harness/campaign/night.h"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -18,13 +19,9 @@ constexpr int most_nights = 14;
 
 std::string month_before(const std::string& today) {
   std::tm time{};
-  time.tm_year = std::stoi(today.substr(0, 4)) - 1900;
-  time.tm_mon = std::stoi(today.substr(5, 2)) - 1;
-  time.tm_mday = std::stoi(today.substr(8, 2)) - 30;
-  const std::time_t day = ::timegm(&time);
-  char text[11];
-  std::strftime(text, sizeof text, "%Y-%m-%d", ::gmtime_r(&day, &time));
-  return text;
+  ::strptime(today.c_str(), "%F", &time);
+  time.tm_mday -= 30;
+  return fmt::format("{:%F}", fmt::gmtime(::timegm(&time)));
 }
 
 std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs) {

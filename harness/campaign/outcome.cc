@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include "harness/report/text/quantities.h"
@@ -84,23 +85,9 @@ std::string_view outcome_name(ExitCode code) {
 }
 
 std::string_view problem_name(ProblemKind kind) {
-  switch (kind) {
-    case ProblemKind::rejected:
-      return "rejected";
-    case ProblemKind::aborted:
-      return "aborted";
-    case ProblemKind::harness_failure:
-      return "harness-failure";
-    case ProblemKind::build_failed:
-      return "build-failed";
-    case ProblemKind::missing_shards:
-      return "missing-shards";
-    case ProblemKind::stopped_early:
-      return "stopped-early";
-    case ProblemKind::inconclusive:
-      break;
-  }
-  return "inconclusive";
+  constexpr std::array names{"rejected",       "aborted",       "harness-failure", "build-failed",
+                             "missing-shards", "stopped-early", "inconclusive"};
+  return names.at(static_cast<std::size_t>(kind));
 }
 
 }  // namespace ordeal::harness

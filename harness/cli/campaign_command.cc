@@ -90,9 +90,8 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
         fmt::format("--resume: there is no interrupted campaign named {} in {}; omit --resume to start a new campaign",
                     campaign.name, flags.store));
   }
-  const std::string started = utc_text(std::chrono::system_clock::now());
-  std::string folder = started;
-  std::erase_if(folder, [](char c) { return c == '-' || c == ':'; });
+  const auto now = std::chrono::system_clock::now();
+  const std::string started = utc_text(now), folder = time_stamp(now);
   CampaignRow row{.name = campaign.name,
                   .started = started,
                   .ended = {},

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "harness/campaign/replay.h"
-#include "harness/cli/program.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/report/diagnosis/fingerprint.h"
 #include "harness/report/text/quantities.h"
@@ -15,88 +14,70 @@
 namespace ordeal::harness {
 namespace {
 
-class FailureStudy {
- public:
-  FailureStudy(const Campaign& campaign, const std::filesystem::path& store, CampaignIndex& index)
-      : campaign_(campaign), store_(store), index_(index) {}
+using Clock = std::chrono::steady_clock;
 
-  void replay_each(const std::vector<RunRow>& runs) {
-    for (const RunRow& run : runs) {
-      if (campaign_.replays == 0 || run.replays.runs > 0 || interrupted()) continue;
-      fmt::print(stderr, "ordeal: replaying run {} ({})\n", run.number,
-                 counted(static_cast<std::uint64_t>(campaign_.replays), "replay"));
-      const RecordedRun recorded = read_recorded_run(RunFolder(store_ / run.folder));
-      const std::filesystem::path folder = empty_folder_beside(run);
-      const ReplayTally tally = replay(recorded, {.batch = {.jobs = campaign_.jobs},
-                                                  .binary = recorded.build.program,
-                                                  .directory = folder,
-                                                  .times = campaign_.replays});
-      index_.tell_replays(run.id, tally.rate);
-      std::filesystem::remove_all(folder);
-    }
-  }
+std::filesystem::path scratch_beside(const RunFolder& run) {
+  return run.path().string() + "-replays";
+}
 
-  // The runs share the time that is left. Each searches for half of its share, since measuring takes time, too.
-  void shrink_each(const std::vector<RunRow>& runs, std::chrono::steady_clock::time_point end) {
-    const auto is_over = [&] { return interrupted() || std::chrono::steady_clock::now() >= end; };
-    for (auto run = runs.begin(); run != runs.end() && !is_over(); ++run) {
-      const RunFolder folder(store_ / run->folder);
-      const RecordedRun recorded = read_recorded_run(folder);
-      if (!run->shrunk.empty() || !why_not_shrunk(recorded).empty()) continue;
-      const auto say = [&](const std::string& line) {
-        fmt::print(stderr, "ordeal: shrinking run {}: {}\n", run->number, line);
-      };
-      const ShrunkRun small =
-          shrink_run(recorded, {.batch = {.jobs = campaign_.jobs, .interrupted = is_over},
-                                .binary = recorded.build.program,
-                                .directory = empty_folder_beside(*run),
-                                .budget = (end - std::chrono::steady_clock::now()) / (2 * (runs.end() - run)),
-                                .report = say});
-      // The index names one file: the plan if there are both, because its rate rests on more runs.
-      const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);
-      if (is_smaller) keep(*run, *small.scenario, "step", folder.shrunk_scenario());
-      if (small.plan) keep(*run, *small.plan, "fault", folder.shrunk_plan());
-    }
-  }
+void replay_failure(const Campaign& campaign, const RunRow& run, const RunFolder& folder, CampaignIndex& index) {
+  if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
+  fmt::print(stderr, "ordeal: replaying run {} ({})\n", run.number,
+             counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
+  const RecordedRun recorded = read_recorded_run(folder);
+  const ReplayTally tally = replay(recorded, {.batch = {.jobs = campaign.jobs},
+                                              .binary = recorded.build.program,
+                                              .directory = scratch_beside(folder),
+                                              .times = campaign.replays});
+  index.tell_replays(run.id, tally.rate);
+  std::filesystem::remove_all(scratch_beside(folder));
+}
 
- private:
-  std::filesystem::path empty_folder_beside(const RunRow& run) const {
-    std::filesystem::path folder = store_ / (run.folder + "-replays");
-    std::filesystem::remove_all(folder);  // left by a campaign that was killed
-    return folder;
-  }
-
-  void keep(const RunRow& run, const Shrunk& small, const char* unit, const std::filesystem::path& file) {
-    write_file(file, small.text);
-    index_.tell_shrunk(run.id, file.filename().string(),
-                       fmt::format("{}, failing {}", counted(small.size, unit), to_string(small.rate)));
-  }
-
-  const Campaign& campaign_;
-  const std::filesystem::path& store_;
-  CampaignIndex& index_;
-};
+// `waiting` runs share the time until `end`. Each searches for half of its share, since measuring takes time, too.
+void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder& folder, Clock::time_point end,
+                    std::ptrdiff_t waiting, CampaignIndex& index) {
+  const auto is_over = [&] { return interrupted() || Clock::now() >= end; };
+  if (is_over() || !run.shrunk.empty()) return;
+  const RecordedRun recorded = read_recorded_run(folder);
+  if (!why_not_shrunk(recorded).empty()) return;
+  const auto say = [&](const std::string& line) {
+    fmt::print(stderr, "ordeal: shrinking run {}: {}\n", run.number, line);
+  };
+  const ShrunkRun small = shrink_run(recorded, {.batch = {.jobs = campaign.jobs, .interrupted = is_over},
+                                                .binary = recorded.build.program,
+                                                .directory = scratch_beside(folder),
+                                                .budget = (end - Clock::now()) / (2 * waiting),
+                                                .report = say});
+  const auto keep = [&](const Shrunk& result, const char* unit, const std::filesystem::path& file) {
+    write_file(file, result.text);
+    index.tell_shrunk(run.id, file.filename(),
+                      fmt::format("{}, failing {}", counted(result.size, unit), to_string(result.rate)));
+  };
+  // The index names one file: the scenario, where there are both.
+  if (small.plan) keep(*small.plan, "fault", folder.shrunk_plan());
+  const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);
+  if (is_smaller) keep(*small.scenario, "step", folder.shrunk_scenario());
+}
 
 }  // namespace
 
 void study_failures(const Campaign& campaign, const Night& night, const std::filesystem::path& store,
                     CampaignIndex& index) {
-  std::vector<RunRow> runs;
-  for (const FailureGroup& group : night.failures) {
-    if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
-  }
-  // Fingerprints that differ only in what was struck last are mostly one bug, so one of each comes before the others.
+  const ProbeCache probe_cache;
+  // Fingerprints that differ only in the last fault are mostly one bug, so one of each is shrunk before the others.
   std::vector<RunRow> first, others;
-  for (const RunRow& run : runs) {
+  for (const FailureGroup& group : night.failures) {
+    const RunRow& run = group.runs.front();
+    if (group.is_known || run.kept != Kept::all) continue;
+    replay_failure(campaign, run, RunFolder(store / run.folder), index);
     const auto is_like = [&](const RunRow& other) { return same_failure(run.fingerprint, other.fingerprint); };
     (std::ranges::any_of(first, is_like) ? others : first).push_back(run);
   }
-  const ProbeCache probe_cache;
-  FailureStudy study(campaign, store, index);
-  study.replay_each(runs);
-  const auto end = std::chrono::steady_clock::now() + campaign.shrink;
-  study.shrink_each(first, end);
-  study.shrink_each(others, end);
+  const auto end = Clock::now() + campaign.shrink;
+  for (const std::vector<RunRow>& runs : {first, others}) {
+    std::ptrdiff_t waiting = std::ssize(runs);
+    for (const RunRow& run : runs) shrink_failure(campaign, run, RunFolder(store / run.folder), end, waiting--, index);
+  }
 }
 
 }  // namespace ordeal::harness

@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <map>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/report/diagnosis/reason_for_end.h"
 #include "harness/report/model/exit_code.h"
 
 namespace ordeal::harness {
 namespace {
 
+using checker::CheckKind;
 using checker::Finding;
 using checker::Verdict;
 
@@ -69,8 +71,9 @@ RunScore score_of(const RunOutcome& outcome) {
   // alarms of a node that crashed, belong to the crash itself.
   for (const Verdict verdict : {Verdict::invalid, Verdict::unavailable}) {
     for (const Finding& finding : results.findings) {
-      if (finding.verdict != verdict || finding.check == "exits") continue;
-      if (crash != nullptr && (finding.check == "log-alarms" || moment_of(finding, results) >= crash->time)) continue;
+      const CheckKind kind = checker::check_kind(finding.check);
+      if (finding.verdict != verdict || kind == CheckKind::exits) continue;
+      if (crash != nullptr && (kind == CheckKind::log_alarms || moment_of(finding, results) >= crash->time)) continue;
       score.end = Detection::killed;
       score.by = finding.check;
       score.detail = finding.summary;
@@ -80,7 +83,7 @@ RunScore score_of(const RunOutcome& outcome) {
   if (crash != nullptr) {
     const bool found = does_not_come_back(*crash, results);
     score.end = found ? Detection::killed : Detection::broken;
-    if (found) score.by = "exits";
+    if (found) score.by = check_name(CheckKind::exits);
     score.detail = in_words(*crash);
   }
   return score;
