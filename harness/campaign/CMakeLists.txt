@@ -1,11 +1,11 @@
 # What is done with many runs. Pure: rate <- recorded_run (how to play one again) <- replay.
 # Pure: campaign (its file), drawn_run (which run comes
-# next), known_failures, kept_folders <- campaign_index (SQLite) <- play_campaign <- night (what it found),
-# outcome <- night_* (its reports), merge. Pure: shards (on a cluster) <- slurm <- play_on_slurm.
+# next), known_failures, kept_folders <- campaign_index (SQLite) <- run_campaign <- night (what it found),
+# outcome <- night_* (its reports), merge. Pure: shards (on a cluster) <- slurm <- run_on_slurm.
 find_package(SQLite3 REQUIRED)
 ordeal_library(harness_campaign PART_OF harness_waiting
   SOURCES campaign.cc campaign_index.cc database.cc drawn_run.cc kept_folders.cc known_failures.cc
-          make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc outcome.cc play_campaign.cc play_on_slurm.cc
+          make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc outcome.cc run_campaign.cc run_on_slurm.cc
           rate.cc recorded_run.cc replay.cc shards.cc slurm.cc
   LINK harness_batch harness_children harness_run harness_config harness_report harness_cluster nemesis_plan checker SQLite::SQLite3 Boost::json)
 ordeal_test(harness_campaign_test

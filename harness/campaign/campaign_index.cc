@@ -89,7 +89,7 @@ std::filesystem::path file_in(const std::filesystem::path& store) {
 
 }  // namespace
 
-void tell_results(const Results& results, RunRow& run) {
+void record_results(const Results& results, RunRow& run) {
   const auto seconds = [](std::chrono::nanoseconds time) { return std::chrono::duration<double>(time).count(); };
   run.target = results.target;
   run.build_text = build_text(results.build);
@@ -239,11 +239,11 @@ void CampaignIndex::keep(std::int64_t run, Kept kept, std::uint64_t bytes) {
   database_.run("UPDATE run SET kept = ?, bytes = ? WHERE id = ?", kept, bytes, run);
 }
 
-void CampaignIndex::tell_replays(std::int64_t run, const Rate& rate) {
+void CampaignIndex::record_replays(std::int64_t run, const Rate& rate) {
   database_.run("UPDATE run SET replays = ?, replays_failed = ? WHERE id = ?", rate.runs, rate.failed, run);
 }
 
-void CampaignIndex::tell_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to) {
+void CampaignIndex::record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to) {
   database_.run("UPDATE run SET shrunk = ?, shrunk_to = ? WHERE id = ?", file, shrunk_to, run);
 }
 

@@ -62,7 +62,7 @@ struct RunRow {
 };
 
 // Copies the figures of a run into its row of the index.
-void tell_results(const Results& results, RunRow& run);
+void record_results(const Results& results, RunRow& run);
 
 // Selects runs by all its members that are neither empty nor 0.
 struct RunFilter {
@@ -130,8 +130,8 @@ class CampaignIndex {
   void add_runs_of(const std::filesystem::path& store, const CampaignRow& from, const CampaignRow& campaign);
   void keep(std::int64_t run, Kept kept, std::uint64_t bytes);
   void keep_no_folder_of(std::int64_t campaign);
-  void tell_replays(std::int64_t run, const Rate& rate);
-  void tell_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to);
+  void record_replays(std::int64_t run, const Rate& rate);
+  void record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to);
   std::vector<RunRow> runs(std::int64_t campaign);
   // The runs of all its nights that still have a folder.
   std::vector<RunRow> kept_runs(const std::string& campaign_name);

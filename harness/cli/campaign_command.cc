@@ -15,8 +15,8 @@
 
 #include "harness/campaign/make_build.h"
 #include "harness/campaign/merge.h"
-#include "harness/campaign/play_campaign.h"
-#include "harness/campaign/play_on_slurm.h"
+#include "harness/campaign/run_campaign.h"
+#include "harness/campaign/run_on_slurm.h"
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/campaign_report.h"
 #include "harness/cli/fitted_plan.h"
@@ -150,13 +150,13 @@ void print_run(const RunRow& run) {
 }
 
 // Executes the runs and studies the failures. Marks the campaign as ended unless something stops it early.
-void play_to_the_end(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
-                     const CampaignOptions& options, CampaignIndex& index) {
+void run_to_the_end(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
+                    const CampaignOptions& options, CampaignIndex& index) {
   if (options.missing.size() == campaign.builds.size()) {
     throw std::runtime_error("no build is usable: " + index.problems(row.id).front().text);
   }
-  const CampaignEnd end = slurm.shards > 0 ? play_on_slurm(campaign, row, slurm, options, index)
-                                           : play_campaign(campaign, row, options, index);
+  const CampaignEnd end = slurm.shards > 0 ? run_on_slurm(campaign, row, slurm, options, index)
+                                           : run_campaign(campaign, row, options, index);
   if (end == CampaignEnd::hopeless) {
     const std::vector<RunRow> runs = index.runs(row.id);
     throw std::runtime_error(
@@ -164,13 +164,13 @@ void play_to_the_end(const Campaign& campaign, const CampaignRow& row, const Slu
                     "target with --target",
                     runs.empty() ? "no run was started" : runs.front().why));
   }
-  const bool all_played = end == CampaignEnd::done || end == CampaignEnd::enough;
+  const bool is_complete = end == CampaignEnd::done || end == CampaignEnd::enough;
   // Shards have each done this themselves.
-  if (all_played && slurm.shards == 0) {
+  if (is_complete && slurm.shards == 0) {
     study_failures(campaign, night_of(index, row, index.known_failures(row.id), today()), fs::absolute(options.store),
                    index);
   }
-  if (all_played && !interrupted()) {
+  if (is_complete && !interrupted()) {
     index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
   } else {
     options.say("continue this campaign with --resume");
@@ -191,7 +191,7 @@ Night aborted_night(const CampaignRow& row, const std::vector<KnownFailure>& kno
   return night;
 }
 
-Night play_night(const CampaignFlags& flags) {
+Night execute_campaign(const CampaignFlags& flags) {
   Campaign campaign = load_campaign(flags);
   const auto say = [](const std::string& line) { print_progress("ordeal: " + line); };
   if (const std::size_t left_out = leave_out_unplayable(campaign); left_out > 0) {
@@ -225,7 +225,7 @@ Night play_night(const CampaignFlags& flags) {
   try {
     index.begin_attempt(row.id, known);
     for (const Problem& problem : failed_builds) index.add_problem(row.id, problem);
-    play_to_the_end(campaign, row, slurm, options, index);
+    run_to_the_end(campaign, row, slurm, options, index);
   } catch (const std::exception& error) {
     return aborted_night(row, known, error.what(), index);
   }
@@ -308,7 +308,8 @@ Action declare_campaign(CLI::App& app) {
       "  254  Usage error\n"
       "  255  Harness failure in the campaign or in one of its runs");
   return [flags] {
-    return run_and_report(*flags, [&] { return flags->words.front() == "merge" ? merge(*flags) : play_night(*flags); });
+    return run_and_report(*flags,
+                          [&] { return flags->words.front() == "merge" ? merge(*flags) : execute_campaign(*flags); });
   };
 }
 

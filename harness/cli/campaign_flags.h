@@ -11,8 +11,8 @@
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/drawn_run.h"
 #include "harness/campaign/known_failures.h"
-#include "harness/campaign/play_campaign.h"
-#include "harness/campaign/play_on_slurm.h"
+#include "harness/campaign/run_campaign.h"
+#include "harness/campaign/run_on_slurm.h"
 
 namespace ordeal::harness {
 

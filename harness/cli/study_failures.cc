@@ -29,7 +29,7 @@ void replay_failure(const Campaign& campaign, const RunRow& run, const RunFolder
                                               .binary = recorded.build.program,
                                               .directory = scratch_beside(folder),
                                               .times = campaign.replays});
-  index.tell_replays(run.id, tally.rate);
+  index.record_replays(run.id, tally.rate);
   std::filesystem::remove_all(scratch_beside(folder));
 }
 
@@ -50,8 +50,8 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
                                                 .report = say});
   const auto keep = [&](const Shrunk& result, const char* unit, const std::filesystem::path& file) {
     write_file(file, result.text);
-    index.tell_shrunk(run.id, file.filename(),
-                      fmt::format("{}, failing {}", counted(result.size, unit), to_string(result.rate)));
+    index.record_shrunk(run.id, file.filename(),
+                        fmt::format("{}, failing {}", counted(result.size, unit), to_string(result.rate)));
   };
   // The index names one file: the scenario, where there are both.
   if (small.plan) keep(*small.plan, "fault", folder.shrunk_plan());

@@ -25,7 +25,7 @@ RunRow row_of(const Results& results, const std::string& folder) {
              .why = outcome.reason,
              .folder = folder,
              .kept = Kept::all};
-  tell_results(results, run);
+  record_results(results, run);
   return run;
 }
 

@@ -6,7 +6,7 @@
 #include <chrono>
 
 #include "harness/campaign/night.h"
-#include "harness/campaign/play_campaign.h"
+#include "harness/campaign/run_campaign.h"
 #include "harness/serve/pages.h"
 #include "harness/serve/served_file.h"
 

@@ -1,4 +1,4 @@
-#include "harness/campaign/play_campaign.h"
+#include "harness/campaign/run_campaign.h"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -112,7 +112,7 @@ class LocalCampaign {
     row.bytes = bytes_of(directory);
     row.kept = !fs::exists(run.directory) ? Kept::nothing : passed ? Kept::results : Kept::all;
     if (outcome.results) {
-      tell_results(*outcome.results, row);
+      record_results(*outcome.results, row);
       ++checked_;
       checked_length_ += outcome.results->ended;
     }
@@ -162,8 +162,8 @@ void leave_results_of(const RunFolder& folder) {
 
 }  // namespace
 
-CampaignEnd play_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
-                          CampaignIndex& index) {
+CampaignEnd run_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
+                         CampaignIndex& index) {
   shrink_store(campaign, options.store, index);  // first, since the new runs may need that space
   return LocalCampaign(campaign, row, options, index).run();
 }

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/play_campaign.h"
+#include "harness/campaign/run_campaign.h"
 
 namespace ordeal::harness {
 
@@ -24,11 +24,11 @@ struct SlurmOptions {
 // The number of shards with which this campaign was begun; 0: it was begun without shards.
 int count_shards(const CampaignRow& row, const std::filesystem::path& store);
 
-// Like play_campaign(). `row` may be a campaign that was interrupted, even by the loss of this machine: elements that
+// Like run_campaign(). `row` may be a campaign that was interrupted, even by the loss of this machine: elements that
 // still play are followed, the others are submitted again. Options for single runs have no effect here, since the
 // elements get theirs from `slurm.command`. All jobs are cancelled when it returns or throws, and when this process is
 // killed.
-CampaignEnd play_on_slurm(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
-                          const CampaignOptions& options, CampaignIndex& index);
+CampaignEnd run_on_slurm(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
+                         const CampaignOptions& options, CampaignIndex& index);
 
 }  // namespace ordeal::harness

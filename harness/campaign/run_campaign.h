@@ -34,8 +34,8 @@ enum class CampaignEnd : std::uint8_t { done, enough, interrupted, disk_full, ho
 
 // `row` must be in the index. Runs of it that have already ended are not repeated. If the campaign is interrupted, its
 // running runs get time to end, but only those that have failed by then are added to the index.
-CampaignEnd play_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
-                          CampaignIndex& index);
+CampaignEnd run_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
+                         CampaignIndex& index);
 
 // Removes what the campaign's rules do not allow to be kept.
 void shrink_store(const Campaign& campaign, const std::filesystem::path& store, CampaignIndex& index);

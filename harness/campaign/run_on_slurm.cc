@@ -1,4 +1,4 @@
-#include "harness/campaign/play_on_slurm.h"
+#include "harness/campaign/run_on_slurm.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -321,8 +321,8 @@ int count_shards(const CampaignRow& row, const fs::path& store) {
   return shards;
 }
 
-CampaignEnd play_on_slurm(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
-                          const CampaignOptions& options, CampaignIndex& index) {
+CampaignEnd run_on_slurm(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
+                         const CampaignOptions& options, CampaignIndex& index) {
   return ClusterNight(campaign, row, slurm, options, index).play();
 }
 
