@@ -53,10 +53,10 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
     index.record_shrunk(run.id, file.filename(),
                         fmt::format("{}, failing {}", counted(result.size, unit), to_string(result.rate)));
   };
-  // The index names one file: the scenario, where there are both.
-  if (small.plan) keep(*small.plan, "fault", folder.shrunk_plan());
+  // The index names one file: the plan if there are both, because its rate rests on more runs.
   const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);
   if (is_smaller) keep(*small.scenario, "step", folder.shrunk_scenario());
+  if (small.plan) keep(*small.plan, "fault", folder.shrunk_plan());
 }
 
 }  // namespace
