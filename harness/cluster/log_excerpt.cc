@@ -4,8 +4,6 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
-#include <fstream>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/cluster/log_tail.h"
 #include "harness/cluster/log_time.h"
 #include "harness/cluster/node_log.h"
 #include "harness/cluster/printable.h"
@@ -23,25 +22,6 @@ namespace {
 using std::chrono::nanoseconds;
 
 constexpr std::size_t lines_before = 1;  // lines of a log from before the chosen time
-constexpr std::size_t longest_line = 4096;
-
-// Calls `visit` with each line, cut to longest_line.
-void for_each_line(const std::filesystem::path& file, const std::function<void(std::string_view)>& visit) {
-  std::ifstream input(file, std::ios::binary);
-  std::string line, block(64 * 1024, '\0');
-  while (input) {
-    input.read(block.data(), static_cast<std::streamsize>(block.size()));
-    std::string_view left(block.data(), static_cast<std::size_t>(input.gcount()));
-    for (std::size_t end = left.find('\n'); end != std::string_view::npos; end = left.find('\n')) {
-      line.append(left.substr(0, std::min(end, longest_line - line.size())));
-      visit(line);
-      line.clear();
-      left.remove_prefix(end + 1);
-    }
-    line.append(left.substr(0, longest_line - line.size()));
-  }
-  if (!line.empty()) visit(line);
-}
 
 // The time in a line of the harness: 29 ms in "starting n1 at 0.029 s: raftd ...".
 std::optional<nanoseconds> time_of_mark(std::string_view mark) {
@@ -130,7 +110,7 @@ std::vector<LogLine> read_log(const std::filesystem::path& folder, const char* f
   LogLine line;
   line.node = folder.filename().string();
   line.file = file;
-  for_each_line(folder / file, [&](std::string_view text) {
+  for_each_log_line(folder / file, [&](std::string_view text) {
     ++line.number;
     line.by_harness = text.starts_with(harness_mark);
     if (line.by_harness) {

@@ -59,4 +59,11 @@ std::uint64_t present_life(const std::filesystem::path& file) {
   return begin;
 }
 
+void for_each_log_line(const std::filesystem::path& file, const std::function<void(std::string_view)>& visit) {
+  std::uint64_t next = 0;
+  std::string begun;
+  read_new_lines(file, next, begun, [&](std::string_view line, std::uint64_t) { visit(line); });
+  if (!begun.empty()) visit(begun);
+}
+
 }  // namespace ordeal::harness

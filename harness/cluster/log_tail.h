@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -26,5 +27,8 @@ class LogTail {
 
 // Where the node's present life begins in the file: after the harness' line about its start.
 std::uint64_t present_life(const std::filesystem::path& file);
+
+// Visits all lines, including an incomplete last one. Cuts lines after about 1 MiB.
+void for_each_log_line(const std::filesystem::path& file, const std::function<void(std::string_view)>& visit);
 
 }  // namespace ordeal::harness

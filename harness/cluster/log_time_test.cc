@@ -42,8 +42,9 @@ TEST(LogTime, IsLeftOutOfTheWordsWhereTheLineBeginsWithIt) {
 }
 
 TEST(LogTime, IsNotMadeUp) {
-  for (const std::string line : {"", ":", "    at main.go:74", "listening on 10.77.0.1:7100", "2026-13-24T09:05:18",
-                                 "2026-12-24T25:05:18", "2026-12-24T09:05", "99 Foo 2026 09:05:18"}) {
+  for (const std::string line :
+       {"", ":", "    at main.go:74", "listening on 10.77.0.1:7100", "2026-13-24T09:05:18", "2026-12-24T25:05:18",
+        "2026-12-24T09:05", "9999-12-24T09:05:18", "99 Foo 2026 09:05:18"}) {
     EXPECT_FALSE(dated_line(line).has_value()) << line;
   }
   EXPECT_FALSE(dated_line(std::string(200, ' ') + "2026-12-24T09:05:18").has_value());

@@ -8,7 +8,6 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/http/error.hpp>
-#include <cassert>
 
 namespace ordeal::harness {
 namespace {
@@ -53,13 +52,6 @@ asio::awaitable<Sent> send_bytes(tcp_stream& stream, std::string_view bytes) {
 }
 
 template <bool is_request>
-asio::awaitable<Sent> send_message(tcp_stream& stream, const http::message<is_request, http::string_body>& message) {
-  assert(!message.chunked());
-  const std::string text = text_of<is_request>(message) + message.body();
-  co_return co_await send_bytes(stream, text);
-}
-
-template <bool is_request>
 asio::awaitable<error_code> read_some(tcp_stream& stream, flat_buffer& buffer, http::basic_parser<is_request>& parser) {
   while (true) {
     if (buffer.size() > 0) {
@@ -100,8 +92,6 @@ asio::awaitable<error_code> read_message(tcp_stream& stream, flat_buffer& buffer
 
 template std::string text_of(const http::header<true>&);
 template std::string text_of(const http::header<false>&);
-template asio::awaitable<Sent> send_message(tcp_stream&, const http::message<true, http::string_body>&);
-template asio::awaitable<Sent> send_message(tcp_stream&, const http::message<false, http::string_body>&);
 template asio::awaitable<error_code> read_some(tcp_stream&, flat_buffer&, http::basic_parser<true>&);
 template asio::awaitable<error_code> read_some(tcp_stream&, flat_buffer&, http::basic_parser<false>&);
 template asio::awaitable<error_code> read_header(tcp_stream&, flat_buffer&, http::basic_parser<true>&);

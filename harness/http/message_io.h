@@ -27,11 +27,6 @@ struct Sent {
 
 boost::asio::awaitable<Sent> send_bytes(boost::beast::tcp_stream& stream, std::string_view bytes);
 
-template <bool is_request>
-boost::asio::awaitable<Sent> send_message(
-    boost::beast::tcp_stream& stream,
-    const boost::beast::http::message<is_request, boost::beast::http::string_body>& message);
-
 // The first line and the fields, with the empty line that ends them.
 template <bool is_request>
 std::string text_of(const boost::beast::http::header<is_request>& header);

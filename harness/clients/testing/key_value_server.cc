@@ -90,7 +90,8 @@ struct KeyValueServer::State {
       response.result(static_cast<unsigned>(reply.status));
       response.body() = reply.body;
       response.prepare_payload();
-      if ((co_await send_message(stream, response)).error) co_return;
+      const std::string bytes = text_of<false>(response) + response.body();
+      if ((co_await send_bytes(stream, bytes)).error) co_return;
     }
   }
 

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <chrono>
+#include <deque>
 #include <exception>
 #include <filesystem>
-#include <memory>
+#include <mutex>
 #include <optional>
+#include <thread>
 
 #include "harness/run/machine/machine_strain.h"
 #include "harness/run/record/recorder.h"
@@ -19,18 +21,19 @@ class MachineWatch {
   // Must be made in the sandbox, where every process except the harness and init belongs to a node.
   // `disk`: a folder on the disk that the nodes use; nullopt: they are on other machines.
   MachineWatch(Recorder& recorder, const std::optional<std::filesystem::path>& disk);
-  ~MachineWatch();  // stops
-  MachineWatch(const MachineWatch&) = delete;
-  MachineWatch& operator=(const MachineWatch&) = delete;
 
-  void stop();
+  void stop() { thread_ = {}; }  // as the destructor does
   // The worst second of the last ones, if it was too much.
   std::optional<Strain> overload() const;
   std::exception_ptr failure() const;  // the recorder's exception; nullptr: there was none
 
  private:
-  struct State;
-  std::unique_ptr<State> state_;
+  void watch(Recorder& recorder, const std::optional<std::filesystem::path>& disk, const std::stop_token& stopping);
+
+  mutable std::mutex mutex_;  // guards the next two
+  std::deque<Strain> last_;
+  std::exception_ptr failure_;
+  std::jthread thread_;
 };
 
 }  // namespace ordeal::harness

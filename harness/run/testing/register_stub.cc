@@ -86,7 +86,8 @@ struct RegisterStub::State {
       response.set(http::field::content_type, "application/json");
       response.body() = std::move(answer->body);
       response.prepare_payload();
-      if ((co_await send_message(stream, response)).error) co_return;
+      const std::string bytes = text_of<false>(response) + response.body();
+      if ((co_await send_bytes(stream, bytes)).error) co_return;
     }
   }
 
