@@ -52,7 +52,8 @@ TEST_F(SmallFolderTest, APackedHistoryIsReadAsBefore) {
   pack_history(folder_);
   EXPECT_EQ(events(), 10'000U) << "once more changes nothing";
 
-  HistoryFileSource source(folder_.history());
+  RunHistory run(folder_.history());
+  checker::HistoryStream& source = run.events;
   const std::size_t first = source.next().size();
   source.rewind();
   EXPECT_EQ(source.next().size(), first);
