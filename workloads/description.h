@@ -4,7 +4,7 @@
 // A workload is a struct in a header of its own. Its fields are the options of a plan, and it has
 //
 //   name, description             as in plans and in `ordeal list workloads`
-//   check                         the check that judges its clients' answers, by its name in checker/catalogue.h
+//   check                         the check that judges its clients' answers, by its name in catalogue.h
 //   checks()                      only if it consists of several workloads: the checks of all of them
 //   describe(auto& options)       lists its options, in the order in which plans have them
 //   requests()                    what it asks of a client: "read", "write", "cas", "increment", "txn" (generator.h)

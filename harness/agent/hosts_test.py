@@ -239,11 +239,12 @@ class NodesOnHosts(unittest.TestCase):
         self.folder = WORLD / self.id().rsplit(".", maxsplit=1)[-1]
         self.folder.mkdir()
 
-    def start(self, plan: str, *more: str, config: Optional[Path] = None) -> "subprocess.Popen[str]":
+    def start(self, plan: str, *more: str, config: Optional[Path] = None,
+              command: str = "run") -> "subprocess.Popen[str]":
         (self.folder / "plan.yaml").write_text(plan)
         environment = dict(os.environ, ORDEAL_SSH_CONFIG=str(config or WORLD / "ssh_config"))
         with open(self.folder / "printed", "w", encoding="utf-8") as printed:
-            return subprocess.Popen([ORDEAL, "run", "plan.yaml", "--run-dir", "run", *more], cwd=self.folder,
+            return subprocess.Popen([ORDEAL, command, "plan.yaml", "--run-dir", "run", *more], cwd=self.folder,
                                     env=environment, stdout=printed, stderr=printed, text=True)
 
     def printed(self) -> str:
@@ -277,6 +278,17 @@ class NodesOnHosts(unittest.TestCase):
     def kinds_with_effect(self) -> set[str]:
         return {event["f"] for event in self.events()
                 if event["process"] == "nemesis" and isinstance(event["value"], dict) and event["value"].get("effect")}
+
+    def test_a_scenario_runs_with_its_load_triggers_and_arguments(self) -> None:
+        name = "paused-at-snapshot-fsync"
+        scenario = (ORDEAL.parent.parent / f"share/ordeal/configs/scenarios/{name}.yaml").read_text()
+        scenario = scenario.replace(name, "plan\nhosts: [a, b, c]\nextra-args: {raftd: [--no-pre-vote]}")
+        scenario += "  - cut: {between: M, and: [L, clients], duration: 500ms}\n"
+        self.assertEqual(self.start(scenario, "--steps", command="scenario").wait(), 0, self.printed())
+        self.assertEqual(self.kinds_with_effect(), {"pause", "partition"})
+        self.assertIn("n3 runs on c", self.printed())
+        self.assertIn("--no-pre-vote", (self.folder / "run/nodes/n1/stderr.log").read_text())
+        self.assertEqual([host.left() for host in HOSTS], [[], [], [], []])
 
     def test_members_change_clients_are_cut_off_and_faults_wait_for_calls_and_packets(self) -> None:
         targets = ["raftd"] + (["etcd"] if shutil.which("etcd") else [])

@@ -53,17 +53,18 @@ bool Executor::run() {
 }
 
 StepOutcome Executor::outcome_of(const script::Step& step) {
-  if (!script_.strict) bind_defaults(step);
+  if (script_.is_search()) bind_defaults(step);
   progress_.before(step, bindings_);
   if (std::string why = script::why_skipped(step, target_); !why.empty()) return {StepEnd::skipped, std::move(why)};
   StepOutcome outcome = std::visit([this](const auto& action) { return execute(action); }, step.action);
-  if (const auto* inject = std::get_if<script::Inject>(&step.action);
-      inject != nullptr && inject->duration && !inject->name.empty()) {
+  // No `heal` step may ever look at the effect of these.
+  const auto* inject = std::get_if<script::Inject>(&step.action);
+  if (inject != nullptr && !inject->name.empty() && (inject->duration || is_request_to_target(inject->fault))) {
     background_faults_[named_faults_.at(inject->name)] = &step;
   }
   const bool is_tolerated = !script_.strict || (script_.exploratory && outcome.end == StepEnd::missed);
   if (outcome.failed() && is_tolerated) return passed(outcome.detail);
-  if (outcome.end == StepEnd::violated && !on_course_) {
+  if (outcome.end == StepEnd::violated && (!on_course_ || background_fault_was_missed())) {
     return {StepEnd::skipped, "an earlier step missed its state, so this invariant does not apply"};
   }
   return outcome.end == StepEnd::timed_out && !must_end() ? probe_service(step, outcome.detail) : outcome;
@@ -71,7 +72,8 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
 
 // Binds the names of a step beforehand, so that later steps can use them even if it fails.
 void Executor::bind_defaults(const script::Step& step) {
-  if (const auto* let = std::get_if<script::Let>(&step.action)) bindings_.notes.try_emplace(let->name, std::int64_t{0});
+  if (const auto* let = std::get_if<script::Let>(&step.action); let != nullptr && !script_.strict)
+    bindings_.notes.try_emplace(let->name, std::int64_t{0});
   const auto* leader = script::awaited<script::Leader>(step);
   if (leader == nullptr) return;
   const std::vector<nemesis::Node> all = environment_.cluster.nodes();
@@ -188,6 +190,16 @@ Observation Executor::observe(const script::Conditions& conditions) {
   if (reported.empty()) return {.holds = true, .seen = "inferred from network traffic"};
   query(mentioned_in(reported));
   return decide(reported, bindings_);
+}
+
+// The entries of other clients must not be mistaken for a request that was rejected.
+Observation Executor::observe(const script::Progress& progress) {
+  const auto request = requests_.find(progress.subject);
+  if (script_.has_load && request != requests_.end() && request->second.wait_for(0s) == std::future_status::ready) {
+    const checker::Event& completion = request->second.get();
+    if (completion.type == checker::EventType::fail) return {.lacking = "the request failed: " + completion.error};
+  }
+  return progress_.check(progress, bindings_);
 }
 
 Observation Executor::observe(const script::LogLine& line) const {

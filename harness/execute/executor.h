@@ -57,7 +57,7 @@ class Executor {
   Observation observe(const script::Leader& leader);
   Observation observe(const script::Conditions& conditions);
   Observation observe(const script::LogLine& line) const;
-  Observation observe(const script::Progress& progress) { return progress_.check(progress, bindings_); }
+  Observation observe(const script::Progress& progress);
   Observation observe(const script::Elapsed& elapsed) const;
   Observation bind(const script::Leader& wanted, const nemesis::Node& leader);
   std::optional<Observation> find_unresponsive_leader(const script::Leader& wanted);
@@ -71,11 +71,12 @@ class Executor {
   StepOutcome execute(const script::Inject& inject);
   StepOutcome execute(const script::Heal& heal);
   StepOutcome inject_now(const script::Inject& inject, std::vector<FaultId>& injected);
-  StepOutcome restore(script::Heal::Kind kind, const nemesis::Node& node);
+  StepOutcome restore(script::Heal::Kind kind, const script::Names& names);
   std::vector<FaultId> faults_healed_by(script::Heal::Kind kind, const nemesis::Node& node) const;
   Observation observe(const script::FaultInjected& awaited) const;
   Observation observe(const nemesis::Trigger& trigger) const;
   Observation observe_start_of(FaultId id) const;
+  bool background_fault_was_missed() const;
   void report_background_faults_without_effect() const;
 
   // request_steps.cc
@@ -122,8 +123,8 @@ class Executor {
   Bindings bindings_;
   bool on_course_ = true;  // every step so far has reached its state
   std::map<std::string, FaultId> named_faults_;
-  std::map<FaultId, const script::Step*> background_faults_;     // those that begin or end in the background
-  std::map<std::string, std::future<checker::Event>> requests_;  // sent and not yet received
+  std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background
+  std::map<std::string, std::shared_future<checker::Event>> requests_;  // sent and not yet received
 
   nemesis::Nodes learners_;   // added, and not yet promoted
   nemesis::Nodes removed_;    // no longer members, but still running

@@ -74,6 +74,12 @@ TEST_F(Execution, DoesWhatTheStepsSpecifyInOrder) {
        "inject 1 pause n2; write at n1; heal 1; write at n3"},
       {"{starve: {as: s, target: leader, at: 1m}}, {transfer: {from: L, to: G}}, {await: {injected: s}}",
        "inject 1 starve n3; heal 1"},
+      {"{pause: {as: p, nodes: [F, G]}}, {kill: F}, {invoke: {at: L, write: 1}}",
+       "inject 1 pause n1 n3; inject 2 kill n1; write at n2; heal 1; heal 2"},
+      {"{kill: {as: k, nodes: [F, G]}}, {start: [F, G]}, {invoke: {at: L, write: 1}}",
+       "inject 1 kill n1 n3; heal 1; write at n2"},
+      {"{sleep: 3s}, {pause: {nodes: L, at: 1s, duration: 2s}}, {sleep: 1s}, {invoke: {at: F, write: 1}}",
+       "inject 1 pause n2; write at n1; heal 1"},
       {"{load: pause}, {await: {when: {that: L.term == 1}}}, {load: resume}", "pause load; resume load"},
   };
   for (const auto& row : table) {
@@ -86,11 +92,13 @@ TEST_F(Execution, DoesWhatTheStepsSpecifyInOrder) {
 TEST_F(Execution, IsInconclusiveIfAFaultNeverHappensUnlessItExplores) {
   for (const char* steps : {"{kill: {nodes: L, at: 1h}}", "{kill: {nodes: L, when: {fsync: 1}}}",
                             "{kill: {as: k, nodes: L, when: {fsync: 1}, within: 10ms}}, {await: {injected: k}}",
-                            "{await: {when: {elected: 1}, within: 10ms}}", "{start: L}", "{kill: L}, {kill: L}"}) {
+                            "{await: {when: {elected: 1}, within: 10ms}}", "{start: L}",
+                            "{kill: {target: all}}, {start: L}", "{kill: L}, {kill: L}"}) {
     EXPECT_EQ(execute(steps), Verdict::not_exercised) << steps;
     EXPECT_EQ(execute(steps, "exploratory: yes"), Verdict::valid) << steps;
   }
   nodes_.faults_take_effect = false;
+  EXPECT_EQ(execute("{transfer: {as: t, nodes: F}}"), Verdict::not_exercised);
   EXPECT_EQ(execute("{drop: {as: d, from: L, to: F}}, {heal: d}"), Verdict::not_exercised);
   EXPECT_EQ(execute("{drop: {as: d, from: L, to: F, duration: 1s}}, {sleep: 2s}"), Verdict::not_exercised);
 }
@@ -117,6 +125,25 @@ TEST_F(Execution, BlamesATimeoutOnTheTargetOnlyIfAConnectedMajorityDoesNotServe)
 TEST_F(Execution, AppliesAnInvariantOnlyIfEveryEarlierStepReachedItsState) {
   EXPECT_EQ(execute("{note: {t: L.term}}, {assume: t == 1}, {assert: F.term > t}"), Verdict::invalid);
   EXPECT_EQ(execute("{note: {t: L.term}}, {assume: t == 2}, {assert: F.term > t}"), Verdict::not_exercised);
+}
+
+TEST_F(Execution, AppliesNoInvariantAfterAFaultWhoseTriggerNeverOccurred) {
+  EXPECT_EQ(execute("{kill: {nodes: [F, G], when: {elected: 1}, within: 10ms}}, {sleep: 1s}, "
+                    "{invoke: {at: L, write: 1, assert: [fail, info]}}"),
+            Verdict::not_exercised);
+}
+
+TEST_F(Execution, DoesNotWaitForTheProgressOfARejectedRequestUnderLoad) {
+  nodes_.serves = false;
+  EXPECT_EQ(execute("{send: {as: W, at: L, write: 1}}, {await: {committed: W, on: F}}, {receive: {to: W}}",
+                    "load: {clients: 2}"),
+            Verdict::not_exercised);
+  EXPECT_LT(time_.now().time_since_epoch(), 1s);
+}
+
+TEST_F(Execution, BindsTheNamesOfAWaitThatASearchMayMiss) {
+  EXPECT_EQ(execute("{await: {leader: M, not: L, within: 1s, may-not-happen: yes}}, {kill: M}", "exploratory: yes"),
+            Verdict::valid);
 }
 
 TEST_F(Execution, EndsEarlyAndHealsWhenInterruptedOrDecided) {

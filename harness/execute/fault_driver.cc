@@ -48,10 +48,6 @@ std::chrono::nanoseconds target_timeout(const script::Inject& step) {
   return step.duration && step.is_scheduled() ? *step.duration / 2 : 5s;
 }
 
-bool is_request_to_target(const nemesis::Fault& fault) {
-  return nemesis::hurts(fault) == nemesis::Hurts::nobody;
-}
-
 std::string progress_line(const FaultState& fault) {
   const nemesis::Evidence& evidence = fault.evidence;
   const std::string subject = fmt::format("#{} {}: ", fault.id, to_string(fault));
@@ -65,6 +61,10 @@ std::string progress_line(const FaultState& fault) {
 
 }  // namespace
 
+bool is_request_to_target(const nemesis::Fault& fault) {
+  return nemesis::hurts(fault) == nemesis::Hurts::nobody;
+}
+
 std::string to_string(const FaultState& fault) {
   return label_of(fault.step) + (fault.aim.nodes.empty() ? "" : fmt::format(" ({})", fmt::join(fault.aim.nodes, ", ")));
 }
@@ -72,7 +72,7 @@ std::string to_string(const FaultState& fault) {
 FaultDriver::FaultDriver(Environment environment)
     : environment_(std::move(environment)), task_(environment_.scheduler.start([this] {
         const std::lock_guard lock(acting_);
-        return aborted_ ? Scheduler::never : advance();
+        return aborted_ || healing_all_ ? Scheduler::never : advance();
       })) {}
 
 // The watches wake the task, so they must end before it does.
@@ -106,11 +106,13 @@ FaultId FaultDriver::schedule(const std::vector<script::Inject>& steps, const Bi
   const std::lock_guard lock(acting_);
   const auto shared = std::make_shared<const Bindings>(bindings);
   const Time now = this->now();
+  Time origin = origin_;
+  for (const script::Inject& step : steps) origin = std::max(origin, step.at ? now - *step.at : origin);
   std::deque<Group> untimed;
   FaultId last = 0;
   for (const script::Inject& step : steps) {
     std::deque<Group>& groups = step.at ? scheduled_ : untimed;
-    const Time start = step.at ? origin_ + *step.at : now;
+    const Time start = step.at ? origin + *step.at : now;
     const auto later = std::ranges::upper_bound(groups, start, {}, &Group::start);
     auto group = std::ranges::find(std::ranges::lower_bound(groups, start, {}, &Group::start), later, step.when,
                                    &Group::trigger);
@@ -266,7 +268,10 @@ nemesis::Evidence FaultDriver::heal(FaultId id) {
 }
 
 std::optional<std::string> FaultDriver::heal_all(const std::function<bool(const nemesis::Fault&)>& selects) {
+  healing_all_ = true;
   const std::lock_guard lock(acting_);
+  healing_all_ = false;
+  task_->wake();
   if (const std::exception_ptr failed = failure()) std::rethrow_exception(failed);
   scheduled_.clear();
   for (const Group& group : std::exchange(armed_, {})) {

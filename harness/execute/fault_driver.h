@@ -42,6 +42,8 @@ struct FaultState {
 
 std::string to_string(const FaultState& fault);  // "partition halves", "kill leader (n2)"
 
+bool is_request_to_target(const nemesis::Fault& fault);  // a transfer or a membership change
+
 class FaultDriver {
  public:
   explicit FaultDriver(Environment environment);  // the times of steps count from now
@@ -50,7 +52,7 @@ class FaultDriver {
   // Injects a fault now. If it has no target yet, usually for want of a leader, waits a few seconds for one.
   FaultState inject(const script::Inject& step, const Bindings& bindings = {});
   // Schedules faults that have a time or a trigger. Their ids are consecutive; returns the first. A trigger without a
-  // time is armed before this returns.
+  // time is armed before this returns. If the earliest time has passed, all of them are delayed by that much.
   FaultId schedule(const std::vector<script::Inject>& steps, const Bindings& bindings);
   // Arms a trigger without a fault. Its state becomes `healed` if it occurs, and otherwise `skipped`.
   FaultId watch(const nemesis::Trigger& trigger, const Bindings& bindings);
@@ -59,7 +61,7 @@ class FaultDriver {
   // Cancels all scheduled faults, heals the selected ones, and waits until their effects are undone. Returns what is
   // still not as before.
   std::optional<std::string> heal_all(const std::function<bool(const nemesis::Fault&)>& selects = {});
-  // Records a membership change that a step has requested. Nothing undoes it.
+  // Records a membership change that a step has requested. Nothing undoes it. No voters: they are unknown.
   void record_change(const nemesis::Node& node, const nemesis::Nodes& voters);
 
   // Ends all background activity, without waiting. heal_all() then only heals what keeps a node from serving.
@@ -110,6 +112,7 @@ class FaultDriver {
   const Environment environment_;
   const Time origin_ = now();
   std::atomic<bool> aborted_ = false;
+  std::atomic<bool> healing_all_ = false;  // makes a task that is behind its schedule give up `acting_`
 
   mutable std::mutex states_;  // guards the next two; never held while acting
   std::vector<FaultState> faults_;

@@ -60,6 +60,14 @@ std::size_t Executor::schedule_leading_faults(std::span<const script::Step> step
   return faults.size();
 }
 
+bool Executor::background_fault_was_missed() const {
+  return std::ranges::any_of(background_faults_, [this](const auto& entry) {
+    const FaultState fault = faults_.state(entry.first);
+    const bool is_over = fault.phase == FaultState::Phase::skipped || fault.phase == FaultState::Phase::healed;
+    return is_over && !fault.evidence.effect;
+  });
+}
+
 void Executor::report_background_faults_without_effect() const {
   for (const auto& [id, step] : background_faults_) {
     FaultState fault = faults_.state(id);
@@ -83,7 +91,7 @@ StepOutcome Executor::execute(const script::Inject& inject) {
       const StepOutcome redundant{StepEnd::missed, fmt::format("{} was already {}", node(name), state_before(heal))};
       add_part(outcome, faults_healed_by(heal, node(name)).empty() ? inject_now(part, injected) : redundant,
                node(name) + ": ");
-      if (heal == script::Heal::Kind::start) restore(script::Heal::Kind::resume, node(name));  // its pause has ended
+      if (heal == script::Heal::Kind::start) restore(script::Heal::Kind::resume, {name});  // its pause has ended
     }
   }
   if (!wait) return outcome;
@@ -104,12 +112,9 @@ StepOutcome Executor::inject_now(const script::Inject& inject, std::vector<Fault
 }
 
 StepOutcome Executor::execute(const script::Heal& heal) {
+  if (heal.kind != script::Heal::Kind::faults) return restore(heal.kind, heal.names);
   StepOutcome outcome;
   script::Names names = heal.names;
-  if (heal.kind != script::Heal::Kind::faults) {
-    for (const std::string& name : names) add_part(outcome, restore(heal.kind, node(name)), node(name) + ": ");
-    return outcome;
-  }
   if (names.empty()) {
     for (const auto& [name, id] : named_faults_) names.push_back(name);
   }
@@ -121,9 +126,23 @@ StepOutcome Executor::execute(const script::Heal& heal) {
   return outcome;
 }
 
-StepOutcome Executor::restore(script::Heal::Kind kind, const nemesis::Node& node) {
-  StepOutcome outcome{StepEnd::missed, fmt::format("{} was not {}", node, state_before(kind))};
-  for (const FaultId id : faults_healed_by(kind, node)) outcome = passed(evidence_summary(faults_.heal(id)));
+// A fault heals as a whole, so one that also holds other nodes stays active.
+StepOutcome Executor::restore(script::Heal::Kind kind, const script::Names& names) {
+  std::map<std::string, std::vector<FaultId>> holders;
+  for (const std::string& name : names) holders[name] = faults_healed_by(kind, node(name));
+  StepOutcome outcome;
+  for (const std::string& name : names) {
+    StepOutcome part{StepEnd::missed, fmt::format("{} was not {}", node(name), state_before(kind))};
+    if (!holders[name].empty()) part = {};
+    for (const FaultId id : holders[name]) {
+      const FaultState fault = faults_.state(id);
+      add_part(part,
+               std::ranges::includes(nodes(names), fault.aim.nodes)
+                   ? passed(evidence_summary(faults_.heal(id)))
+                   : StepOutcome{StepEnd::missed, to_string(fault) + " heals only as a whole; name all of its nodes"});
+    }
+    add_part(outcome, part, node(name) + ": ");
+  }
   return outcome;
 }
 

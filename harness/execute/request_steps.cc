@@ -82,6 +82,8 @@ StepOutcome Executor::execute(const script::ChangeMember& change) {
     const bool is_any = change.expect == script::Expect::any;
     if (reply.accepted) note_change(change);
     if (!reply.accepted && changes_servers) (is_any ? doubtful_ : attempted_).insert(changed);
+    // The availability check would demand that a majority of the former voters serves the load.
+    if (!reply.accepted && script_.has_load) faults_.record_change(changed, /*voters=*/{});
     if (is_any || !reply.accepted) return passed(reply.said);
     return {StepEnd::unexpected, "expected the change to fail, but it was accepted: " + reply.said};
   }

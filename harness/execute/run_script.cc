@@ -81,6 +81,12 @@ class SandboxedRun {
     enter("load");
     const bool steps_hold = executor.run();
     if (load_ == nullptr) recorder.record(stage_event(stage::load_ended));
+    const bool is_scenario = std::ranges::any_of(script_.steps, &script::Step::line);  // a plan has a stricter check
+    if (is_scenario && load_ != nullptr && load_->counts().ok == 0) {
+      recorder.record(step_event(
+          as_recorded({.action = {}, .text = "load"},
+                      {StepEnd::missed, "no operation succeeded during the steps; look at the client errors"})));
+    }
     enter("healing");
     executor.finish();
     session_.restart_ended_nodes();

@@ -66,6 +66,22 @@ class ScenarioCommand : public ::testing::Test {
   TemporaryFolder folder_;
 };
 
+TEST_F(ScenarioCommand, PausesTheLeaderAtTheSyncOfASnapshotBesideTheBankWorkload) {
+  const EndedProgram ended = ordeal({"scenario", "paused-at-snapshot-fsync", "--steps"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr("injected  #1 pause"));
+}
+
+TEST_F(ScenarioCommand, IsInconclusiveIfItsLoadNeverSucceedsDuringTheSteps) {
+  const EndedProgram ended = ordeal({"scenario", scenario("idle", R"(  - kill: {target: all, duration: 100ms}
+load: {clients: 1}
+knobs: {timing: slow}
+exploratory: yes
+)")});
+  EXPECT_EQ(ended.exit_code, 2) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr("no operation succeeded during the steps"));
+}
+
 TEST_F(ScenarioCommand, ThoseOfTheLeadersDeathPassOnRaftd) {
   const EndedProgram ended =
       ordeal({"scenario", "leader-alone-has-it", "answer-lost", "minority-has-it-others-win", "--steps"});

@@ -110,7 +110,9 @@ Observation Executor::try_write() const {
   script::Call call{
       .at = {}, .f = "write", .key = "ordeal-probe", .value = 1, .timeout = service_bound_ / 2, .recorded = false};
   const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
-  if (!is_supported()) call.f = "read", call.value = {};
+  const bool is_watched =
+      std::holds_alternative<workloads::WatchSpec>(script_.settings.workload);  // watchers would see it
+  if (is_watched || !is_supported()) call.f = "read", call.value = {};
   if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
   std::map<nemesis::Node, std::future<checker::Event>> responses;
   for (const nemesis::Node& node : environment_.cluster.nodes()) {

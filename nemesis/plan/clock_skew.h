@@ -10,7 +10,7 @@
 namespace ordeal::nemesis {
 
 // shown = real + offset + (real - since) * slope, plus the strobe in every second period; all in nanoseconds. The
-// routine that runs inside the node (inject/clock_routine.cc) reads these fields from memory, so their layout matters.
+// routine that runs inside the node (clock_routine.cc) reads these fields from memory, so their layout matters.
 struct ClockSkew {
   std::int64_t since = 0;   // the real time from which slope and strobe count
   std::int64_t offset = 0;  // the difference at `since` and before

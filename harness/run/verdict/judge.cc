@@ -190,8 +190,7 @@ class FinalCheck {
     const bool demands_steady_leader = is_enabled(CheckKind::steady_leader);
     if (demands_steady_leader || !is_scenario())
       add(judge_steady_leader(demands_steady_leader, steady_leader_.judged()));
-    const UnderLoad done = out_.history.under_load();
-    add(is_scenario() ? judge_background_load(plan_, done) : judge_exercise(plan_, done, stages_));
+    if (!is_scenario()) add(judge_exercise(plan_, out_.history.under_load(), stages_));
   }
 
   void compare_with_online_check() {

@@ -103,25 +103,21 @@ TEST(Agreement, IsRequiredUnlessTheViolationIsPermittedOrAnEarlierVersionRecorde
 
 TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {
   struct Case {
-    int clients;
-    std::optional<checker::List> read;  // after adding 1; nullopt: no operation succeeds
+    checker::List read;  // after adding 1
     Verdict verdict;
   };
-  const Case cases[] = {{5, checker::List{1}, Verdict::valid},
-                        {5, checker::List(), Verdict::invalid},
-                        {5, std::nullopt, Verdict::not_exercised},
-                        {1, std::nullopt, Verdict::valid}};
+  const Case cases[] = {{checker::List{1}, Verdict::valid}, {checker::List(), Verdict::invalid}};
   for (const Case& c : cases) {
     SCOPED_TRACE(&c - cases);
     WrittenRun run;
     run.recorder.record(stage_event(stage::load_began));
     run.recorder.record(step_event(PlayedStep()));
-    if (c.read) run.operation("0", "add", 1, 1);
-    if (c.read) run.operation("0", "read", {}, *c.read);
+    run.operation("0", "add", 1, 1);
+    run.operation("0", "read", {}, c.read);
     run.recorder.record(stage_event(stage::load_ended));
     run.end();
     Plan plan;
-    plan.clients = c.clients;
+    plan.clients = 5;
     plan.checks = {c.read ? "set" : "linearizable"};
     EXPECT_EQ(run.judged(plan).verdict, c.verdict);
   }

@@ -237,13 +237,6 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
   return finding;
 }
 
-std::optional<Finding> judge_background_load(const Plan& plan, const UnderLoad& done) {
-  if (plan.clients == 1 || done.ok > 0) return std::nullopt;  // a scenario without load has one client
-  return Finding{.check = check_name(CheckKind::exercised),
-                 .verdict = Verdict::not_exercised,
-                 .summary = "no operation succeeded during the steps: look at the client errors"};
-}
-
 Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages) {
   Finding finding{.check = check_name(CheckKind::exercised), .verdict = Verdict::valid};
   finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", done.ok,

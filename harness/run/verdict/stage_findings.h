@@ -66,9 +66,6 @@ checker::Finding judge_steps(const Plan& plan, const RunStages& stages);
 // kept in its details.
 void permit_data_loss(const RunStages& stages, std::vector<checker::Finding>& findings);
 checker::Finding judge_exits(const std::vector<NodeExit>& exits);
-// The steps of a scenario report their own effect, but a load that never succeeds proves nothing. nullopt: no
-// objection.
-std::optional<checker::Finding> judge_background_load(const Plan& plan, const UnderLoad& done);
 // If a violation ended the load early, no fault needs to have had an effect: the violation counts anyway.
 checker::Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages);
 
