@@ -84,7 +84,7 @@ Action declare_shrink(CLI::App& app) {
       ->type_name("FILE");
   add_store(app, flags->store, "the temporary runs");
   app.footer(
-      "Removes steps and faults, shortens them, and reduces the nodes, clients and keys, as long as most runs\n"
+      "Removes steps and faults, shortens them, and reduces nodes, clients and keys, as long as most runs\n"
       "still fail in the same way. A shrunk plan is also written as a scenario.\n\n"
       "Example: ordeal shrink store/latest --budget 20m --jobs 2\n\n"
       "Exit codes:\n"
