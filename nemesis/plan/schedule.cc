@@ -98,18 +98,6 @@ Schedule in_order(Schedule schedule) {
   return schedule;
 }
 
-std::vector<Schedule> compounds_of(const Schedule& schedule) {
-  std::vector<Schedule> compounds;
-  for (const ScheduledFault& fault : schedule) {
-    const auto earlier = std::find_if(compounds.rbegin(), compounds.rend(),
-                                      [&](const Schedule& one) { return one.front().at != fault.at; });
-    const auto own =
-        std::find_if(compounds.rbegin(), earlier, [&](const Schedule& one) { return one.front().when == fault.when; });
-    (own == earlier ? compounds.emplace_back() : *own).push_back(fault);
-  }
-  return compounds;
-}
-
 bool needs(const NemesisSpec& spec, Mechanism mechanism) {
   const bool watched =
       mechanism == Mechanism::disks && (waits_for(spec, EventKind::fsync) || waits_for(spec, EventKind::synced));

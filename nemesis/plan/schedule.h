@@ -63,9 +63,6 @@ FaultSpec entry_of(const ScheduledFault& fault, const std::vector<Node>& nodes);
 // Sorts by `at` and numbers the faults from 1.
 Schedule in_order(Schedule schedule);
 
-// Groups the faults of an ordered schedule that begin together: at the same time, and at the same event or at none.
-std::vector<Schedule> compounds_of(const Schedule& schedule);
-
 // Removes from `spec` what makes no sense with so few nodes: a minority-third of three nodes, a bridge of two. So no
 // time is wasted on faults without effect. If it asks for every graph, they are listed.
 NemesisSpec feasible(const NemesisSpec& spec, const std::vector<Node>& nodes);
