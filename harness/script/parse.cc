@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -159,8 +160,7 @@ Script parse_settings(const Section& section, const std::string& target_name) {
   Script script{.settings = scenario_settings()};
   script.settings.target = target_name;
   const Setting name = section.require("name", "specify the file name without .yaml");
-  const bool is_file_name = ("/" + name.node.place.origin).ends_with("/" + text_of(name) + ".yaml") &&
-                            text_of(name).find('/') == std::string::npos;
+  const bool is_file_name = text_of(name) == std::filesystem::path(name.node.place.origin).stem();
   script.settings.name = is_file_name ? text_of(name) : run_name_of(name);
   script.description = text_of(section.require("description", "describe in one line what the scenario tests"));
   read_cluster(section, script.settings);
