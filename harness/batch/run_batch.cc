@@ -1,6 +1,7 @@
 #include "harness/batch/run_batch.h"
 
 #include <poll.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -27,6 +28,11 @@ class BatchLoop {
   BatchEnd run() {
     while (true) {
       if (end_ == BatchEnd::complete) cancel_if_requested();
+      if (end_ == BatchEnd::complete && jobs_.empty() && !repeats_.empty()) {
+        start(std::move(repeats_.front()));
+        repeats_.pop_front();
+        jobs_.back().is_repeat = true;
+      }
       while (end_ == BatchEnd::complete && has_capacity()) {
         std::optional<RunSpec> next = batch_.next(jobs_.size());
         if (!next) break;
@@ -47,21 +53,23 @@ class BatchLoop {
     Throttle::Moment began;
     Clock::time_point deadline;
     os::Process process;
-    bool killed = false;
+    bool killed = false, was_alone = true, is_repeat = false;
   };
 
   void cancel_if_requested() {
     if (!options_.interrupted() && !batch_.should_stop()) return;
     end_ = options_.interrupted() ? BatchEnd::interrupted : BatchEnd::stopped;
+    const auto grace = end_ == BatchEnd::stopped ? batch_.grace : options_.interruption_grace;
     for (Job& job : jobs_) {
       job.process.signal(SIGTERM);
-      if (end_ == BatchEnd::stopped) job.deadline = Clock::now() + batch_.grace;
+      job.deadline = std::min(job.deadline, Clock::now() + grace);
     }
   }
 
   bool has_capacity() const {
     constexpr double min_free_memory = 0.25;
     if (jobs_.empty()) return true;
+    if (!repeats_.empty() || jobs_.back().is_repeat) return false;
     if (options_.jobs == 0 && jobs_.back().spec.limits.uses_hosts) return false;
     return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs : throttle_.limit()) &&
            free_memory() >= min_free_memory;
@@ -86,6 +94,7 @@ class BatchLoop {
                      .began = throttle_.now(),
                      .deadline = Clock::now() + spec.limits.timeout,
                      .process = os::Process(command)});
+    for (Job& job : jobs_) job.was_alone = jobs_.size() == 1;
   }
 
   void wait() {
@@ -113,15 +122,27 @@ class BatchLoop {
       outcome = {.end = RunEnd::hung, .reason = "ordeal hung and was killed"};
     }
     outcome.log = log;
-    throttle_.observe(job.began, outcome.saw_overload());
+    const bool must_repeat = batch_.repeats_failed_starts && outcome.end == RunEnd::no_cluster && !job.was_alone;
+    if (must_repeat) repeats_.push_back(job.spec);
+    throttle_.observe(job.began, outcome.saw_overload() || must_repeat);
     // A batch system signals all processes of a job, so a run may end before the loop has cancelled it.
     const bool cancelled = end_ != BatchEnd::complete || options_.interrupted();
-    const bool counts = !cancelled || outcome.status == RunStatus::failed || outcome.end == RunEnd::crashed;
-    std::error_code ignored;  // leftover files do no harm
-    if (outcome.results || !counts) fs::remove(job.log, ignored);
-    if (!counts && job.spec.series.empty()) fs::remove_all(job.spec.directory, ignored);
+    const bool counts =
+        (!cancelled && !must_repeat) || outcome.status == RunStatus::failed || outcome.end == RunEnd::crashed;
+    clean_up(job, outcome, counts);
     if (counts) batch_.finished(job.spec, outcome);
     return true;
+  }
+
+  static void clean_up(const Job& job, const RunOutcome& outcome, bool counts) {
+    std::error_code ignored;  // leftover files do no harm
+    if (outcome.results || !counts) fs::remove(job.log, ignored);
+    if (job.spec.series.empty()) {
+      if (!counts) fs::remove_all(job.spec.directory, ignored);
+      return;
+    }
+    for (const fs::path& directory : {job.spec.directory, job.spec.series}) ::rmdir(directory.c_str());  // if empty
+    if (fs::exists(job.spec.directory)) RunFolder(job.spec.directory).mark_latest();
   }
 
   const Batch& batch_;
@@ -129,6 +150,7 @@ class BatchLoop {
   const ProbeCache probe_cache_;
   Throttle throttle_{2 * usable_cpus(), 16 * usable_cpus()};
   std::list<Job> jobs_;
+  std::list<RunSpec> repeats_;  // each waits until it can run alone
   BatchEnd end_ = BatchEnd::complete;
   Clock::time_point sampled_at_ = Clock::now();
   ProcessorTime cpu_time_ = processor_time();
@@ -161,7 +183,8 @@ BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, con
     while (unreported.contains(reported) && !should_stop())
       std::apply(finished, unreported.extract(reported++).mapped());
   };
-  const BatchEnd end = run_batch({.next = next, .finished = collect, .should_stop = should_stop}, options);
+  const BatchEnd end = run_batch(
+      {.next = next, .finished = collect, .should_stop = should_stop, .repeats_failed_starts = true}, options);
   for (const auto& [id, run] : unreported) {  // an interruption leaves gaps
     if (!should_stop()) std::apply(finished, run);
   }

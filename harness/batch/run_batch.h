@@ -21,6 +21,7 @@ struct BatchOptions {
   int jobs = 0;  // runs in parallel; 0: as many as the machine sustains
   std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe");
   std::function<bool()> interrupted = harness::interrupted;
+  std::chrono::nanoseconds interruption_grace = std::chrono::seconds(30);  // then the remaining runs are killed
 };
 
 // `run.directory` is set, even for a run of a series.
@@ -32,17 +33,20 @@ struct Batch {
   RunHandler finished;
   std::function<bool()> should_stop = [] { return false; };  // called after each run, and four times a second
   std::chrono::nanoseconds grace{0};  // how long runs may take to write their results after should_stop()
+  // A cluster that does not start beside other runs counts as overload, and only a second attempt, alone, is reported.
+  bool repeats_failed_starts = false;
 };
 
 enum class BatchEnd : std::uint8_t { complete, stopped, interrupted };
 
 // A stop or an interruption cancels the running runs. A cancelled run is reported only if it has failed or crashed,
 // because any other outcome may result from the signal. Otherwise its directory is removed, unless it is in a series.
+// A run of a series becomes `latest` when it ends, unless it wrote nothing.
 BatchEnd run_batch(const Batch& batch, const BatchOptions& options);
 
 // Executes a fixed list and reports in the order of the list, with the position as `id`. Each of these runs needs an
-// outcome of its own, so a run that was inconclusive on an overloaded machine is repeated once, alone. Nothing is
-// reported once should_stop() is true.
+// outcome of its own, so a run that was inconclusive on an overloaded machine, or formed no cluster, is repeated once,
+// alone. Nothing is reported once should_stop() is true.
 BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options,
                       const std::function<bool()>& should_stop = Batch().should_stop);
 

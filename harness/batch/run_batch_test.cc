@@ -5,6 +5,7 @@
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/report/model/results_json.h"
+#include "harness/script/script.h"
 
 namespace ordeal::harness {
 namespace {
@@ -119,6 +120,31 @@ TEST_F(RunBatch, CreatesTheDirectoryOfASeriesAndSharesAProbeCacheThatEndsWithThe
                .series = root_.path() / "store/name"}});
   EXPECT_TRUE(exists("store/name/latest/results.json"));
   EXPECT_FALSE(exists("cache"));
+}
+
+TEST_F(RunBatch, RepeatsAFailedStartAloneUnlessItWasAlone) {
+  const std::string no_cluster = "echo a >>order; : >a; : >$run/history.jsonl; exit 255";
+  EXPECT_EQ(reports_of({run(no_cluster), run("await a; echo b >>order; end valid")}).size(), 2U);
+  EXPECT_EQ(content_of(root_.path() / "order"), "a\nb\na\n");
+  reports_of({run(no_cluster)});
+  EXPECT_EQ(content_of(root_.path() / "order"), "a\nb\na\na\n");
+}
+
+TEST_F(RunBatch, KillsARunThatIgnoresAnInterruptionAndLeavesNoEmptySeries) {
+  options_.interrupted = [&] { return exists("a"); };
+  options_.interruption_grace = 0s;
+  reports_of({{.file = "trap '' TERM; : >a; await never", .series = root_.path() / "store/name"}});
+  EXPECT_TRUE(fs::is_empty(root_.path() / "store"));
+}
+
+TEST(RunLimits, CoverTheTimesAndHostsOfAScript) {
+  script::Script slow;
+  slow.settings.hosts.emplace_back();
+  slow.steps = {{script::Await{script::Elapsed{1h}}},
+                {script::Await{.what = script::Leader{}, .within = 2h}},
+                {script::Inject{.fault = {}, .at = 4h, .duration = 8h}}};
+  EXPECT_EQ(std::chrono::floor<std::chrono::hours>(limits_of(slow).timeout), 15h);
+  EXPECT_TRUE(limits_of(slow).uses_hosts);
 }
 
 TEST(ProbeCache, KeepsASuccessUntilItsFileChanges) {

@@ -1,4 +1,4 @@
-// Describes one run of a plan or scenario, and builds the command line that executes it. Pure; any thread.
+// Describes one run of a plan or scenario, and builds the command line that executes it. Any thread.
 
 #pragma once
 
@@ -12,6 +12,10 @@
 namespace ordeal::harness {
 
 struct Plan;
+struct Target;
+namespace script {
+struct Script;
+}
 
 struct RunLimits {
   std::chrono::nanoseconds timeout = std::chrono::minutes(5);  // a run that takes longer has hung
@@ -19,6 +23,9 @@ struct RunLimits {
 };
 
 RunLimits limits_of(const Plan& plan);
+RunLimits limits_of(const script::Script& compiled);
+// Reads the file, and throws ConfigError if it is invalid. `random` and `varied` get the default limits.
+RunLimits limits_of_scenario(const std::filesystem::path& file, const Target& target);
 
 // Empty fields keep the values of the plan or scenario.
 struct RunSpec {

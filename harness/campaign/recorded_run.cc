@@ -4,6 +4,7 @@
 
 #include "harness/config/config_error.h"
 #include "harness/config/schedule_file.h"
+#include "harness/config/target.h"
 #include "harness/report/model/results_json.h"
 #include "harness/run/directory/struck_schedule.h"
 #include "harness/run/record/run_events.h"
@@ -58,6 +59,7 @@ RunSpec stage_run(const RecordedRun& run, const fs::path& directory) {
     spec.is_scenario = true;
     spec.file = write("scenario/" + plan.name + ".yaml", *run.scenario);  // a scenario is named after its file
     spec.target = plan.target;
+    spec.limits = limits_of_scenario(spec.file, parse_target(run.target_yaml, plan.target));
   } else if (run.schedule) {
     spec.schedule = write("schedule.jsonl", nemesis::to_json_lines(*run.schedule));
   }

@@ -28,7 +28,9 @@ ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options) {
   }
   ReplayTally tally;
   const auto count = [&](const RunSpec& run, const RunOutcome& outcome) {
+    const Rate before = tally.rate;
     tally.add(outcome, options.like);
+    if (options.batch.interrupted()) tally.rate = before;  // cancelled runs are reported only if they fail
     options.finished(run, outcome);
     if (outcome.status == RunStatus::passed) std::filesystem::remove_all(run.directory);
   };

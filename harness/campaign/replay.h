@@ -14,7 +14,7 @@
 namespace ordeal::harness {
 
 struct ReplayTally {
-  Rate rate;                                // among the conclusive runs
+  Rate rate;                                // among the conclusive runs before any interruption
   int inconclusive = 0;                     // all other runs
   int harness_failures = 0;                 // included in `inconclusive`
   std::map<std::string, int> fingerprints;  // how often each occurred

@@ -113,12 +113,15 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
 void validate_plans(Campaign& campaign, const CampaignOptions& options) {
   for (std::size_t at = 0; at < campaign.builds.size(); ++at) {
     const std::string& target = campaign.builds[at].target;
-    if (!target.empty()) load_target(target, config_folder());
+    const Target scenario_target = load_target(target.empty() ? "raftd" : target, config_folder());
     for (CampaignPlan& plan : campaign.plans) {
-      if (plan.is_scenario || options.missing.contains(at)) continue;
+      if (options.missing.contains(at)) continue;
       std::vector<std::string> overrides = plan.set;
       if (!target.empty()) overrides.push_back("target=" + target);
-      plan.limits = limits_of(fitted_plan(plan.file, overrides, 1, options.binaries[at].string()).plan);
+      const RunLimits limits =
+          plan.is_scenario ? limits_of_scenario(plan.file, scenario_target)
+                           : limits_of(fitted_plan(plan.file, overrides, 1, options.binaries[at].string()).plan);
+      plan.limits = {.timeout = std::max(plan.limits.timeout, limits.timeout), .uses_hosts = limits.uses_hosts};
     }
   }
 }

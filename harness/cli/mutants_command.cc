@@ -86,7 +86,12 @@ std::vector<std::string> own_scenarios(const Mutant& mutant) {
 
 ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std::string& target) {
   const fs::path file = find_mutant_plan(name, config_folder()), kind = file.parent_path().filename();
-  if (kind == "scenarios") return {.run = {.is_scenario = true, .file = file, .target = target}};
+  const Target scenario_target = load_target(target.empty() ? "raftd" : target, config_folder());
+  if (kind == "scenarios") {
+    return {
+        .run = {
+            .is_scenario = true, .file = file, .target = target, .limits = limits_of_scenario(file, scenario_target)}};
+  }
   if (kind != "campaigns") {
     const Plan plan = load_plan(file, {});
     return {.run = {.file = file, .target = target, .limits = limits_of(plan)}, .duration = plan.duration};
@@ -97,7 +102,8 @@ ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std:
   Campaign campaign = load_campaign(flags);
   campaign.builds = {{.target = target}};
   for (CampaignPlan& plan : campaign.plans) {
-    if (!plan.is_scenario) plan.limits = limits_of(load_plan(plan.file, plan.set));
+    plan.limits =
+        plan.is_scenario ? limits_of_scenario(plan.file, scenario_target) : limits_of(load_plan(plan.file, plan.set));
   }
   return {.campaign = campaign};
 }

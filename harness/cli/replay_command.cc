@@ -81,7 +81,7 @@ int replay_run(const ReplayFlags& flags) {
                                          .times = flags.times,
                                          .finished = print_replay});
   print_tally(tally, run);
-  if (tally.rate.failed > 0) return static_cast<int>(ExitCode::violated);
+  if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.rate.runs < flags.times ? ExitCode::inconclusive : ExitCode::valid);
 }

@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/batch/run_batch.h"
 #include "harness/cli/fitted_plan.h"
 #include "harness/cli/program.h"
@@ -50,7 +51,7 @@ struct ScenarioFlags {
   std::vector<std::string> mutants;  // for the matrix; empty: the mutants that each scenario names
   bool steps = false;
   int jobs = 0;
-  std::optional<std::uint64_t> seed;  // of a drawn scenario
+  std::optional<std::uint64_t> seed;
   std::vector<std::string> left_out;  // these are left out of `all`, and of the scenarios that are varied
 };
 
@@ -153,7 +154,8 @@ RunOutcome execute_scenario(const Loaded& loaded, const TestedTarget& target, co
 bool only_missed_a_state(const RunOutcome& outcome) {
   return outcome.verdict() == Verdict::not_exercised &&
          std::ranges::all_of(outcome.results->findings, [](const checker::Finding& finding) {
-           return finding.check == "steps" || finding.verdict != Verdict::not_exercised;
+           return checker::check_kind(finding.check) == checker::CheckKind::steps ||
+                  finding.verdict != Verdict::not_exercised;
          });
 }
 
@@ -168,7 +170,7 @@ class ScenarioTable {
     fmt::print(stderr, "{}", outcome.log);
     fmt::print("{:<36} {:<13} {:6.1f} s  {}\n", title, label(outcome), length.count(), detail(outcome));
     const bool is_expected = outcome.status == (flags_.matrix ? RunStatus::failed : RunStatus::passed);
-    if (!is_expected && !directory.empty()) fmt::print("{:<36} {}\n", "", as_typed(directory));
+    if (!is_expected && fs::exists(directory)) fmt::print("{:<36} {}\n", "", as_typed(directory));
     std::fflush(stdout);
     // With `all`, a scenario that needs more than the target offers may be skipped. One that the user named may not.
     if (is_expected || (outcome.end == RunEnd::skipped && asks_for_all(flags_) && !flags_.matrix)) return;
@@ -201,7 +203,7 @@ class ScenarioTable {
   static std::string detail(const RunOutcome& outcome) {
     if (outcome.status != RunStatus::passed) return outcome.reason;
     for (const checker::Finding& finding : outcome.results->findings) {
-      if (finding.check != "steps" || finding.details.empty()) continue;
+      if (checker::check_kind(finding.check) != checker::CheckKind::steps || finding.details.empty()) continue;
       return counted(finding.details.size(), "step") + " skipped, see the report";
     }
     return outcome.reason;
@@ -240,11 +242,11 @@ int run_scenarios(const ScenarioFlags& flags) {
   std::vector<RunSpec> runs;
   std::vector<std::string> titles;
   for (const Loaded& loaded : scenarios) {
-    const auto obstacles = script::compile(loaded.scenario, target.target).unsupported;
+    const script::Compiled compiled = script::compile(loaded.scenario, target.target);
     const auto add = [&](const std::string& title, const fs::path& binary) {
-      if (!obstacles.empty())
-        return table.add(title,
-                         {.status = RunStatus::inconclusive, .end = RunEnd::skipped, .reason = obstacles.front()});
+      if (!compiled.unsupported.empty())
+        return table.add(
+            title, {.status = RunStatus::inconclusive, .end = RunEnd::skipped, .reason = compiled.unsupported.front()});
       titles.push_back(title);
       runs.push_back({.is_scenario = true,
                       .file = loaded.as_typed,
@@ -254,7 +256,7 @@ int run_scenarios(const ScenarioFlags& flags) {
                       .without = flags.left_out,
                       .print_steps = flags.steps,
                       .compact = flags.compact,
-                      .limits = {.timeout = std::chrono::hours(1)},
+                      .limits = limits_of(compiled.script),
                       .series = fs::path(flags.store) / loaded.name()});
     };
     if (!flags.matrix) {
@@ -304,7 +306,9 @@ Action declare_scenario(CLI::App& app) {
          "With --matrix, use these mutants (names, or paths of binaries) instead of those listed in each scenario")
       ->delimiter(',')
       ->type_name("NAME,...");
-  app.add_option("--seed", flags->seed, "Seed for `random` and `varied` (default: chosen at random)")
+  app.add_option("--seed", flags->seed,
+                 "Seed for the background load, and for generating `random` and `varied` (default: random for these "
+                 "two, otherwise the file's seed, or 0)")
       ->transform(seed_number());
   app.add_option("--without", flags->left_out, "Exclude these scenarios from `all` and `varied`")
       ->delimiter(',')

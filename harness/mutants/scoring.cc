@@ -57,7 +57,7 @@ bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
   } else {
     trial.evidence = run.directory;
   }
-  // A search keeps the machine busy, so a cluster that does not start there is no evidence against the build.
+  // A search tries many configurations, so a cluster that does not start there is no evidence against the build.
   const RunScore score =
       search && !outcome.results ? RunScore{.end = Detection::failed, .detail = outcome.reason} : score_of(outcome);
   if (is_ignored || !add_run(trial.score, score)) return false;
@@ -74,10 +74,13 @@ void run_together(std::span<Trial> trials, const ScoringOptions& options) {
     if (trial.is_finished) return;
     SeedScore& score = trial.score;
     if (is_search(trial)) score.load = score.length = std::chrono::steady_clock::now() - began;
-    const bool is_over_budget = score.load >= trial.budget && score.runs >= trial.min_runs;
-    trial.is_finished = is_decided || is_over_budget || (trial.running == 0 && !next_run_of(trial));
-    if (trial.is_finished && score.runs == 0) score.worst = checker::Verdict::unknown;
-    if (trial.is_finished) options.finished(trial);
+    trial.is_finished = is_decided || (trial.running == 0 && !next_run_of(trial));
+    if (!trial.is_finished) return;
+    if (is_search(trial) && score.failed && score.worst < checker::Verdict::unavailable) {
+      throw std::runtime_error(fmt::format("cannot score {}, seed {}: {}", trial.name, trial.seed, score.detail));
+    }
+    if (score.runs == 0) score.worst = checker::Verdict::unknown;
+    options.finished(trial);
   };
   const auto next = [&](std::size_t) -> std::optional<RunSpec> {
     for (std::size_t id = 0; id < trials.size(); ++id) {
@@ -102,7 +105,8 @@ void run_together(std::span<Trial> trials, const ScoringOptions& options) {
     update(trials.front(), /*is_decided=*/false);  // the budget of a search also runs out between two runs
     return std::ranges::all_of(trials, &Trial::is_finished);
   };
-  run_batch({.next = next, .finished = finished, .should_stop = should_stop}, options.batch);
+  run_batch({.next = next, .finished = finished, .should_stop = should_stop, .repeats_failed_starts = true},
+            options.batch);
 }
 
 }  // namespace

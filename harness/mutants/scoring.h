@@ -46,7 +46,8 @@ struct ScoringOptions {
   std::function<void()> tick = [] {};  // called at least four times a second
 };
 
-// Throws if a run is rejected (ConfigError) or cannot start, because then no run can measure anything.
+// Throws if a run is rejected (ConfigError) or cannot start, because then no run can measure anything. Also throws
+// if the harness failed in a search that found nothing.
 void run_trials(std::span<Trial> trials, const ScoringOptions& options);
 
 }  // namespace ordeal::harness

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
@@ -25,6 +27,8 @@ end=$binary
 [ "$binary" = by-plan ] && end=$2
 [ "$binary" = killed-in-third-run ] && { end=valid; [ "$seed" = 2001 ] && end=killed; }
 case $end in
+  late) until [ -e "$here/go" ]; do sleep 0.01; done; end=killed ;;
+  slow-start) end=valid; mkdir "$here/tried" && { : >"$run/history.jsonl"; exit 255; } ;;
   usage) echo "ordeal: error: plan.yaml:1:1: bad plan"; exit 254 ;;
   no-sandbox) echo "ordeal: error: no namespaces here; ask the machine's owner"; exit 255 ;;
   never-ready) echo '{"value":"run-began"}' >"$run/history.jsonl"
@@ -141,14 +145,36 @@ TEST_F(Scoring, ASearchContinuesUntilACheckProvesTheBug) {
   } table[] = {{{"valid", "killed", "valid"}, MutantStatus::killed, 2},
                {{"crashed", "no-sandbox", "killed"}, MutantStatus::killed, 3},
                {{"crashed", "valid"}, MutantStatus::broken, 2},
-               {{"overloaded", "valid"}, MutantStatus::survived, 1},
-               {std::vector<std::string>(20, "never-ready"), MutantStatus::broken, 8}};
+               {{"overloaded", "valid"}, MutantStatus::survived, 1}};
   for (const auto& row : table) {
     const SeedScore score = scored({search(row.ends)}).at(0).value();
     EXPECT_EQ(score.status, row.status) << row.ends.front();
     EXPECT_EQ(score.runs, row.runs) << row.ends.front();
     EXPECT_EQ(score.by, row.status == MutantStatus::killed ? "set" : "");
   }
+}
+
+TEST_F(Scoring, AHarnessFailureInASearchThatFindsNothingIsAnError) {
+  EXPECT_THROW(scored({search(std::vector<std::string>(20, "never-ready"))}), std::runtime_error);
+  EXPECT_EQ(std::ranges::count(calls(), '\n'), 8);
+  for (const char* end : {"crashed-ordeal", "no-sandbox"}) {
+    EXPECT_THROW(scored({search({end, "valid"})}), std::runtime_error) << end;
+  }
+}
+
+TEST_F(Scoring, ASearchCountsARunThatEndsAfterTheBudget) {
+  std::vector<Trial> trials{search({"valid", "late"})};
+  const auto end_budget = [&] {
+    if (trials[0].score.runs == 0) return;
+    trials[0].budget = 0s;
+    folder_.write("go", "");
+  };
+  run_trials(trials, {.batch = {.jobs = 2, .program = program()}, .directory = folder_.path(), .tick = end_budget});
+  EXPECT_EQ(trials[0].score.status, MutantStatus::killed);
+}
+
+TEST_F(Scoring, AClusterThatOnlyStartsAloneRaisesNoAlarm) {
+  EXPECT_EQ(scored({trial("slow-start"), trial("valid")}, 2).at(0)->worst, checker::Verdict::valid);
 }
 
 TEST_F(Scoring, SearchesFollowEachOtherWithTheirRunsInParallel) {

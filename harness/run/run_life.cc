@@ -33,6 +33,7 @@ RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesys
   RunFolder made = folder.empty()
                        ? RunFolder::create(store, plan.name, plan.seed.value(), std::chrono::system_clock::now())
                        : RunFolder::create_at(folder);
+  if (folder.empty()) made.mark_latest();
   write_file(made.plan(), to_yaml(plan));
   write_file(made.target(), target_yaml);
   return made;

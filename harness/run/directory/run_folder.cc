@@ -53,9 +53,12 @@ RunFolder RunFolder::create(const fs::path& store, const std::string& plan, std:
     if (errno != EEXIST) throw_errno(errno, path, "create directory");
     path = parent / fmt::format("{}-{}", name, attempt);
   }
-  point(parent / "latest", path);
-  point(fs::absolute(store) / "latest", path);
   return RunFolder(path);
+}
+
+void RunFolder::mark_latest() const {
+  point(path_.parent_path() / "latest", path_);
+  point(path_.parent_path().parent_path() / "latest", path_);
 }
 
 RunFolder RunFolder::create_at(const fs::path& path) {

@@ -15,10 +15,12 @@ struct Results;
 
 class RunFolder {
  public:
-  // Makes the folder and points the links at it. If the name is taken, appends `-2`, `-3`... Throws std::runtime_error,
+  // Creates STORE/PLAN/TIME-SEED. If the name is taken, appends `-2`, `-3`... Throws std::runtime_error,
   // naming the path and the cure, if the store cannot be written.
   static RunFolder create(const std::filesystem::path& store, const std::string& plan, std::uint64_t seed,
                           std::chrono::system_clock::time_point now);
+  // For a directory from create(): points STORE/latest and STORE/PLAN/latest at it.
+  void mark_latest() const;
   // Makes exactly this folder, and no links to it. Throws if it exists and is not empty.
   static RunFolder create_at(const std::filesystem::path& path);
   // Opens an existing folder, to judge it again. Does not check its contents.

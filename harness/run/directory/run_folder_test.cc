@@ -36,8 +36,9 @@ TEST_F(RunFolders, OfTheSameSecondAndSeedStayApart) {
 }
 
 TEST_F(RunFolders, AreFoundThroughTheLatestLinks) {
-  RunFolder::create(store_, "quickstart", 7, noon);
+  RunFolder::create(store_, "quickstart", 7, noon).mark_latest();
   const RunFolder newest = RunFolder::create(store_, "nightly", 8, noon);
+  newest.mark_latest();
   EXPECT_EQ(fs::canonical(store_ / "latest"), fs::canonical(newest.path()));
   EXPECT_EQ(fs::canonical(store_ / "nightly" / "latest"), fs::canonical(newest.path()));
   EXPECT_EQ(fs::read_symlink(store_ / "latest"), fs::path("nightly") / newest.path().filename())
