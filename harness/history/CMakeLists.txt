@@ -5,8 +5,7 @@ find_library(ZSTD_LIBRARY zstd REQUIRED)
 ordeal_library(harness_history PART_OF harness_busy
   SOURCES
     raw_bytes.cc
-    gzip.cc
-    zstd.cc
+    compressed_bytes.cc
     history_folder.cc
     key_files.cc
     open_bytes.cc
