@@ -133,10 +133,4 @@ std::map<std::string, std::int64_t> metric_sums(std::string_view body) {
   return metrics;
 }
 
-bool tells(const Target& target, const std::string& field) {
-  if (target.status_path.empty()) return false;
-  if (!target.status_reading) return true;
-  return target.status_reading->fields.contains(field) || (field == "role" && target.status_reading->leader);
-}
-
 }  // namespace ordeal::harness

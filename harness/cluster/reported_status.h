@@ -33,7 +33,4 @@ std::map<std::string, Quantity> status_fields(const boost::json::object& status)
 // Metrics in Prometheus' text format, summed over their labels and rounded down.
 std::map<std::string, std::int64_t> metric_sums(std::string_view body);
 
-// Whether the target reports something that corresponds to this field of raftd.
-bool tells(const Target& target, const std::string& field);
-
 }  // namespace ordeal::harness

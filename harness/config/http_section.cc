@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <string_view>
 
+#include <map>
 #include "harness/config/question_section.h"
 #include "harness/config/suggestion.h"
 #include "workloads/workload.h"
@@ -19,17 +19,13 @@ using VariableNames = std::vector<std::string_view>;
 
 constexpr std::string_view encoded = ":base64";
 
-struct MeaningName {
-  std::string_view name;
-  Meaning meaning;
-};
-constexpr std::array<MeaningName, 7> meanings{{{"ok", Meaning::ok},
-                                               {"fail", Meaning::fail},
-                                               {"info", Meaning::info},
-                                               {"mismatch", Meaning::mismatch},
-                                               {"absent", Meaning::absent},
-                                               {"not-leader", Meaning::not_leader},
-                                               {"impossible", Meaning::impossible}}};
+const std::map<std::string_view, Meaning> meanings{{"ok", Meaning::ok},
+                                                   {"fail", Meaning::fail},
+                                                   {"info", Meaning::info},
+                                                   {"mismatch", Meaning::mismatch},
+                                                   {"absent", Meaning::absent},
+                                                   {"not-leader", Meaning::not_leader},
+                                                   {"impossible", Meaning::impossible}};
 
 // What is special about one kind of request.
 struct Kind {
@@ -39,10 +35,8 @@ struct Kind {
 };
 const Kind read_kind{{"value", "encoding"}, {"key"}, {"ok", "absent", "fail", "info", "not-leader", "impossible"}};
 const Kind write_kind{{}, {"key", "value"}, {"ok", "fail", "info", "not-leader", "impossible"}};
-const Kind cas_kind{{"version"},
-                    {"key", "value", "expected", "version"},
-                    {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
 const Kind cas_absent_kind{{}, {"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
+const Kind cas_kind{{"version"}, {"key", "value", "expected", "version"}, cas_absent_kind.meanings};
 
 // Checks that the text uses only variables in `allowed`, and adds those that it uses to `used`.
 std::string text_template(const Setting& setting, const VariableNames& allowed, std::set<std::string>& used) {
@@ -76,7 +70,7 @@ AnswerPattern pattern_of(const Setting& setting, const VariableNames& allowed) {
   AnswerPattern pattern;
   const std::string is =
       one_of(section.require("is", "specify the outcome of a matching response, such as fail"), "outcome", allowed);
-  pattern.is = std::ranges::find(meanings, is, &MeaningName::name)->meaning;
+  pattern.is = meanings.at(is);
   if (const auto status = section.find("status")) {
     pattern.status = static_cast<int>(whole_number_of(*status, 100, 599));
   }

@@ -32,9 +32,9 @@ std::string example_of(const std::string& what) {
 std::string cure_for_missing(const fs::path& file, const std::string& what) {
   const fs::path folder = file.has_parent_path() ? file.parent_path() : fs::path(".");
   const std::vector<std::string> files = yaml_files(folder);
-  const std::string near = suggestion(file.stem().string(), {files.begin(), files.end()});
-  if (near.starts_with("did you mean ")) {
-    const std::string name = near.substr(13, near.size() - 14) + ".yaml";
+  const std::string_view near = similar_word(file.stem().string(), {files.begin(), files.end()});
+  if (!near.empty()) {
+    const std::string name = std::string(near) + ".yaml";
     return fmt::format("did you mean {}?", file.has_parent_path() ? (folder / name).string() : name);
   }
   std::error_code ignored;

@@ -25,9 +25,7 @@ std::vector<FaultSpec> faults_of(const Setting& setting, const RunSize& size) {
     faults.push_back(read_fault(item, size));
   }
   if (faults.empty()) return faults;  // which turns the nemesis off
-  NemesisSpec spec;
-  spec.faults = faults;
-  if (nemesis::feasible(spec, node_names(size.nodes)).faults.empty()) {
+  if (nemesis::feasible({.faults = faults}, node_names(size.nodes)).faults.empty()) {
     refuse(setting,
            fmt::format(
                "none of these faults can be injected into a cluster of {} node{}; choose other faults, or add nodes",

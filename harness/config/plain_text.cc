@@ -56,8 +56,7 @@ std::string quotable(std::string_view text) {
 }
 
 std::string quotable_path(const std::filesystem::path& path) {
-  const std::string text = path.string();
-  return quotable_up_to(std::string::npos, text);
+  return quotable_up_to(std::string::npos, path.native());
 }
 
 std::string yaml_scalar(const std::string& text) {

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 #include <limits>
 
+#include "checker/formats/text/characters.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/suggestion.h"
 #include "harness/config/units.h"
@@ -21,11 +21,6 @@ constexpr std::string_view duration_examples = "200ms, 60s or 1m30s";
 
 [[noreturn]] void refuse_as_not(const Setting& setting, std::string_view expected, std::string_view cure) {
   refuse(setting, fmt::format("expected {1}, got {0}; {2}", described(setting), expected, cure));
-}
-
-[[noreturn]] void refuse_unknown(const Setting& setting, std::string_view kind,
-                                 const std::vector<std::string_view>& known) {
-  refuse(setting, fmt::format("unknown {} {}; {}", kind, described(setting), suggestion(setting.node.text, known)));
 }
 
 const std::string& scalar_of(const Setting& setting, std::string_view expected, std::string_view cure) {
@@ -173,8 +168,7 @@ std::uint64_t size_of(const Setting& setting) {
 
 bool truth_of(const Setting& setting) {
   constexpr std::pair<std::string_view, std::string_view> words[] = {{"true", "false"}, {"yes", "no"}, {"on", "off"}};
-  std::string text = scalar_of(setting, "a boolean", "use true or false");
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string text = checker::in_lower_case(scalar_of(setting, "a boolean", "use true or false"));
   for (const auto& [yes, no] : words) {
     if (text == yes || text == no) return text == yes;
   }
@@ -183,7 +177,8 @@ bool truth_of(const Setting& setting) {
 
 std::string one_of(const Setting& setting, std::string_view kind, const std::vector<std::string_view>& known) {
   const std::string& text = scalar_of(setting, "a single value", suggestion("", known));
-  if (std::ranges::find(known, text) == known.end()) refuse_unknown(setting, kind, known);
+  if (std::ranges::find(known, text) == known.end())
+    refuse(setting, fmt::format("unknown {} {}; {}", kind, described(setting), suggestion(text, known)));
   return text;
 }
 

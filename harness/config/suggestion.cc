@@ -27,7 +27,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return distance[a.size()][b.size()];
 }
 
-std::string suggestion(std::string_view word, const std::vector<std::string_view>& known) {
+std::string_view similar_word(std::string_view word, const std::vector<std::string_view>& known) {
   constexpr std::size_t longest = 64;  // no name is longer, and the table grows with both words
   const std::size_t near = std::max<std::size_t>(1, word.size() / 3);
   std::string_view best;
@@ -40,7 +40,12 @@ std::string suggestion(std::string_view word, const std::vector<std::string_view
       best_distance = distance;
     }
   }
-  if (!best.empty()) return fmt::format("did you mean {}?", best);
+  return best;
+}
+
+std::string suggestion(std::string_view word, const std::vector<std::string_view>& known) {
+  if (const std::string_view best = similar_word(word, known); !best.empty())
+    return fmt::format("did you mean {}?", best);
   return fmt::format("{} {}", known.size() == 1 ? "the only choice is" : "choose from", fmt::join(known, ", "));
 }
 

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include <boost/algorithm/string/replace.hpp>
 #include "harness/config/aliases.h"
 #include "harness/config/http_section.h"
 #include "harness/config/members_section.h"
@@ -89,16 +90,11 @@ ClientKind client_kind_of(const Setting& setting) {
 
 // ${here} stands for the folder of the file that contains it. It is the only variable: one adapter serves all nodes.
 std::vector<std::string> adapter_command_of(const Setting& setting) {
-  constexpr std::string_view variable = "${here}";
   std::vector<std::string> command;
   for (const Setting& item : items_of(setting, "[python3, \"${here}/adapters/redis.py\"]")) {
     const std::string here = std::filesystem::absolute(item.node.place.origin).parent_path().string();
-    std::string word = text_of(item);
-    for (std::size_t at = 0; (at = word.find(variable, at)) != std::string::npos; at += here.size()) {
-      word.replace(at, variable.size(), here);
-    }
-    const std::size_t other = word.find("${");
-    if (other != std::string::npos) {
+    std::string word = boost::replace_all_copy(text_of(item), "${here}", here);
+    if (word.find("${") != std::string::npos) {
       refuse(item, fmt::format("{} uses a variable other than ${{here}}; one adapter process serves all nodes, and "
                                "each request names its node",
                                described(item)));

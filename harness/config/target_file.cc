@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include <boost/algorithm/string/replace.hpp>
 #include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/target.h"
@@ -19,9 +20,7 @@ constexpr std::string_view here = "${here}";
 constexpr int most_bases = 10;  // in a chain of `extends`; more must be a circle
 
 void replace_here(YamlNode& node, const std::string& folder) {
-  for (std::size_t at = node.text.find(here); at != std::string::npos; at = node.text.find(here, at + folder.size())) {
-    node.text.replace(at, here.size(), folder);
-  }
+  boost::replace_all(node.text, here, folder);
   for (YamlNode& item : node.items) replace_here(item, folder);
   for (Entry& entry : node.entries) replace_here(entry.value, folder);
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <limits>
 #include <span>
+#include "checker/formats/text/characters.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,22 +37,12 @@ constexpr std::array<Unit, 9> size_units{{{"TiB", std::uint64_t{1} << 40, "T t T
 constexpr std::size_t most_digits = 19;  // 10^19 fits into 64 bits
 constexpr std::size_t binary_sizes = 5;  // how many of size_units size_text() uses
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 void skip_blanks(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
 }
 
 bool is_called(const Unit& unit, std::string_view name) {
-  if (name == unit.name) return true;
-  for (std::string_view others = unit.others; !others.empty(); skip_blanks(others)) {
-    const std::size_t length = std::min(others.find(' '), others.size());
-    if (others.substr(0, length) == name) return true;
-    others.remove_prefix(length);
-  }
-  return false;
+  return name == unit.name || fmt::format(" {} ", unit.others).find(fmt::format(" {} ", name)) != std::string::npos;
 }
 
 // Takes a number with its unit, and the blanks around, from the start of `text`. nullopt: there is no exact result.
@@ -61,7 +52,7 @@ std::optional<std::uint64_t> take_quantity(std::string_view& text, std::span<con
   std::size_t length = 0;
   bool point = false;
   skip_blanks(text);
-  for (; length < text.size() && (is_digit(text[length]) || (text[length] == '.' && !point)); ++length) {
+  for (; length < text.size() && (checker::is_digit(text[length]) || (text[length] == '.' && !point)); ++length) {
     if (text[length] == '.') {
       point = true;
       continue;
@@ -70,7 +61,7 @@ std::optional<std::uint64_t> take_quantity(std::string_view& text, std::span<con
     digits = digits * 10 + static_cast<std::uint64_t>(text[length] - '0');
     if (point) divisor *= 10;
   }
-  if (length == 0 || !is_digit(text[0]) || !is_digit(text[length - 1])) return std::nullopt;
+  if (length == 0 || !checker::is_digit(text[0]) || !checker::is_digit(text[length - 1])) return std::nullopt;
   text.remove_prefix(length);
   skip_blanks(text);
   const std::string_view name = text.substr(0, text.find_first_of("0123456789. "));

@@ -19,6 +19,7 @@
 #include "harness/cluster/printable.h"
 #include "harness/cluster/reported_status.h"
 #include "harness/cluster/target_control.h"
+#include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/text/quantities.h"
@@ -169,7 +170,7 @@ class Check {
     const std::string reported = boost::json::serialize(status);
     std::vector<std::string> missing;
     for (const char* field : {"role", "term", "commit_index", "applied_index", "last_log_index", "state_hash"}) {
-      if (tells(target_, field) && !status.contains(field)) missing.emplace_back(field);
+      if (reports(target_, field) && !status.contains(field)) missing.emplace_back(field);
     }
     const std::string said =
         answer.status == 0 ? answer.error : printable_answer(missing.empty() ? reported : answer.body, 160);

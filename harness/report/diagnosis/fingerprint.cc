@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "checker/formats/text/characters.h"
 #include "checker/pipeline/check_kind.h"
 #include "harness/report/diagnosis/reason_for_end.h"
 
@@ -26,16 +27,12 @@ using std::chrono::nanoseconds;
 constexpr nanoseconds just_over = std::chrono::seconds(2);
 constexpr std::size_t longest_words = 60;
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 // "0x7f3a", "55d2cf01a2b0": an address or a hash, whose letters are digits, too.
 std::size_t length_of_hexadecimal(std::string_view text) {
   constexpr std::string_view digits = "0123456789abcdefABCDEF";
   const bool marked = text.starts_with("0x");
   const std::size_t end = std::min(text.find_first_not_of(digits, marked ? 2 : 0), text.size());
-  const bool has_number = std::ranges::any_of(text.substr(0, end), is_digit);
+  const bool has_number = std::ranges::any_of(text.substr(0, end), checker::is_digit);
   const bool ends = end == text.size() || std::isalnum(static_cast<unsigned char>(text[end])) == 0;
   return marked || (has_number && ends && end >= 6) ? end : 0;
 }
