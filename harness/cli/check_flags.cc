@@ -3,43 +3,33 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
-#include <charconv>
 #include <csignal>
 #include <map>
 #include <sstream>
 
 #include "harness/check/machine.h"
 #include "harness/config/config_error.h"
+#include "harness/config/units.h"
 #include "harness/history/open_bytes.h"
 #include "harness/history/recorded_test.h"
+#include "harness/run/process/interruption.h"
 #include "workloads/mixed.h"
 
 namespace ordeal::harness {
 namespace {
 
-// Time of the first interrupt, in nanoseconds of the monotonic clock; 0: none yet.
-std::atomic<std::int64_t> interrupted_at{0};
-
-// The first interrupt ends the check with what is known by then; another one ends the program. Interrupts that come at
-// the same time count as one, because timeout(1) and other programs signal both the process and its group.
+// The first interrupt ends the check with what is known by then; another one ends the program.
 void on_interrupt(int) {
-  constexpr std::int64_t at_once = 500'000'000;
-  timespec time{};
-  ::clock_gettime(CLOCK_MONOTONIC, &time);
-  const std::int64_t now = std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
-  std::int64_t first = 0;
-  if (!interrupted_at.compare_exchange_strong(first, now) && now - first > at_once) {
-    ::signal(SIGINT, SIG_DFL);
-    ::raise(SIGINT);
-  }
+  if (!record_interruption()) return;
+  ::signal(SIGINT, SIG_DFL);
+  ::raise(SIGINT);
 }
 
 void begin_interruptible_check(checker::LinearizableOptions& options) {
   struct sigaction action = {};
   action.sa_handler = on_interrupt;
   ::sigaction(SIGINT, &action, nullptr);
-  options.cancelled = [] { return interrupted_at.load() != 0; };
+  options.cancelled = interrupted;
   lend_machine(options);
 }
 
@@ -51,13 +41,12 @@ std::map<std::uint64_t, std::int64_t> given_order(const std::vector<std::string>
         text.begin(), text.end(), [](char c) { return c == '=' || c == ',' || c == '{' || c == '}'; }, ' ');
     std::istringstream words(text);
     for (std::string word; words >> word;) {
-      std::int64_t number = 0;
-      const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
-      if (error != std::errc() || end != word.data() + word.size()) {
+      const auto number = parse_decimal<std::int64_t>(word);
+      if (!number) {
         throw ConfigError(fmt::format(
             "--transaction-order: `{}` is not an integer; expected EVENT=POSITION pairs, such as 4=1,9=2", word));
       }
-      numbers.push_back(number);
+      numbers.push_back(*number);
     }
   }
   if (numbers.size() % 2 != 0)

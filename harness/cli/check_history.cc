@@ -30,11 +30,6 @@ namespace {
 
 using Orders = std::vector<checker::ObjectOrder>;
 
-ClientNames escaped_names(ClientNames names, std::string (*escape)(std::string_view)) {
-  for (auto& [process, name] : names) name = escape(name);
-  return names;
-}
-
 boost::json::object answer_json(const checker::CheckedPart& answer, const std::string& format) {
   const auto& [assumed, result] = answer;
   boost::json::object object{{"verdict", checker::to_string(result.finding.verdict)},
@@ -118,7 +113,8 @@ int check_history(const CheckFlags& flags) {
   checker::CheckedFile answers = checker::check_file(file_request(flags), *bytes);
   checker::HistoryStream& history = *answers.history;
   for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
-  const ClientNames names = escaped_names(history.notes().clients, for_terminal);
+  ClientNames names = history.notes().clients;
+  for (auto& [process, name] : names) name = for_terminal(name);
   for (checker::CheckedPart& part : answers.parts) name_clients(part.result.finding, names);
   const auto& [assumptions, result] = answers.parts.front();
   const bool has_orders = flags.explain && answers.verdict() == checker::Verdict::valid && answers.parts.size() == 1 &&

@@ -27,11 +27,9 @@ std::string cure_for(const fs::path& missing) {
        entry.increment(ignored)) {
     names.push_back(entry->path().filename().string());
   }
-  const std::string near = suggestion(missing.filename().string(), {names.begin(), names.end()});
-  if (!near.starts_with("did you mean ")) {
-    return fmt::format("looked for {}", quotable_path(fs::absolute(missing, ignored)));
-  }
-  return fmt::format("did you mean {}?", quotable_path(folder / near.substr(13, near.size() - 14)));
+  const std::string_view near = similar_word(missing.filename().string(), {names.begin(), names.end()});
+  if (near.empty()) return fmt::format("looked for {}", quotable_path(fs::absolute(missing, ignored)));
+  return fmt::format("did you mean {}?", quotable_path(folder / near));
 }
 
 }  // namespace

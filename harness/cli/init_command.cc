@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/algorithm/string/replace.hpp>
 #include "harness/cli/one_of.h"
 #include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
@@ -47,13 +48,9 @@ void ask(const std::string& question, std::string& answer) {
 }
 
 std::string with_answers(std::string text, const Answers& answers) {
-  const std::pair<std::string, std::string> words[] = {
-      {"@name@", answers.name}, {"@program@", answers.program}, {"@nodes@", answers.nodes}};
-  for (const auto& [word, answer] : words) {
-    for (std::size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + answer.size())) {
-      text.replace(at, word.size(), answer);
-    }
-  }
+  boost::replace_all(text, "@name@", answers.name);
+  boost::replace_all(text, "@program@", answers.program);
+  boost::replace_all(text, "@nodes@", answers.nodes);
   return text;
 }
 

@@ -48,30 +48,27 @@ std::string purpose_of(const std::string& plan) {
   return end == std::string::npos ? comment : comment.substr(0, end + 1);
 }
 
-std::vector<ListRow> shipped_plan_rows() {
-  std::map<std::string, ListRow> rows;  // those of the working directory come first, as in find_plan()
-  for (const std::filesystem::path& folder : {std::filesystem::path("configs"), config_folder()}) {
-    for (const std::string& name : yaml_files(folder)) {
-      rows.emplace(name, ListRow{"", name, purpose_of(read_input_file(folder / (name + ".yaml"), "plan"))});
-    }
+// The files of the working directory hide shipped files of the same name, as in find_plan() and find_target().
+std::map<std::string, std::filesystem::path> files_by_name(const char* subdirectory) {
+  std::map<std::string, std::filesystem::path> files;
+  for (const std::filesystem::path& root : {std::filesystem::path("configs"), config_folder()}) {
+    for (const std::string& name : yaml_files(root / subdirectory))
+      files.emplace(name, root / subdirectory / (name + ".yaml"));
   }
-  std::vector<ListRow> in_order;
-  for (auto& [name, row] : rows) in_order.push_back(std::move(row));
-  return in_order;
+  return files;
+}
+
+std::vector<ListRow> shipped_plan_rows() {
+  std::vector<ListRow> rows;
+  for (const auto& [name, file] : files_by_name(""))
+    rows.push_back({"", name, purpose_of(read_input_file(file, "plan"))});
+  return rows;
 }
 
 std::vector<ListRow> target_rows() {
   std::vector<ListRow> rows;
-  const std::filesystem::path folders[] = {"configs/targets", config_folder() / "targets"};
-  std::map<std::string, std::string> found;  // those of the working directory come first, as in load_target()
-  for (const std::filesystem::path& folder : folders) {
-    if (!std::filesystem::is_directory(folder)) continue;
-    for (const auto& entry : std::filesystem::directory_iterator(folder)) {
-      if (entry.path().extension() == ".yaml") found.emplace(entry.path().stem().string(), entry.path().string());
-    }
-  }
-  for (const auto& [name, file] : found) {
-    rows.push_back({"", name, fmt::format("{} ({})", load_target(file, config_folder()).binary, file)});
+  for (const auto& [name, file] : files_by_name("targets")) {
+    rows.push_back({"", name, fmt::format("{} ({})", load_target(file, config_folder()).binary, file.string())});
   }
   return rows;
 }

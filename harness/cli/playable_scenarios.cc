@@ -58,11 +58,8 @@ std::string table_of_playable_scenarios(const std::vector<std::string>& targets)
     std::vector<std::string> played;
     std::map<std::string, std::vector<std::string>> by_reason;
     for (const Playable& one : all) {
-      if (one.obstacles.empty()) {
-        played.push_back(fmt::format("`{}`", one.scenario));
-      } else {
-        by_reason[without_line(one.obstacles.front())].push_back(fmt::format("`{}`", one.scenario));
-      }
+      auto& group = one.obstacles.empty() ? played : by_reason[without_line(one.obstacles.front())];
+      group.push_back(fmt::format("`{}`", one.scenario));
     }
     const std::string names = played.size() == all.size() ? "all" : fmt::format("{}", fmt::join(played, ", "));
     table += fmt::format("| {} | supports {} of {} | {} |\n", target, played.size(), all.size(), names);

@@ -4,7 +4,6 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
 #include "harness/config/config_error.h"
@@ -51,12 +50,9 @@ void add_jobs(CLI::App& app, int& jobs, const std::string& by_default) {
 
 CLI::Validator seed_number() {
   const auto complaint = [](std::string& text) -> std::string {
-    std::uint64_t seed = 0;
-    const char* end = text.data() + text.size();
-    const auto [rest, error] = std::from_chars(text.data(), end, seed);
-    if (error != std::errc() || rest != end)
-      return fmt::format("`{}` is not a valid seed; expected a non-negative integer", text);
-    text = std::to_string(seed);
+    const auto seed = parse_decimal<std::uint64_t>(text);
+    if (!seed) return fmt::format("`{}` is not a valid seed; expected a non-negative integer", text);
+    text = std::to_string(*seed);
     return "";
   };
   return CLI::Validator(complaint, "");

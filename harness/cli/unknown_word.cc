@@ -54,10 +54,6 @@ bool is_among(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-std::string nearest(const std::string& word, const std::vector<std::string>& known) {
-  return suggestion(word, {known.begin(), known.end()});
-}
-
 // `-seed=7` means the flag --seed.
 std::string flag_in(const std::string& word) {
   const std::string name = word.substr(word.find_first_not_of('-'));
@@ -72,19 +68,20 @@ std::string about_flag(const CLI::App& app, const std::string& flag, const std::
   if (is_among(known, flag)) return fmt::format("use {}", flag);
   const bool of_plan = std::ranges::any_of(plan_rows(), [&](const ListRow& row) { return "--" + row.name == flag; });
   if (of_plan && is_among(known, "--set")) return fmt::format("use --set {}=...", flag.substr(2));
-  const std::string near = nearest(flag, known);
-  return near.starts_with("did you mean") ? near : fmt::format("`{} --help` lists all flags", called);
+  const std::string_view near = similar_word(flag, {known.begin(), known.end()});
+  return !near.empty() ? fmt::format("did you mean {}?", near) : fmt::format("`{} --help` lists all flags", called);
 }
 
 std::string about(const CLI::App& app, const std::string& word, const std::string& called) {
   const bool is_flag = word.size() > 1 && word.starts_with('-') && word.find_first_not_of('-') != std::string::npos;
   const std::string name = is_flag ? flag_in(word) : word;
   const auto habit = std::ranges::find(habits, std::string_view(name), &Habit::word);
-  const bool is_command = !is_flag && !commands_of(app).empty();
-  if (!is_flag && !is_command) return fmt::format("{}: unexpected argument; run `{} --help` for usage", word, called);
+  const std::vector<std::string> commands = commands_of(app);
+  if (!is_flag && commands.empty())
+    return fmt::format("{}: unexpected argument; run `{} --help` for usage", word, called);
   const std::string cure = habit != std::end(habits) ? std::string(habit->cure)
                            : is_flag                 ? about_flag(app, name, called)
-                                                     : nearest(word, commands_of(app));
+                                                     : suggestion(word, {commands.begin(), commands.end()});
   return fmt::format("{}: {} has no such {}; {}", word, called, is_flag ? "flag" : "command", cure);
 }
 

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <boost/asio/ip/address.hpp>
-#include <charconv>
 
 #include "harness/config/config_error.h"
+#include "harness/config/units.h"
 
 namespace ordeal::harness {
 
@@ -15,22 +15,18 @@ bool ListenAddress::is_loopback() const {
 
 ListenAddress parse_listen_address(const std::string& text) {
   const std::size_t colon = text.rfind(':');
-  ListenAddress address;
-  const char* end = text.data() + text.size();
-  const auto port = colon == text.npos ? std::from_chars_result{end, std::errc::invalid_argument}
-                                       : std::from_chars(text.data() + colon + 1, end, address.port);
+  const auto port = parse_decimal<std::uint16_t>(colon == text.npos ? "" : text.substr(colon + 1));
   std::string host = text.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   if (host == "localhost") host = "127.0.0.1";
   boost::system::error_code no_address;
   const auto parsed = boost::asio::ip::make_address(host, no_address);
-  if (port.ec != std::errc() || port.ptr != end || no_address) {
+  if (!port || no_address) {
     throw ConfigError(fmt::format(
         "--listen {}: expected an IP address and a port, such as 127.0.0.1:8610, or 0.0.0.0:8610 for all interfaces",
         text));
   }
-  address.host = parsed.to_string();
-  return address;
+  return {.host = parsed.to_string(), .port = *port};
 }
 
 std::string to_string(const ListenAddress& address) {

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <chrono>
 
+#include <fmt/ranges.h>
 #include "harness/campaign/night.h"
 #include "harness/campaign/run_campaign.h"
 #include "harness/serve/pages.h"
@@ -23,9 +24,7 @@ std::int64_t number_in(const std::string& text, std::int64_t least, std::int64_t
 }
 
 std::string below(const WebAddress& address) {  // the path without its first part
-  std::string path;
-  for (std::size_t at = 1; at < address.path.size(); ++at) path += (at == 1 ? "" : "/") + address.path[at];
-  return path;
+  return fmt::to_string(fmt::join(address.path.begin() + 1, address.path.end(), "/"));
 }
 
 // campaigns/NAME/TIME

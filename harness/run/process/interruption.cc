@@ -16,17 +16,19 @@ constexpr std::int64_t at_once = 500'000'000;
 
 std::atomic<std::int64_t> interrupted_at{0};  // nanoseconds of the monotonic clock; 0: there was no signal
 
-// Calls only async-signal-safe functions.
 void on_signal(int) {
+  if (record_interruption()) ::_exit(static_cast<int>(ExitCode::harness_failure));
+}
+
+}  // namespace
+
+bool record_interruption() {
   timespec time{};
   ::clock_gettime(CLOCK_MONOTONIC, &time);
   const std::int64_t now = std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
   std::int64_t first = 0;
-  if (interrupted_at.compare_exchange_strong(first, now) || now - first <= at_once) return;
-  ::_exit(static_cast<int>(ExitCode::harness_failure));
+  return !interrupted_at.compare_exchange_strong(first, now) && now - first > at_once;
 }
-
-}  // namespace
 
 void remember_interruptions() {
   struct sigaction action = {};

@@ -11,6 +11,9 @@ namespace ordeal::harness {
 // From this call on, also in children that are forked later. A signal that is ignored (nohup) stays ignored.
 void remember_interruptions();
 
+// For a signal handler of one's own. Returns true if the process was already interrupted earlier. Async-signal-safe.
+bool record_interruption();
+
 bool interrupted();  // any thread
 
 }  // namespace ordeal::harness
