@@ -61,16 +61,9 @@ std::string links_text(const checker::Map& rows) {
   return text;
 }
 
-void add_names(const Value& list, std::set<std::string>& names) {
-  const auto* elements = list.get_if<checker::List>();
-  for (const Value& element : elements == nullptr ? checker::List() : *elements) {
-    if (const auto* name = element.get_if<std::string>()) names.insert(*name);
-  }
-}
-
 std::set<std::string> struck_nodes(const Value& value) {
   std::set<std::string> names;
-  if (const Value* nodes = value.find("nodes")) add_names(*nodes, names);
+  for (const std::string& node : strings_in(value.find("nodes"))) names.insert(node);
   for (const char* field : {"grudge", "links"}) {
     const auto* rows = value.find_as<checker::Map>(field);
     if (rows == nullptr) continue;
@@ -78,7 +71,7 @@ std::set<std::string> struck_nodes(const Value& value) {
       const auto* list = senders.get_if<checker::List>();
       if (list == nullptr || list->empty()) continue;
       names.insert(receiver);
-      add_names(senders, names);
+      for (const std::string& sender : strings_in(&senders)) names.insert(sender);
     }
   }
   return names;

@@ -140,4 +140,14 @@ std::string process_text(checker::Process process) {
   return process == checker::nemesis_process ? "nemesis" : fmt::format("process {}", process);
 }
 
+std::vector<std::string> strings_in(const Value* list) {
+  const auto* elements = list == nullptr ? nullptr : list->get_if<checker::List>();
+  if (elements == nullptr) return {};
+  std::vector<std::string> strings;
+  for (const Value& element : *elements) {
+    if (const auto* text = element.get_if<std::string>()) strings.push_back(*text);
+  }
+  return strings;
+}
+
 }  // namespace ordeal::harness

@@ -33,4 +33,7 @@ std::string call_text(const PairedOperation& operation);     // "read", "write 4
 std::string outcome_text(const PairedOperation& operation);  // "ok", "41" (of a read), "fail: timeout", "no response"
 std::string process_text(checker::Process process);          // "process 3", "nemesis"
 
+// The strings among the elements of a list; none if `list` is null or not a list.
+std::vector<std::string> strings_in(const checker::Value* list);
+
 }  // namespace ordeal::harness

@@ -36,13 +36,9 @@ class JsonPlace {
     into = value_.get_bool();
   }
   void read(std::uint64_t& into) const {
-    if (value_.is_int64() && value_.get_int64() >= 0) {
-      into = static_cast<std::uint64_t>(value_.get_int64());
-    } else if (value_.is_uint64()) {
-      into = value_.get_uint64();
-    } else {
+    if (!value_.is_uint64() && (!value_.is_int64() || value_.get_int64() < 0))
       refuse("expected a non-negative integer");
-    }
+    into = value_.to_number<std::uint64_t>();
   }
   void read(nanoseconds& into) const { into = nanoseconds(integer()); }
   void read(std::string& into) const { into = text(); }

@@ -4,6 +4,7 @@
 #include <string>
 #include <variant>
 
+#include "harness/report/model/operations.h"
 #include "harness/run/record/run_events.h"
 #include "nemesis/plan/schedule.h"
 
@@ -14,13 +15,8 @@ using checker::Value;
 using std::chrono::nanoseconds;
 
 nemesis::Nodes nodes_in(const Value* list) {
-  nemesis::Nodes nodes;
-  const auto* items = list == nullptr ? nullptr : list->get_if<checker::List>();
-  if (items == nullptr) return nodes;
-  for (const Value& item : *items) {
-    if (const auto* node = item.get_if<std::string>()) nodes.insert(*node);
-  }
-  return nodes;
+  const std::vector<std::string> names = strings_in(list);
+  return {names.begin(), names.end()};
 }
 
 nemesis::Grudge rows_in(const Value* map) {

@@ -53,7 +53,6 @@ struct Recorder::State {
   void check_contract(const Event& event) const;
   void follow(const Event& event);
   void write_line(const std::string& line);
-  void drop_cut_line();
 
   const std::filesystem::path file;
   const std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
@@ -100,14 +99,10 @@ void Recorder::State::write_line(const std::string& line) {
     size += static_cast<off_t>(line.size());
     return;
   }
-  drop_cut_line();
+  // A full disk may have taken the first half of the line. If it cannot be removed, readers tolerate it.
+  [[maybe_unused]] const int ignored = ftruncate(descriptor.get(), size);
   refuse_history(write_error, file,
                  "cannot be written; free some disk space or use another --store. All earlier events were saved");
-}
-
-// A full disk may have taken the first half of a line. Removes it, so that the file ends with a complete event.
-void Recorder::State::drop_cut_line() {
-  if (ftruncate(descriptor.get(), size) != 0) return;  // readers can handle a last line that was cut short
 }
 
 Recorder::Recorder(const std::filesystem::path& history_file) : state_(std::make_unique<State>(history_file)) {}

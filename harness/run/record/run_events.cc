@@ -1,11 +1,12 @@
 #include "harness/run/record/run_events.h"
 
 #include <array>
-#include <cstdlib>
 #include <type_traits>
 #include <utility>
 
 #include "checker/status/status_check.h"
+#include "harness/config/units.h"
+#include "harness/report/model/operations.h"
 #include "harness/report/model/results_fields.h"
 
 namespace ordeal::harness {
@@ -23,14 +24,6 @@ bool is(const Event& event, std::string_view f) {
 
 std::chrono::nanoseconds duration_at(const Value& map, const std::string& field) {
   return std::chrono::nanoseconds(map.field_or<std::int64_t>(field));
-}
-
-std::vector<std::string> lines_at(const Value& map, const std::string& field) {
-  std::vector<std::string> lines;
-  for (const Value& line : map.field_or<List>(field)) {
-    if (const std::string* text = line.get_if<std::string>()) lines.push_back(*text);
-  }
-  return lines;
 }
 
 Value field_value(const std::string& text) {
@@ -54,37 +47,31 @@ void read(const Value& map, const char* name, std::uint64_t& into) {
   into = static_cast<std::uint64_t>(map.field_or<std::int64_t>(name));
 }
 void read(const Value& map, const char* name, std::vector<std::string>& into) {
-  into = lines_at(map, name);
+  into = strings_in(map.find(name));
 }
 
 // Uses the field names of results.json. Times are left out, since the event has one.
 template <typename T>
 Map map_of(const T& noted) {
   Map map;
-  auto add = [&](const char* name, auto member) {
+  for_each_field<T>([&](const char* name, auto member) {
     if constexpr (!std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
       map.emplace_back(name, field_value(noted.*member));
     }
-  };
-  for_each_field<T>(add);
+  });
   return map;
 }
 template <typename T>
-void read_fields(const Value& map, std::chrono::nanoseconds time, T& into) {
-  auto take = [&](const char* name, auto member) {
+T fields_in(const Value& map, std::chrono::nanoseconds time) {
+  T into;
+  for_each_field<T>([&](const char* name, auto member) {
     if constexpr (std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
       into.*member = time;
     } else if (map.find(name) != nullptr) {
       read(map, name, into.*member);
     }
-  };
-  for_each_field<T>(take);
-}
-template <typename T>
-T noted_in(const Event& event) {
-  T noted;
-  read_fields(event.value, event.time, noted);
-  return noted;
+  });
+  return into;
 }
 
 constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};  // indexed by StepResult
@@ -178,27 +165,25 @@ std::optional<std::string> stage_of(const Event& event) {
 std::optional<RunBegan> run_began_of(const Event& event) {
   if (stage_of(event) != std::string(stage::run_began)) return std::nullopt;
   RunBegan began;
-  const std::string seed = event.value.text_at("seed");
-  if (!seed.empty() && seed.size() <= 20 && seed.find_first_not_of("0123456789") == std::string::npos) {
-    began.seed = std::strtoull(seed.c_str(), nullptr, 10);
-  }
+  began.seed = parse_decimal<std::uint64_t>(event.value.text_at("seed")).value_or(0);
   began.started = event.value.text_at("started");
   began.command = event.value.text_at("command");
-  if (const Value* build = event.value.find("build")) read_fields(*build, event.time, began.build);
+  if (const Value* build = event.value.find("build")) began.build = fields_in<Build>(*build, event.time);
   began.zero_unix = duration_at(event.value, "zero_unix_ns");
   return began;
 }
 
 std::optional<NodeExit> exit_of(const Event& event) {
-  return is(event, "exit") ? std::optional(noted_in<NodeExit>(event)) : std::nullopt;
+  return is(event, "exit") ? std::optional(fields_in<NodeExit>(event.value, event.time)) : std::nullopt;
 }
 
 std::optional<SeenViolation> violation_of(const Event& event) {
-  return stage_of(event) == stage::violation ? std::optional(noted_in<SeenViolation>(event)) : std::nullopt;
+  return stage_of(event) == stage::violation ? std::optional(fields_in<SeenViolation>(event.value, event.time))
+                                             : std::nullopt;
 }
 
 std::optional<FrozenNode> frozen_of(const Event& event) {
-  return is(event, "frozen") ? std::optional(noted_in<FrozenNode>(event)) : std::nullopt;
+  return is(event, "frozen") ? std::optional(fields_in<FrozenNode>(event.value, event.time)) : std::nullopt;
 }
 
 std::optional<PlayedStep> step_of(const Event& event) {
@@ -219,7 +204,7 @@ std::optional<DamagedFiles> damaged_files_of(const Event& event) {
     return std::nullopt;
   }
   DamagedFiles damaged;
-  const std::vector<std::string> nodes = lines_at(event.value, "nodes");
+  const std::vector<std::string> nodes = strings_in(event.value.find("nodes"));
   damaged.nodes = {nodes.begin(), nodes.end()};
   const Value evidence = event.value.field_or<Map>("evidence");
   damaged.majority = evidence.field_or<std::int64_t>("majority_damaged") > 0;
