@@ -69,6 +69,12 @@ TEST(Compile, RecordsCallsBesideALoadOnlyIfItsModelCoversThem) {
   }
 }
 
+TEST(Compile, StepsMayOnlyReadBesideWatchers) {
+  const std::string steps =
+      "  - invoke: {at: L, read: lease}\n  - invoke: {at: L, write: 1}\nload: {workload: {name: watch}}";
+  EXPECT_THAT(compiled_for("raftd", steps).unsupported, ElementsAre(HasSubstr("line 6: steps cannot write")));
+}
+
 TEST(Compile, SaysWhatTheTargetLacks) {
   const std::pair<std::string, std::string> table[] = {
       {"  - await: L.term > 1", "no status, which line 5 needs"},

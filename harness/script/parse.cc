@@ -72,7 +72,14 @@ class StepsParser {
       refuse(body, error->message);
     }
     step.text = text_as_written(step) + suffix;
-    if (is_selected_.value_or(true)) script_.steps.push_back(std::move(step));
+    if (is_selected_ == false) return;
+    const auto* inject = std::get_if<Inject>(&step.action);
+    has_membership_fault_ |= inject != nullptr && std::holds_alternative<nemesis::Membership>(inject->fault);
+    has_member_step_ |= std::holds_alternative<ChangeMember>(step.action);
+    if (has_membership_fault_ && has_member_step_) {
+      refuse(body, "member steps cannot be combined with a membership fault, which would undo their changes");
+    }
+    script_.steps.push_back(std::move(step));
   }
 
   void parse_repeat(const Setting& setting) {
@@ -92,6 +99,9 @@ class StepsParser {
     const Scope outside = scope_;
     is_selected_ = on ? text_of(*on) == script_.settings.target : text_of(*except) != script_.settings.target;
     parse_list(section.require("steps", "list the steps for the selected targets"), suffix);
+    if (scope_.defined(Name::Kind::request) != outside.defined(Name::Kind::request)) {
+      refuse(setting, "a send and its receive must both be inside this block, or both outside");
+    }
     is_selected_.reset();
     scope_ = outside;
   }
@@ -108,6 +118,7 @@ class StepsParser {
   Scope scope_;
   Names lines_;
   int parsed_ = 0;
+  bool has_membership_fault_ = false, has_member_step_ = false;
   std::optional<bool> is_selected_;  // within an `only` block: whether it applies to the target
 };
 

@@ -44,7 +44,14 @@ void parse_targets(const std::string& kind, const Section& section, const Settin
   if (both_ways) inject.links = Links{side("between"), side("and"), true};
   if (one_way) inject.links = Links{side("from"), side("to"), false};
   if (names) inject.nodes = parse_names(*names);
-  if (recorded) inject.aim = read_aim(*recorded, nodes, inject.seed);
+  if (recorded) {
+    const std::string_view key = kind == "partition" ? "grudge" : kind == "packets" ? "links" : "nodes";
+    [[maybe_unused]] const Section rejects_other_keys(*recorded, {key});
+    inject.aim = read_aim(*recorded, nodes, inject.seed);
+  }
+  if (kind == "transfer" && (inject.aim ? inject.aim->nodes.size() : inject.nodes.size()) > 1) {
+    refuse(body, "a transfer has one new leader; specify one node");
+  }
 }
 
 }  // namespace
