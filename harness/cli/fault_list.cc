@@ -30,26 +30,26 @@ struct SettingRows {
 
   void choice(const About& about, auto list, auto) { add(about, std::invoke(list, defaults)); }
   void drawn(const About& about, auto range, auto) {
-    add_setting(about, value_text(std::invoke(range, defaults)) + ", chosen for each fault");
+    add_setting(about, plan_text(std::invoke(range, defaults)) + ", chosen for each fault");
   }
   void same(const About& about, auto value, auto) { add(about, std::invoke(value, defaults)); }
   void plan_only(const About& about, auto) {
     add_setting({.name = about.name, .help = "Replace one long fault with up to this many short faults in a row"}, "1");
     add_setting(
         {.name = "down, up", .help = "With `repeat`: duration of each short fault, and the gap before the next"},
-        fmt::format("{}, {}", value_text(defaults.repeat.down), value_text(defaults.repeat.up)));
+        fmt::format("{}, {}", plan_text(defaults.repeat.down), plan_text(defaults.repeat.up)));
   }
 
  private:
   template <typename T>
   void add(const About& about, const std::vector<T>& list) {
     if constexpr (nemesis::HasWords<T>) add_words<T>(rows, group_of(about));
-    add_setting(about, list.empty() ? "none" : value_text(list));
+    add_setting(about, list.empty() ? "none" : plan_text(list));
   }
   template <typename T>
   void add(const About& about, const T& value) {
     if constexpr (nemesis::HasWords<T>) add_words<T>(rows, group_of(about));
-    add_setting(about, value_text(value));
+    add_setting(about, plan_text(value));
   }
 
   static std::string group_of(const About& about) {

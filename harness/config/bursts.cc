@@ -17,7 +17,7 @@ std::optional<Bursts> bursts_of(const Setting& setting) {
 
 std::string bursts_text(const std::optional<Bursts>& bursts) {
   if (!bursts) return "none";
-  return fmt::format("{{duration: {}, gap: {}}}", value_text(bursts->lasting), value_text(bursts->apart));
+  return fmt::format("{{duration: {}, gap: {}}}", plan_text(bursts->lasting), plan_text(bursts->apart));
 }
 
 }  // namespace ordeal::harness

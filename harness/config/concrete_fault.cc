@@ -52,17 +52,17 @@ struct ValueReader {
 };
 
 std::string setting_text(const auto& value) {
-  return value_text(value);
+  return plan_text(value);
 }
 template <typename T>
 std::string setting_text(const std::optional<T>& value) {
-  return value_text(*value);
+  return plan_text(*value);
 }
 std::string setting_text(nanoseconds value) {
   return (value.count() < 0 ? "-" : "") + plan_duration(std::chrono::abs(value));
 }
 std::string setting_text(std::int64_t ppm) {
-  return value_text(nemesis::Range<nemesis::ClockRate>{{ppm}, {ppm}});
+  return plan_text(nemesis::Range<nemesis::ClockRate>{{ppm}, {ppm}});
 }
 
 // A step tears writes only on request, unlike a plan.

@@ -58,14 +58,14 @@ void read_setting(const Section& section, const About& about, int nodes, Repeat&
 
 // Begins with a comma. Empty for an empty list.
 std::string setting_yaml(const About& about, const auto& value) {
-  const std::string text = value_text(value);
+  const std::string text = plan_text(value);
   return text == "[]" ? "" : fmt::format(", {}: {}", about.name, text);
 }
 
 std::string setting_yaml(const About& about, const Repeat& repeat) {
   if (repeat.times == 1) return "";
-  return fmt::format(", {}: {}, down: {}, up: {}", about.name, repeat.times, value_text(repeat.down),
-                     value_text(repeat.up));
+  return fmt::format(", {}: {}, down: {}, up: {}", about.name, repeat.times, plan_text(repeat.down),
+                     plan_text(repeat.up));
 }
 
 // Throws with the place of the setting that the mistake is about. `whole` is the fault's entry.
@@ -167,7 +167,7 @@ std::string fault_yaml(const FaultSpec& fault) {
   const std::string_view kind = nemesis::kinds_of_faults()[fault.what.index()];
   std::string settings;
   for_each_entry_setting(fault, [&](const About& about, const auto& value) { settings += setting_yaml(about, value); });
-  if (fault.lasting) settings += fmt::format(", duration: {}", value_text(*fault.lasting));
+  if (fault.lasting) settings += fmt::format(", duration: {}", plan_text(*fault.lasting));
   if (fault.at) settings += fmt::format(", at: {}", plan_duration(*fault.at));
   if (fault.when) settings += ", " + trigger_yaml(*fault.when);
   return settings.empty() ? std::string(kind) : fmt::format("{}: {{{}}}", kind, settings.substr(2));
@@ -176,7 +176,7 @@ std::string fault_yaml(const FaultSpec& fault) {
 void refuse_too_long(const Setting& setting, const nemesis::DurationRange& lasting, std::chrono::nanoseconds duration) {
   if (lasting.least <= duration) return;
   refuse(setting, fmt::format("{} is longer than the run ({}); shorten the faults, or increase the plan's duration",
-                              value_text(lasting), plan_duration(duration)));
+                              plan_text(lasting), plan_duration(duration)));
 }
 
 }  // namespace ordeal::harness

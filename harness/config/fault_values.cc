@@ -96,11 +96,11 @@ void read_value(const Setting& setting, const About& about, int, DurationRange& 
   const std::chrono::nanoseconds least(about.least), most(about.most);
   if (value.most > most) {
     refuse(setting,
-           fmt::format("{} exceeds the maximum of {} ({})", value_text(value), plan_duration(most), about.why_most));
+           fmt::format("{} exceeds the maximum of {} ({})", plan_text(value), plan_duration(most), about.why_most));
   }
   if (value.least < least) {
     refuse(setting,
-           fmt::format("{} is below the minimum of {} ({})", value_text(value), plan_duration(least), about.why_least));
+           fmt::format("{} is below the minimum of {} ({})", plan_text(value), plan_duration(least), about.why_least));
   }
 }
 
@@ -127,31 +127,31 @@ ClockRate clock_rate_of(const Setting& setting) {
   return rate_in(setting, text_of(setting));
 }
 
-std::string value_text(const Selector& value) {
+std::string plan_text(const Selector& value) {
   return to_string(value);
 }
-std::string value_text(const std::string& value) {
+std::string plan_text(const std::string& value) {
   return value;
 }
-std::string value_text(bool value) {
+std::string plan_text(bool value) {
   return value ? "true" : "false";
 }
-std::string value_text(int value) {
+std::string plan_text(int value) {
   return std::to_string(value);
 }
-std::string value_text(std::uint64_t value) {
+std::string plan_text(std::uint64_t value) {
   return std::to_string(value);
 }
-std::string value_text(std::chrono::nanoseconds value) {
+std::string plan_text(std::chrono::nanoseconds value) {
   return plan_duration(value);
 }
-std::string value_text(const DurationRange& value) {
+std::string plan_text(const DurationRange& value) {
   return range_of(value, plan_duration);
 }
-std::string value_text(const Range<int>& value) {
+std::string plan_text(const Range<int>& value) {
   return range_of(value, [](int one) { return std::to_string(one); });
 }
-std::string value_text(const Range<ClockRate>& value) {
+std::string plan_text(const Range<ClockRate>& value) {
   return range_of(value, [](ClockRate one) { return fmt::format("{}", static_cast<double>(one.ppm) / one_rate_ppm); });
 }
 

@@ -37,25 +37,25 @@ void read_value(const Setting& setting, const nemesis::About& about, int nodes, 
 // The rate of a clock, such as 0.5.
 nemesis::ClockRate clock_rate_of(const Setting& setting);
 
-std::string value_text(const nemesis::Selector& value);
-std::string value_text(const std::string& value);
-std::string value_text(bool value);
-std::string value_text(int value);
-std::string value_text(std::uint64_t value);
-std::string value_text(std::chrono::nanoseconds value);
-std::string value_text(const nemesis::DurationRange& value);  // "1s..8s", or "3s" if both ends are the same
-std::string value_text(const nemesis::Range<int>& value);
-std::string value_text(const nemesis::Range<nemesis::ClockRate>& value);
+std::string plan_text(const nemesis::Selector& value);
+std::string plan_text(const std::string& value);
+std::string plan_text(bool value);
+std::string plan_text(int value);
+std::string plan_text(std::uint64_t value);
+std::string plan_text(std::chrono::nanoseconds value);
+std::string plan_text(const nemesis::DurationRange& value);  // "1s..8s", or "3s" if both ends are the same
+std::string plan_text(const nemesis::Range<int>& value);
+std::string plan_text(const nemesis::Range<nemesis::ClockRate>& value);
 
 template <nemesis::HasWords T>
-std::string value_text(T value) {
+std::string plan_text(T value) {
   return std::string(nemesis::name_of(value));
 }
 
 template <typename T>
-std::string value_text(const std::vector<T>& values) {
+std::string plan_text(const std::vector<T>& values) {
   std::string text;
-  for (const T& value : values) text += (text.empty() ? "" : ", ") + value_text(value);
+  for (const T& value : values) text += (text.empty() ? "" : ", ") + plan_text(value);
   return "[" + text + "]";
 }
 

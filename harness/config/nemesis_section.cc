@@ -48,8 +48,8 @@ std::optional<nemesis::Episodes> episodes_of(const Setting& setting) {
 
 std::string episodes_text(const std::optional<nemesis::Episodes>& episodes) {
   if (!episodes) return "none";
-  return fmt::format("{{faults: {}, spacing: {}, cooldown: {}}}", value_text(episodes->faults),
-                     value_text(episodes->apart), value_text(episodes->calm));
+  return fmt::format("{{faults: {}, spacing: {}, cooldown: {}}}", plan_text(episodes->faults),
+                     plan_text(episodes->apart), plan_text(episodes->calm));
 }
 
 // In a swarm everything else is drawn later, when the seed and the target are known.
@@ -106,7 +106,7 @@ std::string nemesis_yaml(const NemesisSpec& spec) {
   if (spec.swarm) return "nemesis:\n  faults: swarm\n";
   std::string text = "nemesis:\n";
   if (!spec.episodes) text += fmt::format("  interval: {}\n", plan_duration(spec.interval));
-  text += fmt::format("  duration: {}\n", value_text(spec.lasting));
+  text += fmt::format("  duration: {}\n", plan_text(spec.lasting));
   if (!spec.episodes) text += fmt::format("  max-concurrent: {}\n", spec.at_once);
   text += fmt::format("  episodes: {}\n  faults:{}\n", episodes_text(spec.episodes), spec.faults.empty() ? " []" : "");
   for (const FaultSpec& fault : spec.faults) text += fmt::format("    - {}\n", fault_yaml(fault));

@@ -21,7 +21,7 @@ std::string knobs_yaml(const std::map<std::string, std::string>& knobs) {
 std::string to_yaml(const Plan& plan) {
   std::string text = fmt::format("name: {}\ntarget: {}\nhosts: {}\nnodes: {}\nspares: {}\nduration: {}\n",
                                  yaml_scalar(plan.name), yaml_scalar(plan.target), yaml_list(plan.hosts),
-                                 value_text(nemesis::Range<int>{plan.nodes, plan.most_nodes.value_or(plan.nodes)}),
+                                 plan_text(nemesis::Range<int>{plan.nodes, plan.most_nodes.value_or(plan.nodes)}),
                                  plan.spares, plan_duration(plan.duration));
   if (plan.seed) text += fmt::format("seed: {}\n", *plan.seed);
   return text + load_yaml(plan) + nemesis_yaml(plan.nemesis) + knobs_yaml(plan.knobs) + checks_yaml(plan);
@@ -29,7 +29,7 @@ std::string to_yaml(const Plan& plan) {
 
 std::string load_yaml(const Plan& plan) {
   return fmt::format("clients: {}\nrate: {}\nbursts: {}\nvalue-bytes: {}\ntimeout: {}\npin: {}\n{}", plan.clients,
-                     plan.rate, bursts_text(plan.bursts), plan.value_bytes, value_text(plan.timeout),
+                     plan.rate, bursts_text(plan.bursts), plan.value_bytes, plan_text(plan.timeout),
                      yaml_scalar(plan.pin),
                      plan.any_workload ? "workload:\n  name: any\n" : workload_yaml(plan.workload));
 }
