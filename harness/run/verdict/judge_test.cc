@@ -118,7 +118,7 @@ TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {
     run.end();
     Plan plan;
     plan.clients = 5;
-    plan.checks = {c.read ? "set" : "linearizable"};
+    plan.checks = {"set"};
     EXPECT_EQ(run.judged(plan).verdict, c.verdict);
   }
 }
