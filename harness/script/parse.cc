@@ -99,7 +99,9 @@ class StepsParser {
     const Scope outside = scope_;
     is_selected_ = on ? text_of(*on) == script_.settings.target : text_of(*except) != script_.settings.target;
     parse_list(section.require("steps", "list the steps for the selected targets"), suffix);
-    if (scope_.defined(Name::Kind::request) != outside.defined(Name::Kind::request)) {
+    const Names in_flight = scope_.defined(Name::Kind::request);
+    for (const std::string& request : outside.defined(Name::Kind::request)) {
+      if (!*is_selected_ || std::ranges::count(in_flight, request) > 0) continue;
       refuse(setting, "a send and its receive must both be inside this block, or both outside");
     }
     is_selected_.reset();

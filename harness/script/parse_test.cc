@@ -26,6 +26,11 @@ TEST(Scenario, RepetitionsAreWrittenOut) {
   EXPECT_THAT(scenario.script.steps[6].text, HasSubstr("(3 of 3)"));
 }
 
+TEST(Scenario, AnOnlyBlockMayLeaveItsRequestInFlight) {
+  const Scenario scenario = scenario_with("  - only: {on: raftd, steps: [send: {as: W, at: L, write: 1}]}\n");
+  EXPECT_THAT(scenario.script.steps, SizeIs(2));
+}
+
 TEST(Scenario, InvalidInputIsRejectedWithItsLocation) {
   const struct {
     std::string steps, complaint;
