@@ -5,7 +5,7 @@ ordeal_library(harness_cluster PART_OF harness_waiting
           log_limit.cc log_tail.cc log_time.cc
           node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc
           cluster_observer.cc node_probes.cc probe_cache.cc process_table.cc
-          target_control.cc reported_status.cc sha256.cc version.cc
+          target_control.cc reported_status.cc sha256.cc traffic_capture.cc version.cc
   LINK checker harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json ${RE2_LIBRARY} ${NETTLE_LIBRARY})
 
 # A server that misbehaves as written; only tests link it.

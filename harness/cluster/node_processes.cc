@@ -76,6 +76,10 @@ std::vector<std::filesystem::path> NodeProcesses::outputs(const nemesis::Node& n
   return {folder / standard_output, folder / standard_error};
 }
 
+std::unique_ptr<TrafficCapture> NodeProcesses::capture_traffic() {
+  return capture_traffic_here(*this, all_nodes(), all_nodes(), clock_);
+}
+
 std::string NodeProcesses::endpoint(const nemesis::Node& node) const {
   return at(node).description.endpoint;
 }

@@ -28,6 +28,7 @@
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/cluster_observer.h"
 #include "harness/cluster/node_question.h"
+#include "harness/cluster/traffic_capture.h"
 #include "harness/config/target.h"
 #include "harness/report/model/results.h"
 #include "harness/sandbox/sandbox.h"
@@ -77,6 +78,8 @@ class NodeProcesses : public nemesis::Cluster {
   virtual std::vector<nemesis::Node> stop_all(std::chrono::milliseconds grace = std::chrono::seconds(5));
   // Makes sure that data_folder() holds what the node has on disk now.
   virtual void fetch_data(const nemesis::Node& /*node*/) {}
+  // Starts to capture what arrives at all nodes. This object must outlive the result.
+  virtual std::unique_ptr<TrafficCapture> capture_traffic();
   // What ended a thread that watches the nodes; nullptr: they are watched.
   virtual std::exception_ptr failure() const { return nullptr; }
 

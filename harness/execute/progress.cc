@@ -68,12 +68,6 @@ std::optional<std::int64_t> reported_index(const NodeView& view, const std::stri
   return std::get<std::int64_t>(value->second);
 }
 
-bool has_marked_key(std::string_view data) {
-  // Base64 turns three bytes into four letters, and the marker has a multiple of three bytes.
-  constexpr std::string_view in_base64 = "c2NlbmFyaW8t";
-  return data.find(script::key_marker) != std::string_view::npos || data.find(in_base64) != std::string_view::npos;
-}
-
 ProgressWatch::ProgressWatch(const script::Script& script, const Target& target, ProgressSource source)
     : target_(target), source_(std::move(source)), has_load_(script.has_load) {
   for (const script::Step& step : script.steps) {

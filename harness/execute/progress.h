@@ -13,23 +13,13 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
+#include "harness/cluster/traffic_capture.h"
 #include "harness/script/inference.h"
 #include "harness/script/script.h"
 
 namespace ordeal::harness {
-
-// When data was last seen on a link, since the run started; zero: never.
-struct LinkSeen {
-  script::Duration data{};
-  script::Duration entry{};  // data with a marked key
-};
-using Traffic = std::map<std::pair<nemesis::Node, nemesis::Node>, LinkSeen>;  // by sender and receiver
-
-// Whether a packet's payload contains script::key_marker, as it is or in base64.
-bool has_marked_key(std::string_view data);
 
 std::optional<std::int64_t> reported_index(const NodeView& view, const std::string& field);
 

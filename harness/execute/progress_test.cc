@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/config/reserved_keys.h"
 #include "harness/script/scenario.h"
 
 namespace ordeal::harness {
@@ -105,7 +106,7 @@ TEST(Progress, EachKindWaitsForItsOwnIndex) {
 }
 
 TEST(Progress, APacketWithAnEntryIsRecognizedByTheMarkedKey) {
-  EXPECT_TRUE(has_marked_key("\x08\x01" + std::string(script::key_marker) + "x\x12"));
+  EXPECT_TRUE(has_marked_key("\x08\x01" + std::string(key_marker) + "x\x12"));
   EXPECT_TRUE(has_marked_key(R"({"key":"c2NlbmFyaW8teA=="})"));
   EXPECT_FALSE(has_marked_key("heartbeat"));
 }

@@ -12,7 +12,6 @@
 #include "harness/execute/cluster_clients.h"
 #include "harness/execute/executor.h"
 #include "harness/execute/freeze_cluster.h"
-#include "harness/execute/wire.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
 #include "harness/run/process/interruption.h"
@@ -64,10 +63,8 @@ class SandboxedRun {
   // False: a search has found a failure, so the recovery need not be checked.
   bool execute() {
     Recorder& recorder = session_.recorder();
-    std::optional<Wire> wire;
-    if (script::needs_packet_capture(script_, target_)) {
-      wire.emplace(session_.cluster(), session_.cluster().all_nodes(), [&] { return recorder.now(); });
-    }
+    const auto capture =
+        script::needs_packet_capture(script_, target_) ? session_.cluster().capture_traffic() : nullptr;
     // A directed test continues to the step that fails, which explains more than the history does.
     if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
     recorder.record(stage_event(stage::load_began));
@@ -76,7 +73,7 @@ class SandboxedRun {
                       {.environment = environment_,
                        .faults = faults_.emplace(environment_),
                        .clients = clients_,
-                       .traffic = [&] { return wire->traffic(); },
+                       .traffic = [&] { return capture->traffic(); },
                        .supervise = [this] { return supervise(); }});
     enter("load");
     const bool steps_hold = executor.run();

@@ -9,6 +9,7 @@
 #include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
 #include "harness/config/promise_section.h"
+#include "harness/config/reserved_keys.h"
 #include "harness/script/inference.h"
 #include "harness/script/scenario.h"
 

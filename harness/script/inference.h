@@ -10,15 +10,11 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "harness/config/target.h"
 #include "harness/script/script.h"
 
 namespace ordeal::harness::script {
-
-// compile() prefixes the steps' keys with this, to distinguish their entries from heartbeats and from the load.
-inline constexpr std::string_view key_marker = "scenario-";
 
 struct PacketPattern {
   enum class Kind : std::uint8_t {

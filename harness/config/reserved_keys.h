@@ -1,0 +1,18 @@
+// The keys that ordeal writes beside a workload. No workload uses them. Pure; any thread.
+
+#pragma once
+
+#include <string_view>
+
+namespace ordeal::harness {
+
+// Prefixes the keys of a script's steps, to distinguish their entries from heartbeats and from the load.
+inline constexpr std::string_view key_marker = "scenario-";
+// Written to find out whether the cluster serves, and never read.
+inline constexpr std::string_view probe_key = "ordeal-probe";
+
+inline bool is_reserved_key(std::string_view key) {
+  return key.starts_with(key_marker) || key == probe_key;
+}
+
+}  // namespace ordeal::harness
