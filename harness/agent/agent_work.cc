@@ -19,6 +19,7 @@
 #include "harness/cluster/node_processes.h"
 #include "harness/config/schedule_file.h"
 #include "harness/hosts/evidence_text.h"
+#include "harness/hosts/host_traffic.h"
 #include "harness/run/before_start.h"
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/injector.h"
@@ -163,6 +164,7 @@ class Agent {
     if (what == "unwatch-syncs") nodes_->unwatch_syncs(node_, id);
     if (what == "watch-packets") watch_packets(id, question.text("sender"));
     if (what == "unwatch-packets") unwatch_packets(id);
+    if (what == "traffic") return traffic();
     if (what == "inject") {
       note_damaged(names_in(question, "damaged"));
       const nemesis::ScheduledFault fault = schedule_from_json_lines(question.text("fault"), "fault").front();
@@ -205,6 +207,12 @@ class Agent {
 
   void unwatch_packets(std::uint64_t id) {
     if (const auto found = packet_watches_.extract(id)) packets_->end(found.mapped());
+  }
+
+  boost::json::object traffic() {
+    const auto now = [] { return steady_clock::now().time_since_epoch(); };
+    if (!capture_) capture_ = capture_traffic_here(*nodes_, nodes_->all_nodes(), {node_}, now);
+    return traffic_response(capture_->traffic(), now());
   }
 
   void begin(const Frame& reported) {
@@ -284,6 +292,7 @@ class Agent {
   std::unique_ptr<AgentFiles> files_;
   std::unique_ptr<NodeProcesses> nodes_;
   std::unique_ptr<nemesis::Injector> injector_;
+  std::unique_ptr<TrafficCapture> capture_;
   std::unique_ptr<nemesis::PacketWatch> packets_;
   std::map<std::uint64_t, std::uint64_t> packet_watches_;  // the harness' number of a watch, and that of `packets_`
   std::uint64_t last_watch_ = 0;

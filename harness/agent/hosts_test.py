@@ -290,6 +290,24 @@ class NodesOnHosts(unittest.TestCase):
         self.assertIn("--no-pre-vote", (self.folder / "run/nodes/n1/stderr.log").read_text())
         self.assertEqual([host.left() for host in HOSTS], [[], [], [], []])
 
+    def test_replication_is_inferred_from_the_packets_that_arrive_at_each_host(self) -> None:
+        (self.folder / "bare.yaml").write_text("extends: raftd\nstatus: null\n")
+        scenario = """name: plan
+description: W reaches F, and does not reach G, which is down
+hosts: [a, b, c]
+steps:
+  - await: {leader: L, followers: [F, G]}
+  - kill: G
+  - send: {as: W, at: L, write: 1}
+  - await: {logged: W, on: F}
+  - await: {logged: W, on: G, within: 500ms}
+  - answer: {to: W}
+"""
+        ordeal = self.start(scenario, "--steps", "--target", "./bare.yaml", command="scenario")
+        self.assertEqual(ordeal.wait(), 2, self.printed())
+        self.assertIn("inferred from network traffic", self.printed())
+        self.assertRegex(self.printed(), "(?s)line 9.*received no packet")
+
     def test_members_change_clients_are_cut_off_and_faults_wait_for_calls_and_packets(self) -> None:
         targets = ["raftd"] + (["etcd"] if shutil.which("etcd") else [])
         wanted = {"membership", "partition", "pause", "kill", "stop"}

@@ -14,6 +14,7 @@
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/log_limit.h"
 #include "harness/hosts/host_packet_watch.h"
+#include "harness/hosts/host_traffic.h"
 
 namespace ordeal::harness {
 namespace {
@@ -187,6 +188,10 @@ void HostedNodes::unwatch_syncs(const nemesis::Node& node, std::uint64_t id) {
 
 std::unique_ptr<nemesis::PacketWatch> HostedNodes::make_packet_watch() {
   return watch_packets_on_hosts(*this);
+}
+
+std::unique_ptr<TrafficCapture> HostedNodes::capture_traffic() {
+  return capture_traffic_on_hosts(*this, clock_);
 }
 
 void HostedNodes::when_seen(const nemesis::Node& node, std::uint64_t id, std::function<void(const Frame&)> seen) {

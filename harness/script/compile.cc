@@ -209,9 +209,6 @@ Compiled compile_script(Script script, const Scenario& scenario, const Target& t
     add("the counter check needs linearizable reads, and the target declares a weaker consistency model");
   }
   if (script.has_load) add(why_unsupported(settings.workload, target, settings.value_bytes));
-  if (!settings.hosts.empty() && needs_packet_capture(script, target)) {
-    add("the target's status lacks log indexes that the scenario waits for, and packets cannot be captured on hosts");
-  }
   for (const auto& [knob, choice] : settings.knobs) {
     if (offers_choice(target, knob, choice)) continue;
     add(fmt::format("the target file defines no knobs.{}.{}, which the scenario needs", knob, choice));

@@ -83,7 +83,6 @@ TEST(Compile, SaysWhatTheTargetLacks) {
       {"  - upgrade: {as: u, nodes: L}", "line 5: the fault \"upgrade\" needs upgrade"},
       {"  - kill: {nodes: L, when: {behind: 5}}", "the event behind cannot be detected without status"},
       {"  - await: {when: {that: Leader.term > 5}}", "Leader.term > 5 cannot be detected without status"},
-      {"  - await: {caught-up: F, with: L}\nhosts: [a, b, c]", "packets cannot be captured on hosts"},
       {"load: {workload: {name: counter}}", "cannot increment"},
       {"knobs: {elections: without-either}", "no knobs.elections.without-either"},
       {"spares: 1\njoin-args: {raftd: [--cluster-name=another]}", "`extra-args` have no entry for etcd"},

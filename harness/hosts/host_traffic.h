@@ -1,0 +1,26 @@
+// Captures the traffic of a cluster on several hosts. Each agent captures what arrives at its node. Any thread.
+//
+// An agent reports times by its own clock. The harness estimates each clock's offset from the fastest exchange so far,
+// as NTP does: if it asks at 100 ms, and learns at 104 ms that the agent's clock showed 90 ms, the offset is 12 ms.
+
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+
+#include "harness/cluster/traffic_capture.h"
+
+namespace ordeal::harness {
+
+class HostedNodes;
+
+// `nodes` must outlive it.
+std::unique_ptr<TrafficCapture> capture_traffic_on_hosts(const HostedNodes& nodes,
+                                                         std::function<std::chrono::nanoseconds()> now);
+
+// An agent's response to the request "traffic".
+boost::json::object traffic_response(const Traffic& traffic, std::chrono::nanoseconds now);
+
+}  // namespace ordeal::harness
