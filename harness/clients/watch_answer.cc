@@ -11,6 +11,7 @@
 #include "harness/clients/base64.h"
 #include "harness/clients/wire_value.h"
 #include "harness/cluster/json_field.h"
+#include "harness/config/reserved_keys.h"
 
 namespace ordeal::harness {
 namespace {
@@ -123,6 +124,10 @@ Outcome watch_outcome(const Operation& watch, const HttpAnswer& answer, WatchDia
 }
 
 Outcome watch_outcome(const Operation& watch, List changes) {
+  // The check accepts gaps between revisions, but no change that the workload did not request.
+  std::erase_if(changes, [](const Value& change) {
+    return is_reserved_key(*change.get_if<List>()->at(1).get_if<std::string>());
+  });
   const std::int64_t last = changes.empty() ? 0 : *changes.back().get_if<List>()->front().get_if<std::int64_t>();
   if (last < watch.value.field_or<std::int64_t>("until"))
     return {EventType::fail, watch.value, std::string(checker::not_reported)};

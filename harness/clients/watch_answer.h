@@ -4,6 +4,7 @@
 //   etcd    {"result":{"events":[{"kv":{"mod_revision":"814",...}}]}}    one line for some revisions; texts in base64
 //
 // Both become [[814, "3", 5, nil]]. A line or revision that is incomplete when the client stops listening is left out.
+// So are changes of the keys that ordeal writes beside the workload.
 
 #pragma once
 

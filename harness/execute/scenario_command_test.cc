@@ -72,6 +72,18 @@ TEST_F(ScenarioCommand, PausesTheLeaderAtTheSyncOfASnapshotBesideTheBankWorkload
   EXPECT_THAT(ended.output, HasSubstr("injected  #1 pause"));
 }
 
+TEST_F(ScenarioCommand, StepsWriteBesideWatchersWithoutAnAlarm) {
+  const EndedProgram ended = ordeal({"scenario", scenario("watched", R"(  - await: {leader: L}
+  - invoke: {at: L, write: 1}
+  - await: L.commit_index > 50
+  - invoke: {at: L, write: 1}
+  - invoke: {at: L, read: linearizable, sees: 1}
+load: {workload: {name: watch}}
+)")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr("1 passed"));
+}
+
 TEST_F(ScenarioCommand, IsInconclusiveIfItsLoadNeverSucceedsDuringTheSteps) {
   const EndedProgram ended = ordeal({"scenario", scenario("idle", R"(  - kill: {target: all, duration: 100ms}
 load: {clients: 1}

@@ -14,6 +14,7 @@
 
 #include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
+#include "harness/config/reserved_keys.h"
 #include "harness/execute/executor.h"
 #include "harness/report/text/quantities.h"
 
@@ -107,12 +108,14 @@ nemesis::Nodes Executor::healthy_voters() const {
 // Sends one write to every node, since any of them may lead. Holds if one of the writes succeeds.
 Observation Executor::try_write() const {
   // The key is never read, so the writes can stay out of the history.
-  script::Call call{
-      .at = {}, .f = "write", .key = "ordeal-probe", .value = 1, .timeout = service_bound_ / 2, .recorded = false};
+  script::Call call{.at = {},
+                    .f = "write",
+                    .key = std::string(probe_key),
+                    .value = 1,
+                    .timeout = service_bound_ / 2,
+                    .recorded = false};
   const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
-  const bool is_watched =
-      std::holds_alternative<workloads::WatchSpec>(script_.settings.workload);  // watchers would see it
-  if (is_watched || !is_supported()) call.f = "read", call.value = {};
+  if (!is_supported()) call.f = "read", call.value = {};
   if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
   std::map<nemesis::Node, std::future<checker::Event>> responses;
   for (const nemesis::Node& node : environment_.cluster.nodes()) {

@@ -213,14 +213,7 @@ Compiled compile_script(Script script, const Scenario& scenario, const Target& t
     if (offers_choice(target, knob, choice)) continue;
     add(fmt::format("the target file defines no knobs.{}.{}, which the scenario needs", knob, choice));
   }
-  const bool is_watched = std::holds_alternative<workloads::WatchSpec>(settings.workload);
-  for (const Step& step : script.steps) {
-    add(why_step_unsupported(step, target));
-    if (const Call* call = call_in(step); is_watched && call != nullptr && call->f != "read") {
-      add(fmt::format("line {}: steps cannot write beside the watch workload, whose check must know every change",
-                      step.line));
-    }
-  }
+  for (const Step& step : script.steps) add(why_step_unsupported(step, target));
   return {std::move(script), std::move(reasons)};
 }
 

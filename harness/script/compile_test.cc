@@ -60,19 +60,13 @@ TEST(Compile, RelaxesAScriptThatIsNotStrict) {
 
 TEST(Compile, RecordsCallsBesideALoadOnlyIfItsModelCoversThem) {
   const std::string steps = "  - invoke: {at: L, write: 1}\n  - invoke: {at: L, read: lease}\nload: {workload: {name: ";
-  for (const std::string workload : {"register", "counter", "bank", "mixed"}) {
+  for (const std::string workload : {"register", "counter", "bank", "mixed", "watch"}) {
     const Script script = compiled_for("raftd", steps + workload + "}}").script;
     for (const Call* call : {call_in(script.steps[1]), call_in(script.steps[2])}) {
       EXPECT_EQ(call->key, "scenario-x");
       EXPECT_EQ(call->recorded, workload == "register") << workload;
     }
   }
-}
-
-TEST(Compile, StepsMayOnlyReadBesideWatchers) {
-  const std::string steps =
-      "  - invoke: {at: L, read: lease}\n  - invoke: {at: L, write: 1}\nload: {workload: {name: watch}}";
-  EXPECT_THAT(compiled_for("raftd", steps).unsupported, ElementsAre(HasSubstr("line 6: steps cannot write")));
 }
 
 TEST(Compile, SaysWhatTheTargetLacks) {
