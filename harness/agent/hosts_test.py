@@ -322,6 +322,20 @@ steps:
                 return
         self.fail(f"never had an effect: {wanted - seen}")
 
+    def test_a_member_step_runs_beside_a_membership_fault(self) -> None:
+        scenario = """name: plan
+description: The fault does not undo the step
+hosts: [a, b, c, d]
+spares: 1
+steps:
+  - await: {leader: L}
+  - membership: {as: m, kind: remove-follower, min-voters: 2}
+  - member: {add: n4, at: L}
+  - heal: m
+  - member: {promote: n4, at: L}
+"""
+        self.assertEqual(self.start(scenario, "--steps", command="scenario").wait(), 0, self.printed())
+
     def test_packet_faults_affect_responses_to_clients(self) -> None:
         faults = "nemesis.faults=[{packets: {kinds: [duplicate], percent: 100, links: [all], scope: clients}}]"
         self.assertIn(self.start(PLAN, "--set", "duration=2s", "--set", faults).wait(), (0, 2), self.printed())

@@ -63,6 +63,12 @@ nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::
           .said = by_http ? fmt::format("{} {}", answer.status, said) : said};
 }
 
+nemesis::ChangeRules TargetControl::rules() const {
+  assert(target_.members);
+  const MemberRequests& requests = *target_.members;
+  return {.transfers = target_.transfer.has_value(), .promotes = requests.promote.has_value()};
+}
+
 // Members are identified by the target's own numbers if it reports them, otherwise by the node's number.
 nemesis::Reply TargetControl::transfer(const nemesis::Node& leader, const nemesis::Node& to, Within within) {
   assert(target_.transfer);
@@ -121,8 +127,7 @@ nemesis::Reply TargetControl::add(const nemesis::Node& asked, const nemesis::Nod
 }
 
 nemesis::Reply TargetControl::promote(const nemesis::Node& asked, const nemesis::Member& member, Within within) {
-  assert(target_.members);
-  if (!target_.members->promote) return {.accepted = false, .said = "the target file does not define members.promote"};
+  assert(target_.members && target_.members->promote);
   return send(*target_.members->promote, asked, member, within);
 }
 

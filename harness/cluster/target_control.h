@@ -20,6 +20,7 @@ class TargetControl final : public nemesis::Control {
   // Both must outlive it. Functions that the target's YAML does not describe must not be called (assertion).
   TargetControl(const Target& target, NodeProcesses& nodes) : target_(target), nodes_(nodes) {}
 
+  nemesis::ChangeRules rules() const override;
   nemesis::Reply transfer(const nemesis::Node& leader, const nemesis::Node& to, Within within) override;
   bool tells_members() const override { return target_.members.has_value(); }
   std::optional<nemesis::Members> members(const nemesis::Node& asked, Within within) override;

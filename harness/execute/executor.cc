@@ -96,7 +96,7 @@ void Executor::record(const PlayedStep& step) const {
 void Executor::finish() {
   if (const auto unsettled = faults_.heal_all()) environment_.log(*unsettled);
   if (on_course_ && !script_.is_search()) report_background_faults_without_effect();
-  for (const nemesis::Node& node : removed_) environment_.control.retire(node);
+  for (const nemesis::Node& node : faults_.roster().removed) environment_.control.retire(node);
   for (auto& [name, response] : std::exchange(requests_, {})) response.get();
   // A learner need not serve, and the step that promotes or removes it may have been left out.
   if (script_.is_search() || !on_course_) doubtful_.merge(learners_);
@@ -104,7 +104,7 @@ void Executor::finish() {
   // A server that may or may not be a member is removed for certain, or the recovery would wait for it.
   for (const nemesis::Node& node : nemesis::Nodes(doubtful_)) {
     execute(script::ChangeMember{.kind = script::ChangeMember::Kind::remove, .node = node, .at = node, .within = 20s});
-    if (removed_.contains(node)) environment_.control.retire(node);
+    if (faults_.roster().removed.contains(node)) environment_.control.retire(node);
   }
 }
 

@@ -85,12 +85,9 @@ class Executor {
   StepOutcome execute(const script::Receive& receive);
   StepOutcome execute(const script::SwitchLoad& load);
   StepOutcome execute(const script::ChangeMember& change);
-  StepOutcome execute(const script::TransferLeadership& transfer);
+  StepOutcome execute(const script::TransferLeadership& step);
   std::future<checker::Event> send(script::Call call) const;
-  nemesis::Reply request(const script::ChangeMember& change, const nemesis::Node& at, Duration timeout);
-  void note_change(const script::ChangeMember& change);
-  void depose(const nemesis::Node& leader);
-  std::optional<nemesis::Node> await_successor(const nemesis::Node& leader, Duration within) const;
+  nemesis::Reconfiguration::Progress reconfigure(const script::ChangeMember& change, Duration within);
   Observation observe(const script::SameMembers& among) const;
 
   // service_probe.cc
@@ -126,8 +123,7 @@ class Executor {
   std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background
   std::map<std::string, std::shared_future<checker::Event>> requests_;  // sent and not yet received
 
-  nemesis::Nodes learners_;   // added, and not yet promoted
-  nemesis::Nodes removed_;    // no longer members, but still running
+  nemesis::Nodes learners_;   // a step has added them, and no step has promoted them
   nemesis::Nodes doubtful_;   // their addition or removal is indeterminate
   nemesis::Nodes attempted_;  // a step expected their addition or removal to fail for the time being
 };

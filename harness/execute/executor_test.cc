@@ -89,6 +89,20 @@ TEST_F(Execution, DoesWhatTheStepsSpecifyInOrder) {
   }
 }
 
+TEST_F(Execution, CountsAMembershipChangeWhenItCommitsAndNotWhenItIsAccepted) {
+  const nemesis::Members all = nodes_.listed;
+  for (const bool commits : {true, false}) {
+    for (const std::string expect : {"done", "rejected"}) {
+      nodes_.listed = all;
+      nodes_.roster = {};
+      nodes_.commits_changes = commits;
+      EXPECT_EQ(execute("{member: {remove: F, at: L, within: 1s, expect: " + expect + "}}"),
+                commits == (expect == "done") ? Verdict::valid : Verdict::not_exercised);
+      EXPECT_EQ(nodes_.roster.voters, (commits ? nemesis::Nodes{"n2", "n3"} : nemesis::Nodes()));
+    }
+  }
+}
+
 TEST_F(Execution, IsInconclusiveIfAFaultNeverHappensUnlessItExplores) {
   for (const char* steps : {"{kill: {nodes: L, at: 1h}}", "{kill: {nodes: L, when: {fsync: 1}}}",
                             "{kill: {as: k, nodes: L, when: {fsync: 1}, within: 10ms}}, {await: {injected: k}}",

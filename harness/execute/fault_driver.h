@@ -23,6 +23,7 @@
 
 #include "harness/execute/environment.h"
 #include "harness/execute/trigger_watch.h"
+#include "nemesis/inject/membership/reconfiguration.h"
 
 namespace ordeal::harness {
 
@@ -61,8 +62,13 @@ class FaultDriver {
   // Cancels all scheduled faults, heals the selected ones, and waits until their effects are undone. Returns what is
   // still not as before.
   std::optional<std::string> heal_all(const std::function<bool(const nemesis::Fault&)>& selects = {});
-  // Records a membership change that a step has requested. Nothing undoes it. No voters: they are unknown.
-  void record_change(const nemesis::Node& node, const nemesis::Nodes& voters);
+
+  // A step's membership change. No fault changes the node in between, and none undoes the change afterwards.
+  void begin_change(const nemesis::Node& node);
+  // Faults begin and heal on time while this waits for the target, but not while it starts or stops a node.
+  void advance_change(nemesis::Reconfiguration& change, const nemesis::Node& asked);
+  void end_change(bool took_effect);  // records the change if it took effect
+  nemesis::Roster roster();
 
   // Ends all background activity, without waiting. heal_all() then only heals what keeps a node from serving.
   void abort() { aborted_ = true; }
@@ -118,7 +124,7 @@ class FaultDriver {
   std::vector<FaultState> faults_;
   std::set<std::pair<Time, FaultId>> active_;  // by `heal_at`; changed only under `acting_` too
 
-  std::mutex acting_;  // guards the injector and the next three; locked before `states_`
+  std::mutex acting_;  // guards the injector, the roster and the next three; locked before `states_`
   const std::unique_ptr<nemesis::PacketWatch> packets_ = environment_.cluster.make_packet_watch();
   std::deque<Group> scheduled_;  // by `start`
   std::list<Group> armed_;

@@ -9,6 +9,7 @@
 #include "harness/clients/client.h"
 #include "harness/execute/executor.h"
 #include "harness/report/text/quantities.h"
+#include "nemesis/inject/membership/leadership_transfer.h"
 
 namespace ordeal::harness {
 namespace {
@@ -16,8 +17,8 @@ namespace {
 using namespace std::chrono_literals;
 using ChangeKind = script::ChangeMember::Kind;
 
-constexpr std::chrono::milliseconds change_timeout = 2s;  // of one request that will be retried
-constexpr auto successor_timeout = 5s;                    // after a transfer, until the request is repeated
+constexpr std::chrono::milliseconds change_timeout = 2s;     // of one request that will be retried
+constexpr std::chrono::milliseconds successor_timeout = 5s;  // after a transfer, until the request is repeated
 
 }  // namespace
 
@@ -73,94 +74,50 @@ StepOutcome Executor::execute(const script::SwitchLoad& load) {
 StepOutcome Executor::execute(const script::ChangeMember& change) {
   const nemesis::Node changed = node(change.node);
   const Duration within = change.within.value_or(default_timeout_);
-  const bool changes_servers = change.kind != ChangeKind::promote;
+  const nemesis::Reconfiguration::Progress progress = reconfigure(change, within);
+  if (progress.done) {
+    for (nemesis::Nodes* nodes : {&learners_, &doubtful_, &attempted_}) nodes->erase(changed);
+    if (faults_.roster().learners.contains(changed)) learners_.insert(changed);
+    std::string seen = nemesis::describe_members(progress.members);
+    if (progress.deposed_leader) seen += fmt::format("; {} did not remove itself, so it was deposed first", changed);
+    if (change.expect != script::Expect::failed) return passed(seen);
+    return {StepEnd::unexpected, "expected the change to fail, but it was committed: " + seen};
+  }
+  // Some systems reject a change that is impossible now, some let it wait, and some accept it without committing it.
+  const bool was_rejected = change.expect == script::Expect::failed && !progress.changed();
+  if (change.kind != ChangeKind::promote) (was_rejected ? attempted_ : doubtful_).insert(changed);
+  if (change.expect != script::Expect::done) return passed(progress.said);
+  return {StepEnd::timed_out,
+          fmt::format("the change was not made within {}: {}", duration_text(within), progress.said)};
+}
+
+nemesis::Reconfiguration::Progress Executor::reconfigure(const script::ChangeMember& change, Duration within) {
+  using enum nemesis::MemberChange::What;
+  using std::chrono::milliseconds;
+  const nemesis::Node changed = node(change.node);
+  nemesis::Reconfiguration::Goal goal{.nodes = {changed}, .retries = change.expect == script::Expect::done};
+  goal.step = change.kind == ChangeKind::add ? add : change.kind == ChangeKind::promote ? promote : remove;
+  if (goal.step != remove) goal.wanted[changed] = goal.step == promote || !environment_.control.rules().promotes;
+  goal.list_timeout = goal.request_timeout =
+      std::min(std::chrono::ceil<milliseconds>(within), goal.retries ? change_timeout : milliseconds::max());
+  if (!target_.transfer) goal.election_timeout = std::chrono::ceil<milliseconds>(service_bound_);
+  goal.may_restart = [this](const nemesis::Node& server) {
+    return std::ranges::none_of(faults_.active(), [&](const FaultState& fault) {
+      return fault.aim.nodes.contains(server) && !is_request_to_target(fault.step.fault);
+    });
+  };
+  nemesis::Reconfiguration reconfiguration(environment_.cluster, environment_.control, environment_.injector, goal);
+  const nemesis::Reconfiguration::Progress& progress = reconfiguration.progress();
+  faults_.begin_change(changed);
   nemesis::Node at = node(change.at);
-  if (change.expect != script::Expect::done) {
-    // Some systems reject a change that is impossible now, and others let it wait. Some respond before it is committed,
-    // so even an accepted change is no violation.
-    const nemesis::Reply reply = request(change, at, within);
-    const bool is_any = change.expect == script::Expect::any;
-    if (reply.accepted) note_change(change);
-    if (!reply.accepted && changes_servers) (is_any ? doubtful_ : attempted_).insert(changed);
-    // The availability check would demand that a majority of the former voters serves the load.
-    if (!reply.accepted && script_.has_load) faults_.record_change(changed, /*voters=*/{});
-    if (is_any || !reply.accepted) return passed(reply.said);
-    return {StepEnd::unexpected, "expected the change to fail, but it was accepted: " + reply.said};
-  }
-  Time deadline = now() + within, next_deposal = now() + change_timeout;
-  std::string remark;
   for (const Time began = now();; back_off(began)) {
-    const nemesis::Reply reply = request(change, at, std::min<Duration>(within, change_timeout));
-    if (reply.accepted) {
-      note_change(change);
-      return passed(reply.said + remark);
-    }
-    if (now() > deadline || must_end()) {
-      if (changes_servers) doubtful_.insert(changed);
-      return {StepEnd::timed_out,
-              fmt::format("the change was not made within {}: {}", duration_text(within), reply.said)};
-    }
-    // A new server may exit if the member that it contacts does not know it yet (etcd's does). An operator restarts it.
-    const auto holds_it = [&](const FaultState& fault) { return fault.aim.nodes.contains(changed); };
-    if (!changes_servers && environment_.cluster.await_exit(changed, 0ms) &&
-        std::ranges::none_of(faults_.active(), holds_it)) {
-      environment_.cluster.start(changed);
-    }
-    const std::optional<nemesis::Node> leader = find_leader();
-    if (change.kind == ChangeKind::remove && leader == changed && now() > next_deposal) {
-      if (remark.empty()) deadline += service_bound_;
-      remark = fmt::format("; {} did not remove itself, so another node was made the leader first", changed);
-      depose(changed);
-      next_deposal = now() + change_timeout;
-    }
-    at = leader.value_or(at);
+    faults_.advance_change(reconfiguration, at);
+    const bool timed_out = now() - began > within + (progress.deposed_leader ? service_bound_ : 0s);
+    if (progress.done || progress.failed || timed_out || must_end()) break;
+    if (goal.retries || progress.changed()) at = find_leader().value_or(at);
   }
-}
-
-// Sends the request once. If a node was added, starts it as the server that was announced.
-nemesis::Reply Executor::request(const script::ChangeMember& change, const nemesis::Node& at, Duration timeout) {
-  nemesis::Control& control = environment_.control;
-  const auto within = std::chrono::ceil<std::chrono::milliseconds>(timeout);
-  const nemesis::Node& changed = node(change.node);
-  if (change.kind == ChangeKind::add) {
-    const nemesis::Reply reply = control.add(at, changed, within);
-    nemesis::Nodes members = voters();
-    members.insert(learners_.begin(), learners_.end());
-    if (reply.accepted) control.start_anew(changed, members);
-    return reply;
-  }
-  const auto members = control.members(at, within);
-  if (!members) return {.accepted = false, .said = "the request for the member list failed"};
-  const auto member = std::ranges::find(*members, changed, &nemesis::Member::node);
-  const bool removes = change.kind == ChangeKind::remove;
-  if (member == members->end()) return {.accepted = removes, .said = changed + " is not a member"};
-  if (removes) return control.remove(at, *member, within);
-  if (member->voter) return {.accepted = true, .said = changed + " is already a voter"};
-  return control.promote(at, *member, within);
-}
-
-void Executor::note_change(const script::ChangeMember& change) {
-  const nemesis::Node& changed = node(change.node);
-  for (nemesis::Nodes* nodes : {&learners_, &doubtful_, &attempted_}) nodes->erase(changed);
-  if (change.kind == ChangeKind::add) removed_.erase(changed);
-  if (change.kind == ChangeKind::add && target_.members->promote) learners_.insert(changed);
-  if (change.kind == ChangeKind::remove && !removed_.insert(changed).second) return;
-  faults_.record_change(changed, voters());
-}
-
-// Makes another node the leader, as an operator does before removing a leader that will not remove itself.
-void Executor::depose(const nemesis::Node& leader) {
-  nemesis::Nodes others = healthy_voters();
-  others.erase(leader);
-  if (others.empty()) return;
-  if (target_.transfer) {
-    environment_.control.transfer(leader, *others.begin(), change_timeout);
-    await_successor(leader, successor_timeout);
-    return;
-  }
-  const FaultState pause = faults_.inject({.fault = nemesis::Pause{}, .nodes = {leader}}, bindings_);
-  poll(service_bound_, [&] { return Observation{.holds = find_leader({leader}).has_value()}; });
-  faults_.heal(pause.id);
+  faults_.end_change(progress.done && progress.changed());
+  return progress;
 }
 
 Observation Executor::observe(const script::SameMembers& among) const {
@@ -171,32 +128,24 @@ Observation Executor::observe(const script::SameMembers& among) const {
   return compare_members(lists);
 }
 
-// Some systems respond when the successor leads, others before the old leader steps down. So the outcome depends on who
-// leads afterwards, not on the response.
-StepOutcome Executor::execute(const script::TransferLeadership& transfer) {
-  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(transfer.within);
-  const nemesis::Node &from = node(transfer.from), &to = node(transfer.to);
-  const bool should_fail = transfer.expect == script::Expect::failed;
-  for (const Time deadline = now() + default_timeout_;;) {
-    const nemesis::Reply reply = environment_.control.transfer(from, to, timeout);
-    if (transfer.expect == script::Expect::any || (should_fail && !reply.accepted)) return passed(reply.said);
-    const std::optional<nemesis::Node> leader = await_successor(from, should_fail ? timeout : successor_timeout);
-    const std::string seen = fmt::format("{}; {} is the leader", reply.said, leader.value_or("no node"));
-    if (should_fail != (leader == to)) return passed(seen);
+StepOutcome Executor::execute(const script::TransferLeadership& step) {
+  const bool should_fail = step.expect == script::Expect::failed;
+  nemesis::LeadershipTransfer::Timeouts timeouts{.response = std::chrono::ceil<std::chrono::milliseconds>(step.within)};
+  if (should_fail) timeouts.if_accepted = timeouts.response;
+  if (step.expect == script::Expect::done) timeouts.if_accepted = timeouts.otherwise = successor_timeout;
+  nemesis::LeadershipTransfer transfer{.from = node(step.from), .to = node(step.to)};
+  for (const Time began = now();; back_off(began)) {
+    transfer.run(
+        environment_.control, [this] { return find_leader(); }, timeouts);
+    if (step.expect == script::Expect::any || (should_fail && !transfer.reply.accepted))
+      return passed(transfer.reply.said);
+    const std::string seen = transfer.describe();
+    if (should_fail != (transfer.leader == transfer.to)) return passed(seen);
     if (should_fail) return {StepEnd::missed, "expected the transfer to fail, but it succeeded: " + seen};
-    if (leader != from) return {StepEnd::missed, seen};  // Raft allows a third node to win
-    if (now() > deadline || must_end()) return {StepEnd::timed_out, "the leadership was not transferred: " + seen};
+    if (transfer.leader != transfer.from) return {StepEnd::missed, seen};  // Raft allows a third node to win
+    if (now() - began > default_timeout_ || must_end())
+      return {StepEnd::timed_out, "the leadership was not transferred: " + seen};
   }
-}
-
-// Returns the leader as soon as it is another node, or at the end of the wait.
-std::optional<nemesis::Node> Executor::await_successor(const nemesis::Node& leader, Duration within) const {
-  std::optional<nemesis::Node> current;
-  poll(within, [&] {
-    current = find_leader();
-    return Observation{.holds = current && current != leader};
-  });
-  return current;
 }
 
 }  // namespace ordeal::harness

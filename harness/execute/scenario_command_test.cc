@@ -194,6 +194,23 @@ sys.exit(connection.getresponse().status != 200)
   }
 }
 
+TEST_F(ScenarioCommand, AMembershipFaultUndoesItsOwnChangesButNotThoseOfSteps) {
+  const std::string name = scenario("both", R"(  - await: {leader: L}
+  - membership: {as: kept, kind: add, min-voters: 2}
+  - member: {add: n4, at: L}
+  - heal: kept
+  - member: {remove: n1, at: L}
+  - membership: {as: undone, kind: remove-follower, min-voters: 2}
+  - member: {add: n1, at: L}
+  - heal: undone
+  - member: {promote: n1, at: L}
+spares: 1
+)");
+  const EndedProgram ended = ordeal({"scenario", name, "--steps"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, ::testing::ContainsRegex("promote: n1, at: L.  -> voters (n.=[0-9]+, ){3}n.=[0-9]+\n"));
+}
+
 TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
   for (const std::string name : {"random", "drawn"}) {  // the current name and the old one
     const EndedProgram drawn = ordeal({"scenario", name, "--seed", "3"});

@@ -47,6 +47,7 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
 
   nemesis::Nodes possible_voters = voters();
   possible_voters.insert(doubtful_.begin(), doubtful_.end());
+  for (const auto& [node, request] : faults_.roster().open_requests) possible_voters.insert(node);
   const auto majority = [&] { return connected_majority(possible_voters, failed_nodes(), dropped); };
   const std::string no_majority =
       "no majority of the voters is running and connected, so the cluster is not required to serve";
@@ -81,9 +82,10 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
 }
 
 nemesis::Nodes Executor::voters() const {
+  const nemesis::Roster roster = faults_.roster();
   nemesis::Nodes voters;
   for (const nemesis::Node& node : environment_.cluster.nodes()) {
-    if (!removed_.contains(node) && !learners_.contains(node)) voters.insert(node);
+    if (!roster.removed.contains(node) && !roster.learners.contains(node)) voters.insert(node);
   }
   return voters;
 }
@@ -93,6 +95,7 @@ nemesis::Nodes Executor::failed_nodes() const {
   nemesis::Nodes failed = faults_.damaged();
   for (FaultState& fault : faults_.active()) failed.merge(fault.aim.nodes);
   for (nemesis::Nodes more : {doubtful_, attempted_}) failed.merge(more);
+  for (const auto& [node, request] : faults_.roster().open_requests) failed.insert(node);
   for (const nemesis::Node& node : environment_.cluster.nodes()) {
     if (environment_.cluster.processes(node).empty()) failed.insert(node);
   }

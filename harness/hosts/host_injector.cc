@@ -42,16 +42,18 @@ nemesis::Grudge links_at(const nemesis::Grudge& links, const Node& node) {
 class HostInjector final : public nemesis::Injector {
  public:
   HostInjector(HostedNodes& nodes, nemesis::Control* control)
-      : nodes_(nodes), control_(control), here_(nemesis::make_injector(nodes, control)) {}
+      : nodes_(nodes), control_(control), here_(nodes, control, {}) {
+    here_.outermost = this;
+  }
 
   nemesis::Aim aim(const nemesis::ScheduledFault& fault, const nemesis::ClusterView& view) override {
-    return is_requested(fault.fault) ? here_->aim(fault, view) : Injector::aim(fault, view);
+    return is_requested(fault.fault) ? here_.aim(fault, view) : Injector::aim(fault, view);
   }
 
   Evidence inject(std::uint64_t id, const nemesis::Fault& fault, const nemesis::Aim& aim) override {
     Struck& struck = active_[id];
     struck.here = is_requested(fault);
-    if (struck.here) return here_->inject(id, fault, aim);
+    if (struck.here) return here_.inject(id, fault, aim);
     struck.rolls = std::holds_alternative<nemesis::Upgrade>(fault);
     if (struck.rolls) return roll(id, fault, aim, struck);
     if (const auto* damage = std::get_if<nemesis::CorruptFile>(&fault)) return corrupt(id, *damage, aim, struck);
@@ -67,7 +69,7 @@ class HostInjector final : public nemesis::Injector {
 
   Evidence heal(std::uint64_t id) override {
     const Struck struck = nemesis::take_out(active_, id);
-    if (struck.here) return here_->heal(id);
+    if (struck.here) return here_.heal(id);
     Answers answers;
     for (const Node& node : struck.nodes) {
       answers.emplace_back(node, nodes_.ask(node, {{"do", "heal"}, {"id", id}}));
@@ -76,8 +78,8 @@ class HostInjector final : public nemesis::Injector {
     return sum_of(answers);
   }
 
-  std::chrono::steady_clock::time_point act() override { return here_->act(); }
-  std::optional<std::string> settle(std::chrono::milliseconds within) override { return here_->settle(within); }
+  std::chrono::steady_clock::time_point act() override { return here_.act(); }
+  std::optional<std::string> settle(std::chrono::milliseconds within) override { return here_.settle(within); }
 
  private:
   // Whether the harness injects the fault itself, with requests to the target.
@@ -170,7 +172,7 @@ class HostInjector final : public nemesis::Injector {
 
   HostedNodes& nodes_;
   nemesis::Control* const control_;  // nullptr if the target cannot be asked
-  std::unique_ptr<nemesis::Injector> here_;
+  nemesis::Injectors here_;
   std::map<std::uint64_t, Struck> active_;
 };
 

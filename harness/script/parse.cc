@@ -72,14 +72,7 @@ class StepsParser {
       refuse(body, error->message);
     }
     step.text = text_as_written(step) + suffix;
-    if (is_selected_ == false) return;
-    const auto* inject = std::get_if<Inject>(&step.action);
-    has_membership_fault_ |= inject != nullptr && std::holds_alternative<nemesis::Membership>(inject->fault);
-    has_member_step_ |= std::holds_alternative<ChangeMember>(step.action);
-    if (has_membership_fault_ && has_member_step_) {
-      refuse(body, "member steps cannot be combined with a membership fault, which would undo their changes");
-    }
-    script_.steps.push_back(std::move(step));
+    if (is_selected_ != false) script_.steps.push_back(std::move(step));
   }
 
   void parse_repeat(const Setting& setting) {
@@ -120,7 +113,6 @@ class StepsParser {
   Scope scope_;
   Names lines_;
   int parsed_ = 0;
-  bool has_membership_fault_ = false, has_member_step_ = false;
   std::optional<bool> is_selected_;  // within an `only` block: whether it applies to the target
 };
 

@@ -89,7 +89,6 @@ TEST(Scenario, InvalidInputIsRejectedWithItsLocation) {
       {"  - transfer: {as: t, nodes: [F, G]}\n", "one new leader"},
       {"  - partition: {as: p, recorded: {nodes: [n1]}}\n", "the only choice is grudge"},
       {"  - membership: {as: m, nodes: F}\n", "nodes: unknown key"},
-      {"  - member: {remove: F, at: L}\n  - membership: {as: m, min-voters: 1}\n", "would undo their changes"},
       {"  - send: {as: W, at: L, write: 1}\n  - only: {on: raftd, steps: [receive: {to: W}]}\n", "both be inside"},
       {"  - load: pause\n", "no background load"},
       {"  - only: {on: etcd, steps: [{kill: K}]}\n", "unknown node"},

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "nemesis/inject/cluster.h"
+#include "nemesis/inject/membership/roster.h"
 #include "nemesis/plan/fault.h"
 #include "nemesis/plan/members.h"
 
@@ -21,11 +22,18 @@ struct Reply {
   bool in_doubt = false;  // there was no answer, so the target may still do it
 };
 
+// How the target changes its membership and its leader.
+struct ChangeRules {
+  bool transfers = true;  // it has a request for leadership transfers
+  bool promotes = true;   // a new server is a learner until a request promotes it
+};
+
 class Control {
  public:
   using Within = std::chrono::milliseconds;
   virtual ~Control() = default;
 
+  virtual ChangeRules rules() const { return {}; }
   virtual Reply transfer(const Node& leader, const Node& to, Within within) = 0;
 
   virtual bool tells_members() const = 0;  // whether the target has an answer to members()
@@ -43,6 +51,8 @@ class Control {
   virtual void start_anew(const Node& node, const Nodes& beside) = 0;
   // Kills the node, which is a spare from now on.
   virtual void retire(const Node& node) = 0;
+
+  Roster roster;  // unlike the functions, not for any thread
 };
 
 // How many nodes may hold damaged files, which may keep them from running: a minority of those that vote. A change of

@@ -41,8 +41,8 @@ std::chrono::steady_clock::time_point Injectors::act() {
 
 std::optional<std::string> Injectors::settle(std::chrono::milliseconds within) {
   std::optional<std::string> missing;
-  for (const auto& injector : made_) {
-    if (const auto more = injector->settle(within)) missing = missing ? *missing + "; " + *more : *more;
+  for (std::size_t next = 0; next < made_.size();) {  // settling may create another injector
+    if (const auto more = made_[next++]->settle(within)) missing = missing ? *missing + "; " + *more : *more;
   }
   return missing;
 }

@@ -43,6 +43,7 @@ class Injectors final : public Injector {
   Cluster& cluster;
   Control* const control;
   const std::vector<CorruptibleFiles> corruptible;
+  Injector* outermost = this;  // injects any fault, even if the nodes run on other machines
 
  private:
   // In the order in which they were made, so each stands after those that it uses.

@@ -61,6 +61,20 @@ std::size_t voters(const Members& members) {
   return static_cast<std::size_t>(std::ranges::count_if(members, &Member::voter));
 }
 
+const Member* find_member(const Members& members, const Node& node) {
+  const auto found = std::ranges::find(members, node, &Member::node);
+  return found == members.end() ? nullptr : &*found;
+}
+
+std::string describe_members(const Members& members) {
+  std::string voting, learning;
+  for (const Member& member : members) {
+    std::string& list = member.voter ? voting : learning;
+    list += (list.empty() ? "" : ", ") + member.node + "=" + member.server;
+  }
+  return "voters " + voting + (learning.empty() ? "" : "; learners " + learning);
+}
+
 bool may_remove(const Node& node, const MembershipView& view) {
   return !is_voter(node, view.members) || may_lose({node}, view);
 }

@@ -37,6 +37,8 @@ struct MembershipView {
 };
 
 std::size_t voters(const Members& members);
+const Member* find_member(const Members& members, const Node& node);  // nullptr: it is not listed
+std::string describe_members(const Members& members);                 // "voters n1=1, n2=2; learners n3=4"
 
 // Whether `least_voters` would remain without `node`, and a majority of them runs.
 bool may_remove(const Node& node, const MembershipView& view);

@@ -104,10 +104,15 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
     return {.accepted = true};
   }
   bool tells_members() const override { return false; }
-  std::optional<nemesis::Members> members(const Node&, Within) override { return std::nullopt; }
+  std::optional<nemesis::Members> members(const Node&, Within) override { return listed; }
   nemesis::Reply add(const Node&, const Node&, Within) override { return {}; }
   nemesis::Reply promote(const Node&, const nemesis::Member&, Within) override { return {}; }
-  nemesis::Reply remove(const Node&, const nemesis::Member&, Within) override { return {}; }
+  nemesis::Reply remove(const Node&, const nemesis::Member& member, Within) override {
+    actions.push_back("remove " + member.node);
+    if (commits_changes) std::erase(listed, member);
+    return {.accepted = true};
+  }
+  nemesis::Nodes running() const override { return {"n1", "n2", "n3"}; }
   nemesis::Nodes spares() const override { return {}; }
   void start_anew(const Node&, const nemesis::Nodes&) override {}
   void retire(const Node&) override {}
@@ -136,6 +141,8 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
 
   std::optional<Node> elected;
   nemesis::Nodes down;
+  nemesis::Members listed{{"n1", "1"}, {"n2", "2"}, {"n3", "3"}};
+  bool commits_changes = true;
   std::map<std::string, NodeView> views{{"n1", {}}, {"n2", {}}, {"n3", {}}};
   bool serves = true, faults_take_effect = true;
   std::filesystem::path logs;

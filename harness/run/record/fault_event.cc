@@ -64,4 +64,10 @@ checker::Event fault_event(const nemesis::ScheduledFault& fault, std::string_vie
   return harness_event(nemesis::kind_of(fault.fault), std::move(value));
 }
 
+checker::Event voters_event(const nemesis::Nodes& voters) {
+  constexpr std::int64_t id = -1;  // faults count from 1, and 0 is an overloaded machine
+  return harness_event("voters",
+                       {{"id", id}, {"affects", Map()}, {"voters", voters.empty() ? Value() : Value(list_of(voters))}});
+}
+
 }  // namespace ordeal::harness

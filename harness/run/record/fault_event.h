@@ -20,4 +20,7 @@ checker::Event fault_event(const nemesis::ScheduledFault& fault, std::string_vie
                            const nemesis::Evidence& evidence,
                            std::optional<std::chrono::nanoseconds> since = std::nullopt, const std::string& label = "");
 
+// Reports to the checks which nodes vote from now on. Empty: that is unknown.
+checker::Event voters_event(const nemesis::Nodes& voters);
+
 }  // namespace ordeal::harness

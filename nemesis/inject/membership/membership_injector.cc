@@ -1,9 +1,5 @@
-// Changes who belongs to the cluster, one server at a time, and restores the original members.
-//
-// It remembers who was a member before the first change, and what each active fault changes. What the target reports is
-// read again before every single step, and a voter is removed only if enough voters remain and a majority of them runs.
-// A node's data is deleted only after the target has said that the node's next server was added. As the target makes
-// one change at a time, the old server is certainly gone by then.
+// Injects membership faults: chooses the nodes, notes their roles in the roster, and restores those roles at healing.
+// reconfiguration.h makes the changes.
 
 #include <fmt/format.h>
 
@@ -15,11 +11,9 @@
 #include <thread>
 #include <utility>
 
-#include "nemesis/inject/control.h"
-#include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/injectors.h"
+#include "nemesis/inject/membership/reconfiguration.h"
 #include "nemesis/inject/process/process_state.h"
-#include "nemesis/plan/members.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -30,271 +24,136 @@ using std::chrono::steady_clock;
 // The nemesis has only one thread, so other faults wait while this injector works.
 constexpr milliseconds step_bound{2500};     // for an injection or a healing
 constexpr milliseconds leftover_bound{500};  // to finish what an earlier healing left, before the next injection
-constexpr milliseconds list_within{500};     // for a node to say who the members are
-constexpr milliseconds answer_within{1500};  // for a change
-constexpr milliseconds pause_between{30};    // between two attempts
-constexpr milliseconds late_within{3000};    // for a change whose answer was lost to be done after all
-
-std::string described(const Members& members) {
-  std::string voting, learning;
-  for (const Member& member : members) {
-    std::string& list = member.voter ? voting : learning;
-    list += fmt::format("{}{}={}", list.empty() ? "" : ", ", member.node, member.server);
-  }
-  return "voters " + voting + (learning.empty() ? "" : "; learners " + learning);
-}
-
-// Empty unless the change is done, since until then it may still be made, or be undone by the target.
-Nodes voters_in(const Members& members, bool done) {
-  Nodes voting;
-  for (const Member& member : members) {
-    if (done && member.voter) voting.insert(member.node);
-  }
-  return voting;
-}
+constexpr milliseconds pause_between{30};    // between two rounds
 
 class MembershipInjector final : public Injector {
  public:
-  MembershipInjector(Cluster& cluster, Control& control) : cluster_(cluster), control_(control) {}
+  MembershipInjector(Cluster& cluster, Control& control, Injector& all)
+      : cluster_(cluster), control_(control), all_(all) {}
 
-  // First finishes an earlier change. If the fault must not be injected now, the result strikes nobody and says why.
+  // First finishes an earlier change. If the fault must not be injected now, the result has no node and a reason.
   Aim aim(const ScheduledFault& fault, const ClusterView& view) override;
   Evidence inject(std::uint64_t id, const Fault& fault, const Aim& aim) override;
   // While other faults are active, the target may be unable to change back. Then the rest is left to settle(), and the
   // evidence says so.
   Evidence heal(std::uint64_t id) override;
-  std::optional<std::string> settle(std::chrono::milliseconds within) override;
+  std::optional<std::string> settle(milliseconds within) override;
 
  private:
-  using Deadline = std::chrono::steady_clock::time_point;
-  struct Active {
-    MembershipKind kind;
-    std::vector<Node> nodes;
-    std::map<Node, std::string> replaced;  // for a replacement: the servers that must be removed
-    Evidence evidence;
-  };
-  struct Progress {
-    bool done = false;  // the members are as wanted
-    int added = 0, promoted = 0, removed = 0;
-    std::string said{};  // the target's last answer, or the last obstacle
-    Members members{};   // as they were last read
-    bool changed() const { return added + promoted + removed > 0; }
-  };
+  using Progress = Reconfiguration::Progress;
 
-  Wanted wanted() const;
-  MembershipView view_of(const Members& members, const std::optional<Node>& leader) const;
-  // Whether the target has accepted a change. Notes what it said, and until when the change is in doubt.
-  bool accepted(const Reply& reply, Progress& progress);
-  // Asks the leader for the members; nullopt: no leader is known, or it does not answer.
-  std::optional<Members> read(const std::optional<Node>& leader, std::string& why_not);
-  void change_until(Deadline deadline, Progress& progress);
-  void make_change(const MemberChange& step, const Node& leader, const Members& members, Progress& progress);
-  void add(const Node& leader, const Node& node, const Members& members, Progress& progress);
-  void remove_at_once(const std::vector<Node>& nodes, const Node& leader, Progress& progress);
-  void retire_strangers();
+  Reconfiguration towards_goal(bool restarts_servers = false) const;
+  Progress run(Reconfiguration& change, milliseconds within);
 
   Cluster& cluster_;
   Control& control_;
-  std::optional<Wanted> home_;           // the members before the first change; nullopt: not read yet
-  std::map<Node, std::string> servers_;  // the server number under which each node has joined
-  std::map<std::uint64_t, Active> active_;
+  Injector& all_;
+  Roster& roster_ = control_.roster;
+  std::map<std::uint64_t, Evidence> active_;
+  Members members_;       // as of the last aim()
   int least_voters_ = 1;  // the highest of all faults so far
-  Deadline in_doubt_until_{};
 };
 
-Wanted MembershipInjector::wanted() const {
-  Wanted result = home_.value_or(Wanted());
-  for (const auto& [id, fault] : active_) result = after(fault.kind, fault.nodes, std::move(result));
-  return result;
+Reconfiguration MembershipInjector::towards_goal(bool restarts_servers) const {
+  Reconfiguration::Goal goal{.min_voters = least_voters_, .may_restart = [=](const Node&) { return restarts_servers; }};
+  for (const auto& [node, disturbance] : roster_.disturbed) {
+    Wanted role = disturbance.original;
+    for (const auto& [id, kind] : disturbance.faults) role = after(kind, {node}, std::move(role));
+    goal.nodes.insert(node);
+    goal.wanted.merge(role);
+  }
+  return {cluster_, control_, all_, std::move(goal)};
 }
 
-MembershipView MembershipInjector::view_of(const Members& members, const std::optional<Node>& leader) const {
-  Nodes lasting = cluster_.running();
-  std::erase_if(lasting, [this](const Node& node) {
-    const NodeDisk* disk = cluster_.disk(node);
-    return disk != nullptr && disk->damaged();  // it may refuse to start again, so no majority may depend on it
-  });
-  return {.members = members,
-          .running = lasting,
-          .leader = leader,
-          .spares = control_.spares(),
-          .least_voters = least_voters_};
-}
-
-std::optional<Members> MembershipInjector::read(const std::optional<Node>& leader, std::string& why_not) {
-  if (!leader) {
-    why_not = "no leader was known";
-    return std::nullopt;
+Reconfiguration::Progress MembershipInjector::run(Reconfiguration& change, milliseconds within) {
+  const Progress& progress = change.progress();
+  for (auto deadline = steady_clock::now() + within;; std::this_thread::sleep_for(pause_between)) {
+    const bool had_deposed = progress.deposed_leader;
+    change.advance(cluster_.leader());
+    if (progress.deposed_leader && !had_deposed) deadline = steady_clock::now() + within;
+    if (progress.done || steady_clock::now() >= deadline) break;
   }
-  std::optional<Members> members = control_.members(*leader, list_within);
-  if (!members || members->empty()) {
-    why_not = *leader + " did not return the member list";
-    return std::nullopt;
+  for (const auto& [node, disturbance] : roster_.disturbed) {
+    if (disturbance.original.empty() && roster_.removed.contains(node)) control_.retire(node);  // a spare again
   }
-  if (home_) return members;
-  home_.emplace();
-  for (const Member& member : *members) {
-    home_->emplace(member.node, member.voter);
-    servers_[member.node] = member.server;
-  }
-  return members;
+  return progress;
 }
 
 Aim MembershipInjector::aim(const ScheduledFault& fault, const ClusterView& /*view*/) {
   const auto& membership = std::get<Membership>(fault.fault);
   least_voters_ = std::max(least_voters_, membership.least_voters);
-  Aim aim;
-  const std::optional<Node> leader = cluster_.leader();
-  std::optional<Members> members = read(leader, aim.why_none);
-  if (!members) return aim;
-  if (next_change(wanted(), servers_, *members)) {
-    Progress progress;
-    change_until(steady_clock::now() + leftover_bound, progress);
-    if (!progress.done) return {.why_none = "an earlier membership change is still pending: " + progress.said};
-    members = progress.members;
+  if (!cluster_.leader()) return {.why_none = "no leader was known"};
+  Reconfiguration earlier = towards_goal();
+  const bool is_pending = roster_.voters && roster_.voters->empty();
+  if (const Progress progress = run(earlier, is_pending ? leftover_bound : milliseconds(0)); !progress.done) {
+    return {.why_none = (is_pending ? "an earlier membership change is still pending: " : "") + progress.said};
   }
-  const Struck struck = choose(membership.kind, view_of(*members, leader), fault.draw);
-  aim.nodes = {struck.nodes.begin(), struck.nodes.end()};
-  aim.why_none = struck.why_none;
-  return aim;
+  MembershipView view = earlier.view();
+  view.least_voters = least_voters_;
+  members_ = view.members;
+  const Struck struck = choose(membership.kind, view, fault.draw);
+  const Nodes nodes(struck.nodes.begin(), struck.nodes.end());
+  if (roster_.reserved && nodes.contains(*roster_.reserved))
+    return {.why_none = "a step is changing " + *roster_.reserved};
+  return {.nodes = nodes, .why_none = struck.why_none};
 }
 
 Evidence MembershipInjector::inject(std::uint64_t id, const Fault& fault, const Aim& aim) {
-  const auto& membership = std::get<Membership>(fault);
-  const std::vector<Node> nodes(aim.nodes.begin(), aim.nodes.end());
-  const auto [active, is_new] = active_.emplace(id, Active{membership.kind, nodes, {}, {}});
-  assert(is_new && home_ && "aimed before");
-  Progress progress;
-  if (membership.kind == MembershipKind::replace) {
-    for (const Node& node : nodes) active->second.replaced.insert(servers_.extract(node));
+  assert(!members_.empty() && "aimed before");
+  const MembershipKind kind = std::get<Membership>(fault).kind;
+  for (const Node& node : aim.nodes) {
+    const auto [entry, is_new] = roster_.disturbed.try_emplace(node);
+    const Member* member = find_member(members_, node);
+    if (is_new && member != nullptr) entry->second.original = {{node, member->voter}};
+    entry->second.faults[id] = kind;
+    entry->second.must_replace = kind == MembershipKind::replace;
   }
+  Reconfiguration change = towards_goal();
   const std::optional<Node> leader = cluster_.leader();
-  if (membership.kind == MembershipKind::remove_two && leader) remove_at_once(nodes, *leader, progress);
-  change_until(steady_clock::now() + step_bound, progress);
-  Evidence& evidence = active->second.evidence;
-  evidence.effect = progress.changed();
-  evidence.counts = {{"servers_added", progress.added},
-                     {"servers_promoted", progress.promoted},
-                     {"servers_removed", progress.removed}};
-  evidence.note = described(progress.members);
-  if (!progress.done) evidence.note += "; change incomplete: " + progress.said;
-  evidence.voters = voters_in(progress.members, progress.done);
-  return evidence;
+  if (kind == MembershipKind::remove_two && leader) change.remove_concurrently(aim.nodes, *leader);
+  const Progress progress = run(change, step_bound);
+  return active_[id] = {.effect = progress.changed(),
+                        .counts = {{"servers_added", progress.added},
+                                   {"servers_promoted", progress.promoted},
+                                   {"servers_removed", progress.removed}},
+                        .note = describe_members(progress.members) +
+                                (progress.done ? "" : "; change incomplete: " + progress.said),
+                        .voters = roster_.voters};
 }
 
 Evidence MembershipInjector::heal(std::uint64_t id) {
-  Active active = take_out(active_, id);
-  Evidence evidence = std::move(active.evidence);
-  // If a replacement could not even begin, it is given up, and the old servers may stay.
-  servers_.merge(active.replaced);
-  Progress progress;
-  change_until(steady_clock::now() + step_bound, progress);
+  Evidence evidence = take_out(active_, id);
+  for (auto& [node, disturbance] : roster_.disturbed) {
+    // If a replacement could not even begin, it is given up, and the old server stays.
+    if (disturbance.faults.erase(id) > 0) disturbance.must_replace = false;
+  }
+  Reconfiguration change = towards_goal();
+  const Progress progress = run(change, step_bound);
   // What was not done in time but has been done since counts as an effect as well.
   evidence.effect = evidence.effect || progress.changed();
-  evidence.note += "; after healing: " + described(progress.members);
+  evidence.note += "; after healing: " + describe_members(progress.members);
   if (!progress.done) evidence.note += "; not restored yet: " + progress.said;
-  evidence.voters = voters_in(progress.members, progress.done);
+  evidence.voters = roster_.voters;
   return evidence;
 }
 
 std::optional<std::string> MembershipInjector::settle(milliseconds within) {
   assert(active_.empty());
-  if (!home_) return std::nullopt;
-  const Deadline deadline = steady_clock::now() + within;
-  Progress progress;
-  change_until(deadline, progress);
-  while (progress.done && steady_clock::now() < std::min(in_doubt_until_, deadline)) {
-    std::this_thread::sleep_for(pause_between);
-    progress.done = false;
-    change_until(deadline, progress);
+  if (roster_.disturbed.empty()) return std::nullopt;
+  Reconfiguration change = towards_goal(/*restarts_servers=*/true);
+  Progress progress = run(change, within);
+  // A request without a response may still take effect.
+  for (const auto& [node, disturbance] : roster_.disturbed) {
+    if (!progress.done || !roster_.open_requests.contains(node)) continue;
+    std::this_thread::sleep_until(roster_.open_requests.extract(node).mapped().expected_by);
+    progress = run(change, within);
   }
   if (progress.done) return std::nullopt;
-  return fmt::format("the original membership was not restored: {}; {}", described(progress.members), progress.said);
-}
-
-// Approaches the wanted members step by step, and reads the present members before each step.
-void MembershipInjector::change_until(Deadline deadline, Progress& progress) {
-  while (!progress.done && steady_clock::now() < deadline) {
-    const std::optional<Node> leader = cluster_.leader();
-    const std::optional<Members> members = read(leader, progress.said);
-    if (members) {
-      progress.members = *members;
-      const std::optional<MemberChange> step = next_change(wanted(), servers_, *members);
-      progress.done = !step;
-      if (step) make_change(*step, *leader, *members, progress);
-    }
-    if (!progress.done) std::this_thread::sleep_for(pause_between);
+  for (const auto& [node, started] : roster_.joining) {
+    if (!progress.members.empty() && find_member(progress.members, node) == nullptr) roster_.removed.insert(node);
   }
-  if (progress.done) retire_strangers();
-}
-
-void MembershipInjector::make_change(const MemberChange& step, const Node& leader, const Members& members,
-                                     Progress& progress) {
-  if (step.what == MemberChange::What::add) return add(leader, step.member.node, members, progress);
-  const MembershipView view = view_of(members, leader);
-  if (step.what == MemberChange::What::promote) {
-    if (!may_promote(step.member.node, view)) {
-      progress.said = step.member.node + " cannot be promoted because it is not running";
-      return;
-    }
-    if (accepted(control_.promote(leader, step.member, answer_within), progress)) ++progress.promoted;
-    return;
-  }
-  if (step.member.voter && !may_remove(step.member.node, view)) {
-    progress.said = fmt::format("removing {} would leave too few voters, or too few running voters", step.member.node);
-    return;
-  }
-  if (accepted(control_.remove(leader, step.member, answer_within), progress)) ++progress.removed;
-}
-
-bool MembershipInjector::accepted(const Reply& reply, Progress& progress) {
-  if (reply.in_doubt) in_doubt_until_ = steady_clock::now() + late_within;
-  progress.said = reply.said;
-  return reply.accepted;
-}
-
-// Reads back the number that the target gave to the server, for targets that choose the numbers themselves. If the
-// answer was lost, the half-added server will be removed again as an unknown one.
-void MembershipInjector::add(const Node& leader, const Node& node, const Members& members, Progress& progress) {
-  if (!accepted(control_.add(leader, node, answer_within), progress)) return;
-  const std::optional<Members> now = read(leader, progress.said);
-  if (!now) return;
-  for (const Member& member : *now) {
-    if (member.node != node) continue;
-    Nodes beside;
-    for (const Member& other : members) beside.insert(other.node);
-    control_.start_anew(node, beside);
-    servers_[node] = member.server;
-    ++progress.added;
-    return;
-  }
-  progress.said = fmt::format("{} accepted the request to add {} but does not list it as a member", leader, node);
-}
-
-void MembershipInjector::remove_at_once(const std::vector<Node>& nodes, const Node& leader, Progress& progress) {
-  const std::optional<Members> members = read(leader, progress.said);
-  if (!members) return;
-  std::vector<Member> leaving;
-  for (const Member& member : *members) {
-    if (std::ranges::find(nodes, member.node) != nodes.end()) leaving.push_back(member);
-  }
-  std::vector<Reply> replies(leaving.size());
-  std::vector<std::thread> threads;
-  for (std::size_t i = 0; i < leaving.size(); ++i) {
-    threads.emplace_back([&, i] { replies[i] = control_.remove(leader, leaving[i], answer_within); });
-  }
-  for (std::thread& thread : threads) thread.join();
-  for (const Reply& reply : replies) {
-    if (accepted(reply, progress)) ++progress.removed;
-  }
-}
-
-// Turns nodes that were spares, and are no longer members, into spares again.
-void MembershipInjector::retire_strangers() {
-  const Wanted members = wanted();
-  for (const Node& node : cluster_.nodes()) {
-    if (!home_->contains(node) && !members.contains(node)) control_.retire(node);
-  }
+  return fmt::format("the original membership was not restored: {}; {}", describe_members(progress.members),
+                     progress.said);
 }
 
 }  // namespace
@@ -310,7 +169,7 @@ Nodes Cluster::running() const {
 
 Injector& injector_of(KindTag<Membership>, Injectors& all) {
   assert(all.control != nullptr);
-  return all.only<MembershipInjector>(all.cluster, *all.control);
+  return all.only<MembershipInjector>(all.cluster, *all.control, *all.outermost);
 }
 
 }  // namespace ordeal::nemesis

@@ -13,6 +13,7 @@
 #include "nemesis/inject/control.h"
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/injector.h"
+#include "nemesis/inject/membership/reconfiguration.h"
 #include "nemesis/inject/testing/inert_cluster.h"
 #include "nemesis/inject/testing/temporary_folder.h"
 
@@ -49,7 +50,8 @@ class ScriptedControl : public Control {
  public:
   Reply transfer(const Node&, const Node&, Within) override { return {}; }
   bool tells_members() const override { return true; }
-  std::optional<Members> members(const Node&, Within) override {
+  std::optional<Members> members(const Node& asked, Within) override {
+    if (of_followers && asked != "n5") return of_followers;
     if (late && steady_clock::now() > *late) {
       std::erase_if(now, [this](const Member& member) { return member.node == removed_late; });
       late.reset();
@@ -77,6 +79,7 @@ class ScriptedControl : public Control {
   void retire(const Node&) override {}
 
   Members now{{"n1", "1"}, {"n2", "2"}, {"n3", "3"}, {"n4", "4"}, {"n5", "5"}};
+  std::optional<Members> of_followers;  // nullopt: they list what the leader lists
   int last_server = 5;
   bool loses_answers = false;
   Node removed_late;
@@ -104,6 +107,32 @@ TEST_F(MembershipInjectorTest, ARemovalThatIsDoneLongAfterItsAnswerWasLostIsUndo
   EXPECT_FALSE(control.late);
   EXPECT_EQ(control.now.size(), 5U);
   EXPECT_TRUE(std::ranges::all_of(control.now, &Member::voter));
+}
+
+TEST_F(MembershipInjectorTest, AServerKeepsItsDataAndTheVotersAreUnknownUntilItsRemovalIsCommitted) {
+  control.of_followers = control.now;
+  control.roster.disturbed["n1"].must_replace = true;
+  Reconfiguration change(cluster, control, *injector, {.nodes = {"n1"}, .wanted = {{"n1", true}}});
+  for (int round = 0; round < 5; ++round) change.advance("n5");
+  EXPECT_EQ(change.progress().removed, 1);
+  EXPECT_EQ(change.progress().added, 0);
+  EXPECT_EQ(control.roster.voters, Nodes());
+  control.of_followers.reset();
+  for (int round = 0; round < 3; ++round) change.advance("n5");
+  EXPECT_TRUE(change.progress().done);
+  EXPECT_EQ(control.roster.voters, (Nodes{"n1", "n2", "n3", "n4", "n5"}));
+}
+
+TEST_F(MembershipInjectorTest, TheLeaderIsBelievedIfNoOtherNodeListsTheMembers) {
+  control.of_followers = Members();
+  const Membership removal{.kind = MembershipKind::remove_follower};
+  EXPECT_EQ(injector->inject(1, removal, aim(removal)).voters.value().size(), 4U);
+  EXPECT_EQ(injector->heal(1).voters.value().size(), 5U);
+}
+
+TEST_F(MembershipInjectorTest, NoFaultChoosesANodeThatAStepIsChanging) {
+  control.roster.reserved = "n5";
+  EXPECT_EQ(aim(Membership{.kind = MembershipKind::remove_leader}).why_none, "a step is changing n5");
 }
 
 TEST_F(MembershipInjectorTest, NoMajorityDependsOnServersThatMayRefuseToStartAgain) {
