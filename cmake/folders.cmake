@@ -121,4 +121,8 @@ endfunction()
 # can find nothing in them, and they would take longest. It still watches this code wherever others run it.
 function(tests_start_no_thread)
   set_property(DIRECTORY APPEND PROPERTY LABELS one-thread)
+  get_directory_property(targets BUILDSYSTEM_TARGETS)
+  if(targets AND CMAKE_CXX_FLAGS MATCHES "-fsanitize=thread")  # build only what other directories need
+    set_target_properties(${targets} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
 endfunction()
