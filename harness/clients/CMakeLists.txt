@@ -1,7 +1,7 @@
 # sources are listed one by one, never globbed
 ordeal_library(harness_clients PART_OF harness_busy
   SOURCES adapter.cc adapter_check.cc adapter_client.cc adapter_dialogue.cc adapter_program.cc adapter_protocol.cc
-          base64.cc classify.cc client.cc etcd_answer.cc etcd_client.cc http_answer.cc key_value_client.cc
+          base64.cc classify.cc client.cc etcd_answer.cc etcd_client.cc template_response.cc key_value_client.cc
           odd_node.cc raftd_client.cc redirected_client.cc templated_client.cc watch_answer.cc wire_value.cc
   LINK harness_http harness_cluster checker workloads boost_io Boost::json)
 

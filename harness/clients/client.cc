@@ -18,7 +18,7 @@ std::unique_ptr<Client> make_one(const ClientOptions& options, boost::asio::io_c
       return std::make_unique<RaftdClient>(options, io);
     case ClientKind::etcd_v3:
       return std::make_unique<EtcdClient>(options, io);
-    case ClientKind::http:
+    case ClientKind::templated:
       return std::make_unique<TemplatedClient>(options, io);
     case ClientKind::adapter:
       return std::make_unique<AdapterClient>(
@@ -33,7 +33,7 @@ std::unique_ptr<Client> make_one(const ClientOptions& options, boost::asio::io_c
 
 std::unique_ptr<Client> make_client(const ClientOptions& options, boost::asio::io_context& io) {
   const ClientKind kind = options.client.kind;
-  const bool may_be_redirected = kind == ClientKind::http || kind == ClientKind::adapter;
+  const bool may_be_redirected = kind == ClientKind::templated || kind == ClientKind::adapter;
   if (!may_be_redirected || !options.client.guide) return make_one(options, io);
   return std::make_unique<RedirectedClient>(options, io, &make_one);
 }

@@ -7,7 +7,7 @@
 
 #include "harness/clients/testing/asker.h"
 #include "harness/cluster/testing/scripted_server.h"
-#include "harness/config/http_section.h"
+#include "harness/config/templates_section.h"
 
 namespace ordeal::harness {
 namespace {
@@ -40,13 +40,13 @@ TEST(NodeNamedIn, FindsTheOneOtherNodeThatAHintMeans) {
   }
 }
 
-HttpTemplates plain_text() {
+ClientTemplates plain_text() {
   const YamlNode root = parse_document(
       "responses: [{is: not-leader, status: 503, text: leader}]\n"
       "read: {url: \"/${key}\", value: text}\n"
       "write: {method: PUT, url: \"/${key}\", body: \"${value}\"}\n",
       "http.yaml");
-  return http_templates_of({root, ""});
+  return client_templates_of({root, ""});
 }
 
 // Writes at n1; n2 is the other node.
@@ -54,8 +54,8 @@ Outcome write_at(const ScriptedServer& n1, const std::string& n2, const std::str
   const ClusterGuide guide{.nodes = {{"n1", n1.address()}, {"n2", n2}},
                            .leader = [leader] { return leader.empty() ? std::nullopt : std::optional(leader); }};
   ClientOptions options{.node = "n1", .address = n1.address()};
-  options.client.kind = ClientKind::http;
-  options.client.http = plain_text();
+  options.client.kind = ClientKind::templated;
+  options.client.templates = plain_text();
   options.client.guide = std::make_shared<ClusterGuide>(guide);
   return Asker(options).ask({"write", "x", 7});
 }

@@ -10,7 +10,7 @@
 
 #include "harness/clients/base64.h"
 #include "harness/clients/classify.h"
-#include "harness/clients/http_answer.h"
+#include "harness/clients/template_response.h"
 #include "harness/clients/wire_value.h"
 #include "harness/http/url.h"
 
@@ -33,7 +33,7 @@ const List& pair_of(const Operation& cas) {
 struct TemplatedClient::Values {
   std::string key{}, value{}, expected{}, version{};
 
-  // `name` is one of those that http_section.cc allows.
+  // `name` is one of those that templates_section.cc allows.
   std::string of(std::string_view name) const {
     constexpr std::string_view encoded = ":base64";
     if (name.ends_with(encoded)) return to_base64(of(name.substr(0, name.size() - encoded.size())));
@@ -56,9 +56,9 @@ struct TemplatedClient::Values {
     return filled + std::string(text);
   }
 
-  // As http_outcome(), but a successful response must also be one to the request that was sent with these values.
-  Outcome outcome_of(const Operation& operation, const HttpTemplate& request, const HttpAnswer& answer) const {
-    Outcome outcome = http_outcome(operation, request, answer);
+  // As template_outcome(), but a successful response must also be one to the request that was sent with these values.
+  Outcome outcome_of(const Operation& operation, const OperationTemplate& request, const HttpAnswer& answer) const {
+    Outcome outcome = template_outcome(operation, request, answer);
     if (outcome.type != EventType::ok) return outcome;
     for (const auto& [pointer, text] : request.echoes) {
       const std::optional<std::string> seen = text_at(answer.body, pointer);
@@ -74,7 +74,7 @@ struct TemplatedClient::Values {
 
 TemplatedClient::TemplatedClient(const ClientOptions& options, boost::asio::io_context& io)
     : connection_(options.address, io.get_executor()),
-      templates_(options.client.http),
+      templates_(options.client.templates),
       read_mode_(options.read_mode),
       value_bytes_(options.value_bytes) {
   assert(templates_.reads.contains(read_mode_));
@@ -82,7 +82,7 @@ TemplatedClient::TemplatedClient(const ClientOptions& options, boost::asio::io_c
 
 boost::asio::awaitable<Outcome> TemplatedClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   Values values{.key = operation.key};
-  const HttpTemplate* asked = &templates_.write;
+  const OperationTemplate* asked = &templates_.write;
   if (operation.f == "read") {
     asked = &templates_.reads.at(read_mode_);
   } else if (operation.f == "cas") {
@@ -103,8 +103,8 @@ boost::asio::awaitable<Outcome> TemplatedClient::request(const Operation& operat
 boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation& operation,
                                                                 std::chrono::nanoseconds timeout) {
   const List& pair = pair_of(operation);
-  const HttpTemplate& read = templates_.reads.at("linearizable");
-  const HttpTemplate& cas = *templates_.cas;
+  const OperationTemplate& read = templates_.reads.at("linearizable");
+  const OperationTemplate& cas = *templates_.cas;
   Values values{
       .key = operation.key, .value = wire_text(pair[1], value_bytes_), .expected = wire_text(pair[0], value_bytes_)};
   const HttpAnswer seen = co_await send(read, values, timeout);
@@ -122,7 +122,7 @@ boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation&
   co_return outcome;
 }
 
-boost::asio::awaitable<HttpAnswer> TemplatedClient::send(const HttpTemplate& asked, const Values& values,
+boost::asio::awaitable<HttpAnswer> TemplatedClient::send(const OperationTemplate& asked, const Values& values,
                                                          std::chrono::nanoseconds timeout) {
   request_.method = asked.method;
   request_.target = values.fill(asked.url, true);

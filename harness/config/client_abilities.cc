@@ -21,7 +21,7 @@ std::string why_not_able_by_etcd(const std::string& f, const std::string& read_m
   return "";
 }
 
-std::string why_not_able_by_templates(const HttpTemplates& templates, const std::string& f,
+std::string why_not_able_by_templates(const ClientTemplates& templates, const std::string& f,
                                       const std::string& read_mode) {
   if (f == "increment") return "cannot increment: HTTP templates have no client sessions to deduplicate retries";
   if (f == "txn" || f == "cas-all" || f == "change") {
@@ -62,8 +62,8 @@ std::string why_not_able(const ClientSpec& client, const std::string& f, const s
       return why_not_able_by_adapter(client, f, read_mode);
     case ClientKind::etcd_v3:
       return why_not_able_by_etcd(f, read_mode);
-    case ClientKind::http:
-      return why_not_able_by_templates(client.http, f, read_mode);
+    case ClientKind::templated:
+      return why_not_able_by_templates(client.templates, f, read_mode);
   }
   return "";
 }

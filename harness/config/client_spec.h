@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/config/http_templates.h"
+#include "harness/config/client_templates.h"
 
 namespace ordeal::harness {
 
@@ -26,11 +26,11 @@ struct ClusterGuide {
   std::function<std::optional<std::string>()> leader{};
 };
 
-enum class ClientKind { raftd, etcd_v3, http, adapter };
+enum class ClientKind { raftd, etcd_v3, templated, adapter };
 
 struct ClientSpec {
   ClientKind kind = ClientKind::raftd;
-  HttpTemplates http{};                // for the kind http
+  ClientTemplates templates{};         // for the kind templated
   std::vector<std::string> adapter{};  // the adapter's command
   // What the adapter said it can do, and its read modes; empty: it was not asked.
   std::vector<std::string> operations{};

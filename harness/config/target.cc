@@ -6,12 +6,12 @@
 
 #include <boost/algorithm/string/replace.hpp>
 #include "harness/config/aliases.h"
-#include "harness/config/http_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/question_section.h"
 #include "harness/config/reader.h"
 #include "harness/config/suggestion.h"
+#include "harness/config/templates_section.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -85,7 +85,7 @@ std::string path_of(const Setting& setting) {
 ClientKind client_kind_of(const Setting& setting) {
   using enum ClientKind;
   return choice_of<ClientKind>(setting, "client",
-                               {{"raftd", raftd}, {"etcd-v3", etcd_v3}, {"http", http}, {"adapter", adapter}});
+                               {{"raftd", raftd}, {"etcd-v3", etcd_v3}, {"http", templated}, {"adapter", adapter}});
 }
 
 // ${here} stands for the folder of the file that contains it. It is the only variable: one adapter serves all nodes.
@@ -287,8 +287,8 @@ Target read_target(const Setting& setting) {
   if (const auto metrics = section.find("metrics")) target.metrics_path = path_of(*metrics);
   target.client.kind =
       client_kind_of(section.require("client", "specify the client type: http, adapter, etcd-v3 or raftd"));
-  if (target.client.kind == ClientKind::http) {
-    target.client.http = http_templates_of(section.require(
+  if (target.client.kind == ClientKind::templated) {
+    target.client.templates = client_templates_of(section.require(
         "http", "specify the requests that read and write a key; see configs/targets/etcd-v2.yaml for an example"));
   } else if (const auto http = section.find("http")) {
     refuse(*http, "requires client: http; change the client, or remove this key");

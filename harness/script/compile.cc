@@ -243,8 +243,8 @@ std::string why_skipped(const Step& step, const Target& target) {
 
 // Numbers are padded with leading zeros. That works where values are strings; in JSON they must be quoted.
 bool writes_large_values(const ClientSpec& client) {
-  if (client.kind != ClientKind::http) return client.kind == ClientKind::raftd;
-  const std::string& body = client.http.write.body;
+  if (client.kind != ClientKind::templated) return client.kind == ClientKind::raftd;
+  const std::string& body = client.templates.write.body;
   const std::size_t value = body.find("${value");
   return value != std::string::npos && (!body.starts_with("{") || body[value - 1] == '"');
 }

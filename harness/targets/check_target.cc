@@ -254,7 +254,7 @@ class Check {
         return {
             fmt::format("a {} returned the error {}. If this error only means that the node is not the leader, {}",
                         operation.f, own.error,
-                        client_.kind == ClientKind::http
+                        client_.kind == ClientKind::templated
                             ? "add a rule that matches it to `http.responses`, such as {is: not-leader, status: 503}"
                             : "make the adapter respond with the type fail and the error not-leader"),
             true};

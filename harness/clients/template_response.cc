@@ -1,4 +1,4 @@
-#include "harness/clients/http_answer.h"
+#include "harness/clients/template_response.h"
 
 #include <fmt/format.h>
 #include <re2/re2.h>
@@ -20,7 +20,7 @@ namespace json = boost::json;
 using checker::EventType;
 using checker::Value;
 using workloads::Operation;
-using Meaning = AnswerPattern::Meaning;
+using Meaning = ResponseRule::Meaning;
 
 // nullptr: the field does not exist or is null.
 const json::value* at_pointer(const json::value& body, const std::string& pointer) {
@@ -29,7 +29,7 @@ const json::value* at_pointer(const json::value& body, const std::string& pointe
   return found == nullptr || found->is_null() ? nullptr : found;
 }
 
-bool fits(const AnswerPattern& pattern, const HttpAnswer& answer, const json::value& body) {
+bool fits(const ResponseRule& pattern, const HttpAnswer& answer, const json::value& body) {
   if (pattern.status && *pattern.status != answer.status) return false;
   if (!pattern.text.empty() && answer.body.find(pattern.text) == std::string::npos) return false;
   if (pattern.field.empty()) return true;
@@ -53,7 +53,7 @@ std::optional<Value> value_of(std::string_view text, bool base64) {
 }
 
 // nullopt: there is no valid value.
-std::optional<Value> value_in(const std::string& answer, const json::value& body, const HttpTemplate& request) {
+std::optional<Value> value_in(const std::string& answer, const json::value& body, const OperationTemplate& request) {
   if (request.value.empty()) {
     std::string found = answer;
     if (!request.value_pattern.empty() &&
@@ -71,7 +71,7 @@ std::optional<Value> value_in(const std::string& answer, const json::value& body
 
 // Restates a response that matches a rule in the terms of classify.h, which are raftd's: 409 "mismatch", 404
 // "not_found". Other errors get no status, so that they cannot be mistaken for these two.
-Outcome outcome_by_rule(const AnswerPattern& rule, const Operation& operation, const HttpAnswer& answer,
+Outcome outcome_by_rule(const ResponseRule& rule, const Operation& operation, const HttpAnswer& answer,
                         std::optional<Value> result) {
   const auto error = [&](int status, bool definite, const std::string& code) {
     return classify_response(operation, {.reach = Reach::answered, .status = status}, std::nullopt, definite, code);
@@ -102,16 +102,16 @@ bool is_redirection(const HttpAnswer& answer) {
 
 }  // namespace
 
-Outcome http_outcome(const Operation& operation, const HttpTemplate& request, const HttpAnswer& answer) {
+Outcome template_outcome(const Operation& operation, const OperationTemplate& request, const HttpAnswer& answer) {
   if (answer.reach != Reach::answered) return classify_response(operation, answer, std::nullopt);
   const json::value body = json_or_null(answer.body);
   std::optional<Value> result = operation.f == "read" ? value_in(answer.body, body, request) : operation.value;
-  for (const AnswerPattern& rule : request.answers) {
+  for (const ResponseRule& rule : request.answers) {
     if (fits(rule, answer, body)) return outcome_by_rule(rule, operation, answer, std::move(result));
   }
   if (is_redirection(answer)) return {EventType::fail, operation.value, not_leader};
   // A 2xx is enough only if no rule describes success.
-  if (std::ranges::count(request.answers, Meaning::ok, &AnswerPattern::is) > 0) result.reset();
+  if (std::ranges::count(request.answers, Meaning::ok, &ResponseRule::is) > 0) result.reset();
   return classify_response(operation, answer, std::move(result));
 }
 

@@ -1,4 +1,4 @@
-// What an answer means according to the patterns in the target's file (config/http_templates.h). Pure; any thread.
+// What an answer means according to the patterns in the target's file (config/client_templates.h). Pure; any thread.
 //
 //   the first pattern that matches          decides
 //   none, 2xx, and no pattern says ok       ok; for a read only if the value is a text or a whole number
@@ -12,13 +12,14 @@
 #pragma once
 
 #include "harness/clients/client.h"
-#include "harness/config/http_templates.h"
+#include "harness/config/client_templates.h"
 #include "harness/http/http_message.h"
 
 namespace ordeal::harness {
 
 // For a read, write or cas of one key.
-Outcome http_outcome(const workloads::Operation& operation, const HttpTemplate& request, const HttpAnswer& answer);
+Outcome template_outcome(const workloads::Operation& operation, const OperationTemplate& request,
+                         const HttpAnswer& answer);
 
 // The value at the pointer in a JSON body, as a person would write it: 7, "7" and true become 7, 7 and true. nullopt:
 // there is none, or it is null.

@@ -13,7 +13,7 @@
 namespace ordeal::harness {
 
 // An answer matches if it satisfies every condition that is set.
-struct AnswerPattern {
+struct ResponseRule {
   enum class Meaning : std::uint8_t {
     ok,
     fail,        // it certainly did not and will not take effect
@@ -29,17 +29,17 @@ struct AnswerPattern {
   std::optional<std::string> equals;  // the value that the field must have; nullopt: see `there`
   bool there = false;                 // true: the field must exist and not be null; false: it must be missing or null
   std::string error;                  // the name of the fail or info in the history; empty: "http-503"
-  bool operator==(const AnswerPattern&) const = default;
+  bool operator==(const ResponseRule&) const = default;
 };
 
 // `url` (a path below the endpoint), `body` and the values of `headers` may use ${key}, ${value}, ${expected} and
 // ${version}, also in base64: ${key:base64}. In the url they are percent-encoded.
-struct HttpTemplate {
+struct OperationTemplate {
   std::string method = "GET";
   std::string url;
   std::string body;
   std::vector<std::pair<std::string, std::string>> headers;
-  std::vector<AnswerPattern> answers;  // the first one that matches decides
+  std::vector<ResponseRule> answers;  // the first one that matches decides
   // JSON pointers into a successful response, each with the text that it must have if it is there, such as ${key}.
   std::vector<std::pair<std::string, std::string>> echoes{};
   // For a read: a JSON pointer to the value, which must be a text or a whole number. Empty: the answer is plain text,
@@ -49,15 +49,15 @@ struct HttpTemplate {
   bool base64 = false;  // for a read: the value is encoded in base64
   // For a cas: a JSON pointer into the answer of a read that is sent before; empty: no read is sent.
   std::string version;
-  bool operator==(const HttpTemplate&) const = default;
+  bool operator==(const OperationTemplate&) const = default;
 };
 
-struct HttpTemplates {
-  std::map<std::string, HttpTemplate> reads;  // by read mode; always contains "linearizable"
-  HttpTemplate write;
-  std::optional<HttpTemplate> cas;         // a cas that expects a value
-  std::optional<HttpTemplate> cas_absent;  // a cas that expects that the key does not exist; set if `cas` is
-  bool operator==(const HttpTemplates&) const = default;
+struct ClientTemplates {
+  std::map<std::string, OperationTemplate> reads;  // by read mode; always contains "linearizable"
+  OperationTemplate write;
+  std::optional<OperationTemplate> cas;         // a cas that expects a value
+  std::optional<OperationTemplate> cas_absent;  // a cas that expects that the key does not exist; set if `cas` is
+  bool operator==(const ClientTemplates&) const = default;
 };
 
 }  // namespace ordeal::harness

@@ -2,12 +2,12 @@
 
 #pragma once
 
-#include "harness/config/http_templates.h"
+#include "harness/config/client_templates.h"
 #include "harness/config/reader.h"
 
 namespace ordeal::harness {
 
 // Throws ConfigError.
-HttpTemplates http_templates_of(const Setting& setting);
+ClientTemplates client_templates_of(const Setting& setting);
 
 }  // namespace ordeal::harness

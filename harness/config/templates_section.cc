@@ -1,4 +1,4 @@
-#include "harness/config/http_section.h"
+#include "harness/config/templates_section.h"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,7 @@
 namespace ordeal::harness {
 namespace {
 
-using Meaning = AnswerPattern::Meaning;
+using Meaning = ResponseRule::Meaning;
 using VariableNames = std::vector<std::string_view>;
 
 constexpr std::string_view encoded = ":base64";
@@ -65,9 +65,9 @@ std::string pointer_of(const Setting& setting) {
   return pointer;
 }
 
-AnswerPattern pattern_of(const Setting& setting, const VariableNames& allowed) {
+ResponseRule pattern_of(const Setting& setting, const VariableNames& allowed) {
   const Section section(setting, {"is", "status", "text", "field", "equals", "exists", "error"});
-  AnswerPattern pattern;
+  ResponseRule pattern;
   const std::string is =
       one_of(section.require("is", "specify the outcome of a matching response, such as fail"), "outcome", allowed);
   pattern.is = meanings.at(is);
@@ -101,8 +101,8 @@ AnswerPattern pattern_of(const Setting& setting, const VariableNames& allowed) {
   return pattern;
 }
 
-std::vector<AnswerPattern> patterns_of(const Setting& setting, const VariableNames& allowed) {
-  std::vector<AnswerPattern> patterns;
+std::vector<ResponseRule> patterns_of(const Setting& setting, const VariableNames& allowed) {
+  std::vector<ResponseRule> patterns;
   for (const Setting& item : items_of(setting, "[{is: fail, status: 503}]")) {
     patterns.push_back(pattern_of(item, allowed));
   }
@@ -130,7 +130,7 @@ std::vector<std::pair<std::string, std::string>> echoes_of(const Setting& settin
 }
 
 // Reads where the value stands: a JSON pointer, `text` for the whole answer, or a pattern.
-void read_place_of_value(const Setting& setting, HttpTemplate& request) {
+void read_place_of_value(const Setting& setting, OperationTemplate& request) {
   if (setting.node.kind == YamlNode::Kind::map) {
     const Section section(setting, {"matches"});
     const Setting pattern =
@@ -144,14 +144,14 @@ void read_place_of_value(const Setting& setting, HttpTemplate& request) {
 // Settings that apply to all requests.
 struct Common {
   std::vector<std::pair<std::string, std::string>> headers;
-  std::vector<AnswerPattern> answers;
+  std::vector<ResponseRule> answers;
 };
 
-HttpTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
+OperationTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
   VariableNames keys{"method", "url", "body", "headers", "responses", "echoes"};
   keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
   const Section section(setting, keys);
-  HttpTemplate request;
+  OperationTemplate request;
   std::set<std::string> used;
   VariableNames variables = kind.variables;
   if (const auto version = section.find("version")) request.version = pointer_of(*version);
@@ -185,8 +185,8 @@ HttpTemplate request_template(const Setting& setting, const Kind& kind, const Co
   return request;
 }
 
-HttpTemplate read_of(const Setting& setting, const Common& common) {
-  HttpTemplate read = request_template(setting, read_kind, common);
+OperationTemplate read_of(const Setting& setting, const Common& common) {
+  OperationTemplate read = request_template(setting, read_kind, common);
   if (find(setting.node, "value") == nullptr) {
     refuse(setting,
            "missing key \"value\"; specify a JSON pointer into the response, or value: text if the whole body is the "
@@ -195,10 +195,10 @@ HttpTemplate read_of(const Setting& setting, const Common& common) {
   return read;
 }
 
-HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& common) {
-  HttpTemplate cas = request_template(setting, kind, common);
+OperationTemplate cas_of(const Setting& setting, const Kind& kind, const Common& common) {
+  OperationTemplate cas = request_template(setting, kind, common);
   // A target that may compare with old data must call that a fail, since a mismatch counts as a linearizable read.
-  const auto rejects = [](const AnswerPattern& one) { return one.is == Meaning::mismatch || one.is == Meaning::fail; };
+  const auto rejects = [](const ResponseRule& one) { return one.is == Meaning::mismatch || one.is == Meaning::fail; };
   if (std::none_of(cas.answers.begin(), cas.answers.end() - std::ssize(common.answers), rejects)) {
     refuse(setting,
            "no rule recognizes a failed comparison; add one, such as responses: [{is: mismatch, status: 412}]");
@@ -208,7 +208,7 @@ HttpTemplate cas_of(const Setting& setting, const Kind& kind, const Common& comm
 
 }  // namespace
 
-HttpTemplates http_templates_of(const Setting& setting) {
+ClientTemplates client_templates_of(const Setting& setting) {
   VariableNames keys{"headers", "responses", "read", "write", "cas", "cas-absent"};
   std::vector<std::string> of_modes;
   for (const std::string& mode : workloads::read_modes()) {
@@ -220,7 +220,7 @@ HttpTemplates http_templates_of(const Setting& setting) {
   std::set<std::string> unused;
   if (const auto headers = section.find("headers")) common.headers = headers_of(*headers, {}, unused);
   if (const auto answers = section.find("responses")) common.answers = patterns_of(*answers, write_kind.meanings);
-  HttpTemplates templates;
+  ClientTemplates templates;
   templates.reads["linearizable"] =
       read_of(section.require("read", "specify the request for a linearizable read of a key"), common);
   for (const std::string& key : of_modes) {
