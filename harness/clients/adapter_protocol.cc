@@ -193,7 +193,7 @@ std::string what_is_missing(const AdapterAbilities& abilities, const workloads::
   const auto does_itself = [&](const workloads::Example& one) { return abilities.does_itself(one.operation.f); };
   if (std::ranges::all_of(examples, does_itself)) return "";
   for (const std::string& operation : workloads::requests_of(workload)) {
-    if (contains(abilities.operations, operation)) continue;
+    if (contains(abilities.operations, operation == "cas-absent" ? "cas" : operation)) continue;
     return fmt::format("workload {} needs the operation {}, but the adapter supports only {}",
                        workloads::name_of(workload), operation, fmt::join(abilities.operations, ", "));
   }

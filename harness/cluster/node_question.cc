@@ -195,6 +195,10 @@ std::string as_said(const Question& question) {
       return question.send.empty()
                  ? fmt::format("connecting to {}", question.address)
                  : fmt::format("sending \"{}\" to {}", printable(question.send, 40), question.address);
+    case Question::Way::resp:
+      return fmt::format("sending {} to {}", fmt::join(question.command, " "), question.address);
+    case Question::Way::grpc:
+      return fmt::format("calling {}{}", question.address, question.request.url);
     case Question::Way::command:
       return fmt::format("{}", fmt::join(question.command, " "));
   }

@@ -59,7 +59,7 @@ std::string why_not_able(const ClientSpec& client, const std::string& f, const s
     case ClientKind::raftd:
       return "";
     case ClientKind::adapter:
-      return why_not_able_by_adapter(client, f, read_mode);
+      return why_not_able_by_adapter(client, f == "cas-absent" ? "cas" : f, read_mode);
     case ClientKind::etcd_v3:
       return why_not_able_by_etcd(f, read_mode);
     case ClientKind::templated:

@@ -1,5 +1,4 @@
-// Templates for the requests of clients with `client: http`, and how to understand the answers. Plain values; any
-// thread.
+// The requests of a client that the target file describes, and the rules for its responses. Plain values; any thread.
 
 #pragma once
 
@@ -12,7 +11,12 @@
 
 namespace ordeal::harness {
 
-// An answer matches if it satisfies every condition that is set.
+enum class Protocol : std::uint8_t { http, resp, lines, grpc, cli };  // see protocol.h
+
+// The keys that the target accepts (clients/key_mapping.h).
+enum class KeyFormat : std::uint8_t { any, alphanumeric, integer };
+
+// A response matches if it satisfies every condition that is set.
 struct ResponseRule {
   enum class Meaning : std::uint8_t {
     ok,
@@ -24,11 +28,13 @@ struct ResponseRule {
     impossible,  // no correct system gives this response to the request
   } is = Meaning::ok;
   std::optional<int> status;
-  std::string text;                   // must occur in the body; empty: no condition
-  std::string field;                  // a JSON pointer into the body; empty: no condition
-  std::optional<std::string> equals;  // the value that the field must have; nullopt: see `there`
-  bool there = false;                 // true: the field must exist and not be null; false: it must be missing or null
-  std::string error;                  // the name of the fail or info in the history; empty: "http-503"
+  std::string text;                     // must occur in the body; empty: no condition
+  std::string field;                    // a JSON pointer into the body; empty: no condition
+  std::optional<std::string> equals;    // the value that the field must have; nullopt: see `there`
+  bool there = false;                   // true: the field must exist and not be null; false: it must be missing or null
+  std::string error;                    // the name of the fail or info in the history; empty: "http-503"
+  std::string matches{};                // a regular expression that must match in the body; empty: no condition
+  std::optional<std::string> leader{};  // for not_leader: a JSON pointer or a pattern that finds the leader in the body
   bool operator==(const ResponseRule&) const = default;
 };
 
@@ -36,8 +42,9 @@ struct ResponseRule {
 // ${version}, also in base64: ${key:base64}. In the url they are percent-encoded.
 struct OperationTemplate {
   std::string method = "GET";
-  std::string url;
-  std::string body;
+  std::string url;                       // for gRPC: /SERVICE/METHOD
+  std::string body;                      // for lines: the request; for cli: standard input
+  std::vector<std::string> arguments{};  // for RESP and cli: the command
   std::vector<std::pair<std::string, std::string>> headers;
   std::vector<ResponseRule> answers;  // the first one that matches decides
   // JSON pointers into a successful response, each with the text that it must have if it is there, such as ${key}.
@@ -48,7 +55,7 @@ struct OperationTemplate {
   std::string value_pattern;
   bool base64 = false;  // for a read: the value is encoded in base64
   // For a cas: a JSON pointer into the answer of a read that is sent before; empty: no read is sent.
-  std::string version;
+  std::string version;  // without a leading slash: a regular expression with a group
   bool operator==(const OperationTemplate&) const = default;
 };
 
@@ -56,7 +63,12 @@ struct ClientTemplates {
   std::map<std::string, OperationTemplate> reads;  // by read mode; always contains "linearizable"
   OperationTemplate write;
   std::optional<OperationTemplate> cas;         // a cas that expects a value
-  std::optional<OperationTemplate> cas_absent;  // a cas that expects that the key does not exist; set if `cas` is
+  std::optional<OperationTemplate> cas_absent;  // a cas that expects that the key does not exist
+  Protocol protocol = Protocol::http;
+  KeyFormat keys = KeyFormat::any;
+  std::string until = "\n";  // for lines: a regular expression that matches the end of a response
+  bool reconnect = false;    // for lines: each request has a connection of its own
+  std::string proto{};       // for gRPC: the file that defines the service; empty: ask the server by reflection
   bool operator==(const ClientTemplates&) const = default;
 };
 

@@ -23,12 +23,14 @@ struct RequestTemplate {
 // One of three ways: an HTTP request, whose answer is the body; a TCP connection, whose answer is what comes until the
 // node closes it or is silent for a while; or a command, whose answer is its output if the exit status is 0.
 struct Question {
-  enum class Way : std::uint8_t { http, tcp, command };
+  enum class Way : std::uint8_t { http, tcp, command, resp, grpc };
   Way way = Way::http;
   RequestTemplate request{.method = "GET", .url = {}};
   std::string address{};               // for tcp: "${ip}:2181"
   std::string send{};                  // for tcp: what is sent at once; empty: being connected is answer enough
   std::vector<std::string> command{};  // runs in the node's namespaces and folder, with its environment
+  // RESP sends `command` to `address`. gRPC sends `request.body` to the method `request.url` at `address`.
+  std::string proto{};  // for grpc: the file that defines the service; empty: ask the server by reflection
   bool operator==(const Question&) const = default;
 };
 

@@ -75,6 +75,7 @@ struct StatusReading {
   std::string body{};
   std::map<std::string, StatusField> fields{};  // keyed by raftd's names: role, term, commit_index, ...
   std::optional<LeaderProbe> leader{};          // what a leader answers, if no field tells the role
+  std::optional<Question> probe{};              // a RESP or gRPC request, which replaces the request to the endpoint
   bool operator==(const StatusReading&) const = default;
 };
 

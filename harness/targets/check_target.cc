@@ -124,7 +124,7 @@ class Check {
     const auto has = [](const std::vector<std::string>& words, const std::string& word) {
       return std::ranges::find(words, word) != words.end();
     };
-    if (!has(adapter_.operations, f)) return "the adapter does not support " + f;
+    if (!has(adapter_.operations, f == "cas-absent" ? "cas" : f)) return "the adapter does not support " + f;
     return f == "read" && !has(adapter_.reads, "linearizable") ? "the adapter does not support linearizable reads" : "";
   }
 
