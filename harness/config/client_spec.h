@@ -24,6 +24,9 @@ struct ClusterGuide {
   std::vector<NodePlace> nodes;
   // The node that is known to lead; called from any thread; empty: there is no way to know.
   std::function<std::optional<std::string>()> leader{};
+  // Evidence for inferring the leader; called from any thread; empty: none is needed. `named` may be empty.
+  std::function<void(const std::string& node, const std::string& named)> on_not_leader{};
+  std::function<void(const std::string& node)> on_write_accepted{};
 };
 
 enum class ClientKind { raftd, etcd_v3, templated, adapter };

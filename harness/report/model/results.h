@@ -111,8 +111,9 @@ struct Results {
   std::map<std::string, OutcomeCounts> operations;  // by f
   std::map<std::string, std::uint64_t> errors;      // by Event::error
   Latencies latencies;
-  std::map<std::string, FaultCounts> faults;  // by to_string(fault): "partition halves", "kill leader"
-  std::chrono::nanoseconds longest_stall{0};  // without an ok return while load was on, its edges included
+  std::map<std::string, FaultCounts> faults;        // by to_string(fault): "partition halves", "kill leader"
+  std::chrono::nanoseconds longest_stall{0};        // without an ok return while load was on, its edges included
+  std::vector<std::string> leader_inferred_from{};  // "redirects", "traffic"; empty: no leader was inferred
   std::vector<NodeExit> exits;
   std::vector<std::string> suspects;  // what happened around the impossible operation (suspects.h)
   std::optional<SeenViolation> seen_online;
