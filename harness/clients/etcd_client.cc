@@ -6,10 +6,10 @@
 #include <boost/asio/io_context.hpp>
 #include <cassert>
 
-#include "harness/clients/base64.h"
 #include "harness/clients/etcd_answer.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
+#include "harness/http/base64.h"
 
 namespace ordeal::harness {
 namespace {

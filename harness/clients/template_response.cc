@@ -7,11 +7,11 @@
 #include <boost/json/value.hpp>
 #include <utility>
 
-#include "harness/clients/base64.h"
 #include "harness/clients/classify.h"
 #include "harness/clients/client.h"
 #include "harness/clients/wire_value.h"
 #include "harness/cluster/json_field.h"
+#include "harness/http/base64.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/clients/base64.h"
 #include "harness/clients/classify.h"
 #include "harness/clients/template_response.h"
 #include "harness/clients/wire_value.h"
+#include "harness/http/base64.h"
 #include "harness/http/url.h"
 
 namespace ordeal::harness {

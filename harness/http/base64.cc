@@ -1,4 +1,4 @@
-#include "harness/clients/base64.h"
+#include "harness/http/base64.h"
 
 #include <boost/beast/core/detail/base64.hpp>
 

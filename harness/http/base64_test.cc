@@ -1,4 +1,4 @@
-#include "harness/clients/base64.h"
+#include "harness/http/base64.h"
 
 #include <gtest/gtest.h>
 
