@@ -34,7 +34,9 @@ struct NodeProbes {
   std::string ready_matches{};
   std::optional<LeaderProbe> claim{};
   std::optional<StatusReading> reading{};
+  bool tls = false;  // of the endpoint
 
+  std::string origin() const { return (tls ? "https://" : "http://") + endpoint; }
   bool same_request(ProbeKind a, ProbeKind b) const {
     return requests.contains(a) && requests.contains(b) && requests.at(a).question == requests.at(b).question;
   }

@@ -37,6 +37,7 @@
 
 namespace ordeal::harness {
 
+struct CapturedValue;
 struct NodeDescription;
 
 class NodeProcesses : public nemesis::Cluster {
@@ -50,6 +51,7 @@ class NodeProcesses : public nemesis::Cluster {
     std::function<void(const nemesis::Node&)> program_ended{};  // one program of it was killed alone, and starts again
     std::function<void(const nemesis::Node&)> emptied{};        // the node's data folder was emptied, between two lives
     decltype(NodeQuestion::elsewhere) ask_elsewhere{};          // for a derived class whose nodes run on other machines
+    std::function<void(const CapturedValue&)> captured{};
   };
 
   // `binary`: what find_binary() found. A network_namespace of -1 in a node means that it stays in the present one
@@ -72,6 +74,12 @@ class NodeProcesses : public nemesis::Cluster {
   void await_ready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   // Fills in the node's values. Throws ClusterError if a command's program is not found.
   NodeQuestion question(const nemesis::Node& node, const Question& question) const;
+  NodeQuestion question(const nemesis::Node& node, const Question& question, const MemberVariables& member) const;
+  // Tries a setup step once, and stores what it captures. Returns the request and why it failed; empty: it succeeded.
+  boost::asio::awaitable<std::string> try_step(nemesis::Node node, SetupStep step, std::chrono::milliseconds timeout);
+  std::string try_step_and_wait(const nemesis::Node& node, const SetupStep& step, std::chrono::milliseconds timeout);
+  void store_captured(const CapturedValue& value);  // without calling the listener
+  std::shared_ptr<const ClusterAccess> access() const { return access_; }
   NodeProbes probes_of(const nemesis::Node& name) const;
   // Sends SIGCONT and the target's stop signal to every node, and SIGKILL to what is left after `grace`. These exits
   // are expected. Returns the nodes that had to be killed. Afterwards nothing can be started.
@@ -160,6 +168,12 @@ class NodeProcesses : public nemesis::Cluster {
   Node& at(const nemesis::Node& name) const;
   std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   void launch_one(Node& node);
+  void prepare_node(const Node& node, const Target& target, const NodeVariables& variables, bool first);
+  void begin_start_steps(Node& node);
+  boost::asio::awaitable<void> run_start_steps(Node& node, pid_t life, std::vector<SetupStep> steps);
+  boost::asio::awaitable<std::string> poll_until_ready(const Node& node, std::chrono::milliseconds pause,
+                                                       std::chrono::steady_clock::time_point deadline,
+                                                       std::function<bool()> lives);
   std::uintmax_t empty_data(Node& node);
   void require_startable(Node& node);
   void watch(Node& node, os::Process process);
@@ -178,6 +192,7 @@ class NodeProcesses : public nemesis::Cluster {
   std::atomic<int> next_number_;
   std::atomic<bool> controls_clocks_ = false;
   std::vector<std::unique_ptr<Node>> nodes_;  // elements are never added or removed later
+  std::shared_ptr<ClusterAccess> access_;
   std::unique_ptr<ClusterObserver> observer_;
 
   std::mutex starting_;  // held while a node starts; taken before mutex_

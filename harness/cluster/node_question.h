@@ -16,10 +16,12 @@
 namespace ordeal::harness {
 
 class HttpConnection;
+class TlsContext;
 
 struct ProbeUrl {
   std::string address;  // "10.77.0.1:8100"
   std::string target;   // "/status"
+  bool tls = false;
 };
 
 // Parses "http://10.77.0.1:8100/status". Throws ClusterError, saying what is wrong.
@@ -41,6 +43,7 @@ struct NodeQuestion {
   // For a node on another machine: runs a command there, if it names the node's folder. Other commands run here, beside
   // the target's file, and reach the node by its address.
   std::function<boost::asio::awaitable<ProbeAnswer>(const NodeQuestion&, std::chrono::milliseconds)> elsewhere{};
+  std::shared_ptr<const TlsContext> tls{};  // required for https:// and tls://
 };
 
 // Throws ClusterError if the question's address is invalid, and says what is wrong.

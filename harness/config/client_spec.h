@@ -13,6 +13,7 @@
 namespace ordeal::harness {
 
 class Adapter;
+class ClusterAccess;
 
 struct NodePlace {
   std::string node;      // "n1"
@@ -39,7 +40,8 @@ struct ClientSpec {
   std::vector<std::string> operations{};
   std::vector<std::string> reads{};
   std::shared_ptr<Adapter> running{};  // the running adapter (harness/run/load/run_adapter.h); only during a run
-  std::shared_ptr<const ClusterGuide> guide{};  // only during a run
+  std::shared_ptr<const ClusterGuide> guide{};    // only during a run
+  std::shared_ptr<const ClusterAccess> access{};  // only during a run
   bool operator==(const ClientSpec&) const = default;
 };
 

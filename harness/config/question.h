@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/config/access.h"
+
 namespace ordeal::harness {
 
 // An HTTP request to a node.
@@ -17,6 +19,7 @@ struct RequestTemplate {
   std::string method = "POST";
   std::string url;
   std::string body{};  // JSON; empty: none
+  std::vector<HeaderTemplate> headers{};
   bool operator==(const RequestTemplate&) const = default;
 };
 
@@ -69,15 +72,25 @@ struct LeaderProbe {
   bool operator==(const LeaderProbe&) const = default;
 };
 
+// A value that a setup step takes from its response.
+struct Capture {
+  std::string name;
+  std::string field{};    // a JSON field or pointer, or ...
+  std::string matches{};  // ... a regular expression whose first group is the value
+  bool secret = true;
+  bool operator==(const Capture&) const = default;
+};
+
 // A step that is needed to form a cluster of the nodes. It is repeated until it succeeds.
 struct SetupStep {
-  enum class When : std::uint8_t { before_start, first_ready, all_ready };
+  enum class When : std::uint8_t { before_start, first_ready, all_ready, each_start };
   When when = When::all_ready;
   bool at_each = false;  // at every node, one after the other; false: only at the first
   Question question;
   int status = 0;         // only for http; 0: any status from 200 to 299
   std::string matches{};  // as in ReadyProbe
   std::chrono::nanoseconds within = std::chrono::seconds(10);
+  std::vector<Capture> captures{};
   bool operator==(const SetupStep&) const = default;
 };
 

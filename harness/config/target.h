@@ -76,6 +76,7 @@ struct StatusReading {
   std::map<std::string, StatusField> fields{};  // keyed by raftd's names: role, term, commit_index, ...
   std::optional<LeaderProbe> leader{};          // what a leader answers, if no field tells the role
   std::optional<Question> probe{};              // a RESP or gRPC request, which replaces the request to the endpoint
+  std::vector<HeaderTemplate> headers{};
   bool operator==(const StatusReading&) const = default;
 };
 
@@ -117,6 +118,9 @@ struct Target {
   std::string metrics_path{};                     // the same as status_path, for metrics in Prometheus' text format
   ClientSpec client;
   std::string endpoint;  // what the client talks to: "${ip}:8100"
+  TlsSpec tls{};
+  std::vector<HeaderTemplate> headers{};  // for every HTTP request; they use no variables but captured values
+  bool peers_encrypted = false;           // packets between the nodes do not show the keys of entries
   // The TCP port between the target's nodes; without it, the port in `member` is used.
   std::optional<std::uint16_t> peer_port;
   std::optional<ChangeRequest> transfer;  // asks the leader to hand the leadership to ${member.id}
