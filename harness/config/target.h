@@ -87,6 +87,14 @@ struct NodeProgram {
   bool operator==(const NodeProgram&) const = default;
 };
 
+// How fast a build is, as measured or declared. A zero is unknown, and scales nothing (pace.h).
+struct Calibration {
+  std::chrono::nanoseconds startup{0};   // from the start of the first node until the cluster is set up
+  std::chrono::nanoseconds failover{0};  // from the leader's failure to the next successful write
+  double rate = 0;                       // successful writes per second
+  bool operator==(const Calibration&) const = default;
+};
+
 inline constexpr std::string_view timing_knob = "timing";
 
 struct Target {
@@ -110,6 +118,11 @@ struct Target {
   // The silence of a leader after which the first node stands for election, by the choices of the knob `timing`; by ""
   // where no choice is made. Empty: not told.
   std::map<std::string, std::chrono::nanoseconds> election_timeouts{};
+  std::optional<Calibration> calibration{};  // nullopt: still to be measured
+  nemesis::Range<int> nodes{1, 250};         // the cluster sizes that work, including spares
+  bool is_volatile = false;                  // it keeps nothing on disk, so no node may ever be restarted
+  std::vector<std::string> unsupported_workloads{}, unsupported_faults{};
+  std::string build{};  // the file or directory that identifies the build; empty: derived from the command
   std::optional<LeaderProbe> leader;
   // Where a node reports its status, relative to its endpoint: "/status"; by TCP: the text that is sent. Empty:
   // nowhere.
@@ -155,6 +168,8 @@ struct TargetFile {
 };
 TargetFile load_target_file(const std::string& name, const std::filesystem::path& config_folder);
 Target load_target(const std::string& name, const std::filesystem::path& config_folder);
+// As if the file declared this calibration, unless it declares its own.
+TargetFile with_calibration(TargetFile file, const Calibration& calibration);
 
 std::vector<std::string> names_of_programs(const Target& target);  // empty: it names none
 
