@@ -37,7 +37,7 @@ NodeDisk::~NodeDisk() {
   for (std::thread& worker : state_->workers) worker.join();
 }
 
-int NodeDisk::begin_life() {
+int NodeDisk::begin_life(std::function<void(pid_t)>) {
   state_->end_life();
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
