@@ -42,7 +42,6 @@ constexpr std::string_view corruptible_cure =
 
 const AbilityRow& row_of(Ability ability) {
   static constexpr AbilityRow table[] = {
-      {Ability::leader, [](const Target& target) { return target.leader.has_value(); }, "leader", "add a leader probe"},
       {Ability::transfer, [](const Target& target) { return target.transfer.has_value(); }, "transfer",
        "add the leadership transfer request"},
       {Ability::members, [](const Target& target) { return target.members.has_value(); }, "members",
@@ -87,7 +86,6 @@ std::string unknown_program(const nemesis::FaultSpec& fault, const Target& targe
 std::string_view missing_for(nemesis::EventKind event, const Target& target) {
   using nemesis::EventKind;
   if (event == EventKind::behind && target.status_path.empty()) return "status";
-  if ((event == EventKind::elected || event == EventKind::append) && !target.leader) return "leader";
   return event == EventKind::append && !target.peer_port ? "peer-port" : "";
 }
 
@@ -117,8 +115,7 @@ bool reports(const Target& target, const std::string& field) {
 
 std::string missing_for(const Mentioned& mentioned, const Target& target) {
   for (const std::string& field : mentioned.fields) {
-    const bool is_derived =
-        (field == "state_hash" && reports(target, "applied_index")) || (field == "role" && target.leader);
+    const bool is_derived = (field == "state_hash" && reports(target, "applied_index")) || field == "role";
     if (!is_derived && !reports(target, field)) return target.status_path.empty() ? "status" : "status." + field;
   }
   return mentioned.metrics && target.metrics_path.empty() ? "metrics" : "";
@@ -127,8 +124,7 @@ std::string missing_for(const Mentioned& mentioned, const Target& target) {
 std::string why_unsupported(const nemesis::Trigger& trigger, const Target& target) {
   for (const nemesis::Event& event : trigger.events) {
     const Mentioned mentioned = mentioned_in(event);
-    std::string key = missing_for(mentioned, target).append(missing_for(event.kind, target));
-    if (!target.leader && mentioned.nodes.contains(std::string(current_leader_name))) key = "leader";
+    const std::string key = missing_for(mentioned, target).append(missing_for(event.kind, target));
     if (key.empty()) continue;
     return fmt::format("target {}: the event {} cannot be detected without {}; add it to the target file", target.name,
                        event.kind == nemesis::EventKind::condition ? event.text : nemesis::name_of(event.kind), key);

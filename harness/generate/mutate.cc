@@ -102,7 +102,7 @@ class Mutator {
   void add_fault() {
     const auto [begin, end] = std::minmax({random_position(), random_position()});
     const Names node{random_node(begin)}, peer{random_node(begin)};
-    const std::uint64_t kind = random_.below(target_.transfer && target_.leader ? 7 : 6);
+    const std::uint64_t kind = random_.below(target_.transfer ? 7 : 6);
     if (kind == 0) builder_.heal(builder_.kill(node));
     if (kind == 1) builder_.heal(builder_.pause(node));
     if (kind == 2) builder_.heal(builder_.fail_power(node, /*torn=*/random_.heads()));
