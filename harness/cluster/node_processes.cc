@@ -103,6 +103,12 @@ std::filesystem::path NodeProcesses::hosts_file(const nemesis::Node& node) const
   return at(node).description.sandbox.hosts;
 }
 
+std::optional<std::uint16_t> NodeProcesses::peer_port(const nemesis::Node& node) const {
+  const std::string& name = target_.loopback.peer_port;
+  if (name.empty() || node == nemesis::clients_name) return target_.peer_port;
+  return at(node).description.variables.ports.at(node).at(name);
+}
+
 nemesis::NodeDisk* NodeProcesses::disk(const nemesis::Node& node) const {
   return at(node).disk.get();
 }

@@ -118,7 +118,7 @@ class NodeProcesses : public nemesis::Cluster {
   std::string address(const nemesis::Node& node) const override;
   int network_namespace(const nemesis::Node& node) const override;
   std::filesystem::path hosts_file(const nemesis::Node& node) const override;
-  std::optional<std::uint16_t> peer_port() const override { return target_.peer_port; }
+  std::optional<std::uint16_t> peer_port(const nemesis::Node& node) const override;
   int stop_signal() const override { return target_.stop_signal; }
   std::filesystem::path data_folder(const nemesis::Node& node) const override;
   nemesis::NodeDisk* disk(const nemesis::Node& node) const override;

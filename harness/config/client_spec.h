@@ -16,8 +16,9 @@ class Adapter;
 class ClusterAccess;
 
 struct NodePlace {
-  std::string node;      // "n1"
-  std::string endpoint;  // "10.77.0.1:8100"
+  std::string node;                  // "n1"
+  std::string endpoint;              // "10.77.0.1:8100"
+  std::vector<std::string> ports{};  // those that identify the node, if all nodes share the loopback address
 };
 
 // Tells clients which other node to ask when a node says that it does not lead.

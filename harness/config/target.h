@@ -53,12 +53,31 @@ struct MemberRequests {
 // Settings that a plan may change: for each knob its choices, and the words that each choice adds to the command.
 using Knobs = std::map<std::string, std::map<std::string, std::vector<std::string>>>;
 
+// The ports on which the nodes of a target listen at 127.0.0.1.
+struct Loopback {
+  std::map<std::string, std::vector<int>> ports{};  // by name: those of n1, n2, ...; the last step continues
+  std::string peer_port{};                          // the name of the port for traffic between nodes; empty: none
+  bool operator==(const Loopback&) const = default;
+};
+
+// How nodes run from a container image. The image's path takes the place of the target's binary.
+struct ImageSpec {
+  std::string tag{};                                  // empty: the only image at that path
+  std::string program{};                              // replaces the image's entrypoint, unless it is empty
+  bool default_arguments = false;                     // the target has no command, so the image's CMD applies
+  std::optional<int> user{};                          // nullopt: the image's
+  std::optional<std::vector<std::string>> volumes{};  // directories that are stored in ${data}; nullopt: the image's
+  std::map<std::string, std::string> mounts{};        // paths on this machine, by their paths in the image
+  bool operator==(const ImageSpec&) const = default;
+};
+
 // Another version of the target, or the same one with other settings. Nodes of both must be able to work together.
 struct OtherVersion {
   std::string binary;                                // looked up like the target's; empty: the same
   std::vector<std::string> command{};                // empty: as for the target
   std::vector<std::string> words{};                  // added to the command
   std::map<std::string, std::string> environment{};  // added to that of the target
+  std::optional<ImageSpec> image{};                  // set if the target has one
   bool operator==(const OtherVersion&) const = default;
 };
 
@@ -101,6 +120,8 @@ struct Target {
   std::string name;
   std::string binary;        // looked up beside `ordeal`, then on PATH; or a path
   std::string install_hint;  // shown if the program is not found
+  std::optional<ImageSpec> image{};
+  std::string directory{};  // the working directory of a node; empty: the default
   std::optional<VersionProbe> version{};
   std::vector<std::string> command;                  // command[0] usually ${binary}
   std::vector<std::string> words_of_first{};         // added for the first node, which starts the cluster ...
@@ -136,6 +157,7 @@ struct Target {
   bool peers_encrypted = false;           // packets between the nodes do not show the keys of entries
   // The TCP port between the target's nodes; without it, the port in `member` is used.
   std::optional<std::uint16_t> peer_port;
+  Loopback loopback{};
   std::optional<ChangeRequest> transfer;  // asks the leader to hand the leadership to ${member.id}
   std::optional<MemberRequests> members;
   std::optional<OtherVersion> upgrade{};

@@ -16,11 +16,14 @@
 //   ${node-count}                              the number of nodes in ${nodes:...}
 //   ${tls.ca}, ${tls.cert}, ${tls.key}         the paths of the node's generated PEM files
 //   ${captured.NAME}                           a value that a setup step has captured; empty until then
+//   ${port.NAME}                               a loopback port; also after first. and member., and in node lists
 //   ${here}                                    the folder of the file that contains it; replaced when the file is read
 
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -51,6 +54,7 @@ struct NodeVariables {
   std::vector<MemberVariables> cluster{};  // including the node itself, sorted by name
   // Looks up a captured value by its name without the prefix. May be empty.
   std::function<std::optional<std::string>(const std::string&)> captured{};
+  std::map<std::string, std::map<std::string, std::uint16_t>> ports{};  // loopback ports, by node and name
 };
 
 // The variables that a template may use.

@@ -30,7 +30,7 @@ struct Strike {
   std::shared_ptr<Impairment> impairment;
 
   bool means(const PacketView& packet) const {
-    const bool port = !link.port || packet.source_port == *link.port || packet.destination_port == *link.port;
+    const bool port = !link.to_port || packet.source_port == link.from_port || packet.destination_port == link.to_port;
     return packet.source == source && port;
   }
 };

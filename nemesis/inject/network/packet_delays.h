@@ -21,8 +21,8 @@ namespace ordeal::nemesis {
 // A directed link, with a condition for its packets.
 struct StruckLink {
   Node from, to;
-  std::string from_address;                          // IPv4
-  std::optional<std::uint16_t> port = std::nullopt;  // only packets from or to that port
+  std::string from_address;                             // IPv4
+  std::optional<std::uint16_t> from_port{}, to_port{};  // if set: only packets that have either of them
 };
 
 class PacketDelays {

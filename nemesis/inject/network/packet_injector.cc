@@ -85,7 +85,10 @@ Evidence PacketInjector::inject(std::uint64_t id, const Fault& fault, const Aim&
     for (auto& [receiver, rules] : by_receiver) {
       rules.queue = delays_.listen(receiver, cluster_.network_namespace(receiver));
       for (const Node& sender : aim.links.at(receiver))
-        delays_.strike(id, {sender, receiver, cluster_.address(sender), rules_.port_of(packets.scope)}, packets);
+        delays_.strike(id,
+                       {sender, receiver, cluster_.address(sender), rules_.port_of(sender, packets.scope),
+                        rules_.port_of(receiver, packets.scope)},
+                       packets);
     }
     rules_.add(id, by_receiver);
   } catch (const std::runtime_error& error) {
