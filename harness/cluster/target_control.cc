@@ -123,7 +123,7 @@ nemesis::Reply TargetControl::add(const nemesis::Node& asked, const nemesis::Nod
     const std::lock_guard lock(mutex_);
     announced_[node] = number;
   }
-  return send(target_.members->add, asked, {.node = node, .server = std::to_string(number), .voter = false}, within);
+  return send(*target_.members->add, asked, {.node = node, .server = std::to_string(number), .voter = false}, within);
 }
 
 nemesis::Reply TargetControl::promote(const nemesis::Node& asked, const nemesis::Member& member, Within within) {

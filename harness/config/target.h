@@ -42,11 +42,15 @@ struct MemberList {
 // How servers are added, removed and promoted, one at a time, by requests to the leader.
 struct MemberRequests {
   MemberList list;
-  ChangeRequest add;
-  std::optional<ChangeRequest> promote;  // nullopt: a server votes as soon as it was added
+  std::optional<ChangeRequest> add;      // nullopt: a new server joins by its command line or configuration
+  std::optional<ChangeRequest> promote;  // nullopt: a new server becomes a voter without a request
   ChangeRequest remove;
-  std::vector<std::string> join;  // added to the command of a server that joins
-  bool removed_ends = false;      // a server that was removed ends by itself
+  std::vector<std::string> join;   // added to the command of a server that joins
+  bool removed_ends = false;       // a server that was removed ends by itself
+  bool removed_rejoins = false;    // a server that was removed joins again unless it is stopped
+  bool starts_before_add = false;  // a new server must run before it can become a member
+  bool leader_removable = true;
+  std::chrono::nanoseconds joins_within = std::chrono::seconds(30);  // from a new server's start until it votes
   bool operator==(const MemberRequests&) const = default;
 };
 
