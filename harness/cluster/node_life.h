@@ -39,9 +39,11 @@ struct NodeProcesses::Node {
   bool joining = false;  // it did, and has not been ready since: it may give up while nobody answers it
   bool other = false;    // it starts as the target's other version
   bool spare = false;
-  bool prepared = false;  // what its first start needs has been done
-  pid_t session = 0;      // number of the started process, which leads the session; 0: no process of it is left
-  bool starting = false;  // true until it is known whether the start succeeded; the process may run already
+  bool has_started = false;  // in any life
+  std::string pending_step;  // why the setup steps of this start are not complete; empty: they are
+  bool prepared = false;     // what its first start needs has been done
+  pid_t session = 0;         // number of the started process, which leads the session; 0: no process of it is left
+  bool starting = false;     // true until it is known whether the start succeeded; the process may run already
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;

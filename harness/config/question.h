@@ -91,6 +91,7 @@ struct SetupStep {
   std::string matches{};  // as in ReadyProbe
   std::chrono::nanoseconds within = std::chrono::seconds(10);
   std::vector<Capture> captures{};
+  bool skips_first = false;  // with `at_each`: not at the server with the number 1
   bool operator==(const SetupStep&) const = default;
 };
 
