@@ -54,15 +54,15 @@ std::optional<Value> value_of(std::string_view text, bool base64) {
 
 // nullopt: there is no valid value.
 std::optional<Value> value_in(const std::string& answer, const json::value& body, const OperationTemplate& request) {
-  if (request.value.empty()) {
+  if (request.value.pointer.empty()) {
     std::string found = answer;
-    if (!request.value_pattern.empty() &&
-        !re2::RE2::PartialMatch(answer, compiled_pattern(request.value_pattern), &found))
+    if (!request.value.pattern.empty() &&
+        !re2::RE2::PartialMatch(answer, compiled_pattern(request.value.pattern), &found))
       return {};
     const std::string_view text = without_blanks_around(found);
     return text.empty() ? std::nullopt : value_of(text, request.base64);
   }
-  const json::value* value = at_pointer(body, request.value);
+  const json::value* value = at_pointer(body, request.value.pointer);
   if (value == nullptr) return std::nullopt;
   if (value->is_string()) return value_of(std::string_view(value->get_string()), request.base64);
   if (value->is_int64() && !request.base64) return value->get_int64();

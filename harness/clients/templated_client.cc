@@ -88,7 +88,7 @@ boost::asio::awaitable<Outcome> TemplatedClient::request(const Operation& operat
   } else if (operation.f == "cas") {
     assert(templates_.cas && templates_.cas_absent);
     const List& pair = pair_of(operation);
-    if (!pair[0].is_nil() && !templates_.cas->version.empty()) co_return co_await cas_of_version(operation, timeout);
+    if (!pair[0].is_nil() && templates_.cas->version) co_return co_await cas_of_version(operation, timeout);
     asked = pair[0].is_nil() ? &*templates_.cas_absent : &*templates_.cas;
     if (!pair[0].is_nil()) values.expected = wire_text(pair[0], value_bytes_);
     values.value = wire_text(pair[1], value_bytes_);
@@ -113,7 +113,7 @@ boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation&
   if (!before.impossible.empty()) co_return impossible_outcome(operation, before.error, before.impossible);
   if (before.type != EventType::ok) co_return Outcome{EventType::fail, operation.value, std::move(before.error)};
   if (!(before.value == pair[0])) co_return Outcome{EventType::fail, operation.value, "mismatch"};
-  const std::optional<std::string> version = text_at(seen.body, cas.version);
+  const std::optional<std::string> version = text_at(seen.body, cas.version->pointer);
   if (!version) co_return Outcome{EventType::fail, operation.value, "no-version"};
   values.version = *version;
   const HttpAnswer answer = co_await send(cas, values, timeout);

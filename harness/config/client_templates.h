@@ -16,6 +16,13 @@ enum class Protocol : std::uint8_t { http, resp, lines, grpc, cli };  // see pro
 // The keys that the target accepts (clients/key_mapping.h).
 enum class KeyFormat : std::uint8_t { any, alphanumeric, integer };
 
+// Where a value is in a response. If both are empty, the value is the whole body.
+struct ResponseField {
+  std::string pointer{};  // a JSON pointer, or ...
+  std::string pattern{};  // ... a regular expression whose first group is the value
+  bool operator==(const ResponseField&) const = default;
+};
+
 // A response matches if it satisfies every condition that is set.
 struct ResponseRule {
   enum class Meaning : std::uint8_t {
@@ -27,14 +34,14 @@ struct ResponseRule {
     not_leader,  // it was not done, because another node leads
     impossible,  // no correct system gives this response to the request
   } is = Meaning::ok;
-  std::optional<int> status;
-  std::string text;                     // must occur in the body; empty: no condition
-  std::string field;                    // a JSON pointer into the body; empty: no condition
-  std::optional<std::string> equals;    // the value that the field must have; nullopt: see `there`
+  std::optional<int> status{};
+  std::string text{};                   // must occur in the body; empty: no condition
+  std::string field{};                  // a JSON pointer into the body; empty: no condition
+  std::optional<std::string> equals{};  // the value that the field must have; nullopt: see `there`
   bool there = false;                   // true: the field must exist and not be null; false: it must be missing or null
-  std::string error;                    // the name of the fail or info in the history; empty: "http-503"
+  std::string error{};                  // the name of the fail or info in the history; empty: "http-503"
   std::string matches{};                // a regular expression that must match in the body; empty: no condition
-  std::optional<std::string> leader{};  // for not_leader: a JSON pointer or a pattern that finds the leader in the body
+  ResponseField leader{};               // for not_leader: the part that names the leader
   bool operator==(const ResponseRule&) const = default;
 };
 
@@ -49,13 +56,10 @@ struct OperationTemplate {
   std::vector<ResponseRule> answers;  // the first one that matches decides
   // JSON pointers into a successful response, each with the text that it must have if it is there, such as ${key}.
   std::vector<std::pair<std::string, std::string>> echoes{};
-  // For a read: a JSON pointer to the value, which must be a text or a whole number. Empty: the answer is plain text,
-  // and the value is all of it, or the first group of `value_pattern`.
-  std::string value;
-  std::string value_pattern;
-  bool base64 = false;  // for a read: the value is encoded in base64
-  // For a cas: a JSON pointer into the answer of a read that is sent before; empty: no read is sent.
-  std::string version;  // without a leading slash: a regular expression with a group
+  ResponseField value{};  // for a read; it must be a string or an integer
+  bool base64 = false;    // for a read: the value is encoded in base64
+  // For a cas: the version in the response to a read that is sent first; nullopt: no read is sent.
+  std::optional<ResponseField> version{};
   bool operator==(const OperationTemplate&) const = default;
 };
 

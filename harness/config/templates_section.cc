@@ -135,9 +135,9 @@ void read_place_of_value(const Setting& setting, OperationTemplate& request) {
     const Section section(setting, {"matches"});
     const Setting pattern =
         section.require("matches", "specify a regular expression whose first group captures the value");
-    request.value_pattern = pattern_with_group_of(pattern);
+    request.value.pattern = pattern_with_group_of(pattern);
   } else if (text_of(setting) != "text") {
-    request.value = pointer_of(setting);
+    request.value.pointer = pointer_of(setting);
   }
 }
 
@@ -154,8 +154,8 @@ OperationTemplate request_template(const Setting& setting, const Kind& kind, con
   OperationTemplate request;
   std::set<std::string> used;
   VariableNames variables = kind.variables;
-  if (const auto version = section.find("version")) request.version = pointer_of(*version);
-  if (request.version.empty()) std::erase(variables, "version");
+  if (const auto version = section.find("version")) request.version = ResponseField{.pointer = pointer_of(*version)};
+  if (!request.version) std::erase(variables, "version");
   if (const auto method = section.find("method")) {
     request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
   }
