@@ -40,19 +40,23 @@ std::string_view host_of(std::string_view endpoint) {
 }  // namespace
 
 const NodePlace* node_named_in(std::string_view text, const std::vector<NodePlace>& nodes, const std::string& asked) {
-  const auto endpoint = [](const NodePlace& node) -> std::string_view { return node.endpoint; };
-  const auto host = [](const NodePlace& node) { return host_of(node.endpoint); };
-  const auto name = [](const NodePlace& node) -> std::string_view { return node.node; };
-  const auto the_only_one = [&](auto word) -> const NodePlace* {
+  const auto endpoint = [&](const NodePlace& node) { return stands_in(text, node.endpoint); };
+  const auto port = [&](const NodePlace& node) {
+    return std::ranges::any_of(node.ports, [&](const std::string& own) { return stands_in(text, own); });
+  };
+  const auto host = [&](const NodePlace& node) { return stands_in(text, host_of(node.endpoint)); };
+  const auto name = [&](const NodePlace& node) { return stands_in(text, node.node); };
+  const auto the_only_one = [&](auto is_named) -> const NodePlace* {
     const NodePlace* found = nullptr;
     for (const NodePlace& node : nodes) {
-      if (node.node == asked || !stands_in(text, word(node))) continue;
+      if (node.node == asked || !is_named(node)) continue;
       if (found != nullptr) return nullptr;
       found = &node;
     }
     return found;
   };
   if (const NodePlace* found = the_only_one(endpoint)) return found;
+  if (const NodePlace* found = the_only_one(port)) return found;
   if (const NodePlace* found = the_only_one(host)) return found;
   return the_only_one(name);
 }

@@ -14,7 +14,8 @@ namespace {
 
 using checker::EventType;
 
-const std::vector<NodePlace> three{{"n1", "10.77.0.1:8100"}, {"n2", "10.77.0.2:8100"}, {"n12", "10.77.0.12:8100"}};
+const std::vector<NodePlace> three{
+    {"n1", "10.77.0.1:8100"}, {"n2", "10.77.0.2:8100", {"7002", "9002"}}, {"n12", "10.77.0.12:8100"}};
 
 TEST(NodeNamedIn, FindsTheOneOtherNodeThatAHintMeans) {
   const struct {
@@ -28,6 +29,8 @@ TEST(NodeNamedIn, FindsTheOneOtherNodeThatAHintMeans) {
       {"The leader is 10.77.0.1.", "n1"},
       {"110.77.0.1:80", ""},
       {"0.10.77.0.1", ""},
+      {"http://localhost:9002/kv/x", "n2"},
+      {"127.0.0.1:17002", ""},
       {"no leader", ""},
       {"", ""},
       {"one of n1, n2", ""},

@@ -6,6 +6,7 @@
 
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/find_binary.h"
+#include "harness/config/loopback_section.h"
 
 namespace ordeal::harness {
 
@@ -31,6 +32,7 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
     variables.ip = node.address;
     variables.data = run_folder / "nodes" / node.name / "data";
     variables.binary = binary;
+    variables.ports = loopback_ports(target.loopback, static_cast<int>(nodes.size()));
   }
   const auto first_spare = all.end() - static_cast<std::ptrdiff_t>(std::min(spares, all.size()));
   const std::vector<NodeVariables> members(all.begin(), first_spare);

@@ -86,7 +86,11 @@ std::string NodeProcesses::endpoint(const nemesis::Node& node) const {
 
 std::shared_ptr<const ClusterGuide> NodeProcesses::guide() const {
   auto guide = std::make_shared<ClusterGuide>();
-  for (const nemesis::Node& node : all_nodes()) guide->nodes.push_back({.node = node, .endpoint = endpoint(node)});
+  for (const nemesis::Node& node : all_nodes()) {
+    guide->nodes.push_back({.node = node, .endpoint = endpoint(node)});
+    auto ports = variables(node).ports;
+    for (const auto& [name, port] : ports[node]) guide->nodes.back().ports.push_back(std::to_string(port));
+  }
   if (target_.leader) guide->leader = [this] { return leader(); };
   return guide;
 }

@@ -51,7 +51,7 @@ void NodeProcesses::launch_one(Node& node) {
   const os::Descriptor disk_socket(node.disk ? node.disk->begin_life() : -1);
   os::Command program{.arguments = arguments,
                       .environment = environment_of(target, variables),
-                      .directory = description.folder,
+                      .directory = description.folder / substitute(target.directory, variables),
                       .output = logs[0].get(),
                       .errors = logs[1].get()};
   program.arguments.insert(program.arguments.begin(), executable);

@@ -6,6 +6,7 @@
 
 #include <boost/algorithm/string/replace.hpp>
 #include "harness/config/aliases.h"
+#include "harness/config/loopback_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/question_section.h"
@@ -148,14 +149,6 @@ void read_election_timeouts(const Setting& setting, Target& target) {
   }
 }
 
-// For "${id}=${ip}:7100" the result is 7100; nullopt if the text does not end with a colon and a number.
-std::optional<std::uint16_t> port_in(const std::string& member) {
-  const std::size_t colon = member.rfind(':');
-  if (colon == std::string::npos) return std::nullopt;
-  const auto port = parse_decimal<std::uint16_t>(member.substr(colon + 1));
-  return port == 0 ? std::nullopt : port;
-}
-
 nemesis::CorruptibleFiles corruptible_of(const Setting& setting) {
   const Section section(setting, {"files", "kinds", "skip-tail"});
   nemesis::CorruptibleFiles files;
@@ -251,6 +244,7 @@ void read_start(const Section& section, Target& target) {
     target.words_of_others = words_of(*others, "[\"--join=${first.ip}:80\"]");
   }
   if (const auto environment = section.find("environment")) target.environment = read_environment(*environment);
+  if (const auto directory = section.find("directory")) target.directory = template_of(*directory, of_node);
   if (const auto programs = section.find("programs")) target.programs = programs_of(*programs);
   if (const auto files = section.find("files")) target.files = files_of(*files);
   if (const auto setup = section.find("setup")) target.setup = setup_of(*setup);
@@ -260,11 +254,11 @@ void read_start(const Section& section, Target& target) {
 Target read_target(const Setting& setting) {
   const Section section(
       setting,
-      {"name",        "binary",      "install",  "version",         "command",  "first-node-args", "other-node-args",
-       "environment", "files",       "setup",    "member",          "ready",    "leader",          "status",
-       "metrics",     "client",      "http",     "adapter",         "endpoint", "elects-within",   "peer-port",
-       "transfer",    "members",     "knobs",    "log-alarms",      "disk",     "stop-signal",     "extra-args",
-       "upgrade",     "consistency", "programs", "election-timeout"});
+      {"name",        "binary",      "install",  "version",          "command",  "first-node-args", "other-node-args",
+       "environment", "files",       "setup",    "member",           "ready",    "leader",          "status",
+       "metrics",     "client",      "http",     "adapter",          "endpoint", "elects-within",   "peer-port",
+       "transfer",    "members",     "knobs",    "log-alarms",       "disk",     "stop-signal",     "extra-args",
+       "upgrade",     "consistency", "programs", "election-timeout", "loopback", "directory"});
   if (const auto words = section.find("extra-args")) {
     refuse(*words, "requires extends; name the base target with extends, or put the arguments in command");
   }
@@ -301,11 +295,8 @@ Target read_target(const Setting& setting) {
   }
   target.endpoint = template_of(
       section.require("endpoint", "specify the address that clients connect to, such as ${ip}:8100"), of_node);
-  target.peer_port = port_in(target.member);
+  read_ports(setting, section, target);
   if (const auto within = section.find("elects-within")) target.elects_within = duration_of(*within);
-  if (const auto port = section.find("peer-port")) {
-    target.peer_port = static_cast<std::uint16_t>(whole_number_of(*port, 1, 65535));
-  }
   if (const auto transfer = section.find("transfer")) target.transfer = change_request_of(*transfer);
   if (const auto members = section.find("members")) target.members = members_of(*members);
   if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade);

@@ -80,10 +80,26 @@ std::string replace_variables(std::string_view text, std::string_view opening, V
   }
 }
 
+// A port is allowed wherever the address of the same node is: "first.port.raft" gives "first.ip". Other names stay.
+// read_ports() checks that the port is declared.
+std::string with_port_as_ip(std::string_view name) {
+  for (const std::string owner : {"", "first.", "member."})
+    if (name.starts_with(owner + "port.")) return owner + "ip";
+  return std::string(name);
+}
+
+// Patterns are validated with example variables, which have no ports.
+std::string port_value(std::string_view name, const std::string& node, const NodeVariables& variables) {
+  const auto ports = variables.ports.find(node);
+  if (ports == variables.ports.end()) return "0";
+  const auto port = ports->second.find(std::string(name.substr(name.rfind('.') + 1)));
+  return port == ports->second.end() ? "0" : std::to_string(port->second);
+}
+
 void check_format(const Setting& setting, std::string_view format) {
   const std::vector<std::string_view> known{"node", "id", "ip", "host"};
   const auto check = [&](std::string_view name) {
-    if (std::ranges::find(known, name) == known.end()) {
+    if (std::ranges::find(known, with_port_as_ip(name)) == known.end()) {
       refuse(setting,
              fmt::format("unknown placeholder {{{}}} in a node list; {}", quotable(name), suggestion(name, known)));
     }
@@ -92,8 +108,9 @@ void check_format(const Setting& setting, std::string_view format) {
   replace_variables(format, "{", check, [] { assert(false && "closing_brace() counts them"); });
 }
 
-std::string text_for(std::string_view format, const MemberVariables& member) {
-  const auto value = [&](std::string_view name) {
+std::string text_for(std::string_view format, const MemberVariables& member, const NodeVariables& variables) {
+  const auto value = [&](std::string_view name) -> std::string {
+    if (name.starts_with("port.")) return port_value(name, member.node, variables);
     assert(name == "node" || name == "host" || name == "id" || name == "ip");
     return name == "id" ? member.id : name == "ip" ? member.ip : member.node;
   };
@@ -103,7 +120,7 @@ std::string text_for(std::string_view format, const MemberVariables& member) {
 std::vector<std::string> texts_of(const NodeList& list, const NodeVariables& variables) {
   std::vector<std::string> texts;
   for (const MemberVariables& member : variables.cluster) {
-    if (!list.others_only || member.node != variables.node) texts.push_back(text_for(list.format, member));
+    if (!list.others_only || member.node != variables.node) texts.push_back(text_for(list.format, member, variables));
   }
   return texts;
 }
@@ -124,7 +141,7 @@ std::string template_of(const Setting& setting, const Allowed& allowed) {
   const auto check = [&](std::string_view name) {
     const std::optional<NodeList> list = allowed.lists ? node_list_in(name) : std::nullopt;
     if (list) check_format(setting, list->format);
-    if (!list && std::ranges::find(allowed.names, name) == allowed.names.end()) {
+    if (!list && std::ranges::find(allowed.names, with_port_as_ip(name)) == allowed.names.end()) {
       const std::string cure = allowed.names.empty() ? "this value is shared by all nodes and cannot use variables"
                                                      : suggestion(name, allowed.names);
       refuse(setting, fmt::format("unknown variable ${{{}}}; {}", quotable(name), cure));
@@ -156,6 +173,10 @@ std::string substitute(std::string_view text, const NodeVariables& variables, co
     if (name == "member.ip") return member.ip;
     if (name == "first.node") return variables.cluster.empty() ? variables.node : variables.cluster.front().node;
     if (name == "first.ip") return variables.cluster.empty() ? variables.ip : variables.cluster.front().ip;
+    if (with_port_as_ip(name) != name) {
+      const std::string owner = fmt::format("${{{}node}}", name.substr(0, name.find("port.")));
+      return port_value(name, substitute(owner, variables, member), variables);
+    }
     if (const auto list = node_list_in(name)) return joined(*list, variables);
     assert(name == "binary" && "template_of() refuses unknown variables");
     return variables.binary;

@@ -54,6 +54,10 @@ std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
 }  // namespace
 
 NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary) {
+  if (!script.settings.hosts.empty() && (target.image || !target.loopback.ports.empty())) {
+    throw ConfigError(fmt::format("target {}: `{}` works only in the sandbox on this machine; remove `hosts`",
+                                  target.name, target.image ? "image" : "loopback"));
+  }
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
   for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets}) {

@@ -14,6 +14,7 @@
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
 #include "harness/cluster/version.h"
+#include "harness/config/loopback_section.h"
 #include "harness/hosts/host_injector.h"
 #include "harness/hosts/hosted_nodes.h"
 #include "harness/report/diagnosis/reason_for_end.h"
@@ -41,12 +42,17 @@ std::string recovery_text(const NodeRecovery& node) {
   return fmt::format("{} recovered after {:.2f} s", node.node, std::chrono::duration<double>(*node.after).count());
 }
 
+std::unique_ptr<Network> make_network(const SessionOptions& options) {
+  if (options.hosts != nullptr) return nullptr;
+  const int count = options.plan.nodes + options.plan.spares;
+  return std::make_unique<Network>(count, loopback_ports(options.target.loopback, count));
+}
+
 }  // namespace
 
 ClusterSession::ClusterSession(SessionOptions options)
     : options_(std::move(options)),
-      network_(options_.hosts != nullptr ? nullptr
-                                         : std::make_unique<Network>(options_.plan.nodes + options_.plan.spares)),
+      network_(make_network(options_)),
       target_(with_running_adapter(options_.target, options_.folder)),
       recorder_(options_.folder.history()),
       nodes_(make_nodes()),

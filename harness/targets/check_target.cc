@@ -21,6 +21,7 @@
 #include "harness/cluster/target_control.h"
 #include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
+#include "harness/config/loopback_section.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
@@ -69,7 +70,7 @@ class Check {
   Check(const TargetCheck& check, Unavailable unavailable)
       : check_(check),
         target_(check.target),
-        network_(check.nodes),
+        network_(check.nodes, loopback_ports(target_.loopback, check.nodes)),
         cluster_(
             target_, network_.nodes(), check.binary, check.folder, [this] { return Clock::now() - began_; }, {}, 0,
             check.faults && !unavailable.contains(nemesis::Mechanism::disks)),

@@ -85,6 +85,8 @@ std::string upgrade_text(const Target& target) {
 std::string faults_text(const Target& target) {
   std::string text = line("peers", target.peer_port ? fmt::format("connect to TCP port {}", *target.peer_port)
                                                     : "`peer-port` is not defined; faults cannot use `scope: peers`");
+  for (const auto& [name, ports] : target.loopback.ports)
+    text += line("loopback", fmt::format("each node has its own {} port: {}, ...", name, fmt::join(ports, ", ")));
   text += line("members", target.members ? fmt::format("can be listed, added, removed{}",
                                                        target.members->promote ? " and promoted" : "")
                                          : "not defined; the `membership` fault is unavailable");

@@ -33,7 +33,7 @@ class PacketDelays {
   PacketDelays& operator=(const PacketDelays&) = delete;
 
   // Opens the node's queue unless it is open, and returns its number. Throws std::runtime_error if the kernel refuses.
-  std::uint16_t listen(const Node& node, int network_namespace);
+  std::uint16_t listen(const Node& node, const std::string& address, int network_namespace);
 
   void strike(std::uint64_t fault, const StruckLink& link, const Packets& how);
 
