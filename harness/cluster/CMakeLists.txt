@@ -4,7 +4,7 @@ ordeal_library(harness_cluster PART_OF harness_waiting
   SOURCES bring_up.cc find_binary.cc first_start.cc json_field.cc launch.cc log_alarms.cc log_excerpt.cc
           log_limit.cc log_tail.cc log_time.cc
           node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc
-          cluster_observer.cc node_probes.cc probe_cache.cc process_table.cc
+          cluster_observer.cc node_probes.cc probe_cache.cc probe_result.cc process_table.cc
           target_control.cc reported_status.cc sha256.cc traffic_capture.cc version.cc
   LINK checker harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json ${RE2_LIBRARY} ${NETTLE_LIBRARY})
 

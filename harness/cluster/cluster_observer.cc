@@ -1,7 +1,5 @@
 #include "harness/cluster/cluster_observer.h"
 
-#include <fmt/format.h>
-
 #include <atomic>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -20,6 +18,7 @@
 #include "checker/status/leader_claim.h"
 #include "harness/cluster/leader_claims.h"
 #include "harness/cluster/node_description.h"
+#include "harness/cluster/probe_result.h"
 #include "harness/cluster/reported_status.h"
 #include "harness/http/http_connection.h"
 
@@ -42,48 +41,6 @@ steady_clock::time_point next_poll_tick(milliseconds interval) {
   const steady_clock::time_point now = steady_clock::now();
   return now - now.time_since_epoch() % interval + interval;
 }
-
-struct ProbeResult {
-  nemesis::Node node;
-  ProbeKind kind = ProbeKind::leader;
-  std::int64_t life = 0;
-  steady_clock::time_point sent{};
-  std::chrono::nanoseconds received{0};  // since the run began
-  bool reused_connection = false;
-  ProbeAnswer answer{};
-  NodeView view{};
-  std::optional<std::uint64_t> term{};  // in which the node claims to lead
-  std::optional<boost::json::object> status{};
-
-  void parse(const NodeProbes& probes) {
-    if (answer.status == 200 && probes.shows_leader(kind)) term = claimed_term(*probes.claim, answer.body);
-    if (answer.status == 0) {
-      view.silent = answer.error;
-    } else if (kind == ProbeKind::leader) {
-      view.status["role"] = term ? "leader" : "follower";
-      if (term.value_or(0) > 0) view.status["term"] = static_cast<std::int64_t>(*term);
-    } else if (answer.status != 200) {
-      view.silent = fmt::format("HTTP status {}", answer.status);
-    } else if (answer.body.empty()) {
-      view.silent = "empty response";
-    } else if (kind == ProbeKind::metrics) {
-      view.metrics = metric_sums(answer.body);
-    } else {
-      status = parse_status(probes.reading, answer.body);
-      if (status) view.status = status_fields(*status);
-    }
-  }
-
-  void add_to(NodeView& merged) const {
-    if (!view.silent.empty()) merged.silent = view.silent;
-    merged.status.insert(view.status.begin(), view.status.end());
-    merged.metrics.insert(view.metrics.begin(), view.metrics.end());
-  }
-
-  checker::LeaderClaim claim() const {
-    return {.node = node, .leads = term.has_value(), .term = static_cast<std::int64_t>(term.value_or(0))};
-  }
-};
 
 struct ObservedNode {
   explicit ObservedNode(asio::io_context& io) : recording_timer(io) {}
