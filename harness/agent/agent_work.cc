@@ -16,6 +16,7 @@
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/json/value_from.hpp>
 #include "harness/agent/agent_files.h"
+#include "harness/cluster/leader/peer_capture.h"
 #include "harness/cluster/node_processes.h"
 #include "harness/config/schedule_file.h"
 #include "harness/hosts/evidence_text.h"
@@ -165,6 +166,7 @@ class Agent {
     if (what == "watch-packets") watch_packets(id, question.text("sender"));
     if (what == "unwatch-packets") unwatch_packets(id);
     if (what == "traffic") return traffic();
+    if (what == "peer-packets") return peer_packets();
     if (what == "inject") {
       note_damaged(names_in(question, "damaged"));
       const nemesis::ScheduledFault fault = schedule_from_json_lines(question.text("fault"), "fault").front();
@@ -213,6 +215,12 @@ class Agent {
     const auto now = [] { return steady_clock::now().time_since_epoch(); };
     if (!capture_) capture_ = capture_traffic_here(*nodes_, nodes_->all_nodes(), {node_}, now);
     return traffic_response(capture_->traffic(), now());
+  }
+
+  boost::json::object peer_packets() {
+    const auto now = [] { return steady_clock::now().time_since_epoch(); };
+    if (!peer_capture_) peer_capture_ = capture_peer_packets_here(*nodes_, nodes_->all_nodes(), {node_}, now);
+    return peer_packets_response(peer_capture_(), now());
   }
 
   void begin(const Frame& reported) {
@@ -293,6 +301,7 @@ class Agent {
   std::unique_ptr<NodeProcesses> nodes_;
   std::unique_ptr<nemesis::Injector> injector_;
   std::unique_ptr<TrafficCapture> capture_;
+  PeerPacketSource peer_capture_;
   std::unique_ptr<nemesis::PacketWatch> packets_;
   std::map<std::uint64_t, std::uint64_t> packet_watches_;  // the harness' number of a watch, and that of `packets_`
   std::uint64_t last_watch_ = 0;

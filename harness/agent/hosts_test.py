@@ -290,8 +290,8 @@ class NodesOnHosts(unittest.TestCase):
         self.assertIn("--no-pre-vote", (self.folder / "run/nodes/n1/stderr.log").read_text())
         self.assertEqual([host.left() for host in HOSTS], [[], [], [], []])
 
-    def test_replication_is_inferred_from_the_packets_that_arrive_at_each_host(self) -> None:
-        (self.folder / "bare.yaml").write_text("extends: raftd\nstatus: null\n")
+    def test_replication_and_the_leader_are_inferred_from_the_packets_that_arrive_at_each_host(self) -> None:
+        (self.folder / "bare.yaml").write_text("extends: raftd\nstatus: null\nleader: null\n")
         scenario = """name: plan
 description: W reaches F, and does not reach G, which is down
 hosts: [a, b, c]
@@ -305,6 +305,7 @@ steps:
 """
         ordeal = self.start(scenario, "--steps", "--target", "./bare.yaml", command="scenario")
         self.assertEqual(ordeal.wait(), 2, self.printed())
+        self.assertIn("is the leader (inferred from traffic)", self.printed())
         self.assertIn("inferred from network traffic", self.printed())
         self.assertRegex(self.printed(), "(?s)line 9.*received no packet")
 

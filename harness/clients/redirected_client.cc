@@ -87,6 +87,17 @@ const NodePlace* RedirectedClient::leader_by(const std::string& hint, const std:
   return found == guide.nodes.end() ? nullptr : &*found;
 }
 
+void RedirectedClient::report(const Client& client, const workloads::Operation& operation,
+                              const Outcome& outcome) const {
+  const ClusterGuide& guide = *options_.client.guide;
+  if (outcome.error == not_leader && guide.on_not_leader) {
+    const NodePlace* named = node_named_in(client.leader_hint(), guide.nodes, asked_);
+    guide.on_not_leader(asked_, named != nullptr ? named->node : "");
+  }
+  const bool writes = operation.f == "write" || operation.f == "cas";
+  if (writes && outcome.type == checker::EventType::ok && guide.on_write_accepted) guide.on_write_accepted(asked_);
+}
+
 bool RedirectedClient::does_itself(const std::string& f) const {
   return options_.client.running && options_.client.running->does_itself(f);
 }
@@ -97,6 +108,7 @@ boost::asio::awaitable<Outcome> RedirectedClient::request(const workloads::Opera
   asked_ = options_.node;
   Client* client = &client_of({.node = options_.node, .endpoint = options_.address});
   Outcome outcome = co_await client->invoke(operation, timeout);
+  report(*client, operation, outcome);
   for (int i = 0; i < most_redirections && outcome.error == not_leader; ++i) {
     const NodePlace* next = leader_by(client->leader_hint(), asked_);
     const std::chrono::nanoseconds left = end - std::chrono::steady_clock::now();
@@ -104,6 +116,7 @@ boost::asio::awaitable<Outcome> RedirectedClient::request(const workloads::Opera
     asked_ = next->node;
     client = &client_of(*next);
     outcome = co_await client->invoke(operation, left);
+    report(*client, operation, outcome);
   }
   co_return outcome;
 }

@@ -53,9 +53,9 @@ ClientTemplates plain_text() {
 }
 
 // Writes at n1; n2 is the other node.
-Outcome write_at(const ScriptedServer& n1, const std::string& n2, const std::string& leader) {
-  const ClusterGuide guide{.nodes = {{"n1", n1.address()}, {"n2", n2}},
-                           .leader = [leader] { return leader.empty() ? std::nullopt : std::optional(leader); }};
+Outcome write_at(const ScriptedServer& n1, const std::string& n2, const std::string& leader, ClusterGuide guide = {}) {
+  guide.nodes = {{"n1", n1.address()}, {"n2", n2}};
+  guide.leader = [leader] { return leader.empty() ? std::nullopt : std::optional(leader); };
   ClientOptions options{.node = "n1", .address = n1.address()};
   options.client.kind = ClientKind::templated;
   options.client.templates = plain_text();
@@ -85,6 +85,17 @@ TEST(RedirectedClient, FollowsARedirectionAHintOrWhoeverIsKnownToLead) {
     EXPECT_EQ(write_at(n1, n2.address(), row.known).type, EventType::ok);
     EXPECT_THAT(n2.received().at(0), testing::HasSubstr("PUT /x HTTP/1.1"));
   }
+}
+
+TEST(RedirectedClient, ReportsWhoRejectsAndWhoAcceptsAWrite) {
+  const ScriptedServer n1({answers_with(http_answer(503, "the leader is n2"), 1)});
+  const ScriptedServer n2({answers_with(http_answer(200, "done"), 1)});
+  std::string seen;
+  write_at(n1, n2.address(), "",
+           {.nodes = {},
+            .on_not_leader = [&](const std::string& node, const std::string& named) { seen += node + ">" + named; },
+            .on_write_accepted = [&](const std::string& node) { seen += ", ok at " + node; }});
+  EXPECT_EQ(seen, "n1>n2, ok at n2");
 }
 
 TEST(RedirectedClient, GivesUpWhereNobodyLeadsOrTwoPointAtEachOther) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/node_question.h"
 
 namespace ordeal::harness {
@@ -59,6 +60,7 @@ void bring_up(NodeProcesses& cluster, const Target& target) {
   for (const nemesis::Node& node : nodes) {
     if (!first_alone || node != nodes.front()) cluster.start(node);
   }
+  if (LeaderTracker* tracker = cluster.observer().leader_tracker()) tracker->start(cluster.capture_peer_packets());
   cluster.await_ready(target.ready_within);
   do_steps(cluster, target, SetupStep::When::all_ready);
 }

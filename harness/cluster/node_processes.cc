@@ -5,6 +5,8 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/cluster/leader/leader_tracker.h"
+#include "harness/cluster/leader/peer_capture.h"
 #include "harness/cluster/node_life.h"
 
 namespace ordeal::harness {
@@ -80,6 +82,10 @@ std::unique_ptr<TrafficCapture> NodeProcesses::capture_traffic() {
   return capture_traffic_here(*this, all_nodes(), all_nodes(), clock_);
 }
 
+PeerPacketSource NodeProcesses::capture_peer_packets() {
+  return capture_peer_packets_here(*this, all_nodes(), all_nodes(), clock_);
+}
+
 std::string NodeProcesses::endpoint(const nemesis::Node& node) const {
   return at(node).description.endpoint;
 }
@@ -91,7 +97,11 @@ std::shared_ptr<const ClusterGuide> NodeProcesses::guide() const {
     auto ports = variables(node).ports;
     for (const auto& [name, port] : ports[node]) guide->nodes.back().ports.push_back(std::to_string(port));
   }
-  if (target_.leader) guide->leader = [this] { return leader(); };
+  guide->leader = [this] { return leader(); };
+  if (LeaderTracker* tracker = observer_->leader_tracker()) {
+    guide->on_not_leader = std::bind_front(&LeaderTracker::rejected, tracker);
+    guide->on_write_accepted = std::bind_front(&LeaderTracker::accepted_write, tracker);
+  }
   return guide;
 }
 

@@ -27,6 +27,7 @@
 
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/cluster_observer.h"
+#include "harness/cluster/leader/peer_packet.h"
 #include "harness/cluster/node_question.h"
 #include "harness/cluster/traffic_capture.h"
 #include "harness/config/target.h"
@@ -88,6 +89,8 @@ class NodeProcesses : public nemesis::Cluster {
   virtual void fetch_data(const nemesis::Node& /*node*/) {}
   // Starts to capture what arrives at all nodes. This object must outlive the result.
   virtual std::unique_ptr<TrafficCapture> capture_traffic();
+  // Captures the packets between the nodes, from the first call of the result on.
+  virtual PeerPacketSource capture_peer_packets();
   // What ended a thread that watches the nodes; nullptr: they are watched.
   virtual std::exception_ptr failure() const { return nullptr; }
 

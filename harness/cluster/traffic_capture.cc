@@ -27,28 +27,14 @@ namespace {
 constexpr std::size_t longest_packet = 65536;
 constexpr int room_for_packets = 8 << 20;  // bytes in the kernel, for when this thread has to wait for a processor
 
-// A socket that gets a copy of every IPv4 packet that comes to the node.
-os::Descriptor listen_to(const nemesis::Cluster& cluster, const nemesis::Node& node) {
-  const nemesis::NamespaceVisit visit(cluster.network_namespace(node), node);
-  const int opened = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_IP));
-  if (opened < 0) {
-    throw std::runtime_error(
-        fmt::format("cannot capture the packets of {}: {}; {}", node, std::strerror(errno),
-                    cluster.on_host() ? "log in as root@HOST" : "run `ordeal doctor` to check this machine"));
-  }
-  if (setsockopt(opened, SOL_SOCKET, SO_RCVBUFFORCE, &room_for_packets, sizeof room_for_packets) != 0) {
-    setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &room_for_packets, sizeof room_for_packets);
-  }
-  return os::Descriptor(opened);
-}
-
 class LocalCapture final : public TrafficCapture {
  public:
   LocalCapture(const nemesis::Cluster& cluster, const std::vector<nemesis::Node>& senders,
                const std::vector<nemesis::Node>& receivers, std::function<std::chrono::nanoseconds()> now)
       : clock_(std::move(now)) {
     for (const nemesis::Node& node : senders) senders_[nemesis::ipv4_number(cluster.address(node).c_str())] = node;
-    for (const nemesis::Node& node : receivers) listeners_.push_back({node, listen_to(cluster, node)});
+    for (const nemesis::Node& node : receivers)
+      listeners_.push_back({node, open_packet_socket(cluster.network_namespace(node), node, cluster.on_host())});
     thread_ = std::jthread([this] { run(); });
   }
   ~LocalCapture() override { eventfd_write(wake_.get(), 1); }
@@ -112,6 +98,21 @@ class LocalCapture final : public TrafficCapture {
 };
 
 }  // namespace
+
+os::Descriptor open_packet_socket(int network_namespace, const nemesis::Node& node, bool on_host, bool with_outgoing) {
+  const nemesis::NamespaceVisit visit(network_namespace, node);
+  const int opened =
+      socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(with_outgoing ? ETH_P_ALL : ETH_P_IP));
+  if (opened < 0) {
+    throw std::runtime_error(
+        fmt::format("cannot capture the packets of {}: {}; {}", node, std::strerror(errno),
+                    on_host ? "log in as root@HOST" : "run `ordeal doctor` to check this machine"));
+  }
+  if (setsockopt(opened, SOL_SOCKET, SO_RCVBUFFORCE, &room_for_packets, sizeof room_for_packets) != 0) {
+    setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &room_for_packets, sizeof room_for_packets);
+  }
+  return os::Descriptor(opened);
+}
 
 bool has_marked_key(std::string_view data) {
   // Base64 turns three bytes into four letters, and the marker has a multiple of three bytes.

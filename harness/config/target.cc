@@ -251,6 +251,14 @@ void read_start(const Section& section, Target& target) {
   if (const auto signal = section.find("stop-signal")) target.stop_signal = stop_signal_of(*signal);
 }
 
+void read_ready(const Section& section, Target& target) {
+  ReadySection ready;
+  ready.probe.question = {.way = Question::Way::tcp, .address = target.endpoint};
+  if (const auto declared = section.find("ready")) ready = ready_of(*declared);
+  target.ready = ready.probe;
+  target.ready_within = ready.within;
+}
+
 Target read_target(const Setting& setting) {
   const Section section(
       setting,
@@ -272,10 +280,6 @@ Target read_target(const Setting& setting) {
   target.command = words_of(command, "[\"${binary}\", \"--id=${id}\"]");
   read_start(section, target);
   if (const auto member = section.find("member")) target.member = template_of(*member, of_member_template);
-  const ReadySection ready =
-      ready_of(section.require("ready", "specify a readiness probe, such as {http: \"http://${ip}:8100/status\"}"));
-  target.ready = ready.probe;
-  target.ready_within = ready.within;
   if (const auto leader = section.find("leader")) target.leader = leader_of(*leader);
   if (const auto status = section.find("status")) read_status(*status, target);
   if (const auto metrics = section.find("metrics")) target.metrics_path = path_of(*metrics);
@@ -296,6 +300,7 @@ Target read_target(const Setting& setting) {
   target.endpoint = template_of(
       section.require("endpoint", "specify the address that clients connect to, such as ${ip}:8100"), of_node);
   read_ports(setting, section, target);
+  read_ready(section, target);
   if (const auto within = section.find("elects-within")) target.elects_within = duration_of(*within);
   if (const auto transfer = section.find("transfer")) target.transfer = change_request_of(*transfer);
   if (const auto members = section.find("members")) target.members = members_of(*members);

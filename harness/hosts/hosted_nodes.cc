@@ -12,6 +12,7 @@
 
 #include <boost/json/value_from.hpp>
 #include "harness/cluster/cluster_error.h"
+#include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/log_limit.h"
 #include "harness/hosts/host_packet_watch.h"
 #include "harness/hosts/host_traffic.h"
@@ -112,6 +113,7 @@ void HostedNodes::begin() {
 }
 
 void HostedNodes::end() {
+  if (LeaderTracker* tracker = observer().leader_tracker()) tracker->stop();  // it uses the connections
   for (const HostOfNode& host : hosts_) host.connection->end();
   forget_lives_elsewhere();
 }
@@ -192,6 +194,10 @@ std::unique_ptr<nemesis::PacketWatch> HostedNodes::make_packet_watch() {
 
 std::unique_ptr<TrafficCapture> HostedNodes::capture_traffic() {
   return capture_traffic_on_hosts(*this, clock_);
+}
+
+PeerPacketSource HostedNodes::capture_peer_packets() {
+  return capture_peer_packets_on_hosts(*this, clock_);
 }
 
 void HostedNodes::when_seen(const nemesis::Node& node, std::uint64_t id, std::function<void(const Frame&)> seen) {

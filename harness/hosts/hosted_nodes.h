@@ -45,6 +45,7 @@ class HostedNodes final : public NodeProcesses {
   void unwatch_syncs(const nemesis::Node& node, std::uint64_t id) override;
   std::unique_ptr<nemesis::PacketWatch> make_packet_watch() override;
   std::unique_ptr<TrafficCapture> capture_traffic() override;
+  PeerPacketSource capture_peer_packets() override;
 
   // Sends a question to the agent on the node's host.
   std::future<Frame> ask(const nemesis::Node& node, boost::json::object question) const;

@@ -11,8 +11,10 @@
 #include <system_error>
 #include <utility>
 
+#include "checker/status/inferred_leader.h"
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
+#include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/version.h"
 #include "harness/config/loopback_section.h"
 #include "harness/hosts/host_injector.h"
@@ -62,6 +64,10 @@ ClusterSession::ClusterSession(SessionOptions options)
   target_.client.guide = cluster_.guide();
 }
 
+ClusterSession::~ClusterSession() {
+  recorder_.unlisten(observer().leader_tracker());
+}
+
 std::unique_ptr<NodeProcesses> ClusterSession::make_nodes() {
   const auto clock = [this] { return recorder_.now(); };
   const NodeProcesses::Listeners listeners{
@@ -106,7 +112,13 @@ bool ClusterSession::start() {
   say(fmt::format("{} {} {} ready", plan.nodes, target_.name, plan.nodes == 1 ? "node is" : "nodes are"));
   const bool judged = std::ranges::find(plan.checks, "status") != plan.checks.end();
   const bool awaited = nemesis::waits_for(plan.nemesis, nemesis::EventKind::behind);
-  observer().start_recording([this](checker::Event event) { recorder_.record(std::move(event)); }, judged || awaited);
+  if (LeaderTracker* tracker = observer().leader_tracker())
+    recorder_.listen(tracker, std::bind_front(&LeaderTracker::observe, tracker));
+  const auto record = [this](checker::Event event) {
+    if (const auto leader = checker::inferred_leader_of(event)) say(to_string(*leader));
+    recorder_.record(std::move(event));
+  };
+  observer().start_recording(record, judged || awaited);
   return true;
 }
 

@@ -149,7 +149,6 @@ std::string missing_key(const Step& step, const Target& target) {
   const bool transfers = std::holds_alternative<TransferLeadership>(step.action);
   const auto* change = std::get_if<ChangeMember>(&step.action);
   if (transfers && !target.transfer) return "transfer";
-  if ((transfers || awaited<Leader>(step)) && !target.leader) return "leader";
   if ((change || awaited<SameMembers>(step)) && !target.members) return "members";
   if (change && change->kind == ChangeMember::Kind::promote && !target.members->promote) return "members.promote";
   // Even for a wipe: a step cannot expect anything of a target that does not claim to detect damage.

@@ -37,4 +37,8 @@ std::optional<PacketPattern> packet_pattern(const Condition& condition, const Ta
 // The status field that shows this kind of progress; empty: only packets do.
 std::string index_field(Progress::Kind kind, const Target& target);
 
+// Whether the target has no leader probe, although what some step does or checks depends on who leads. The script's
+// invariants then prove nothing.
+bool relies_on_inferred_leader(const Script& script, const Target& target);
+
 }  // namespace ordeal::harness::script

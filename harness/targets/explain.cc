@@ -114,7 +114,8 @@ std::string explain(const Target& target) {
   text += line("ready", fmt::format("when {}, within {:g} s",
                                     expected_answer(target.ready.question, target.ready.status, target.ready.matches),
                                     std::chrono::duration<double>(target.ready_within).count()));
-  text += line("leader", target.leader ? leader_text(*target.leader) : "not defined; faults cannot target the leader");
+  text += line("leader",
+               target.leader ? leader_text(*target.leader) : "no probe; inferred from traffic, redirects and writes");
   text += line("clients", fmt::format("connect to {}", target.endpoint));
   text += line("status", status_text(target));
   for (const auto& [reads, promises] : target.promises) {

@@ -1,0 +1,29 @@
+#include "checker/status/inferred_leader.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace ordeal::checker {
+
+constexpr const char* inferred_leader_observation = "inferred-leader";
+
+std::string to_string(const InferredLeader& leader) {
+  if (leader.node.empty()) return "no leader can be inferred";
+  return fmt::format("{} is the leader (inferred from {})", leader.node, fmt::join(leader.from, ", "));
+}
+
+std::optional<InferredLeader> inferred_leader_of(const Event& event) {
+  if (event.process != nemesis_process || event.f != inferred_leader_observation) return std::nullopt;
+  InferredLeader leader{.node = event.value.text_at("node")};
+  for (const Value& evidence : event.value.field_or<List>("from")) leader.from.insert(unquoted(evidence));
+  return leader;
+}
+
+Event inferred_leader_event(const InferredLeader& leader) {
+  return {.process = nemesis_process,
+          .type = EventType::info,
+          .f = inferred_leader_observation,
+          .value = Map{{"node", leader.node}, {"from", List(leader.from.begin(), leader.from.end())}}};
+}
+
+}  // namespace ordeal::checker
