@@ -155,7 +155,8 @@ class Agent {
                          question.number("spare") > 0);
     }
     if (what == "start-anew") {
-      nodes_->start_anew(node_, static_cast<int>(question.number("number")), names_in(question, "beside"));
+      nodes_->start_anew(node_, static_cast<int>(question.number("number")), names_in(question, "beside"),
+                         question.text("first"));
     }
     if (what == "retire") nodes_->retire(node_);
     if (what == "permit-exit") nodes_->permit_exit(node_, question.text("why"));

@@ -330,12 +330,16 @@ hosts: [a, b, c, d]
 spares: 1
 steps:
   - await: {leader: L}
-  - membership: {as: m, kind: remove-follower, min-voters: 2}
-  - member: {add: n4, at: L}
+  - membership: {as: m, kind: remove-leader, min-voters: 2}
+  - await: {leader: M, not: L}
+  - member: {add: n4, at: M}
   - heal: m
-  - member: {promote: n4, at: L}
+  - member: {promote: n4, at: M}
 """
-        self.assertEqual(self.start(scenario, "--steps", command="scenario").wait(), 0, self.printed())
+        target = "extends: raftd\ntransfer: null\nmembers: {start: before-add, leader-removable: false}\n"
+        (self.folder / "early.yaml").write_text(target)
+        ordeal = self.start(scenario, "--steps", "--target", "./early.yaml", command="scenario")
+        self.assertEqual(ordeal.wait(), 0, self.printed())
 
     def test_packet_faults_affect_responses_to_clients(self) -> None:
         faults = "nemesis.faults=[{packets: {kinds: [duplicate], percent: 100, links: [all], scope: clients}}]"

@@ -98,7 +98,7 @@ TEST(NodeEnds, AServerThatJoinsMayGiveUpUntilItIsReadyButNotCrash) {
     Target target = fake_target();
     if (!c.becomes_ready) target.ready.status = 418;
     FakeCluster cluster(loopback_nodes(1), target);
-    cluster.processes->start_anew("n1", 2, {});
+    cluster.processes->start_anew("n1", 2, {}, "");
     if (c.becomes_ready) {
       EXPECT_TRUE(await([&] { return cluster.processes->ready_since("n1").has_value(); }));
     }

@@ -108,8 +108,9 @@ class NodeProcesses : public nemesis::Cluster {
   // Kills whatever runs there, empties the data folder, and starts the node as server `number`, with the target's
   // arguments for a server that joins. ${members} are the nodes `beside` and itself. Until it is ready for the first
   // time it may give up: an exit without a crash is expected, since the others may be cut off from it. Throws like
-  // start().
-  virtual void start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside);
+  // start(). `first`, unless it is empty, becomes the first node in its variables.
+  virtual void start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside,
+                          const nemesis::Node& first);
   virtual void retire(const nemesis::Node& node);  // kills it; it is a spare from now on
   // Notes that the node, which runs on another machine, was started anew there as server `number`, or retired.
   void note_place(const nemesis::Node& node, int number, bool spare);

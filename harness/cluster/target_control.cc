@@ -66,7 +66,13 @@ nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::
 nemesis::ChangeRules TargetControl::rules() const {
   assert(target_.members);
   const MemberRequests& requests = *target_.members;
-  return {.transfers = target_.transfer.has_value(), .promotes = requests.promote.has_value()};
+  return {.transfers = target_.transfer.has_value(),
+          .promotes = requests.promote.has_value(),
+          .starts_before_add = requests.starts_before_add,
+          .has_add_request = requests.add.has_value(),
+          .leader_removable = requests.leader_removable,
+          .removed_rejoins = requests.removed_rejoins,
+          .joins_within = std::chrono::ceil<Within>(requests.joins_within)};
 }
 
 // Members are identified by the target's own numbers if it reports them, otherwise by the node's number.
@@ -95,6 +101,7 @@ std::optional<nemesis::Members> TargetControl::members(const nemesis::Node& aske
         .node = node, .id = std::to_string(nodes_.variables(node).id), .ip = nodes_.address(node)};
     node_by_text.emplace(substitute(list.equals, variables, member), node);
   }
+  if (!list.matches.empty()) node_by_text.emplace("", asked);
   return members_in(answer.body, list, node_by_text);
 }
 
@@ -117,8 +124,8 @@ std::optional<nemesis::Members> members_in(std::string_view answer, const Member
 }
 
 nemesis::Reply TargetControl::add(const nemesis::Node& asked, const nemesis::Node& node, Within within) {
-  assert(target_.members);
-  const int number = nodes_.new_number();
+  assert(target_.members && target_.members->add);
+  const int number = target_.members->starts_before_add ? nodes_.variables(node).id : nodes_.new_number();
   {
     const std::lock_guard lock(mutex_);
     announced_[node] = number;
@@ -144,14 +151,16 @@ nemesis::Nodes TargetControl::spares() const {
   return nodes_.spares();
 }
 
-void TargetControl::start_anew(const nemesis::Node& node, const nemesis::Nodes& beside) {
+void TargetControl::start_anew(const nemesis::Node& node, const nemesis::Nodes& beside, const nemesis::Node& first) {
   int number = 0;
-  {
+  if (target_.members->starts_before_add) {
+    number = nodes_.new_number();
+  } else {
     const std::lock_guard lock(mutex_);
     assert(announced_.contains(node));
     number = announced_.at(node);
   }
-  nodes_.start_anew(node, number, beside);
+  nodes_.start_anew(node, number, beside, first);
 }
 
 void TargetControl::retire(const nemesis::Node& node) {

@@ -28,7 +28,7 @@ class TargetControl final : public nemesis::Control {
   nemesis::Reply promote(const nemesis::Node& asked, const nemesis::Member& member, Within within) override;
   nemesis::Reply remove(const nemesis::Node& asked, const nemesis::Member& member, Within within) override;
   nemesis::Nodes spares() const override;
-  void start_anew(const nemesis::Node& node, const nemesis::Nodes& beside) override;
+  void start_anew(const nemesis::Node& node, const nemesis::Nodes& beside, const nemesis::Node& first) override;
   void retire(const nemesis::Node& node) override;
 
  private:
@@ -44,7 +44,8 @@ class TargetControl final : public nemesis::Control {
 };
 
 // Reads the list of members in a target's answer; nullopt: it contains none. `node_by_text` maps the text that
-// `list.equals` gives for each node to the node; other members are left out. Pure.
+// `list.equals` gives for each node to the node; other members are left out. In a plain-text list, the
+// empty text is the node that responded. Pure.
 std::optional<nemesis::Members> members_in(std::string_view answer, const MemberList& list,
                                            const std::map<std::string, nemesis::Node>& node_by_text);
 

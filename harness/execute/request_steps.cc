@@ -72,7 +72,9 @@ StepOutcome Executor::execute(const script::SwitchLoad& load) {
 
 StepOutcome Executor::execute(const script::ChangeMember& change) {
   const nemesis::Node changed = node(change.node);
-  const Duration within = change.within.value_or(default_timeout_);
+  const bool awaits_join = change.kind == ChangeKind::add && change.expect == script::Expect::done &&
+                           (target_.members->starts_before_add || !target_.members->promote);
+  const Duration within = change.within.value_or(default_timeout_ + (awaits_join ? target_.members->joins_within : 0s));
   const nemesis::Reconfiguration::Progress progress = reconfigure(change, within);
   if (progress.done) {
     for (nemesis::Nodes* nodes : {&learners_, &doubtful_, &attempted_}) nodes->erase(changed);

@@ -141,9 +141,11 @@ void HostedNodes::tell_others(const nemesis::Node& node, int number, bool spare)
   }
 }
 
-void HostedNodes::start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside) {
+void HostedNodes::start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside,
+                             const nemesis::Node& first) {
   tell_others(node, number, false);
-  ask(node, {{"do", "start-anew"}, {"number", number}, {"beside", boost::json::value_from(beside)}}).get();
+  ask(node, {{"do", "start-anew"}, {"number", number}, {"beside", boost::json::value_from(beside)}, {"first", first}})
+      .get();
   note_place(node, number, false);
 }
 

@@ -35,7 +35,8 @@ class HostedNodes final : public NodeProcesses {
   std::vector<nemesis::Node> stop_all(std::chrono::milliseconds grace) override;
   void fetch_data(const nemesis::Node& node) override;
   std::exception_ptr failure() const override;
-  void start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside) override;
+  void start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside,
+                  const nemesis::Node& first) override;
   void retire(const nemesis::Node& node) override;
   void permit_exit(const nemesis::Node& node, std::string_view why) override;
   void expect_removal(const nemesis::Node& node) override;

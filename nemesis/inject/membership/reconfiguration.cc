@@ -60,9 +60,11 @@ void Reconfiguration::advance(const std::optional<Node>& asked, std::unique_lock
   progress_.failed = false;
   if (is_only_attempt && goal_.step == What::add && find_member(progress_.members, *goal_.nodes.begin()) != nullptr) {
     // The script tests whether the target rejects a duplicate.
+    if (rules_.starts_before_add) return finish();
     return add({.node = *goal_.nodes.begin(), .server = {}});
   }
   if (!change) return finish();
+  if (change->what == What::add && rules_.starts_before_add) return join(change->member);
   if (!goal_.retries && !is_only_attempt) return;
   switch (change->what) {
     case What::add:
@@ -122,6 +124,10 @@ bool Reconfiguration::confirm() {
   for (const Node& node : goal_.nodes) {
     const bool is_awaited = roster_.joining.contains(node) && goal_.wanted.contains(node);
     if (find_member(members, node) != nullptr || is_awaited) continue;
+    // A server whose join is abandoned must stop trying, and its last request may still arrive.
+    const bool was_joining = rules_.starts_before_add && roster_.joining.erase(node) > 0;
+    if (was_joining) roster_.open_requests[node] = {What::add, steady_clock::now() + commit_timeout};
+    if (was_joining || rules_.removed_rejoins) control_.retire(node);
     roster_.removed.insert(node);
   }
   return true;
@@ -131,7 +137,14 @@ bool Reconfiguration::confirm() {
 bool Reconfiguration::is_obsolete(const Member& member) const {
   const auto disturbed = roster_.disturbed.find(member.node);
   if (disturbed != roster_.disturbed.end() && disturbed->second.must_replace) return true;
+  // A server that was interrupted while it joined may never learn that it was admitted.
+  if (!member.voter && !rules_.promotes && has_stalled(member.node)) return true;
   return roster_.removed.contains(member.node) || control_.spares().contains(member.node);
+}
+
+bool Reconfiguration::has_stalled(const Node& node) const {
+  const auto started = roster_.joining.find(node);
+  return started != roster_.joining.end() && steady_clock::now() > started->second + rules_.joins_within;
 }
 
 std::optional<MemberChange> Reconfiguration::next() const {
@@ -161,10 +174,24 @@ void Reconfiguration::add(const Member& member) {
   if (send(What::add, {member})) start_server(member.node);
 }
 
+// The server starts first. It may need a while until it accepts the request, so even a single attempt repeats that.
+void Reconfiguration::join(const Member& member) {
+  if (!roster_.joining.contains(member.node) || has_stalled(member.node)) {
+    if (!confirm()) return;
+    set_voters({});
+    roster_.open_requests.erase(member.node);
+    start_server(member.node);
+    progress_.said = member.node + " was started, but has not joined yet";
+  }
+  restart_if_exited(member.node);
+  if (rules_.has_add_request) send(What::add, {member});
+  progress_.failed = false;
+}
+
 void Reconfiguration::start_server(const Node& node) {
   Nodes beside;
   for (const Member& member : progress_.members) beside.insert(member.node);
-  control_.start_anew(node, beside);
+  control_.start_anew(node, beside, rules_.starts_before_add ? asked_ : Node());
   roster_.joining[node] = steady_clock::now();
   roster_.removed.erase(node);
   if (roster_.disturbed.contains(node)) roster_.disturbed.at(node).must_replace = false;
@@ -196,6 +223,12 @@ void Reconfiguration::remove(const Member& member) {
     return;
   }
   if (member.node == asked_ && cluster_.leader() == asked_) {
+    if (!rules_.leader_removable) {
+      progress_.said = asked_ + " is the leader, and members.leader-removable is false";
+      progress_.failed = !goal_.retries;
+      if (goal_.retries) depose_leader();
+      return;
+    }
     if (!depose_at_) depose_at_ = steady_clock::now() + self_removal_timeout;
     if (steady_clock::now() > *depose_at_) return depose_leader();
   }
