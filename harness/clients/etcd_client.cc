@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <cassert>
 
+#include "harness/clients/client_access.h"
 #include "harness/clients/etcd_answer.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -93,7 +94,7 @@ HttpRequest etcd_request(const Operation& operation, bool serializable, std::uin
 }  // namespace
 
 EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io)
-    : connection_(options.address, io.get_executor()),
+    : connection_(options.address, io.get_executor(), connection_options(options)),
       serializable_(options.read_mode == "local"),
       value_bytes_(options.value_bytes) {}
 

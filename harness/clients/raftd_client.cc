@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "harness/clients/classify.h"
+#include "harness/clients/client_access.h"
 #include "harness/clients/deadline.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -139,9 +140,10 @@ bool is_final(const Outcome& outcome, const HttpAnswer& answer) {
 
 RaftdClient::RaftdClient(const ClientOptions& options, boost::asio::io_context& io)
     : read_mode_(options.read_mode), value_bytes_(options.value_bytes), session_(options.session) {
-  connections_.push_back(std::make_unique<HttpConnection>(options.address, io.get_executor()));
+  connections_.push_back(
+      std::make_unique<HttpConnection>(options.address, io.get_executor(), connection_options(options)));
   for (const std::string& address : options.retry_at) {
-    connections_.push_back(std::make_unique<HttpConnection>(address, io.get_executor()));
+    connections_.push_back(std::make_unique<HttpConnection>(address, io.get_executor(), connection_options(options)));
   }
 }
 

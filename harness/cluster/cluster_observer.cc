@@ -89,7 +89,7 @@ struct ClusterObserver::State {
       result.answer.error = "the target file does not define this probe";
     } else if (backs_off) {
       result.answer = {.error = "connection refused", .refused = true};
-    } else if (request->second.question.request.url.starts_with("http://" + probes->endpoint + "/")) {
+    } else if (request->second.question.request.url.starts_with(probes->origin() + "/")) {
       std::unique_ptr<HttpConnection> connection = std::move(node.idle_connection);
       if (node.connection_life != result.life) connection.reset();
       result.reused_connection = connection != nullptr;

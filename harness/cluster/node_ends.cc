@@ -38,6 +38,7 @@ void NodeProcesses::watch(Node& node, os::Process process) {
     node.starting = false;
     node.running = true;
     node.ready.reset();
+    begin_start_steps(node);
   }
   observer_->node_started(node.name());
   if (listeners_.began) listeners_.began(node.name(), pid);
@@ -87,6 +88,7 @@ void NodeProcesses::began_elsewhere(const nemesis::Node& name, pid_t process) {
   node.session = process;
   node.elsewhere = node.running = true;
   node.ready.reset();
+  begin_start_steps(node);
 }
 
 void NodeProcesses::ended_elsewhere(const NodeExit& exit) {

@@ -5,6 +5,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/cluster/cluster_access.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/leader/peer_capture.h"
 #include "harness/cluster/node_life.h"
@@ -34,10 +35,12 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
       listeners_(std::move(listeners)),
       next_number_(static_cast<int>(descriptions_.size()) + 1) {
   make_folders(descriptions_);
+  access_ = std::make_shared<ClusterAccess>(target, descriptions_, run_folder);
   const std::size_t members = descriptions_.size() - static_cast<std::size_t>(spares);
   for (const NodeDescription& node : descriptions_) {
     nodes_.push_back(std::make_unique<Node>(node));
     nodes_.back()->spare = nodes_.size() > members;
+    nodes_.back()->variables.captured = std::bind_front(&ClusterAccess::captured, access_, node.sandbox.name);
     if (watch_disks) {
       nodes_.back()->disk = std::make_unique<nemesis::NodeDisk>(
           node.data, node.folder / "unsynced",

@@ -46,6 +46,8 @@ struct NodeQuestion {
   std::shared_ptr<const TlsContext> tls{};  // required for https:// and tls://
 };
 
+bool uses_tls(const Question& question);
+
 // Throws ClusterError if the question's address is invalid, and says what is wrong.
 void require_askable(const Question& question);
 
@@ -60,10 +62,13 @@ boost::asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, std::chron
 ProbeAnswer ask_and_wait(const NodeQuestion& question, std::chrono::milliseconds within);  // blocks the calling thread
 
 // Why the answer is not the wanted one; empty: it is. `status` 0 accepts 200 to 299. `matches`: a regular expression
-// that the body must contain; empty: any body. Pure.
-std::string why_not(const ProbeAnswer& answer, int status, const std::string& matches);
+// that the body must contain; empty: any body. The reason quotes `shown_body` if it is given, and otherwise the body.
+std::string why_not(const ProbeAnswer& answer, int status, const std::string& matches,
+                    const std::string& shown_body = {});
+inline constexpr std::size_t shown_response_bytes = 1000;
 
 // In words: "GET http://10.77.0.1:8100/status", "connecting to 10.77.0.1:2181", "redis-cli ping".
 std::string as_said(const Question& question);
+std::string with_body(const Question& question);  // as_said(), followed by the body of an HTTP request
 
 }  // namespace ordeal::harness

@@ -7,7 +7,6 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/cluster/first_start.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
@@ -43,8 +42,8 @@ void NodeProcesses::launch_one(Node& node) {
     variables.binary = find_executable(target_, target.binary, variables.binary);
     executable = find_executable(target, substitute(target.command[0], variables), variables.binary);
   }
+  prepare_node(node, target, variables, !prepared);
   const std::vector<std::string> arguments = arguments_of(target, variables, joined);
-  prepare_start(target, description, variables, !prepared);
   const std::string mark = fmt::format("{}{} at {:.3f} s: {} {}", starting_mark, node.name(), in_seconds(clock_()),
                                        executable.native(), fmt::join(arguments, " "));
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);

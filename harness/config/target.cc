@@ -5,7 +5,9 @@
 #include <array>
 
 #include <boost/algorithm/string/replace.hpp>
+#include "harness/config/access_section.h"
 #include "harness/config/aliases.h"
+#include "harness/config/capture_section.h"
 #include "harness/config/loopback_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
@@ -76,7 +78,7 @@ int stop_signal_of(const Setting& setting) {
 }
 
 std::string path_of(const Setting& setting) {
-  std::string path = template_of(setting, of_no_node);
+  std::string path = template_of(setting, {.names = {}, .captured = true});
   if (!path.starts_with('/')) {
     refuse(setting, fmt::format("{} must start with a slash; use a URL path such as /status", described(setting)));
   }
@@ -200,23 +202,24 @@ void read_status(const Setting& setting, Target& target) {
   }
   constexpr std::array reported{"role",           "term",     "commit_index", "applied_index",
                                 "last_log_index", "log_base", "state_hash"};
-  std::vector<std::string_view> keys{"path", "method", "body", "send"};
+  std::vector<std::string_view> keys{"path", "method", "body", "headers", "auth", "send"};
   keys.insert(keys.end(), reported.begin(), reported.end());
   const Section section(setting, keys);
   StatusReading& reading = target.status_reading.emplace();
   if (const auto send = section.find("send")) {
-    for (const char* key : {"path", "method", "body"}) {
+    for (const char* key : {"path", "method", "body", "headers", "auth"}) {
       if (const auto found = section.find(key))
         refuse(*found, "applies only to HTTP, but send selects TCP; remove one of them");
     }
     reading.by_tcp = true;
-    target.status_path = text_of(*send);
+    target.status_path = template_of(*send, of_node);
   } else {
     target.status_path = path_of(section.require(
         "path", "specify the URL path of the status page, such as /status, or use send for a TCP request"));
   }
   if (const auto method = section.find("method")) reading.method = one_of(*method, "method", {"GET", "POST"});
-  if (const auto body = section.find("body")) reading.body = text_of(*body);
+  if (const auto body = section.find("body")) reading.body = template_of(*body, of_node);
+  reading.headers = request_headers_of(section, of_node);
   for (const char* name : reported) {
     const auto place = section.find(name);
     if (!place) continue;
@@ -260,13 +263,44 @@ void read_ready(const Section& section, Target& target) {
 }
 
 Target read_target(const Setting& setting) {
-  const Section section(
-      setting,
-      {"name",        "binary",      "install",  "version",          "command",  "first-node-args", "other-node-args",
-       "environment", "files",       "setup",    "member",           "ready",    "leader",          "status",
-       "metrics",     "client",      "http",     "adapter",          "endpoint", "elects-within",   "peer-port",
-       "transfer",    "members",     "knobs",    "log-alarms",       "disk",     "stop-signal",     "extra-args",
-       "upgrade",     "consistency", "programs", "election-timeout", "loopback", "directory"});
+  const Section section(setting, {"name",
+                                  "binary",
+                                  "install",
+                                  "version",
+                                  "command",
+                                  "first-node-args",
+                                  "other-node-args",
+                                  "environment",
+                                  "files",
+                                  "setup",
+                                  "member",
+                                  "ready",
+                                  "leader",
+                                  "status",
+                                  "metrics",
+                                  "client",
+                                  "http",
+                                  "adapter",
+                                  "endpoint",
+                                  "elects-within",
+                                  "peer-port",
+                                  "transfer",
+                                  "members",
+                                  "knobs",
+                                  "log-alarms",
+                                  "disk",
+                                  "stop-signal",
+                                  "extra-args",
+                                  "upgrade",
+                                  "consistency",
+                                  "programs",
+                                  "election-timeout",
+                                  "tls",
+                                  "headers",
+                                  "auth",
+                                  "peers-encrypted",
+                                  "loopback",
+                                  "directory"});
   if (const auto words = section.find("extra-args")) {
     refuse(*words, "requires extends; name the base target with extends, or put the arguments in command");
   }
@@ -297,8 +331,7 @@ Target read_target(const Setting& setting) {
   } else if (const auto adapter = section.find("adapter")) {
     refuse(*adapter, "requires client: adapter; change the client, or remove this key");
   }
-  target.endpoint = template_of(
-      section.require("endpoint", "specify the address that clients connect to, such as ${ip}:8100"), of_node);
+  read_access(section, target);
   read_ports(setting, section, target);
   read_ready(section, target);
   if (const auto within = section.find("elects-within")) target.elects_within = duration_of(*within);
@@ -328,7 +361,8 @@ Target parse_target(const YamlNode& root) {
     refuse(setting,
            fmt::format("expected a target, got {}; use keys and values, such as name: raftd", described(setting)));
   }
-  Target target = read_target(setting);
+  Target target = read_target({with_qualified_captures(root), ""});
+  if (!target.tls.generate) reject_tls_variables(root);
   std::vector<std::string> words = target.command;
   if (target.upgrade) words.insert(words.end(), target.upgrade->command.begin(), target.upgrade->command.end());
   for (const std::string& word : words) {

@@ -10,6 +10,9 @@
 //   ${peers:...}                               the same for every other node
 //   ${nodes lines:...}, ${peers args:...}      with line ends or blanks instead of commas; in a command, a word that
 //                                              consists only of an `args` variable becomes several words
+//   ${peers split:--peer {ip}}, ${nodes ;:...} like `args`, but also split at spaces; with this punctuation mark
+//   between
+//   ${index}, {index}                          the node's number minus one
 //   ${members}                                 ${nodes:...} with the target's `member` as its format
 //   ${member.node}, ${member.id}, ${member.ip} those of the member that a request is about; its number is the one that
 //                                              `members.list` reports, or a new one if it is being added

@@ -15,6 +15,7 @@
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
 #include "harness/cluster/leader/leader_tracker.h"
+#include "harness/cluster/secrets.h"
 #include "harness/cluster/version.h"
 #include "harness/config/loopback_section.h"
 #include "harness/hosts/host_injector.h"
@@ -62,6 +63,7 @@ ClusterSession::ClusterSession(SessionOptions options)
       machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
       control_(target_, cluster_) {
   target_.client.guide = cluster_.guide();
+  target_.client.access = cluster_.access();
 }
 
 ClusterSession::~ClusterSession() {
@@ -194,7 +196,8 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
 
 void ClusterSession::stop() {
   if (const std::shared_ptr<Adapter>& adapter = target_.client.running) {
-    for (const std::string& remark : adapter->remarks()) say(remark);
+    for (const std::string& remark : adapter->remarks()) say(redacted(remark));
+    redact_file(options_.folder.path() / "adapter.log");
   }
   for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
   rethrow_failures();

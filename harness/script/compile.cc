@@ -155,6 +155,7 @@ std::string missing_key(const Step& step, const Target& target) {
   const auto* inject = std::get_if<Inject>(&step.action);
   const bool corrupts = inject && !inject->nodes.empty() && std::holds_alternative<nemesis::CorruptFile>(inject->fault);
   if (corrupts && target.corruptible.empty()) return "disk.corruptible";
+  if (awaits_encrypted_entry(step, target)) return "status.last_log_index";
   std::vector<Condition> conditions;
   if (const auto* awaits = awaited<Conditions>(step)) conditions = awaits->all;
   std::erase_if(conditions, [&](const Condition& condition) { return packet_pattern(condition, target).has_value(); });

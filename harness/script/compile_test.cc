@@ -27,6 +27,18 @@ TEST(Compile, ChoosesTheFallbackIfTheTargetLacksSomething) {
   EXPECT_THAT(on_etcd.unsupported, IsEmpty());
 }
 
+TEST(Compile, SkipsAWaitForAnEntryThatOnlyEncryptedPacketsCouldShow) {
+  const Scenario scenario =
+      scenario_with("  - send: {as: W, at: L, write: 1}\n  - await: {logged: W, on: F}\n  - receive: {to: W}");
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
+  target.peers_encrypted = true;
+  EXPECT_THAT(compile(scenario, target).unsupported, IsEmpty());
+  target.status_path.clear();
+  EXPECT_THAT(compile(scenario, target).unsupported, ElementsAre(HasSubstr("status.last_log_index")));
+  target.peers_encrypted = false;
+  EXPECT_THAT(compile(scenario, target).unsupported, IsEmpty());
+}
+
 TEST(Compile, AdaptsStepsAndKnobsToTheTarget) {
   const struct {
     std::string steps, on_raftd, on_etcd;

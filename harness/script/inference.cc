@@ -74,6 +74,17 @@ std::string index_field(Progress::Kind kind, const Target& target) {
   return fields.empty() ? "" : kind == committed ? fields.back() : fields.front();
 }
 
+bool awaits_encrypted_entry(const Step& step, const Target& target) {
+  if (!target.peers_encrypted) return false;
+  if (const auto* progress = awaited<Progress>(step)) {
+    return progress->kind == Progress::Kind::logged && index_field(progress->kind, target).empty();
+  }
+  const auto* conditions = awaited<Conditions>(step);
+  return conditions != nullptr && std::ranges::any_of(conditions->all, [&](const Condition& condition) {
+           return packet_pattern(condition, target).value_or(PacketPattern()).kind == PacketPattern::Kind::received;
+         });
+}
+
 bool needs_packet_capture(const Script& script, const Target& target) {
   const auto is_inferred = [&](const Condition& condition) { return packet_pattern(condition, target).has_value(); };
   return std::ranges::any_of(script.steps, [&](const Step& step) {

@@ -79,6 +79,7 @@ class Check {
         unavailable_(std::move(unavailable)) {
     if (check.faults && !unavailable_.contains(nemesis::Mechanism::clocks)) cluster_.control_clocks();
     client_.guide = cluster_.guide();
+    client_.access = cluster_.access();
   }
 
   int story() {

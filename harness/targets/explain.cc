@@ -29,18 +29,19 @@ std::string expected_answer(const Question& question, int status, const std::str
 std::string leader_text(const LeaderProbe& probe) {
   const std::string asked = as_said(probe.question);
   if (!probe.matches.empty()) return fmt::format("when the response to {} matches {}", asked, probe.matches);
-  return fmt::format("when {} returns `{}` equal to {}; the term is in `{}`", asked, probe.field,
+  return fmt::format("when {} returns `{}` equal to {}{}", asked, probe.field,
                      probe.equals_field.empty() ? probe.equals : "the field `" + probe.equals_field + "`",
-                     probe.term_field);
+                     probe.term_field.empty() ? "" : "; the term is in `" + probe.term_field + "`");
 }
 
 std::string step_text(const SetupStep& step) {
   const char* when = step.when == SetupStep::When::before_start ? "before a node's first start"
                      : step.when == SetupStep::When::first_ready
                          ? "when the first node is ready, before the others start"
-                     : step.at_each ? "on each node, when all nodes are ready"
-                                    : "when all nodes are ready";
-  return fmt::format("{}: wait until {} (timeout {:g} s)", when,
+                     : step.when == SetupStep::When::each_start ? "after each start of a node"
+                     : step.at_each                             ? "on each node, when all nodes are ready"
+                                                                : "when all nodes are ready";
+  return fmt::format("{}{}: wait until {} (timeout {:g} s)", when, step.skips_first ? ", except on the first node" : "",
                      expected_answer(step.question, step.status, step.matches),
                      std::chrono::duration<double>(step.within).count());
 }
@@ -116,7 +117,7 @@ std::string explain(const Target& target) {
                                     std::chrono::duration<double>(target.ready_within).count()));
   text += line("leader",
                target.leader ? leader_text(*target.leader) : "no probe; inferred from traffic, redirects and writes");
-  text += line("clients", fmt::format("connect to {}", target.endpoint));
+  text += line("clients", fmt::format("connect to {}{}", target.endpoint, target.tls.endpoint ? " with TLS" : ""));
   text += line("status", status_text(target));
   for (const auto& [reads, promises] : target.promises) {
     text += line("consistency",
