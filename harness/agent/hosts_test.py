@@ -102,6 +102,18 @@ endpoint: ${ip}:8100
 programs: {server: {matches: '^\\S*raftd ', supervised: true}}
 """
 
+# For a target with TLS that must be unsealed after each start.
+SEALED = """
+name: sealed
+hosts: [a]
+duration: 4s
+clients: 2
+rate: 200
+workload: {name: register, mix: {read: 1, write: 1, cas: 0}}
+checks: [linearizable, liveness]
+nemesis: {interval: 2s, duration: 100ms, faults: [kill]}
+"""
+
 # One fault, for as long as the run lasts.
 CUT_OFF = """
 name: cut-off
@@ -390,6 +402,13 @@ steps:
         (self.folder / "target.yaml").write_text(ASKED_BY_COMMAND)
         ordeal = self.start(OF_A_GUEST, "--set", "target=./target.yaml", "--set", "nemesis.faults=[stop]")
         self.assertEqual(ordeal.wait(), 0, self.printed())
+
+    def test_certificates_and_captured_values_reach_the_hosts_and_secrets_reach_no_file(self) -> None:
+        target = Path(__file__).resolve().parents[1] / "cluster/testdata/sealed.yaml"
+        self.assertEqual(self.start(SEALED, "--set", f"target={target}").wait(), 0, self.printed())
+        self.assertIn("key=****", (self.folder / "run/nodes/n1/stdout.log").read_text())
+        for file in filter(Path.is_file, all_below(self.folder)):
+            self.assertNotIn(b"s3cr3t", file.read_bytes(), file)
 
     def test_a_host_that_lets_nobody_in_is_named_with_the_cure(self) -> None:
         self.assertEqual(self.start(PLAN, config=WORLD / "ssh_config_of_a_stranger").wait(), 255, self.printed())

@@ -45,10 +45,10 @@ auth: {user: root, password: "${token}"}
 
 TEST(TargetVariables, CountAndListTheNodes) {
   const Target target = secured_target(R"(tls: {generate: true}
-first-node-args: ["${index}/${node-count}", "${nodes ;:{index},{ip}}", "${peers split:--peer {ip}}", "${tls.key}"])");
+first-node-args: ["${index}/${node-count}", "${nodes ;:{{index},{ip}}}", "${peers split:--peer {ip}}", "${tls.key}"])");
   const NodeVariables node{"n2", 2, "b", "/n2/data", "", "", {{"n1", "1", "a"}, {"n2", "2", "b"}, {"n3", "3", "c"}}};
   EXPECT_THAT(substitute(target.words_of_first, node),
-              ElementsAre("1/3", "0,a;1,b;2,c", "--peer", "a", "--peer", "c", "/n2/tls/key.pem"));
+              ElementsAre("1/3", "{0,a};{1,b};{2,c}", "--peer", "a", "--peer", "c", "/n2/tls/key.pem"));
 }
 
 TEST(YamlAnchors, StandForTheirValuesAndMergeIntoMaps) {

@@ -105,10 +105,17 @@ std::string port_value(std::string_view name, const std::string& node, const Nod
   return port == ports->second.end() ? "0" : std::to_string(port->second);
 }
 
+// Tells the braces of {"ip": "{ip}"} or server { ip = {ip} } from those of a placeholder, even a misspelled one.
+bool is_literal_block(std::string_view inside_braces) {
+  return inside_braces.find_first_of("{\"=") != std::string_view::npos;
+}
+
 void check_format(const Setting& setting, std::string_view format) {
   const std::vector<std::string_view> known{"node", "id", "ip", "host", "index"};
   const auto check = [&](std::string_view name) {
-    if (std::ranges::find(known, with_port_as_ip(name)) == known.end()) {
+    if (is_literal_block(name)) {
+      check_format(setting, name);
+    } else if (std::ranges::find(known, with_port_as_ip(name)) == known.end()) {
       refuse(setting,
              fmt::format("unknown placeholder {{{}}} in a node list; {}", quotable(name), suggestion(name, known)));
     }
@@ -119,6 +126,7 @@ void check_format(const Setting& setting, std::string_view format) {
 
 std::string text_for(std::string_view format, const MemberVariables& member, const NodeVariables& variables) {
   const auto value = [&](std::string_view name) -> std::string {
+    if (is_literal_block(name)) return "{" + text_for(name, member, variables) + "}";
     if (name.starts_with("port.")) return port_value(name, member.node, variables);
     if (name == "index") return std::to_string(std::stoi(member.id) - 1);
     assert(name == "node" || name == "host" || name == "id" || name == "ip");
