@@ -1,13 +1,14 @@
-// What an answer means according to the patterns in the target's file (config/client_templates.h). Pure; any thread.
+// Classifies a response by the rules in the target file (config/client_templates.h). Pure; any thread.
 //
-//   the first pattern that matches          decides
-//   none, 2xx, and no pattern says ok       ok; for a read only if the value is a text or a whole number
-//   none, 2xx, but some pattern says ok     not understood: a change is info, a read a fail
-//   none, and 301, 302, 307 or 308          a fail "not-leader", if it says where to go (redirected_client.h)
-//   none, and any other status              not understood, named "http-503"
+// The first rule that matches decides. If none does:
 //
-// So an answer that the file does not describe never accuses a target. Only `fail`, `not-leader`, `mismatch`,
-// `absent` and `impossible` can, and these must be written down.
+//   a successful status, and no rule says ok     ok; for a read only if the value is a string or an integer
+//   a successful status, but a rule says ok      "bad-answer": info for a change, fail for a read
+//   HTTP 301, 302, 307 or 308 with a Location    fail "not-leader" (redirected_client.h)
+//   any other status                             info for a change, fail for a read, named like "http-503"
+//
+// So an error that the file does not describe never accuses a target. Only `fail`, `not-leader`, `mismatch`, `absent`
+// and `impossible` can, and these need a rule.
 
 #pragma once
 
@@ -18,11 +19,16 @@
 namespace ordeal::harness {
 
 // For a read, write or cas of one key.
-Outcome template_outcome(const workloads::Operation& operation, const OperationTemplate& request,
+Outcome template_outcome(Protocol protocol, const workloads::Operation& operation, const OperationTemplate& request,
                          const HttpAnswer& answer);
 
-// The value at the pointer in a JSON body, as a person would write it: 7, "7" and true become 7, 7 and true. nullopt:
-// there is none, or it is null.
-std::optional<std::string> text_at(const std::string& body, const std::string& pointer);
+// The part of a not-leader response that may name the leader. A node's number becomes its name.
+std::string leader_hint_in(const OperationTemplate& request, const HttpAnswer& answer);
+
+// JSON values appear as a person would write them: 7, "7" and true become 7, 7 and true. nullopt: missing or null.
+std::optional<std::string> text_at(const std::string& body, const ResponseField& field);
+
+// For messages: "HTTP 503 no leader".
+std::string response_text(Protocol protocol, const HttpAnswer& answer);
 
 }  // namespace ordeal::harness

@@ -213,7 +213,7 @@ TEST(TemplatedClient, SendsWhatTheTemplatesSay) {
 TEST(HttpAnswer, AReadIsOkOnlyWhereATextOrAWholeNumberStands) {
   const ClientTemplates templates = templates_in(minimal);
   const auto outcome = [&](const std::string& body) {
-    return template_outcome(read_x, templates.reads.at("linearizable"),
+    return template_outcome(Protocol::http, read_x, templates.reads.at("linearizable"),
                             {.reach = Reach::answered, .transport_error = {}, .status = 200, .body = body});
   };
   EXPECT_EQ(to_string(outcome(R"({"v":"41"})").value), "41");
@@ -231,7 +231,7 @@ TEST(HttpAnswer, AValueMayBeAPlainText) {
   const auto seen = [&](const std::string& value, const std::string& body) {
     const ClientTemplates templates = templates_in("read: {url: \"/${key}\", value: " + value + "}" + write);
     const HttpAnswer answer{.reach = Reach::answered, .transport_error = {}, .status = 200, .body = body};
-    const Outcome outcome = template_outcome(read_x, templates.reads.at("linearizable"), answer);
+    const Outcome outcome = template_outcome(Protocol::http, read_x, templates.reads.at("linearizable"), answer);
     return outcome.type == EventType::ok ? to_string(outcome.value) : outcome.error;
   };
   EXPECT_EQ(seen("text", "41\r\n"), "41");

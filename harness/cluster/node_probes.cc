@@ -156,6 +156,10 @@ NodeProbes NodeProcesses::probes_of(const nemesis::Node& name) const {
   const std::string status_path = substitute(target_.status_path, values);
   if (status_path.empty()) return probes;
   const StatusReading reading = probes.reading.value_or(StatusReading());
+  if (reading.probe) {
+    probes.requests[ProbeKind::status] = question(name, *reading.probe);
+    return probes;
+  }
   Question& status = probes.requests[ProbeKind::status].question;
   if (reading.by_tcp) {
     status = {
@@ -180,7 +184,8 @@ void NodeProcesses::watch_readiness(const nemesis::Node& name) {
     if (!node.ready) node.ready = steady_clock::now();
     node.joining = false;
   };
-  const milliseconds pause(target_.ready.question.way == Question::Way::command ? 20 : 2);
+  const Question::Way way = target_.ready.question.way;
+  const milliseconds pause(way == Question::Way::command || way == Question::Way::grpc ? 20 : 2);
   const auto never = steady_clock::time_point::max();
   asio::co_spawn(monitor_->loop, poll_until_ready(node, pause, never, lives), done);
 }

@@ -23,7 +23,9 @@
 #include "harness/cluster/json_field.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/printable.h"
+#include "harness/cluster/protocols/connection.h"
 #include "harness/cluster/secrets.h"
+#include "harness/config/protocol.h"
 #include "harness/http/http_connection.h"
 #include "os/descriptor.h"
 #include "os/process.h"
@@ -74,6 +76,31 @@ asio::awaitable<HttpAnswer> ask_by_socket(const NodeQuestion& asked, millisecond
                             .headers = encoded_headers(question.request.headers),
                             .one_shot = kept == nullptr};
   co_return co_await connection->exchange(request, within);
+}
+
+// --- RESP and gRPC
+
+asio::awaitable<ProbeAnswer> ask_by_protocol(Protocol protocol, const NodeQuestion& asked, milliseconds within) {
+  const auto executor = co_await asio::this_coro::executor;
+  const Question& question = asked.question;
+  const std::string address = probe_url_of(question).address;
+  const auto connection = protocol == Protocol::resp
+                              ? resp_connection(address, executor, asked.tls)
+                              : grpc_connection(address, executor, asked.tls.get(), question.proto);
+  const ProtocolRequest request{.message = {.target = question.request.url,
+                                            .body = question.request.body,
+                                            .headers = encoded_headers(question.request.headers),
+                                            .one_shot = true},
+                                .arguments = question.command};
+  HttpAnswer response = co_await connection->exchange(request, within);
+  if (response.transport_error == "bad-answer")
+    response.transport_error = "invalid response: " + printable(response.body);
+  if (response.reach == Reach::answered) {
+    const bool failed = protocol == Protocol::resp ? response.status == resp_error : response.status != 0;
+    if (failed) response.body.insert(0, status_label(protocol, response.status) + " ");
+    response.status = failed ? 500 : 200;
+  }
+  co_return to_probe_answer(std::move(response), within);
 }
 
 // --- commands
@@ -169,7 +196,10 @@ asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, milliseconds with
                                  std::unique_ptr<HttpConnection>* kept) {
   ProbeAnswer answer;
   try {
-    if (question.question.way != Question::Way::command) {
+    const Question::Way way = question.question.way;
+    if (way == Question::Way::resp) co_return co_await ask_by_protocol(Protocol::resp, question, within);
+    if (way == Question::Way::grpc) co_return co_await ask_by_protocol(Protocol::grpc, question, within);
+    if (way != Question::Way::command) {
       HttpAnswer response = co_await ask_by_socket(question, within, kept);
       co_return to_probe_answer(std::move(response), within);
     }

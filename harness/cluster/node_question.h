@@ -53,7 +53,8 @@ void require_askable(const Question& question);
 
 // The status of a question by TCP or by a command is 200 if it was answered. For TCP that means: the connection was
 // made, and if something was sent, something came back. For a command: its exit status was 0. The body is what was
-// received, or what the command wrote to standard output and error. Never throws.
+// received, or what the command wrote to standard output and error. For RESP and gRPC it is 500 after an error
+// response, and otherwise 200. Never throws.
 //
 // An HTTP request uses a connection of its own, unless `kept` is given: then it uses that connection, creates it if
 // necessary, and leaves it open. The arguments must live until the return.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/config/config_error.h"
+#include "harness/config/protocol.h"
 
 namespace ordeal::harness {
 namespace {
@@ -23,17 +24,23 @@ std::string why_not_able_by_etcd(const std::string& f, const std::string& read_m
 
 std::string why_not_able_by_templates(const ClientTemplates& templates, const std::string& f,
                                       const std::string& read_mode) {
-  if (f == "increment") return "cannot increment: HTTP templates have no client sessions to deduplicate retries";
+  const std::string_view section = protocol_name(templates.protocol);
+  if (f == "increment") return "cannot increment: request templates have no client sessions to deduplicate retries";
   if (f == "txn" || f == "cas-all" || f == "change") {
-    return "cannot run transactions: HTTP templates support only single-key requests";
+    return "cannot run transactions: request templates support only single-key requests";
   }
-  if (f == "watch") return "cannot watch: HTTP templates do not support streaming responses";
+  if (f == "watch") return "cannot watch: request templates do not support streaming responses";
   if (f == "cas" && !templates.cas) {
-    return "cannot compare and set: the target file does not define http.cas; add it, or use the register workload "
-           "with mix: {cas: 0}";
+    return fmt::format(
+        "cannot compare and set: the target file does not define {}.cas; add it, or use the register workload with "
+        "mix: {{cas: 0}}",
+        section);
+  }
+  if (f == "cas-absent" && !templates.cas_absent) {
+    return fmt::format("cannot create a key conditionally: the target file does not define {}.cas-absent", section);
   }
   if (f == "read" && !templates.reads.contains(read_mode)) {
-    return fmt::format("cannot read in {} mode: the target file does not define http.read-{}", read_mode, read_mode);
+    return fmt::format("cannot read in {0} mode: the target file does not define {1}.read-{0}", read_mode, section);
   }
   return "";
 }
@@ -66,6 +73,17 @@ std::string why_not_able(const ClientSpec& client, const std::string& f, const s
       return why_not_able_by_templates(client.templates, f, read_mode);
   }
   return "";
+}
+
+std::string request_name(const std::string& f, const checker::Value& value) {
+  const auto* pair = f == "cas" ? value.get_if<checker::List>() : nullptr;
+  return pair != nullptr && pair->front().is_nil() ? "cas-absent" : f;
+}
+
+workloads::Operation fitted_to(const ClientSpec& client, workloads::Operation operation) {
+  const std::string request = request_name(operation.f, operation.value);
+  if (request != "cas-absent" || why_not_able(client, request, "").empty()) return operation;
+  return {"write", operation.key, operation.value.get_if<checker::List>()->back()};
 }
 
 std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, const ClientSpec& client) {

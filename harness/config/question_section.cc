@@ -1,6 +1,7 @@
 #include "harness/config/question_section.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include "harness/config/access_section.h"
 #include "harness/config/capture_section.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/templates_section.h"
 
 namespace ordeal::harness {
 namespace {
@@ -32,16 +34,27 @@ std::string url_of(const Setting& setting, const Allowed& allowed) {
   return url;
 }
 
-// `way` is http, tcp or command. Refuses keys that belong to one of the other two.
+// `way` is the key that selects the kind of request. Rejects the keys of the other kinds.
 void refuse_keys_of_others(const Section& section, std::string_view way) {
-  constexpr std::pair<std::string_view, std::string_view> owners[] = {
-      {"http", "http"}, {"method", "http"}, {"body", "http"}, {"status", "http"},    {"headers", "http"},
-      {"auth", "http"}, {"tcp", "tcp"},     {"send", "tcp"},  {"command", "command"}};
-  for (const auto& [key, owner] : owners) {
+  const std::pair<std::string_view, Keys> owners[] = {{"http", {"http"}},
+                                                      {"method", {"http"}},
+                                                      {"body", {"http", "grpc"}},
+                                                      {"status", {"http"}},
+                                                      {"headers", {"http", "grpc"}},
+                                                      {"auth", {"http", "grpc"}},
+                                                      {"tcp", {"tcp"}},
+                                                      {"send", {"tcp", "resp"}},
+                                                      {"command", {"command"}},
+                                                      {"resp", {"resp"}},
+                                                      {"grpc", {"grpc"}},
+                                                      {"call", {"grpc"}},
+                                                      {"proto", {"grpc"}}};
+  for (const auto& [key, ways] : owners) {
     const auto found = section.find(key);
-    if (!found || owner == way) continue;
-    refuse(*found, key == owner ? fmt::format("cannot be combined with {}; remove one of them", way)
-                                : fmt::format("applies only to {}, but this request uses {}; remove it", owner, way));
+    if (!found || std::ranges::count(ways, way) > 0) continue;
+    refuse(*found, key == ways.front() ? fmt::format("cannot be combined with {}; remove one of them", way)
+                                       : fmt::format("applies only to {}, but this request uses {}; remove it",
+                                                     fmt::join(ways, " and "), way));
   }
 }
 
@@ -57,15 +70,26 @@ Question question_of(const Section& section, std::string_view missing, std::stri
     question.way = Question::Way::command;
     question.command = words_of(*command, "[sh, -c, \"...\"]", allowed);
     refuse_keys_of_others(section, "command");
+  } else if (const auto resp = section.find("resp")) {
+    question.way = Question::Way::resp;
+    question.address = address_of(*resp, allowed);
+    question.command = words_of(section.require("send", "specify a Redis command, such as [PING]"), "[PING]", allowed);
+    refuse_keys_of_others(section, "resp");
+  } else if (const auto grpc = section.find("grpc")) {
+    question.way = Question::Way::grpc;
+    question.address = address_of(*grpc, allowed);
+    question.request.url = grpc_method_in(section);
+    if (const auto proto = section.find("proto")) question.proto = template_of(*proto, of_no_node);
+    refuse_keys_of_others(section, "grpc");
   } else {
     question.request.url = url_of(section.require("http", missing), allowed);
     const auto method = section.find("method");
     question.request.method =
         method ? one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"}) : std::string(default_method);
-    if (const auto body = section.find("body")) question.request.body = template_of(*body, allowed);
-    question.request.headers = request_headers_of(section, allowed);
     refuse_keys_of_others(section, "http");
   }
+  if (const auto body = section.find("body")) question.request.body = template_of(*body, allowed);
+  question.request.headers = request_headers_of(section, allowed);
   return question;
 }
 
@@ -157,7 +181,7 @@ std::string file_path_of(const Entry& entry, const std::string& path) {
 }  // namespace
 
 Keys with_question_keys(const Keys& others) {
-  Keys keys{"http", "method", "body", "headers", "auth", "tcp", "send", "command"};
+  Keys keys{"http", "method", "body", "headers", "auth", "tcp", "send", "command", "resp", "grpc", "call", "proto"};
   keys.insert(keys.end(), others.begin(), others.end());
   return keys;
 }
@@ -165,6 +189,17 @@ Keys with_question_keys(const Keys& others) {
 Question question_about_member(const Section& section, std::string_view default_method) {
   return question_of(section, "specify the request's URL (${ip} is the leader's address), or use tcp or command",
                      default_method, of_node_and_member);
+}
+
+std::optional<Question> status_probe_in(const Section& section) {
+  if (!section.find("resp") && !section.find("grpc")) {
+    for (const char* key : {"call", "proto"}) {
+      if (const auto found = section.find(key)) refuse(*found, "requires grpc; add the server's address as grpc");
+    }
+    return std::nullopt;
+  }
+  if (const auto path = section.find("path")) refuse(*path, "applies only to HTTP; remove it");
+  return question_of(section, "", "");
 }
 
 ChangeRequest change_request_of(const Setting& setting) {

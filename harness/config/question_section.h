@@ -20,6 +20,9 @@ Question question_about_member(const Section& section, std::string_view default_
 // Reads such a question, and `matches`.
 ChangeRequest change_request_of(const Setting& setting);
 
+// The request of `status` if it uses RESP or gRPC.
+std::optional<Question> status_probe_in(const Section& section);
+
 // These read a regular expression of RE2, without variables.
 std::string line_pattern_of(const Setting& setting);
 std::string pattern_with_group_of(const Setting& setting);  // must have a group, which is what is looked for

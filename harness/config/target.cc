@@ -11,6 +11,7 @@
 #include "harness/config/loopback_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/protocol.h"
 #include "harness/config/question_section.h"
 #include "harness/config/reader.h"
 #include "harness/config/suggestion.h"
@@ -85,10 +86,31 @@ std::string path_of(const Setting& setting) {
   return path;
 }
 
-ClientKind client_kind_of(const Setting& setting) {
+ClientSpec client_in(const Section& section) {
   using enum ClientKind;
-  return choice_of<ClientKind>(setting, "client",
-                               {{"raftd", raftd}, {"etcd-v3", etcd_v3}, {"http", templated}, {"adapter", adapter}});
+  const Setting type =
+      section.require("client", "specify the client type: http, resp, lines, grpc, cli, adapter, etcd-v3 or raftd");
+  ClientSpec client;
+  client.kind = choice_of<ClientKind>(type, "client",
+                                      {{"raftd", raftd},
+                                       {"etcd-v3", etcd_v3},
+                                       {"http", templated},
+                                       {"resp", templated},
+                                       {"lines", templated},
+                                       {"grpc", templated},
+                                       {"cli", templated},
+                                       {"adapter", adapter}});
+  for (const Protocol protocol : all_protocols) {
+    const std::string_view name = protocol_name(protocol);
+    if (name == type.node.text) {
+      client.templates = client_templates_of(
+          section.require(name, "specify the requests that read and write a key; `ordeal init` writes an example"),
+          protocol);
+    } else if (const auto unused = section.find(name)) {
+      refuse(*unused, fmt::format("requires client: {}; change the client, or remove this key", name));
+    }
+  }
+  return client;
 }
 
 // ${here} stands for the folder of the file that contains it. It is the only variable: one adapter serves all nodes.
@@ -202,11 +224,15 @@ void read_status(const Setting& setting, Target& target) {
   }
   constexpr std::array reported{"role",           "term",     "commit_index", "applied_index",
                                 "last_log_index", "log_base", "state_hash"};
-  std::vector<std::string_view> keys{"path", "method", "body", "headers", "auth", "send"};
+  std::vector<std::string_view> keys{"path", "method", "body", "headers", "auth",
+                                     "send", "resp",   "grpc", "call",    "proto"};
   keys.insert(keys.end(), reported.begin(), reported.end());
   const Section section(setting, keys);
   StatusReading& reading = target.status_reading.emplace();
-  if (const auto send = section.find("send")) {
+  reading.probe = status_probe_in(section);
+  if (reading.probe) {
+    target.status_path = reading.probe->address;
+  } else if (const auto send = section.find("send")) {
     for (const char* key : {"path", "method", "body", "headers", "auth"}) {
       if (const auto found = section.find(key))
         refuse(*found, "applies only to HTTP, but send selects TCP; remove one of them");
@@ -280,6 +306,10 @@ Target read_target(const Setting& setting) {
                                   "metrics",
                                   "client",
                                   "http",
+                                  "resp",
+                                  "lines",
+                                  "grpc",
+                                  "cli",
                                   "adapter",
                                   "endpoint",
                                   "elects-within",
@@ -317,14 +347,7 @@ Target read_target(const Setting& setting) {
   if (const auto leader = section.find("leader")) target.leader = leader_of(*leader);
   if (const auto status = section.find("status")) read_status(*status, target);
   if (const auto metrics = section.find("metrics")) target.metrics_path = path_of(*metrics);
-  target.client.kind =
-      client_kind_of(section.require("client", "specify the client type: http, adapter, etcd-v3 or raftd"));
-  if (target.client.kind == ClientKind::templated) {
-    target.client.templates = client_templates_of(section.require(
-        "http", "specify the requests that read and write a key; see configs/targets/etcd-v2.yaml for an example"));
-  } else if (const auto http = section.find("http")) {
-    refuse(*http, "requires client: http; change the client, or remove this key");
-  }
+  target.client = client_in(section);
   if (target.client.kind == ClientKind::adapter) {
     target.client.adapter = adapter_command_of(
         section.require("adapter", "specify the adapter's command, such as [python3, \"${here}/adapters/redis.py\"]"));

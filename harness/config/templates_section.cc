@@ -1,13 +1,15 @@
 #include "harness/config/templates_section.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <set>
 #include <string_view>
 
-#include <map>
+#include "harness/config/protocol.h"
 #include "harness/config/question_section.h"
+#include "harness/config/responses_section.h"
 #include "harness/config/suggestion.h"
 #include "workloads/workload.h"
 
@@ -19,17 +21,9 @@ using VariableNames = std::vector<std::string_view>;
 
 constexpr std::string_view encoded = ":base64";
 
-const std::map<std::string_view, Meaning> meanings{{"ok", Meaning::ok},
-                                                   {"fail", Meaning::fail},
-                                                   {"info", Meaning::info},
-                                                   {"mismatch", Meaning::mismatch},
-                                                   {"absent", Meaning::absent},
-                                                   {"not-leader", Meaning::not_leader},
-                                                   {"impossible", Meaning::impossible}};
-
 // What is special about one kind of request.
 struct Kind {
-  VariableNames keys;       // in addition to method, url, body, headers, answers and echoes
+  VariableNames keys;       // in addition to those of every request
   VariableNames variables;  // that its templates may use
   VariableNames meanings;   // that its answers may have
 };
@@ -46,7 +40,7 @@ std::string text_template(const Setting& setting, const VariableNames& allowed, 
     if (end == std::string::npos) refuse(setting, "unclosed variable; add the closing brace, as in ${key}");
     std::string name = text.substr(begin + 2, end - begin - 2);
     if (name.ends_with(encoded)) name.resize(name.size() - encoded.size());
-    if (std::ranges::find(allowed, name) == allowed.end()) {
+    if (!name.starts_with(captured_prefix) && std::ranges::find(allowed, name) == allowed.end()) {
       const std::string cure =
           allowed.empty() ? "this value is shared by all requests and cannot use variables" : suggestion(name, allowed);
       refuse(setting, fmt::format("unknown variable ${{{}}}; {}", name, cure));
@@ -54,59 +48,6 @@ std::string text_template(const Setting& setting, const VariableNames& allowed, 
     used.insert(std::move(name));
   }
   return text;
-}
-
-std::string pointer_of(const Setting& setting) {
-  std::string pointer = text_of(setting);
-  if (!pointer.starts_with('/')) {
-    refuse(setting,
-           fmt::format("invalid JSON pointer {}; start it with a slash, as in /node/value", described(setting)));
-  }
-  return pointer;
-}
-
-ResponseRule pattern_of(const Setting& setting, const VariableNames& allowed) {
-  const Section section(setting, {"is", "status", "text", "field", "equals", "exists", "error"});
-  ResponseRule pattern;
-  const std::string is =
-      one_of(section.require("is", "specify the outcome of a matching response, such as fail"), "outcome", allowed);
-  pattern.is = meanings.at(is);
-  if (const auto status = section.find("status")) {
-    pattern.status = static_cast<int>(whole_number_of(*status, 100, 599));
-  }
-  if (const auto text = section.find("text")) pattern.text = text_of(*text);
-  const auto equals = section.find("equals"), there = section.find("exists");
-  if (const auto field = section.find("field")) {
-    pattern.field = pointer_of(*field);
-    if (equals) pattern.equals = text_of(*equals);
-    if (there) pattern.there = truth_of(*there);
-    if (equals.has_value() == there.has_value()) {
-      refuse(*field, "requires exactly one of equals: VALUE and exists: true|false");
-    }
-  } else if (equals || there) {
-    refuse(setting, "equals and exists require a field; add one, such as field: /node/value");
-  }
-  if (!pattern.status && pattern.text.empty() && pattern.field.empty()) {
-    refuse(setting, "this rule would match every response; add status, text or field");
-  }
-  if (const auto error = section.find("error")) {
-    pattern.error = text_of(*error);
-    if (pattern.is != Meaning::fail && pattern.is != Meaning::info && pattern.is != Meaning::impossible) {
-      refuse(*error, fmt::format("applies only to the outcomes fail, info and impossible, not to {}; remove it", is));
-    }
-    if (pattern.error == "mismatch")
-      refuse(*error,
-             "the error name \"mismatch\" is reserved for compare-and-set; use is: mismatch in the cas request");
-  }
-  return pattern;
-}
-
-std::vector<ResponseRule> patterns_of(const Setting& setting, const VariableNames& allowed) {
-  std::vector<ResponseRule> patterns;
-  for (const Setting& item : items_of(setting, "[{is: fail, status: 503}]")) {
-    patterns.push_back(pattern_of(item, allowed));
-  }
-  return patterns;
 }
 
 std::vector<std::pair<std::string, std::string>> headers_of(const Setting& setting, const VariableNames& allowed,
@@ -129,65 +70,130 @@ std::vector<std::pair<std::string, std::string>> echoes_of(const Setting& settin
   return echoes;
 }
 
-// Reads where the value stands: a JSON pointer, `text` for the whole answer, or a pattern.
-void read_place_of_value(const Setting& setting, OperationTemplate& request) {
-  if (setting.node.kind == YamlNode::Kind::map) {
-    const Section section(setting, {"matches"});
-    const Setting pattern =
-        section.require("matches", "specify a regular expression whose first group captures the value");
-    request.value.pattern = pattern_with_group_of(pattern);
-  } else if (text_of(setting) != "text") {
-    request.value.pointer = pointer_of(setting);
+// The keys that depend on the protocol.
+struct ProtocolKeys {
+  VariableNames of_section;
+  VariableNames of_request;
+  std::string_view payload;  // for messages: where the variables belong
+};
+
+ProtocolKeys protocol_keys(Protocol protocol) {
+  switch (protocol) {
+    case Protocol::resp:
+      return {{}, {"send"}, "send"};
+    case Protocol::lines:
+      return {{"until", "reconnect"}, {"send"}, "send"};
+    case Protocol::grpc:
+      return {{"headers", "proto"}, {"call", "body", "headers"}, "the body"};
+    case Protocol::cli:
+      return {{}, {"command", "stdin"}, "the command or stdin"};
+    case Protocol::http:
+      break;
   }
+  return {{"headers"}, {"method", "url", "body", "headers"}, "the url or body"};
 }
 
 // Settings that apply to all requests.
 struct Common {
-  std::vector<std::pair<std::string, std::string>> headers;
-  std::vector<ResponseRule> answers;
+  Protocol protocol;
+  std::vector<std::pair<std::string, std::string>> headers{};
+  std::vector<ResponseRule> answers{};
 };
 
-OperationTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
-  VariableNames keys{"method", "url", "body", "headers", "responses", "echoes"};
-  keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
-  const Section section(setting, keys);
-  OperationTemplate request;
+// Reads what is sent, and returns the variables that it uses.
+std::set<std::string> read_payload(const Section& section, Protocol protocol, VariableNames variables,
+                                   OperationTemplate& request) {
   std::set<std::string> used;
-  VariableNames variables = kind.variables;
-  if (const auto version = section.find("version")) request.version = ResponseField{.pointer = pointer_of(*version)};
-  if (!request.version) std::erase(variables, "version");
-  if (const auto method = section.find("method")) {
-    request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
+  const auto text = [&](const Setting& setting) { return text_template(setting, variables, used); };
+  const auto read_arguments = [&](std::string_view key, std::string_view example) {
+    for (const Setting& item :
+         items_of(section.require(key, fmt::format("specify a command, such as {}", example)), example)) {
+      request.arguments.push_back(text(item));
+    }
+  };
+  switch (protocol) {
+    case Protocol::http: {
+      if (const auto method = section.find("method")) {
+        request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
+      }
+      const Setting url = section.require("url", "specify the URL path, such as /kv/${key}");
+      request.url = text(url);
+      if (!request.url.starts_with('/')) refuse(url, "must start with a slash; use a URL path such as /kv/${key}");
+      break;
+    }
+    case Protocol::resp:
+      read_arguments("send", R"([GET, "${key}"])");
+      break;
+    case Protocol::lines:
+      request.body = text(section.require("send", R"(specify the line to send, such as "GET ${key}")"));
+      break;
+    case Protocol::grpc:
+      request.url = grpc_method_in(section);
+      break;
+    case Protocol::cli:
+      variables.insert(variables.end(),
+                       {"endpoint", "endpoints", "ip", "port", "node", "tls.ca", "tls.cert", "tls.key"});
+      read_arguments("command", R"([kvctl, "--server=${endpoint}", get, "${key}"])");
+      if (const auto input = section.find("stdin")) request.body = text(*input);
+      break;
   }
-  const Setting url = section.require("url", "specify the URL path, such as /kv/${key}");
-  request.url = text_template(url, variables, used);
-  if (!request.url.starts_with('/')) refuse(url, "must start with a slash; use a URL path such as /kv/${key}");
-  if (const auto body = section.find("body")) request.body = text_template(*body, variables, used);
-  request.headers = common.headers;
+  if (const auto body = section.find("body")) request.body = text(*body);
   if (const auto own = section.find("headers")) {
     for (auto& header : headers_of(*own, variables, used)) request.headers.push_back(std::move(header));
   }
-  if (const auto answers = section.find("responses")) request.answers = patterns_of(*answers, kind.meanings);
+  return used;
+}
+
+void require_variables(const Setting& setting, Protocol protocol, const VariableNames& variables,
+                       const std::set<std::string>& used) {
+  const std::string_view payload = protocol_keys(protocol).payload;
+  const auto lacks = [&](const char* name) {
+    return std::ranges::count(variables, std::string_view(name)) > 0 && !used.contains(name);
+  };
+  for (const char* needed : {"key", "value"}) {
+    if (lacks(needed)) refuse(setting, fmt::format("the request does not use ${{{}}}; add it to {}", needed, payload));
+  }
+  if (lacks("expected") && !used.contains("version")) {
+    refuse(setting,
+           fmt::format("the request uses neither ${{expected}} nor ${{version}}; add one of them to {}", payload));
+  }
+}
+
+OperationTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
+  VariableNames keys = protocol_keys(common.protocol).of_request;
+  keys.insert(keys.end(), {"responses", "echoes"});
+  keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
+  const Section section(setting, keys);
+  OperationTemplate request;
+  VariableNames variables = kind.variables;
+  if (const auto version = section.find("version")) request.version = response_field_of(*version);
+  if (!request.version) std::erase(variables, "version");
+  request.headers = common.headers;
+  const std::set<std::string> used = read_payload(section, common.protocol, variables, request);
+  if (const auto own = section.find("responses"))
+    request.answers = response_rules_of(*own, common.protocol, kind.meanings);
   request.answers.insert(request.answers.end(), common.answers.begin(), common.answers.end());
   if (const auto echoes = section.find("echoes")) request.echoes = echoes_of(*echoes, variables);
-  if (const auto value = section.find("value")) read_place_of_value(*value, request);
+  if (const auto value = section.find("value"); value && value->node.text != "text")
+    request.value = response_field_of(*value);
   if (const auto encoding = section.find("encoding")) {
     request.base64 = one_of(*encoding, "encoding", {"base64", "plain"}) == "base64";
   }
-  for (const std::string_view needed : {"key", "value"}) {
-    if (std::ranges::find(variables, needed) == variables.end() || used.contains(std::string(needed))) continue;
-    refuse(setting, fmt::format("the request does not use ${{{}}}; add it to the url or body", needed));
-  }
-  if (std::ranges::find(variables, "expected") != variables.end() && !used.contains("expected") &&
-      !used.contains("version")) {
-    refuse(setting, "the request uses neither ${expected} nor ${version}; add one of them to the url or body");
+  require_variables(setting, common.protocol, variables, used);
+  if (common.protocol == Protocol::lines && request.value == ResponseField() &&
+      std::ranges::count(request.answers, Meaning::ok, &ResponseRule::is) == 0) {
+    refuse(setting, fmt::format("an error message would count as success, because a line has no status; add {}",
+                                &kind == &read_kind ? R"(a pattern, such as value: {matches: '^(\d+)$'})"
+                                                    : "a rule, such as responses: [{is: ok, matches: ^OK}]"));
   }
   return request;
 }
 
 OperationTemplate read_of(const Setting& setting, const Common& common) {
   OperationTemplate read = request_template(setting, read_kind, common);
-  if (find(setting.node, "value") == nullptr) {
+  if (common.protocol == Protocol::resp) {
+    read.answers.push_back({.is = Meaning::absent, .status = resp_nil});
+  } else if (find(setting.node, "value") == nullptr) {
     refuse(setting,
            "missing key \"value\"; specify a JSON pointer into the response, or value: text if the whole body is the "
            "value");
@@ -201,26 +207,65 @@ OperationTemplate cas_of(const Setting& setting, const Kind& kind, const Common&
   const auto rejects = [](const ResponseRule& one) { return one.is == Meaning::mismatch || one.is == Meaning::fail; };
   if (std::none_of(cas.answers.begin(), cas.answers.end() - std::ssize(common.answers), rejects)) {
     refuse(setting,
-           "no rule recognizes a failed comparison; add one, such as responses: [{is: mismatch, status: 412}]");
+           fmt::format("no rule recognizes a failed comparison; add one, such as responses: [{{is: mismatch, {}}}]",
+                       common.protocol == Protocol::http ? "status: 412" : "text: conflict"));
   }
   return cas;
 }
 
+Common common_settings_in(const Section& section, Protocol protocol) {
+  Common common{.protocol = protocol};
+  std::set<std::string> unused;
+  if (const auto headers = section.find("headers")) common.headers = headers_of(*headers, {}, unused);
+  if (const auto rules = section.find("responses"))
+    common.answers = response_rules_of(*rules, protocol, write_kind.meanings);
+  if (protocol == Protocol::resp) {
+    common.answers.push_back({.is = Meaning::not_leader, .status = resp_error, .matches = "^MOVED "});
+  }
+  return common;
+}
+
+void read_protocol_options(const Section& section, ClientTemplates& templates) {
+  if (const auto keys = section.find("keys")) {
+    templates.keys = choice_of<KeyFormat>(
+        *keys, "key format",
+        {{"any", KeyFormat::any}, {"alphanumeric", KeyFormat::alphanumeric}, {"integer", KeyFormat::integer}});
+  }
+  if (const auto until = section.find("until")) {
+    templates.until = line_pattern_of(*until);
+    if (re2::RE2::PartialMatch("", templates.until)) {
+      refuse(*until, R"(the pattern matches an empty response; describe the last bytes, such as 'END\r\n')");
+    }
+  }
+  if (const auto reconnect = section.find("reconnect")) templates.reconnect = truth_of(*reconnect);
+  if (const auto proto = section.find("proto")) templates.proto = template_of(*proto, of_no_node);
+}
+
 }  // namespace
 
-ClientTemplates client_templates_of(const Setting& setting) {
-  VariableNames keys{"headers", "responses", "read", "write", "cas", "cas-absent"};
+std::string grpc_method_in(const Section& section) {
+  const Setting call = section.require("call", "specify the gRPC method, such as kv.Store/Get");
+  std::string method;
+  if (!re2::RE2::FullMatch(text_of(call), R"(/?([\w.]+/\w+))", &method)) {
+    refuse(call,
+           fmt::format("invalid gRPC method {}; use PACKAGE.SERVICE/METHOD, such as kv.Store/Get", described(call)));
+  }
+  return "/" + method;
+}
+
+ClientTemplates client_templates_of(const Setting& setting, Protocol protocol) {
+  VariableNames keys = protocol_keys(protocol).of_section;
+  keys.insert(keys.end(), {"keys", "responses", "read", "write", "cas", "cas-absent"});
   std::vector<std::string> of_modes;
   for (const std::string& mode : workloads::read_modes()) {
     if (mode != "linearizable") of_modes.push_back("read-" + mode);
   }
   keys.insert(keys.end(), of_modes.begin(), of_modes.end());
   const Section section(setting, keys);
-  Common common;
-  std::set<std::string> unused;
-  if (const auto headers = section.find("headers")) common.headers = headers_of(*headers, {}, unused);
-  if (const auto answers = section.find("responses")) common.answers = patterns_of(*answers, write_kind.meanings);
+  const Common common = common_settings_in(section, protocol);
   ClientTemplates templates;
+  templates.protocol = protocol;
+  read_protocol_options(section, templates);
   templates.reads["linearizable"] =
       read_of(section.require("read", "specify the request for a linearizable read of a key"), common);
   for (const std::string& key : of_modes) {
@@ -228,14 +273,10 @@ ClientTemplates client_templates_of(const Setting& setting) {
   }
   templates.write = request_template(section.require("write", "specify the request that writes a key unconditionally"),
                                      write_kind, common);
-  if (const auto cas = section.find("cas")) {
-    templates.cas = cas_of(*cas, cas_kind, common);
-    templates.cas_absent = cas_of(section.require("cas-absent",
-                                                  "specify the request that writes a key only if it does not exist, or "
-                                                  "remove cas and set workload.mix.cas to 0 in your plans"),
-                                  cas_absent_kind, common);
-  } else if (const auto absent = section.find("cas-absent")) {
-    refuse(*absent, "requires cas; specify both or neither");
+  if (const auto cas = section.find("cas")) templates.cas = cas_of(*cas, cas_kind, common);
+  if (const auto absent = section.find("cas-absent")) {
+    if (!templates.cas) refuse(*absent, "requires cas; add cas, or remove this key");
+    templates.cas_absent = cas_of(*absent, cas_absent_kind, common);
   }
   return templates;
 }

@@ -1,13 +1,18 @@
-// Reads a target's `http`: templates of requests, and patterns of answers. Any thread.
+// Reads the section that describes a client's requests: `http`, `resp`, `lines`, `grpc` or `cli`. Throws ConfigError.
+// Any thread.
 
 #pragma once
+
+#include <string>
 
 #include "harness/config/client_templates.h"
 #include "harness/config/reader.h"
 
 namespace ordeal::harness {
 
-// Throws ConfigError.
-ClientTemplates client_templates_of(const Setting& setting);
+ClientTemplates client_templates_of(const Setting& setting, Protocol protocol = Protocol::http);
+
+// The key `call` of a gRPC request, as a path: "/kv.Store/Get".
+std::string grpc_method_in(const Section& section);
 
 }  // namespace ordeal::harness

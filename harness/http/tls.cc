@@ -19,7 +19,7 @@ std::string openssl_error() {
 }
 
 TlsContext::TlsContext(const TlsOptions& options)
-    : context_(SSL_CTX_new(TLS_client_method()), SSL_CTX_free), server_name_(options.server_name) {
+    : context_(SSL_CTX_new(TLS_client_method()), SSL_CTX_free), options_(options) {
   SSL_CTX* const context = context_.get();
   if (context == nullptr) throw std::runtime_error("cannot initialize OpenSSL: " + openssl_error());
   const auto require = [](int result, const std::string& what) {
@@ -47,7 +47,7 @@ TlsSession::TlsSession(const TlsContext& context, const std::string& server_ip)
   if (session == nullptr) throw std::bad_alloc();
   SSL_set_bio(session, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
   ERR_clear_error();
-  std::string name = context.server_name_;
+  std::string name = context.options_.server_name;
   const bool is_named =
       name.empty() ? X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session), server_ip.c_str()) == 1
                    : SSL_set1_host(session, name.c_str()) == 1 &&

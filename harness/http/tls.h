@@ -23,10 +23,12 @@ class TlsContext {
  public:
   explicit TlsContext(const TlsOptions& options);  // throws std::runtime_error, naming the unusable file
 
+  const TlsOptions& options() const { return options_; }
+
  private:
   friend class TlsSession;
   std::shared_ptr<ssl_ctx_st> context_;
-  std::string server_name_;
+  TlsOptions options_;
 };
 
 // One connection. One thread at a time.

@@ -21,7 +21,7 @@ std::string expected_answer(const Question& question, int status, const std::str
   } else if (question.way == Question::Way::tcp) {
     text += question.send.empty() ? " succeeds" : " gets a response";
   } else {
-    text += " exits with status 0";
+    text += question.way == Question::Way::command ? " exits with status 0" : " returns no error";
   }
   return matches.empty() ? text : text + fmt::format(" and the output matches {}", matches);
 }
@@ -68,6 +68,7 @@ std::string start_text(const Target& target) {
 
 std::string status_text(const Target& target) {
   if (target.status_path.empty()) return "not defined; the `status` check is skipped";
+  if (target.status_reading && target.status_reading->probe) return as_said(*target.status_reading->probe);
   if (!target.status_reading || !target.status_reading->by_tcp) return target.status_path;
   return as_said({.way = Question::Way::tcp, .address = target.endpoint, .send = target.status_path});
 }

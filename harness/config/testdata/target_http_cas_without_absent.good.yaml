@@ -1,4 +1,3 @@
-# error: target_http_cas_without_absent.bad.yaml:9:3: http.cas-absent: missing required key; specify the request that writes a key only if it does not exist, or remove cas and set workload.mix.cas to 0 in your plans
 name: t
 binary: t
 command: ["${binary}"]
