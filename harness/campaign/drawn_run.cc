@@ -98,6 +98,7 @@ RunSpec spec_of(const Campaign& campaign, const DrawnRun& run) {
           .overrides = plan.set,
           .without = plan.file == varied_scenario ? campaign.left_out : std::vector<std::string>(),
           .compact = true,
+          .calibration = plan.fits.contains(run.build) ? plan.fits.at(run.build).calibration : "",
           .limits = plan.limits};
 }
 

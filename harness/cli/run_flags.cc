@@ -44,6 +44,13 @@ void add_store(CLI::App& app, std::string& store, const std::string& keeps) {
       ->capture_default_str();
 }
 
+void add_calibration(CLI::App& app, std::string& calibration) {
+  app.add_option("--calibration", calibration,
+                 "Use these values instead of measuring the target, such as '{startup: 2s, failover: 7s, rate: 20}', "
+                 "or `off`; ignored if the target file sets `calibration`")
+      ->type_name("VALUES");
+}
+
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default) {
   app.add_option("--jobs", jobs, "Number of runs in parallel")->check(CLI::Range(1, 1000))->default_str(by_default);
 }

@@ -16,6 +16,9 @@ namespace ordeal::harness {
 // --store DIR, else $ORDEAL_STORE, else ./store. `keeps` says in the help what is kept there.
 void add_store(CLI::App& app, std::string& store, const std::string& keeps);
 
+// --calibration VALUES, for Calibrator.
+void add_calibration(CLI::App& app, std::string& calibration);
+
 // --jobs N, for BatchOptions. `by_default` describes the initial value of `jobs`.
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default = "as many as the machine sustains");
 

@@ -1,7 +1,7 @@
 # Node processes of a target: start, ready, leader, exits, logs.
 # sources are listed one by one, never globbed
 ordeal_library(harness_cluster PART_OF harness_waiting
-  SOURCES bring_up.cc cluster_access.cc secrets.cc setup_steps.cc find_binary.cc json_field.cc launch.cc log_alarms.cc log_excerpt.cc
+  SOURCES bring_up.cc build_files.cc cluster_access.cc secrets.cc setup_steps.cc find_binary.cc json_field.cc launch.cc log_alarms.cc log_excerpt.cc
           protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
           log_limit.cc log_tail.cc log_time.cc
           node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc

@@ -44,7 +44,7 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
     if (watch_disks) {
       nodes_.back()->disk = std::make_unique<nemesis::NodeDisk>(
           node.data, node.folder / "unsynced",
-          [this, name = node.sandbox.name] { permit_exit(name, "a disk error was injected"); }, target.journaled_names);
+          [this, name = node.sandbox.name] { permit_exit(name, disk_error_injected); }, target.journaled_names);
     }
   }
   std::vector<std::filesystem::path> folders;

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/cluster/build_files.h"
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/printable.h"
 #include "harness/cluster/probe_cache.h"
@@ -90,7 +91,9 @@ void require_version(const Target& target, const std::filesystem::path& binary) 
 Build build_of(const Target& target, const std::filesystem::path& binary) {
   Build build{.program = std::filesystem::absolute(binary).string()};
   if (target.version) build.version = ask_version(target, binary).version;
-  build.sha256 = cached_probe("sha256", binary, [&] { return sha256_of_file(binary); });
+  const std::vector<std::filesystem::path> files = build_files(target, binary);
+  for (const auto& file : files) build.sha256 += cached_probe("sha256", file, [&] { return sha256_of_file(file); });
+  if (files.size() > 1) build.sha256 = sha256_of_text(build.sha256);
   return build;
 }
 

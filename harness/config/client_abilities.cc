@@ -59,7 +59,32 @@ std::string why_not_able_by_adapter(const ClientSpec& client, const std::string&
   return "";
 }
 
+// Collects the names of the workloads in a mix.
+struct MixedNames {
+  const workloads::MixedSpec& mixed;
+  std::vector<std::string_view>& names;
+
+  void read_mode(auto) {}
+  void number(const workloads::About&, auto) {}
+  void mix(const workloads::Shares<workloads::MixedSpec>& shares) {
+    for (const auto& one : shares) {
+      if (mixed.*one.share > 0) names.push_back(one.f);
+    }
+  }
+};
+
 }  // namespace
+
+std::string why_excluded(const workloads::WorkloadSpec& workload, const Target& target) {
+  std::vector<std::string_view> names{workloads::name_of(workload)};
+  if (const auto* mixed = std::get_if<workloads::MixedSpec>(&workload)) {
+    MixedNames collector{*mixed, names};
+    workloads::MixedSpec::describe(collector);
+  }
+  const auto excluded = std::ranges::find_first_of(names, target.unsupported_workloads);
+  if (excluded == names.end()) return "";
+  return fmt::format("target {} excludes the workload {} with `unsupported.workloads`", target.name, *excluded);
+}
 
 std::string why_not_able(const ClientSpec& client, const std::string& f, const std::string& read_mode) {
   switch (client.kind) {
@@ -98,6 +123,7 @@ std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, 
 }
 
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes) {
+  if (std::string why = why_excluded(workload, target); !why.empty()) return why;
   if (value_bytes > 0 && target.client.kind == ClientKind::adapter) {
     return fmt::format(
         "value-bytes: target {} uses an adapter, and adapters do not support padded values; remove this key",

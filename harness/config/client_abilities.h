@@ -26,6 +26,9 @@ workloads::Operation fitted_to(const ClientSpec& client, workloads::Operation op
 // that such clients support. For an adapter that was not asked (ClientSpec::reads) only the strictest mode is known.
 std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, const ClientSpec& client);
 
+// Why the target file rules out the workload, or a part of its mix; empty: it does not.
+std::string why_excluded(const workloads::WorkloadSpec& workload, const Target& target);
+
 // Why the target's clients cannot run the workload with values that are padded to `value_bytes`; empty: they can.
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes);
 // Throws that reason as a ConfigError.

@@ -8,6 +8,7 @@
 #include "harness/config/access_section.h"
 #include "harness/config/aliases.h"
 #include "harness/config/capture_section.h"
+#include "harness/config/limits_section.h"
 #include "harness/config/loopback_section.h"
 #include "harness/config/members_section.h"
 #include "harness/config/plain_text.h"
@@ -325,6 +326,11 @@ Target read_target(const Setting& setting) {
                                   "consistency",
                                   "programs",
                                   "election-timeout",
+                                  "nodes",
+                                  "storage",
+                                  "unsupported",
+                                  "calibration",
+                                  "build",
                                   "tls",
                                   "headers",
                                   "auth",
@@ -366,6 +372,9 @@ Target read_target(const Setting& setting) {
   if (const auto promises = section.find("consistency")) target.promises = promises_by_read_of(*promises);
   if (const auto alarms = section.find("log-alarms")) read_alarms(*alarms, target);
   if (const auto disk = section.find("disk")) read_disk(*disk, target);
+  if (const auto build = section.find("build")) target.build = template_of(*build, of_no_node);
+  read_limits(section, target);
+  read_timing(setting.node, target);
   return target;
 }
 

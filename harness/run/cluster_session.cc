@@ -146,7 +146,8 @@ bool ClusterSession::start_nodes() {
 void ClusterSession::restart_ended_nodes() {
   rethrow_failures();
   for (const nemesis::Node& node : cluster_.nodes()) {
-    if (!cluster_.processes(node).empty()) continue;
+    // A node that has forgotten its vote and its log could break safety, and the run has recorded its exit anyway.
+    if (!cluster_.processes(node).empty() || target_.is_volatile) continue;
     say(fmt::format("restarting {}, which had exited", node));
     cluster_.start(node);
   }

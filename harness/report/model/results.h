@@ -74,7 +74,7 @@ struct FrozenNode {
 // The program that was tested.
 struct Build {
   std::string version = {};  // as the program prints it; empty: the target's file does not say how to ask it
-  std::string sha256 = {};   // of its file, as sha256sum prints it; empty: not known
+  std::string sha256 = {};   // of its code (cluster/build_files.h); empty: not known
   std::string program = {};  // its file
   bool operator==(const Build&) const = default;
 };
