@@ -66,8 +66,7 @@ MemberList listed_in_fields(const Section& section) {
 }
 
 MemberList member_list_of(const Setting& setting) {
-  const Section section(
-      setting, {"http", "method", "body", "tcp", "send", "command", "matches", "items", "id", "node", "learner"});
+  const Section section(setting, with_question_keys({"matches", "items", "id", "node", "learner"}));
   const Question question = question_about_member(section, "GET");
   const auto matches = section.find("matches");
   MemberList list = matches ? listed_in_text(section, *matches) : listed_in_fields(section);
