@@ -122,6 +122,24 @@ TEST(LeaderInference, IgnoresThePacketsThatAPartitionDrops) {
   EXPECT_EQ(peers.leader(), "a");
 }
 
+TEST(LeaderInference, RecoversWithTwoNodesAfterEveryNodeHasSentPacketsOfAHeartbeatsSize) {
+  SimulatedPeers peers(peer_protocols[0], "abc");
+  for (int round = 0; round < 10; ++round) {
+    for (const char* group : {"abc", "bca", "cab"}) peers.run(1, {group});
+  }
+  peers.run(20, {"ba"});
+  EXPECT_EQ(peers.leader(), "b");
+}
+
+TEST(LeaderInference, StaysQuickWhileChangingPairsOfNodesElectLeaders) {
+  SimulatedPeers peers(peer_protocols[0], "abc");
+  peers.run(5, {"abc"});
+  for (const std::string pair : {"bc", "ab", "ca", "ba", "cb", "ac", "bc", "ab", "ca", "ba"}) {
+    peers.run(4, {pair});
+    EXPECT_EQ(peers.leader(), pair.substr(0, 1)) << pair;
+  }
+}
+
 TEST(LeaderInference, FindsTheLeaderOfTheSmallestClusters) {
   EXPECT_EQ(SimulatedPeers(peer_protocols[0], "a").leader(), "a");
   SimulatedPeers two(peer_protocols[0], "ab");

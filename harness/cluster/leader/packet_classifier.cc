@@ -21,7 +21,9 @@ void PacketClassifier::Pattern::add(const PeerPacket& packet) {
     is_shared = is_shared || link.first == packet.to || link.second == packet.to || link.second == packet.from;
   }
   own->second = packet.time;
-  if (is_shared || fans_out) score = std::clamp(score + (is_shared ? -2 : 1), min_score, max_score);
+  // Each change of leader makes the heartbeat look shared. Its score must recover even if only two nodes are left.
+  if (is_shared || fans_out || score < peak) score = std::clamp(score + (is_shared ? -2 : 1), min_score, max_score);
+  peak = score == min_score ? 0 : std::max(peak, score);
 }
 
 // A response follows its request sooner than the request followed the previous response.

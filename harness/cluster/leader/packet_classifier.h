@@ -40,6 +40,7 @@ class PacketClassifier {
     void add(const PeerPacket& packet);
     std::map<Link, Time> last;
     int score = 0;  // positive: a broadcast
+    int peak = 0;   // the highest score since it was last at its minimum
   };
   struct Turn {
     Time sent{0};
