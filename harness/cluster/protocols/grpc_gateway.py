@@ -254,12 +254,13 @@ class Method:
 
 # The names that harness/http/transport.cc uses. The first match counts.
 ERRORS = {socket.timeout: "timeout", ConnectionRefusedError: "refused", ConnectionError: "reset", EOFError: "closed",
-          ssl.SSLError: "tls", OSError: "unreachable", BadResponse: "bad-answer", DecodeError: "bad-answer",
-          h2.exceptions.H2Error: "bad-answer"}
+          ssl.SSLEOFError: "closed", ssl.SSLZeroReturnError: "closed", ssl.SSLError: "tls", OSError: "unreachable",
+          BadResponse: "bad-answer", DecodeError: "bad-answer", h2.exceptions.H2Error: "bad-answer"}
 
 
 class Handler(socketserver.StreamRequestHandler):
     methods: dict[tuple[str, str], Method] = {}  # shared by all connections
+    spares: dict[tuple[str, str], Channel] = {}  # left by probes, which would otherwise repeat the handshakes
     compiling = threading.Lock()
     channel: Optional[Channel] = None
 
@@ -294,6 +295,9 @@ class Handler(socketserver.StreamRequestHandler):
 
     def respond(self, call: Json) -> Json:
         sent = False
+        server = call["address"], str(call.get("tls"))
+        if call["one_shot"]:
+            self.channel = self.spares.pop(server, None)
         try:
             if not self.channel or not self.channel.is_reusable():
                 self.disconnect()
@@ -303,6 +307,8 @@ class Handler(socketserver.StreamRequestHandler):
             request = method.encode(call["body"])
             sent = True
             status, response = self.channel.call(call["method"], call["metadata"], request)
+            if call["one_shot"] and self.spares.setdefault(server, self.channel) is self.channel:
+                self.channel = None
             return {"status": status, "body": method.decode(response) if status == 0 else response.decode()}
         except Invalid as error:
             return {"invalid": str(error)}
