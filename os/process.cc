@@ -193,7 +193,8 @@ Completed run(Command command, std::chrono::milliseconds timeout, std::string_vi
 
 bool has_ended(pid_t child) {
   siginfo_t info{};
-  return ::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == child;
+  if (::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT) != 0) return true;
+  return info.si_pid == child && info.si_code != CLD_TRAPPED;  // a stop is reported if any of our threads traces it
 }
 
 std::string describe_status(int wait_status) {

@@ -17,7 +17,8 @@
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/node_log.h"
 #include "harness/cluster/node_processes.h"
-#include "nemesis/inject/clock/clock_patch.h"
+#include "nemesis/inject/clock/node_clock.h"
+#include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/node_disk.h"
 
 namespace ordeal::harness {
@@ -30,9 +31,13 @@ struct NodeProcesses::Node {
   explicit Node(const NodeDescription& described)
       : description(described), log(described.folder), variables(described.variables) {}
   const std::string& name() const { return description.sandbox.name; }
+  // Listens for the system calls of the next life that faults need. Returns the socket for launch(), or -1.
+  int intercept_calls(bool for_clocks);
 
   const NodeDescription& description;
   NodeLog log;
+  std::unique_ptr<nemesis::NodeClock> clock;           // has its own lock, which is taken before mutex_
+  std::optional<nemesis::CallListener> exec_listener;  // for `clock`, unless `disk` listens; guarded by starting_
   // Everything below is guarded by mutex_.
   NodeVariables variables;
   bool joined = false;   // it joined a running cluster as a new server
@@ -54,8 +59,6 @@ struct NodeProcesses::Node {
   std::optional<std::chrono::steady_clock::time_point> ready;
   std::string status = "never started";     // or how it ended last
   std::unique_ptr<nemesis::NodeDisk> disk;  // nullptr: not watched. Has its own lock, which is taken before mutex_
-  nemesis::ClockSetting clocks;             // kept over all its lives
-  std::uintptr_t clock_page = 0;            // address in its present life; 0: it sees the machine's clocks
 };
 
 struct NodeProcesses::Monitor {

@@ -41,6 +41,8 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
     nodes_.push_back(std::make_unique<Node>(node));
     nodes_.back()->spare = nodes_.size() > members;
     nodes_.back()->variables.captured = std::bind_front(&ClusterAccess::captured, access_, node.sandbox.name);
+    nodes_.back()->clock =
+        std::make_unique<nemesis::NodeClock>([this, &node] { return NodeProcesses::processes(node.sandbox.name); });
     if (watch_disks) {
       nodes_.back()->disk = std::make_unique<nemesis::NodeDisk>(
           node.data, node.folder / "unsynced",
@@ -60,6 +62,7 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
 
 NodeProcesses::~NodeProcesses() {
   stop_all(std::chrono::milliseconds(0));
+  for (const auto& node : nodes_) node->clock->stop();
 }
 
 NodeProcesses::Node& NodeProcesses::at(const nemesis::Node& name) const {

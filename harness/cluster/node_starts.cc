@@ -10,7 +10,6 @@
 #include "harness/cluster/launch.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
-#include "nemesis/inject/clock/clock_control.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -47,7 +46,7 @@ void NodeProcesses::launch_one(Node& node) {
   const std::string mark = fmt::format("{}{} at {:.3f} s: {} {}", starting_mark, node.name(), in_seconds(clock_()),
                                        executable.native(), fmt::join(arguments, " "));
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);
-  const os::Descriptor disk_socket(node.disk ? node.disk->begin_life() : -1);
+  const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_));
   os::Command program{.arguments = arguments,
                       .environment = environment_of(target, variables),
                       .directory = description.folder / substitute(target.directory, variables),
@@ -55,15 +54,7 @@ void NodeProcesses::launch_one(Node& node) {
                       .errors = logs[1].get()};
   program.arguments.insert(program.arguments.begin(), executable);
   program.environment[std::string(node_mark)] = description.folder.native();
-  std::uintptr_t clock_page = 0;
-  if (controls_clocks_) {
-    program.at_first_instruction = [&](pid_t stopped) {
-      std::unique_lock lock(mutex_);
-      const nemesis::ClockSetting clocks = node.clocks;
-      lock.unlock();
-      clock_page = nemesis::control_clocks(stopped, clocks);
-    };
-  }
+  if (controls_clocks_) program.at_first_instruction = [&](pid_t stopped) { node.clock->control(stopped); };
   const bool removing = [&] {
     const std::lock_guard lock(mutex_);
     node.starting = true;
@@ -78,7 +69,6 @@ void NodeProcesses::launch_one(Node& node) {
     watch(node, launch(program, description.sandbox, disk_socket.get()));
     const bool joining = [&] {
       const std::lock_guard lock(mutex_);
-      node.clock_page = clock_page;
       return node.joining;
     }();
     if (joining) watch_readiness(node.name());
