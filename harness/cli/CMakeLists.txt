@@ -23,7 +23,7 @@ add_dependencies(ordeal_version refresh-version)
 target_link_libraries(ordeal PRIVATE ordeal_version)
 
 # The program as a user runs it, on real clusters.
-ordeal_test(ordeal_test SOURCES ordeal_test.cc availability_test.cc campaign_command_test.cc interruption_test.cc leader_only_test.cc LABELS cluster RUNS ordeal raftd)
+ordeal_test(ordeal_test SOURCES ordeal_test.cc availability_test.cc campaign_command_test.cc interruption_test.cc leader_only_test.cc maelstrom_test.cc LABELS cluster RUNS ordeal raftd)
 
 ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mutants harness_cluster harness_report LABELS cluster
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/clients/testdata/adapter.py"

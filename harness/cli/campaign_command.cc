@@ -253,6 +253,10 @@ Action declare_campaign(CLI::App& app) {
       ->delimiter(',');
   app.add_option("--target", flags->target, "Name or path of the target to test (overrides the plans)")
       ->type_name("TARGET");
+  add_maelstrom(app, [flags](const std::string& target, const std::string& binary) {
+    flags->target = target;
+    flags->binaries = {binary};
+  });
   app.add_flag("--stop-on-failure", flags->stop_on_failure, "Stop at the first new failure");
   app.add_option(flag_names("campaign", "--jobs"), flags->jobs,
                  "Number of runs in parallel (overrides the campaign file)")

@@ -87,7 +87,8 @@ int run_plan(const RunOptions& flags) {
 
 Action declare_run(CLI::App& app) {
   auto flags = std::make_shared<RunOptions>();
-  app.add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan")->required();
+  app.add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan; optional with --maelstrom")
+      ->required();
   add_set(app, flags->overrides, "Override a key of the plan, such as nodes=3 or nemesis.interval=2s (repeatable)");
   add_target(app, flags->overrides);
   app.add_option("--seed", flags->seed,
@@ -102,6 +103,11 @@ Action declare_run(CLI::App& app) {
       ->type_name("FILE");
   app.add_option("--binary", flags->binary, "Test this binary instead of the target's binary")->type_name("FILE");
   add_calibration(app, flags->calibration);
+  add_maelstrom(app, [flags](const std::string& target, const std::string& binary) {
+    if (flags->plan.empty()) flags->plan = target;  // a shipped plan has the same name
+    flags->overrides.push_back("target=" + target);
+    flags->binary = binary;
+  });
   app.add_flag("--keep-going", flags->keep_going, "Continue the workload after the first violation");
   app.add_flag("--compact", flags->compact,
                "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "

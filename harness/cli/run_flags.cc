@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "harness/cli/one_of.h"
 #include "harness/config/config_error.h"
 #include "harness/config/units.h"
 
@@ -84,6 +85,30 @@ void add_target(CLI::App& app, std::vector<std::string>& overrides) {
          "--target", [&overrides](const std::string& target) { overrides.push_back("target=" + target); },
          "Name or path of the target to test (overrides the plan)")
       ->type_name("TARGET");
+}
+
+void add_maelstrom(CLI::App& app,
+                   const std::function<void(const std::string& target, const std::string& binary)>& select) {
+  const auto on_program = [&app, select](const std::string& program) {
+    for (const char* name : {"PLAN", "TARGET"}) {
+      if (CLI::Option* positional = app.get_option_no_throw(name)) positional->required(false);
+    }
+    select("maelstrom-" + app.get_option("--workload")->as<std::string>(), program);
+  };
+  CLI::Option* maelstrom = app.add_option_function<std::string>("--maelstrom", on_program,
+                                                                "Test this Maelstrom node (JSON on stdin and stdout)")
+                               ->type_name("FILE");
+  for (const char* name : {"--target", "TARGET", "--binary"}) {
+    if (CLI::Option* replaced = app.get_option_no_throw(name)) maelstrom->excludes(replaced);
+  }
+  app.add_option("-w,--workload", "Maelstrom workload that the node implements")
+      ->type_name("TEXT")
+      ->check([maelstrom](const std::string&) -> std::string {
+        if (maelstrom->count() > 0) return "";
+        return "requires --maelstrom; in a plan, use --set workload.name=NAME (see `ordeal list workloads`)";
+      })
+      ->check(one_of({"lin-kv", "txn-list-append"}))
+      ->default_str("lin-kv");
 }
 
 void add_jepsen_flags(CLI::App& app, std::vector<std::string>& overrides) {

@@ -302,6 +302,10 @@ Action declare_scenario(CLI::App& app) {
       ->type_name("TARGET");
   app.add_option("--binary", flags->binary, "Run this executable instead of the target's, for example a raftd mutant")
       ->type_name("FILE");
+  add_maelstrom(app, [flags](const std::string& target, const std::string& binary) {
+    flags->target = target;
+    flags->binary = binary;
+  });
   add_store(app, flags->store, "the runs");
   CLI::Option* folder =
       app.add_option(flag_names("scenario", "--run-dir"), flags->folder,

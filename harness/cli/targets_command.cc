@@ -65,6 +65,10 @@ Action declare_targets(CLI::App& app) {
       ->capture_default_str();
   add_store(*command, flags->store, "the nodes' logs and data");
   command->add_option("--binary", flags->binary, "Server executable (overrides the target file)")->type_name("FILE");
+  add_maelstrom(*command, [flags](const std::string& target, const std::string& binary) {
+    flags->target = target;
+    flags->binary = binary;
+  });
   command->add_flag("--explain", flags->only_explain, "Only explain the target file; do not start a cluster");
   command->add_flag("--without-faults", flags->without_faults, "Test probes and operations, but inject no faults");
   const std::string footer =

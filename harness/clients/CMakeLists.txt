@@ -20,7 +20,7 @@ ordeal_test(harness_adapter_test
   DEFINE TEST_ADAPTER="${CMAKE_CURRENT_SOURCE_DIR}/testdata/adapter.py"
     SHIPPED_ADAPTERS="${PROJECT_SOURCE_DIR}/configs/targets/adapters")
 if(ORDEAL_TESTS)
-  foreach(system Redis ZooKeeper Ovsdb PostgreSql MongoDb)
+  foreach(system Redis ZooKeeper Ovsdb PostgreSql MongoDb Maelstrom)
     add_test(NAME ShippedAdapters.UnderstandRareRepliesOf${system}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipped_adapters_test.py ${system})
     set_tests_properties(ShippedAdapters.UnderstandRareRepliesOf${system} PROPERTIES SKIP_RETURN_CODE 77)

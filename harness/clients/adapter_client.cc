@@ -26,6 +26,7 @@ bool answers(const AdapterAnswer& answer, const Operation& transaction) {
     const List &one = *asked[i].get_if<List>(), &answered = *(*answer.accesses)[i].get_if<List>();
     if (one[0] != answered[0] || one[1] != answered[1]) return false;
     if (one[0] != Value("r") && one[2] != answered[2]) return false;
+    if (one[0] == Value("r") && transaction.adapter_f != nullptr && answered[2].get_if<List>() == nullptr) return false;
   }
   return true;
 }

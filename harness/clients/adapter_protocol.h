@@ -20,9 +20,11 @@ inline constexpr int adapter_protocol = 1;
 
 // What an adapter says about itself in its first line.
 struct AdapterAbilities {
-  // Some of "read", "write", "cas", "increment", "txn", "cas-all"; "enqueue", "dequeue", "drain"; "change", "watch".
+  // Some of "read", "write", "cas", "increment", "txn", "cas-all"; "enqueue", "dequeue", "drain"; "change", "watch";
+  // "append-txn".
   std::vector<std::string> operations;
   std::vector<std::string> reads;  // some of workloads::read_modes()
+  bool stateful = false;           // a restart would lose state on which the results depend
 
   // Whether it does this operation itself, although a workload could build it from reads and compare-and-sets.
   bool does_itself(std::string_view f) const;

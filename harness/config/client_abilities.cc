@@ -122,6 +122,14 @@ std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, 
   return modes;
 }
 
+bool runs_natively(const workloads::WorkloadSpec& workload, const ClientSpec& client) {
+  const auto examples = std::visit([](const auto& spec) { return spec.examples(); }, workload);
+  return !examples.empty() && std::ranges::all_of(examples, [&](const workloads::Example& example) {
+    const workloads::Operation& operation = example.operation;
+    return operation.adapter_f != nullptr && std::ranges::count(client.operations, operation.adapter_name()) > 0;
+  });
+}
+
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes) {
   if (std::string why = why_excluded(workload, target); !why.empty()) return why;
   if (value_bytes > 0 && target.client.kind == ClientKind::adapter) {
@@ -129,6 +137,7 @@ std::string why_unsupported(const workloads::WorkloadSpec& workload, const Targe
         "value-bytes: target {} uses an adapter, and adapters do not support padded values; remove this key",
         target.name);
   }
+  if (runs_natively(workload, target.client)) return "";
   for (const std::string& f : workloads::requests_of(workload)) {
     const std::string why = why_not_able(target.client, f, read_modes_of(workload, target.client).front());
     if (why.empty()) continue;

@@ -28,6 +28,8 @@ std::vector<std::string> read_modes_of(const workloads::WorkloadSpec& workload, 
 
 // Why the target file rules out the workload, or a part of its mix; empty: it does not.
 std::string why_excluded(const workloads::WorkloadSpec& workload, const Target& target);
+// Whether an adapter runs all operations of the workload natively, so that it needs none of requests_of().
+bool runs_natively(const workloads::WorkloadSpec& workload, const ClientSpec& client);
 
 // Why the target's clients cannot run the workload with values that are padded to `value_bytes`; empty: they can.
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes);

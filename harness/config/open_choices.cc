@@ -37,7 +37,7 @@ std::vector<std::string_view> keys_of(const Map& map) {
 bool is_able(const workloads::WorkloadSpec& workload, const std::string& read_mode, const Target& target) {
   if (!why_excluded(workload, target).empty()) return false;
   return std::ranges::all_of(workloads::requests_of(workload), [&](const std::string& request) {
-    return why_not_able(target.client, request, read_mode).empty();
+    return why_not_able(target.client, request, read_mode).empty() || runs_natively(workload, target.client);
   });
 }
 

@@ -20,7 +20,7 @@ using checker::EventType;
 // Why the client cannot perform the operation, or one of the requests that it consists of; empty: it can.
 std::string why_unplayable(const ClientSpec& client, const WhyNotAble& why_not, const workloads::Operation& operation,
                            const std::vector<std::string>& requests) {
-  if (client.running && client.running->does_itself(operation.f)) return "";
+  if (client.running && client.running->does_itself(operation.adapter_name())) return "";
   if (operation.steps == nullptr) return why_not(operation.f);
   for (const std::string& request : requests) {
     if (std::string why = why_not(request); !why.empty()) return why;
