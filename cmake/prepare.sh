@@ -17,7 +17,7 @@ test_packages=("${grpc_packages[@]}" python3-grpcio
   libgtest-dev libgmock-dev patch dpkg-dev file mkdocs "${install_packages[@]}")
 lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
 target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server openvswitch-common
-                 patroni postgresql-15 python3-pysyncobj python3-bson
+                 patroni postgresql-15 python3-pysyncobj python3-bson skopeo umoci
                  munge slurmctld slurmd slurm-client openssh-server uidmap)  # real systems, which tests run if they can
 conda_packages=(consul=1.7.3 mongodb=7.0)  # the same, from conda-forge, if micromamba is installed
 clang_packages=(clang-14 libclang-rt-14-dev)

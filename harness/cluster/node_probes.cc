@@ -118,7 +118,7 @@ NodeQuestion NodeProcesses::question(const nemesis::Node& node, const Question& 
   NodeVariables values = found.variables;
   const Target& target = found.other ? *other_ : target_;
   lock.unlock();
-  values.binary = find_executable(target_, target.binary, values.binary);
+  if (!target.image) values.binary = find_executable(target_, target.binary, values.binary);
   NodeQuestion asked{.question = substitute(question, values, member),
                      .executable = {},
                      .node = found.description.sandbox,

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/cluster/container.h"
 #include "harness/cluster/launch.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
@@ -37,12 +38,18 @@ void NodeProcesses::launch_one(Node& node) {
   }();
   const Target& target = other ? *other_ : target_;
   std::filesystem::path executable = description.executable;
-  if (other) {
+  std::vector<std::string> arguments;
+  if (const auto& container = description.sandbox.container) {
+    const Image image = container->select(other);
+    variables.binary = image.entrypoint_text();
+    executable = substitute(target.command[0], variables);
+    arguments = image.arguments;
+  } else if (other) {
     variables.binary = find_executable(target_, target.binary, variables.binary);
     executable = find_executable(target, substitute(target.command[0], variables), variables.binary);
   }
   prepare_node(node, target, variables, !prepared);
-  const std::vector<std::string> arguments = arguments_of(target, variables, joined);
+  for (std::string& argument : arguments_of(target, variables, joined)) arguments.push_back(std::move(argument));
   const std::string mark = fmt::format("{}{} at {:.3f} s: {} {}", starting_mark, node.name(), in_seconds(clock_()),
                                        executable.native(), fmt::join(arguments, " "));
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);

@@ -17,6 +17,7 @@
 #include <system_error>
 
 #include "harness/cluster/cluster_access.h"
+#include "harness/cluster/container.h"
 #include "harness/cluster/json_field.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/printable.h"
@@ -129,6 +130,8 @@ void NodeProcesses::prepare_node(const Node& node, const Target& target, const N
   for (const NodeFile& file : target.files) {
     if (first || file.each_start) write_node_file(file, node.description, variables);
   }
+  const SandboxNode& sandbox = node.description.sandbox;
+  if (sandbox.container) sandbox.container->mount(sandbox, variables, first);
   for (const SetupStep& step : target.setup) {
     if (!first || step.when != SetupStep::When::before_start) continue;
     // A value for the whole cluster, such as its ID, is created only once.

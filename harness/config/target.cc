@@ -8,6 +8,7 @@
 #include "harness/config/access_section.h"
 #include "harness/config/aliases.h"
 #include "harness/config/capture_section.h"
+#include "harness/config/image_section.h"
 #include "harness/config/limits_section.h"
 #include "harness/config/loopback_section.h"
 #include "harness/config/members_section.h"
@@ -205,14 +206,13 @@ void read_disk(const Setting& setting, Target& target) {
   }
 }
 
-OtherVersion read_other_version(const Setting& setting) {
-  const Section section(setting, {"binary", "command", "extra-args", "environment"});
+OtherVersion read_other_version(const Setting& setting, const Target& target) {
+  const Section section(setting, {"binary", "image", "command", "extra-args", "environment"});
   OtherVersion other;
-  if (const auto binary = section.find("binary")) other.binary = template_of(*binary, of_no_node);
-  if (const auto command = section.find("command")) other.command = words_of(*command, "[\"${binary}\", --new]");
+  read_program(section, target, other);
   if (const auto words = section.find("extra-args")) other.words = words_of(*words, "[--new]");
   if (const auto environment = section.find("environment")) other.environment = read_environment(*environment);
-  if (other == OtherVersion())
+  if (other == OtherVersion{.binary = "", .image = target.image})
     refuse(setting, "the upgrade changes nothing; specify binary, command, extra-args or environment");
   return other;
 }
@@ -336,18 +336,16 @@ Target read_target(const Setting& setting) {
                                   "auth",
                                   "peers-encrypted",
                                   "loopback",
+                                  "image",
                                   "directory"});
   if (const auto words = section.find("extra-args")) {
     refuse(*words, "requires extends; name the base target with extends, or put the arguments in command");
   }
   Target target;
   target.name = text_of(section.require("name", "specify the system's name, which is shown in reports"));
-  target.binary = template_of(section.require("binary", "specify the program that each node runs"), of_no_node);
+  read_program(section, target);
   if (const auto install = section.find("install")) target.install_hint = text_of(*install);
   if (const auto version = section.find("version")) target.version = version_of(*version);
-  const Setting command =
-      section.require("command", "specify the command that starts a node, such as [\"${binary}\", ...]");
-  target.command = words_of(command, "[\"${binary}\", \"--id=${id}\"]");
   read_start(section, target);
   if (const auto member = section.find("member")) target.member = template_of(*member, of_member_template);
   if (const auto leader = section.find("leader")) target.leader = leader_of(*leader);
@@ -366,7 +364,7 @@ Target read_target(const Setting& setting) {
   if (const auto within = section.find("elects-within")) target.elects_within = duration_of(*within);
   if (const auto transfer = section.find("transfer")) target.transfer = change_request_of(*transfer);
   if (const auto members = section.find("members")) target.members = members_of(*members);
-  if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade);
+  if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade, target);
   if (const auto knobs = section.find("knobs")) target.knobs = knobs_of(*knobs);
   if (const auto timeout = section.find("election-timeout")) read_election_timeouts(*timeout, target);
   if (const auto promises = section.find("consistency")) target.promises = promises_by_read_of(*promises);

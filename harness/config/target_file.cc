@@ -84,7 +84,8 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   if (words) {
     const auto command = std::ranges::find(base.entries, "command", &Entry::key);
     for (const Setting& word : items_of({*words, "extra-args"}, "[--verbose]")) {
-      if (command != base.entries.end()) command->value.items.push_back(word.node);
+      if (command == base.entries.end()) refuse(word, "there is no command to append to; put the arguments in command");
+      command->value.items.push_back(word.node);
     }
   }
   document.root = std::move(base);

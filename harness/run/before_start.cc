@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "harness/cluster/find_binary.h"
+#include "harness/cluster/image.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"
@@ -66,7 +67,8 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   setup.uses_firewall = setup.mechanisms.contains(Mechanism::packets) || includes<nemesis::PartitionSpec>(faults);
   if (!includes<nemesis::UpgradeSpec>(faults)) return setup;
   const std::string& name = target.upgrade.value().binary;
-  if (name.empty() || name == target.binary) return setup;
+  if (target.image) load_upgrade_image(binary, target);  // so that it is not unpacked in the middle of the run
+  if (target.image || name.empty() || name == target.binary) return setup;
   const auto other = find_binary(name, binary.parent_path());
   if (!other) {
     throw ConfigError(fmt::format(

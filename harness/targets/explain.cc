@@ -110,7 +110,7 @@ std::string faults_text(const Target& target) {
 }  // namespace
 
 std::string explain(const Target& target) {
-  std::string text = line("binary", target.binary);
+  std::string text = line(target.image ? "image" : "binary", target.binary);
   if (target.version) text += line("version", fmt::format("{} or newer", target.version->at_least));
   text += start_text(target);
   text += line("ready", fmt::format("when {}, within {:g} s",
