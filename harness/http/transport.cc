@@ -30,7 +30,7 @@ std::optional<tcp::endpoint> parse_socket_address(const std::string& text) {
   std::string host = text.substr(0, colon == std::string::npos ? 0 : colon);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
   error_code not_an_address;
-  asio::ip::address address = asio::ip::make_address(host, not_an_address);
+  asio::ip::address address = asio::ip::make_address(host == "localhost" ? "127.0.0.1" : host, not_an_address);
   std::uint16_t port = 0;
   const char* const end = text.data() + text.size();
   if (not_an_address || std::from_chars(text.data() + colon + 1, end, port).ptr != end || port == 0)
