@@ -48,7 +48,7 @@ std::optional<nemesis::Members> members_in_text(std::string_view answer, const M
 
 ProbeAnswer TargetControl::ask(const Question& question, const nemesis::Node& asked, const MemberVariables& about,
                                Within within) const {
-  return ask_and_wait(nodes_.question(asked, substitute(question, nodes_.variables(asked), about)), within);
+  return ask_and_wait(nodes_.question(asked, question, about), within);
 }
 
 nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::Node& asked,
