@@ -134,6 +134,16 @@ TEST_F(MembershipInjectorTest, AServerKeepsItsDataAndTheVotersAreUnknownUntilIts
   EXPECT_EQ(control.roster.voters, (Nodes{"n1", "n2", "n3", "n4", "n5"}));
 }
 
+TEST_F(MembershipInjectorTest, ARemovalWithoutAResponseCountsWhenItIsCommitted) {
+  control.loses_answers = true;
+  Reconfiguration change(cluster, control, *injector, {.nodes = {"n1"}});
+  change.advance("n5");
+  EXPECT_EQ(change.progress().removed, 0);
+  control.now.erase(control.now.begin());
+  change.advance("n5");
+  EXPECT_EQ(change.progress().removed, 1);
+}
+
 TEST_F(MembershipInjectorTest, TheLeaderIsBelievedIfNoOtherNodeListsTheMembers) {
   control.of_followers = Members();
   const Membership removal{.kind = MembershipKind::remove_follower};

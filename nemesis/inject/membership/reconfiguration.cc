@@ -108,6 +108,24 @@ bool Reconfiguration::majority_agrees() {
          std::ranges::none_of(roster_.open_requests, is_in_doubt);
 }
 
+// Forgets the requests that the committed list decides.
+void Reconfiguration::close_requests() {
+  const auto is_committed = [this](const auto& one) { return shows(progress_.members, one.second.what, one.first); };
+  // A leader that removes itself may exit before it responds.
+  for (const auto& one : roster_.open_requests) {
+    if (is_committed(one) && !one.second.accepted && goal_.nodes.contains(one.first)) count(one.second.what);
+  }
+  if (std::erase_if(roster_.open_requests, is_committed) == 0) return;
+  // The target makes one change at a time, so a committed change also decides those that were requested long before.
+  std::erase_if(roster_.open_requests, [](const auto& one) { return one.second.expected_by < steady_clock::now(); });
+}
+
+// An addition counts when its server starts.
+void Reconfiguration::count(What what) {
+  if (what == What::promote) ++progress_.promoted;
+  if (what == What::remove) ++progress_.removed;
+}
+
 // If the list is committed, updates the roster from it.
 bool Reconfiguration::confirm() {
   if (!majority_agrees() || listed_at_revision_ != roster_.revision) {
@@ -115,11 +133,7 @@ bool Reconfiguration::confirm() {
     return false;
   }
   const Members& members = progress_.members;
-  // The target makes one change at a time, so a committed change also decides those that were requested long before.
-  if (std::erase_if(roster_.open_requests,
-                    [&](const auto& one) { return shows(members, one.second.what, one.first); }) > 0) {
-    std::erase_if(roster_.open_requests, [](const auto& one) { return one.second.expected_by < steady_clock::now(); });
-  }
+  close_requests();
   roster_.learners = nodes_that(/*vote=*/false, members);
   for (const Node& node : goal_.nodes) {
     const bool is_awaited = roster_.joining.contains(node) && goal_.wanted.contains(node);
@@ -286,18 +300,18 @@ bool Reconfiguration::send(What what, const Members& members) {
       return control_.remove(asked_, member, goal_.request_timeout);
     });
   }
-  int accepted = 0;
+  bool accepted = false;
   for (auto& [node, response] : replies) {
     const Reply reply = unlocked([&response = response] { return response.get(); });
     progress_.said = reply.said;
-    accepted += reply.accepted ? 1 : 0;
+    accepted = accepted || reply.accepted;
+    if (reply.accepted) count(what);
     roster_.open_requests.erase(node);
     if (reply.accepted || reply.in_doubt) earlier[node] = {what, steady_clock::now() + commit_timeout, reply.accepted};
     roster_.open_requests.insert(earlier.extract(node));
   }
-  if (what != What::add) (what == What::promote ? progress_.promoted : progress_.removed) += accepted;
-  progress_.failed = !goal_.retries && accepted == 0;
-  return accepted > 0;
+  progress_.failed = !goal_.retries && !accepted;
+  return accepted;
 }
 
 void Reconfiguration::set_voters(const Nodes& voters) {

@@ -71,6 +71,8 @@ class Reconfiguration {
 
   bool read_members(const Node& asked);
   bool majority_agrees();
+  void close_requests();
+  void count(What what);
   bool confirm();
   bool is_obsolete(const Member& member) const;
   bool has_stalled(const Node& node) const;
