@@ -40,7 +40,11 @@ RunLimits limits_of(const script::Script& compiled) {
 }
 
 RunLimits limits_of_scenario(const std::filesystem::path& file, const Target& target) {
-  if (!std::filesystem::is_regular_file(file)) return {.timeout = pace_of(target).load_duration(RunLimits().timeout)};
+  if (!std::filesystem::is_regular_file(file)) {
+    // A generated script restarts nodes dozens of times.
+    const Pace pace = pace_of(target);
+    return {.timeout = pace.stretch(RunLimits().timeout) + 100 * pace.extra_outage + 100 * pace.request_timeout({})};
+  }
   const auto scenario = script::parse_scenario(read_input_file(file, "scenario"), file.string(), target.name);
   return limits_of(script::compile(scenario, target).script);
 }

@@ -75,11 +75,14 @@ class LocalCapture final : public TrafficCapture {
 
   void take(const nemesis::Node& receiver, std::span<const std::uint8_t> packet) {
     const auto view = nemesis::view_of(packet);
-    if (!view || !view->tcp || !view->has_payload()) return;
+    if (!view || !view->has_payload()) return;
     const auto sender = senders_.find(view->source);
     if (sender == senders_.end() || sender->second == receiver) return;
     const auto data = packet.subspan(view->payload, view->end - view->payload);
     const bool entry = has_marked_key({reinterpret_cast<const char*>(data.data()), data.size()});
+    // Beside TCP, datagrams are usually gossip, which shows nothing about replication.
+    if (sender->second != nemesis::clients_name) peers_use_tcp_ |= view->tcp;
+    if (!view->tcp && peers_use_tcp_ && !entry) return;
     const std::chrono::nanoseconds now = clock_();
     const std::lock_guard lock(mutex_);
     LinkSeen& seen = traffic_[{sender->second, receiver}];
@@ -92,6 +95,7 @@ class LocalCapture final : public TrafficCapture {
   std::vector<Listener> listeners_;
   std::vector<std::uint8_t> buffer_ = std::vector<std::uint8_t>(longest_packet);
   const os::Descriptor wake_{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  bool peers_use_tcp_ = false;
   std::mutex mutex_;
   Traffic traffic_;  // guarded by mutex_
   std::jthread thread_;

@@ -29,7 +29,7 @@ Pace::Duration Pace::load_duration(Duration usual) const {
   constexpr int operations = 800;  // a verdict needs 100 that succeed, and most may fail
   const Duration for_operations =
       max_rate > 0 ? std::chrono::ceil<std::chrono::seconds>(operations * 1s / max_rate) : 0s;
-  return std::max(stretch(usual), for_operations);
+  return std::max({stretch(usual), usual + 5 * extra_outage, for_operations});
 }
 
 void Pace::stretch_faults(nemesis::NemesisSpec& faults, Duration load) const {
@@ -39,14 +39,13 @@ void Pace::stretch_faults(nemesis::NemesisSpec& faults, Duration load) const {
     if (fault.when) fault.when->within = stretch(fault.when->within);
   }
   // A fast system often elects a leader within the usual gaps. A slow one needs that time on top.
-  const Duration election = stretch(2s) - 2s;
   if (!faults.episodes) {
-    faults.interval = stretch(faults.interval) + election;
+    faults.interval = stretch(faults.interval) + extra_outage;
     return;
   }
   faults.episodes->apart = stretch(faults.episodes->apart, load);
   const nemesis::DurationRange calm = stretch(faults.episodes->calm, load);
-  faults.episodes->calm = {calm.least + election, calm.most + election};
+  faults.episodes->calm = {calm.least + extra_outage, calm.most + extra_outage};
 }
 
 Pace pace_of(const Target& target, const std::map<std::string, std::string>& knobs) {
@@ -55,8 +54,11 @@ Pace pace_of(const Target& target, const std::map<std::string, std::string>& kno
   if (measured == Calibration()) return {};
   // The first start usually includes an election and the setup, which a restart does not repeat.
   const std::chrono::duration<double> slowest = std::max(election_timeout(target, knobs), measured.startup / 2);
+  const auto outage =
+      std::chrono::round<std::chrono::milliseconds>(measured.startup + election_timeout(target, knobs) * 4 / 3);
   return {.slowdown = std::max(1.0, slowest.count()),
           .max_rate = measured.rate < fast_rate ? measured.rate : 0,
+          .extra_outage = std::max(0ms, outage - 1500ms),
           .recovery = std::min(target.elects_within, recovery_bound(measured))};
 }
 

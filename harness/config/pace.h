@@ -23,9 +23,10 @@ inline constexpr int calibration_clients = 10;  // Calibration::rate is what thi
 struct Pace {
   using Duration = std::chrono::nanoseconds;
 
-  double slowdown = 1;   // of elections and restarts; at least 1
-  double max_rate = 0;   // operations per second; 0: no limit
-  Duration recovery{0};  // no default bound on an outage may be shorter
+  double slowdown = 1;       // of elections and restarts; at least 1
+  double max_rate = 0;       // operations per second; 0: no limit
+  Duration extra_outage{0};  // how much longer than a fast system it needs to restart and elect a leader
+  Duration recovery{0};      // no default bound on an outage may be shorter
 
   Duration stretch(Duration time) const;
   nemesis::DurationRange stretch(nemesis::DurationRange range, Duration limit) const;
