@@ -49,16 +49,18 @@ void Pace::stretch_faults(nemesis::NemesisSpec& faults, Duration load) const {
 }
 
 Pace pace_of(const Target& target, const std::map<std::string, std::string>& knobs) {
-  constexpr double fast_rate = 1000;
+  constexpr double fast_rate = 1000, low_rate = 300;
   const Calibration measured = target.calibration.value_or(Calibration());
   if (measured == Calibration()) return {};
   // The first start usually includes an election and the setup, which a restart does not repeat.
   const std::chrono::duration<double> slowest = std::max(election_timeout(target, knobs), measured.startup / 2);
   const auto outage =
       std::chrono::round<std::chrono::milliseconds>(measured.startup + election_timeout(target, knobs) * 4 / 3);
+  // The usual gaps between faults leave only moments to serve, which are enough only at a high rate.
+  const auto tolerated = measured.rate > 0 && measured.rate < low_rate ? 0ms : 1500ms;
   return {.slowdown = std::max(1.0, slowest.count()),
           .max_rate = measured.rate < fast_rate ? measured.rate : 0,
-          .extra_outage = std::max(0ms, outage - 1500ms),
+          .extra_outage = std::max(0ms, outage - tolerated),
           .recovery = std::min(target.elects_within, recovery_bound(measured))};
 }
 

@@ -55,7 +55,7 @@ TEST(Pace, GivesASlowTargetTimeToServeAndIsRecordedInThePlan) {
   const Target target = with_calibration(minimal_target(), slow_system).target;
   for (std::uint64_t seed = 0; seed < 30; ++seed) {
     const Plan plan = general_plan(target, seed);
-    EXPECT_EQ(plan.duration, 62500ms);
+    EXPECT_EQ(plan.duration, 70s);
     EXPECT_EQ(plan.rate, 20);
     EXPECT_EQ(plan.timeout.least, 1500ms);
     EXPECT_GT(plan.nemesis.episodes ? plan.nemesis.episodes->calm.least : plan.nemesis.interval, slow_system.failover);
