@@ -90,7 +90,8 @@ struct Transport::State {
   asio::awaitable<Failure> connect() {
     close();
     input.clear();
-    auto [error] = co_await stream.async_connect(endpoint, as_result);
+    const auto [not_connected] = co_await stream.async_connect(endpoint, as_result);
+    error_code error = not_connected;
     if (!error) stream.socket().set_option(tcp::no_delay(true), error);
     if (!error) stream.socket().non_blocking(true, error);
     if (!error && context) session.emplace(*context, endpoint.address().to_string());
