@@ -66,8 +66,8 @@ TEST_F(LeaderOnly, IsNotUnderstoodWhenTheFileDoesNotSayWhatARefusalMeansAndThatI
   write_target("refuses", "{is: info, status: 500}");
   const Finished ended = check();
   EXPECT_EQ(ended.exit_code, 255) << ended.out << ended.err;
-  EXPECT_TRUE(contains(ended.out, "a write returned the error http-503. If this error only means")) << ended.out;
-  EXPECT_TRUE(contains(ended.out, "{is: not-leader, status: 503}")) << ended.out;
+  EXPECT_TRUE(has_parts(ended.out, {"a write returned the error http-503", "response: HTTP 503 "})) << ended.out;
+  EXPECT_TRUE(contains(ended.out, "add a rule {is: not-leader")) << ended.out;
 }
 
 // Its nodes exchange no packets.

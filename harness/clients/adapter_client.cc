@@ -100,7 +100,13 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
 boost::asio::awaitable<Outcome> AdapterClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   const AdapterReply reply = co_await adapter_->call(place_, operation, timeout);
   leader_hint_ = reply.answer.leader;
-  co_return outcome_of(operation, reply);
+  Outcome outcome = outcome_of(operation, reply);
+  if (trace_) {
+    trace_(call_line(reply.answer.id, place_, operation, timeout),
+           reply.reach == AdapterReply::Reach::answered ? reply.answer.line
+                                                        : "none (" + outcome.error + "); see adapter.log");
+  }
+  co_return outcome;
 }
 
 }  // namespace ordeal::harness

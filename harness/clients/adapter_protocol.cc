@@ -146,6 +146,7 @@ std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
   const auto object = object_of(line);
   if (!object) return "expected a JSON object";
   AdapterAnswer answer;
+  answer.line = line;
   const json::value* id = object->if_contains("id");
   if (id == nullptr || !number_of(*id)) return "\"id\" must be an integer";
   answer.id = *number_of(*id);

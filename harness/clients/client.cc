@@ -23,7 +23,8 @@ std::unique_ptr<Client> make_one(const ClientOptions& options, boost::asio::io_c
     case ClientKind::adapter:
       return std::make_unique<AdapterClient>(
           options.client.running,
-          AdapterPlace{.node = options.node, .endpoint = options.address, .read_mode = options.read_mode});
+          AdapterPlace{.node = options.node, .endpoint = options.address, .read_mode = options.read_mode},
+          options.trace);
   }
   assert(false);
   return nullptr;

@@ -96,7 +96,8 @@ HttpRequest etcd_request(const Operation& operation, bool serializable, std::uin
 EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io)
     : connection_(options.address, io.get_executor(), connection_options(options)),
       serializable_(options.read_mode == "local"),
-      value_bytes_(options.value_bytes) {}
+      value_bytes_(options.value_bytes),
+      trace_(options) {}
 
 boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   const HttpRequest message = etcd_request(operation, serializable_, value_bytes_);
@@ -104,9 +105,11 @@ boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, 
     const HttpAnswer stream = co_await connection_.listen(
         message, timeout, listening_of(operation, timeout),
         [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::etcd); });
+    trace_(message, stream);
     co_return watch_outcome(operation, stream, WatchDialect::etcd);
   }
   const HttpAnswer answer = co_await connection_.exchange(message, timeout);
+  trace_(message, answer);
   co_return etcd_outcome(operation, answer);
 }
 

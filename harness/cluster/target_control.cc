@@ -55,6 +55,7 @@ nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::
                                    const nemesis::Member& about, Within within) const {
   const MemberVariables member{.node = about.node, .id = about.server, .ip = nodes_.address(about.node)};
   const ProbeAnswer answer = ask(request.question, asked, member, within);
+  if (trace_) trace_(substitute(request.question, nodes_.variables(asked), member), answer);
   if (answer.status == 0) return {.accepted = false, .said = answer.error, .in_doubt = !answer.refused};
   const std::string matches = substitute(request.matches, nodes_.variables(asked));
   const std::string said = printable_answer(answer.body, 120);

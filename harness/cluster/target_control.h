@@ -3,11 +3,13 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "harness/cluster/node_processes.h"
 #include "harness/config/target.h"
@@ -19,6 +21,10 @@ class TargetControl final : public nemesis::Control {
  public:
   // Both must outlive it. Functions that the target's YAML does not describe must not be called (assertion).
   TargetControl(const Target& target, NodeProcesses& nodes) : target_(target), nodes_(nodes) {}
+
+  // Passes every later transfer or membership request to `trace`, with its response. Call it before any request.
+  using ChangeTrace = std::function<void(const Question& request, const ProbeAnswer& response)>;
+  void trace_changes(ChangeTrace trace) { trace_ = std::move(trace); }
 
   nemesis::ChangeRules rules() const override;
   nemesis::Reply transfer(const nemesis::Node& leader, const nemesis::Node& to, Within within) override;
@@ -39,6 +45,7 @@ class TargetControl final : public nemesis::Control {
 
   const Target& target_;
   NodeProcesses& nodes_;
+  ChangeTrace trace_;
   std::mutex mutex_;
   std::map<nemesis::Node, int> announced_;  // by add(); guarded by mutex_
 };
