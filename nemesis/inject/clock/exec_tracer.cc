@@ -39,7 +39,12 @@ void ExecTracer::trace(pid_t thread, std::promise<bool> attached) const {
   attached.set_value(seized);
   const std::optional<PtraceStop> stop = seized ? await_stop() : std::nullopt;
   if (!stop) return;
-  if (stop->event == PTRACE_EVENT_EXEC && run_to_system_call(stop->thread)) at_first_instruction_(stop->thread);
+  if (stop->event == PTRACE_EVENT_EXEC) {
+    // Any thread takes the process ID in exec. The kernel rejects requests for a changed ID until the stop is consumed.
+    siginfo_t consumed{};
+    waitid(P_PID, static_cast<id_t>(stop->thread), &consumed, WSTOPPED | WNOHANG | __WALL);
+    if (run_to_system_call(stop->thread)) at_first_instruction_(stop->thread);
+  }
   stop->detach();
 }
 

@@ -78,13 +78,14 @@ class LaunchedNode : public InertCluster {
 
   pid_t session_ = -1;
   os::Pipe input_, output_;
-  CallListener listener_{{.before_exec = [this](pid_t thread) { clock.before_exec(thread); }}};
 
  public:
   mutable NodeClock clock{[this] { return session_members(); }};
   std::optional<os::Process> shell;
 
-  ~LaunchedNode() override { listener_.stop(); }
+ private:
+  // Last, because its thread uses `clock`.
+  CallListener listener_{{.before_exec = [this](pid_t thread) { clock.before_exec(thread); }}};
 };
 
 class NodeClockTest : public ::testing::Test {
@@ -108,6 +109,13 @@ TEST_F(NodeClockTest, ReachesEveryKindOfProgramBehindEveryKindOfLauncher) {
       EXPECT_EQ(node.clock.read().beyond, 0);
     }
   }
+}
+
+TEST_F(NodeClockTest, ReachesAProgramThatASecondThreadExecutes) {
+  LaunchedNode node(R"(exec "$0" exec)", CLOCK_TELLER_STATIC);
+  node.ask();
+  node.clock.set(hours_ahead(2));
+  EXPECT_EQ(node.hours_off(), 2);
 }
 
 TEST_F(NodeClockTest, CountsTheReadsOfAForkOnce) {

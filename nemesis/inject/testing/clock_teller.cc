@@ -3,6 +3,7 @@
 // line "fork", a child gives the answers. `clock_teller back` only watches until its input ends: four threads read
 // CLOCK_MONOTONIC, and it tells how often a call returned an earlier time than one that ended before.
 // After a line "sleep" or "wait", it first waits for a deadline 200 ms ahead, in clock_nanosleep or in a futex.
+// `clock_teller exec` first executes itself again from a second thread.
 
 #include <pthread.h>
 #include <semaphore.h>
@@ -73,10 +74,20 @@ int look_back() {
   return 0;
 }
 
+void* execute(void* program) {
+  execl(static_cast<char*>(program), "clock_teller", nullptr);
+  _exit(1);
+}
+
 }  // namespace
 
 int main(int count, char** arguments) {
   if (count > 1 && std::strcmp(arguments[1], "back") == 0) return look_back();
+  if (count > 1 && std::strcmp(arguments[1], "exec") == 0) {
+    pthread_t thread{};
+    pthread_create(&thread, nullptr, execute, arguments[0]);
+    return pthread_join(thread, nullptr);
+  }
   char line[100];
   while (std::fgets(line, sizeof line, stdin) != nullptr) {
     if (std::strcmp(line, "fork\n") == 0 && fork() != 0) {
