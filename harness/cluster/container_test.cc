@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <ctime>
 
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/testing/fake_cluster.h"
@@ -123,6 +124,20 @@ TEST_F(NodesFromImages, APowerFailureTakesUnsyncedWritesAndNamesFromAVolume) {
   });
 }
 
+TEST_F(NodesFromImages, AClockFaultReachesTheServerBehindAnEntrypointScript) {
+  testing::for_every_user([] {
+    const ImageWorkshop workshop;
+    const Network network(1);
+    const Target target = image_target("image: root\nbinary: sh\ncommand: [sh, -c, 'PATH=/opt /bin/sh /start 8100']");
+    FakeCluster cluster(network.nodes(), target, true);
+    cluster.processes->control_clocks();
+    cluster.start();
+    const auto injector = nemesis::make_injector(*cluster.processes);
+    injector->inject(1, nemesis::ClockChange{.selector = {}, .by = std::chrono::hours(2)}, {.nodes = {"n1"}});
+    EXPECT_GT(std::stoll(cluster.tell("n1", "/time").body), std::time(nullptr) + 3600);
+  });
+}
+
 TEST_F(NodesFromImages, ALayoutRunsWithItsDefaultsAndUpgradesToAnArchive) {
   if (!find_on_path("skopeo") || !find_on_path("umoci")) GTEST_SKIP() << "skopeo and umoci are not installed";
   testing::in_network(1, [](const Network& network) {
@@ -133,13 +148,14 @@ TEST_F(NodesFromImages, ALayoutRunsWithItsDefaultsAndUpgradesToAnArchive) {
     const auto unpack = [&] { return static_cast<int>(load_image("oci", *target.image).root.empty()); };
     for (const pid_t parallel : {testing::start_fresh_process(unpack), testing::start_fresh_process(unpack)})
       EXPECT_EQ(testing::await_exit_code(parallel), 0);
+    // Before the version probe: ThreadSanitizer adds a thread to the child of a single thread, and setns() then fails.
+    FakeCluster cluster(network.nodes(), target);
     const Build build = build_of(target, "oci");
     EXPECT_EQ(build.version, "1.0");
     EXPECT_TRUE(std::filesystem::exists("oci/blobs/sha256/" + build.sha256));
     EXPECT_THAT(refusal_by([] { load_image("oci", {}); }), HasSubstr("one of its tags: old, new"));
     EXPECT_THAT(refusal_by([] { load_image("version", {}); }), HasSubstr("cannot be unpacked"));
 
-    FakeCluster cluster(network.nodes(), target);
     cluster.start();
     EXPECT_EQ(shell_in(cluster, "n1", "read uid rest </proc/self/uid_map; echo $uid $PWD $PATH $XDG_CACHE_HOME"),
               "70 /srv /opt:/bin\n");
