@@ -155,6 +155,8 @@ TEST(Secrets, AreMaskedInEveryEncodingAndAcrossCuts) {
     EXPECT_EQ(redacted("short " + form), "short " + std::string(form.size(), '*'));
   }
   EXPECT_EQ(printable("is pa\"ss/w0rd", 8), "is *****...");
+  EXPECT_EQ(as_said({.way = Question::Way::resp, .address = "n1:1", .command = {"JOIN", "pa\"ss/w0rd"}}),
+            "sending JOIN ********** to n1:1");
   TemporaryFolder directory;
   const std::string padding((1 << 20) - 3, 'x'), file = directory.write("log", padding + "pa\"ss/w0rd!");
   redact_file(file);

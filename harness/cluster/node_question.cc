@@ -247,7 +247,7 @@ std::string as_said(const Question& question) {
                  ? fmt::format("connecting to {}", question.address)
                  : fmt::format("sending \"{}\" to {}", printable(question.send, 40), question.address);
     case Question::Way::resp:
-      return fmt::format("sending {} to {}", fmt::join(question.command, " "), question.address);
+      return redacted(fmt::format("sending {} to {}", fmt::join(question.command, " "), question.address));
     case Question::Way::grpc:
       return fmt::format("calling {}{}", question.address, question.request.url);
     case Question::Way::command:
