@@ -13,6 +13,7 @@
 #include "harness/config/client_abilities.h"
 #include "harness/config/plan.h"
 #include "harness/report/text/quantities.h"
+#include "harness/run/load/run_adapter.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {
@@ -25,8 +26,7 @@ ClusterClient::ClusterClient(const Target& target, NodeProcesses& cluster, const
   spec_.guide = cluster.guide();
   spec_.access = cluster.access();
   if (spec_.kind != ClientKind::adapter) return;
-  spec_.running =
-      std::make_shared<Adapter>(AdapterSpec{.command = spec_.adapter, .log = (directory / "adapter.log").string()});
+  spec_.running = std::make_shared<Adapter>(adapter_spec_of(target, RunFolder(directory)));
   AdapterAbilities abilities = spec_.running->start();
   spec_.operations = std::move(abilities.operations);
   spec_.reads = std::move(abilities.reads);

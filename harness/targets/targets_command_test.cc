@@ -83,6 +83,15 @@ http:
       << ended.output;
 }
 
+TEST_F(TargetsCheck, PassesTheTlsSettingsToAnAdapter) {
+  const EndedProgram ended = check(raftd_but(R"(tls: {generate: true}
+endpoint: tls://${ip}:8100
+client: adapter
+adapter: [sh, -c, 'cp "$ORDEAL_TLS_CA" "$0"', "${here}/received.pem"]
+)"));
+  EXPECT_TRUE(fs::exists(folder_.path() / "received.pem")) << ended.output;
+}
+
 TEST_F(TargetsCheck, RespectsTheDeclaredSizeStorageAndWorkloads) {
   const std::string target = raftd_but("nodes: 4\nstorage: memory\nunsupported: {workloads: [set]}\nmembers: ~\n");
   const EndedProgram ended = ordeal({"targets", "check", target});

@@ -78,12 +78,15 @@ void require_abilities(Target& target) {
       target.name, fmt::join(target.client.adapter, " ")));
 }
 
+AdapterSpec adapter_spec_of(const Target& target, const RunFolder& folder) {
+  return {.command = with_tls_environment(target.client.adapter, target.tls, folder),
+          .log = std::filesystem::absolute(folder.path() / "adapter.log").string()};
+}
+
 Target with_running_adapter(Target target, const RunFolder& folder) {
   ClientSpec& client = target.client;
   if (client.kind != ClientKind::adapter) return target;
-  client.running =
-      std::make_shared<Adapter>(AdapterSpec{.command = with_tls_environment(client.adapter, target.tls, folder),
-                                            .log = std::filesystem::absolute(folder.path() / "adapter.log").string()});
+  client.running = std::make_shared<Adapter>(adapter_spec_of(target, folder));
   client.running->start();
   return target;
 }
