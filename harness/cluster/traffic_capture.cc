@@ -120,8 +120,9 @@ os::Descriptor open_packet_socket(int network_namespace, const nemesis::Node& no
 
 bool has_marked_key(std::string_view data) {
   // Base64 turns three bytes into four letters, and the marker has a multiple of three bytes.
-  constexpr std::string_view in_base64 = "c2NlbmFyaW8t";
-  return data.find(key_marker) != std::string_view::npos || data.find(in_base64) != std::string_view::npos;
+  const auto has = [&](std::string_view marker) { return data.find(marker) != std::string_view::npos; };
+  // The last two are its forms with `keys: alphanumeric`.
+  return has(key_marker) || has("c2NlbmFyaW8t") || has("scenarioz") || has("c2NlbmFyaW96");
 }
 
 std::unique_ptr<TrafficCapture> capture_traffic_here(const nemesis::Cluster& cluster,

@@ -37,6 +37,8 @@ TEST(Compile, SkipsAWaitForAnEntryThatOnlyEncryptedPacketsCouldShow) {
   EXPECT_THAT(compile(scenario, target).unsupported, ElementsAre(HasSubstr("status.last_log_index")));
   target.peers_encrypted = false;
   EXPECT_THAT(compile(scenario, target).unsupported, IsEmpty());
+  target.client.templates.keys = KeyFormat::integer;
+  EXPECT_THAT(compile(scenario, target).unsupported, ElementsAre(HasSubstr("status.last_log_index")));
 }
 
 TEST(Compile, AdaptsStepsAndKnobsToTheTarget) {

@@ -75,7 +75,8 @@ std::string index_field(Progress::Kind kind, const Target& target) {
 }
 
 bool awaits_encrypted_entry(const Step& step, const Target& target) {
-  if (!target.peers_encrypted) return false;
+  // An integer key has no marker, which hides the entry just as encryption does.
+  if (!target.peers_encrypted && target.client.templates.keys != KeyFormat::integer) return false;
   if (const auto* progress = awaited<Progress>(step)) {
     return progress->kind == Progress::Kind::logged && index_field(progress->kind, target).empty();
   }
