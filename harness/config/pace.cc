@@ -36,7 +36,7 @@ void Pace::stretch_faults(nemesis::NemesisSpec& faults, Duration load) const {
   faults.lasting = stretch(faults.lasting, load / 3);
   for (nemesis::FaultSpec& fault : faults.faults) {
     if (fault.lasting) fault.lasting = stretch(*fault.lasting, load / 3);
-    if (fault.when) fault.when->within = stretch(fault.when->within);
+    if (fault.when) fault.when->within = stretch({fault.when->within, fault.when->within}, load / 3).most;
   }
   // A fast system often elects a leader within the usual gaps. A slow one needs that time on top.
   if (!faults.episodes) {

@@ -63,6 +63,16 @@ TEST(Pace, GivesASlowTargetTimeToServeAndIsRecordedInThePlan) {
   }
 }
 
+TEST(Pace, KeepsThePlanOfAShortRunReadable) {
+  const Target target = with_calibration(minimal_target(), slow_system).target;
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    Plan plan = parse_plan("{name: x, duration: 5s, nemesis: {faults: swarm}}", "x.yaml", {}, pace_of(target));
+    plan.seed = seed;
+    draw_open_choices(plan, target);
+    EXPECT_NO_THROW(parse_plan(to_yaml(plan), "plan.yaml", {})) << seed;
+  }
+}
+
 TEST(TargetLimits, AllowNoRestartAndNoDiskFaultWithoutStorage) {
   const Target target =
       minimal_target("storage: memory, upgrade: {binary: y}, peer-port: 2, unsupported: {faults: [clock]}").target;
