@@ -144,6 +144,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.nodes = std::clamp(3, file.target.nodes.least, file.target.nodes.most);
   if (!hosts.empty()) plan.nodes = std::min(plan.nodes, static_cast<int>(hosts.size()));
   plan.workload = calibration_workload(file.target);
+  plan.checks = workloads::checks_of(plan.workload);  // agents on hosts reject the checks of another workload
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
   const Hosts connected = connect_hosts(plan, slow.yaml, setup);
