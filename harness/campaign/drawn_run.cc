@@ -102,6 +102,12 @@ RunSpec spec_of(const Campaign& campaign, const DrawnRun& run) {
           .limits = plan.limits};
 }
 
+RunFeatures features_of(const Campaign& campaign, const DrawnRun& run) {
+  const CampaignPlan& plan = campaign.plans[run.plan];
+  if (!campaign.seeds.empty() || plan.times > 0 || !plan.fits.contains(run.build)) return {};
+  return plan.fits.at(run.build).features(run.seed);
+}
+
 // Leaves out paths and the names of builds, which may be paths, since they differ between machines.
 std::string definition_of(const Campaign& campaign) {
   std::string text = fmt::format("builds {}; seeds [{}]", campaign.builds.size(), fmt::join(campaign.seeds, ","));

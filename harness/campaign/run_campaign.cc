@@ -62,20 +62,14 @@ class LocalCampaign {
       if (done_.contains(++number_) || !options_.shard.has(number_, campaign_.builds.size())) continue;
       const std::optional<DrawnRun> run = drawn_run(campaign_, row_.seed, number_);
       if (!run || !has_room(running + 1)) return std::nullopt;
-      if (!options_.missing.contains(run->build) && filters_[run->build].admits(features_of(*run)))
+      if (!options_.missing.contains(run->build) && filters_[run->build].admits(features_of(campaign_, *run)))
         return prepare(*run);
     }
   }
 
-  // A campaign that lists its seeds asks for exactly those runs.
-  RunFeatures features_of(const DrawnRun& run) const {
-    const auto& fits = campaign_.plans[run.plan].fits;
-    return campaign_.seeds.empty() && fits.contains(run.build) ? fits.at(run.build).features(run.seed) : RunFeatures();
-  }
-
   void update_filter(const DrawnRun& run, const RunOutcome& outcome) {
     if (!is_conclusive(outcome.status) && outcome.saw_overload()) return;  // the machine may be the cause
-    const auto excluded = filters_[run.build].observe(features_of(run), is_conclusive(outcome.status));
+    const auto excluded = filters_[run.build].observe(features_of(campaign_, run), is_conclusive(outcome.status));
     if (!excluded) return;
     const std::string hint =
         fmt::format("; if the target cannot run them, declare `{}` in its file", excluded->declaration);
