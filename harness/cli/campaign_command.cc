@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/file.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -109,6 +110,16 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
   return row;
 }
 
+// Only an image need not be executable.
+void require_runnable(const Campaign& campaign, const CampaignBuild& build, const fs::path& binary) {
+  if (binary.empty() || ::access(binary.c_str(), X_OK) == 0) return;
+  const CampaignPlan& plan = campaign.plans.front();
+  std::string target = build.target;
+  if (target.empty()) target = plan.is_scenario ? "raftd" : load_plan(plan.file, plan.set).target;
+  if (!load_target(target, config_folder()).image)
+    throw std::runtime_error(fmt::format("build {}: {} is not executable", build.name, as_typed(binary)));
+}
+
 // A build that fails is left out, so that the others still get their runs. Returns a problem for each.
 std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& campaign, CampaignOptions& options) {
   std::vector<Problem> problems;
@@ -118,7 +129,9 @@ std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& cam
       const auto built = built_already(flags, build.name);
       if (built && built->empty())
         throw std::runtime_error(fmt::format("build {}: --built specifies no binary", build.name));
-      options.binaries.back() = built ? *built : make_build(build, options.store);
+      const fs::path binary = built ? *built : make_build(build, options.store);
+      if (!built) require_runnable(campaign, build, binary);
+      options.binaries.back() = binary;
     } catch (const std::runtime_error& error) {
       options.missing.insert(options.binaries.size() - 1);
       options.say(fmt::format("warning: skipping {}", error.what()));

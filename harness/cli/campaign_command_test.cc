@@ -81,6 +81,7 @@ TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
   EXPECT_TRUE(contains(hunt.err, "FAILED        short on " + raftd)) << hunt.err;
   EXPECT_TRUE(contains(hunt.out, "1 new failure; 0 runs passed")) << hunt.out;
   EXPECT_EQ(ordeal({"campaign", "hunt.yaml", "--binary", "nothing-there"}).exit_code, 255);
+  EXPECT_TRUE(contains(ordeal({"campaign", "hunt.yaml", "--binary", "hunt.yaml"}).err, "skipping build hunt.yaml"));
 }
 
 // The failure needs no luck: this target calls it an alarm when a leader says that it hands over.
