@@ -118,7 +118,6 @@ ordeal_library(checker
     sessions/fault_words.cc
     sessions/session_check.cc
     pipeline/catalogue.cc
-    status/inferred_leader.cc
     status/leader_claim.cc
     status/status_check.cc
     status/affected.cc

@@ -20,6 +20,7 @@ ordeal_library(harness_report PART_OF harness_waiting
     text/escape.cc
     html/fault_lanes.cc
     model/fault_spans.cc
+    model/inferred_leader.cc
     diagnosis/fingerprint.cc
     model/history_digest.cc
     junit.cc

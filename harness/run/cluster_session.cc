@@ -11,7 +11,6 @@
 #include <system_error>
 #include <utility>
 
-#include "checker/status/inferred_leader.h"
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
 #include "harness/cluster/leader/leader_tracker.h"
@@ -21,6 +20,7 @@
 #include "harness/hosts/host_injector.h"
 #include "harness/hosts/hosted_nodes.h"
 #include "harness/report/diagnosis/reason_for_end.h"
+#include "harness/report/model/inferred_leader.h"
 #include "harness/run/load/cluster_recovery.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
@@ -117,7 +117,7 @@ bool ClusterSession::start() {
   if (LeaderTracker* tracker = observer().leader_tracker())
     recorder_.listen(tracker, std::bind_front(&LeaderTracker::observe, tracker));
   const auto record = [this](checker::Event event) {
-    if (const auto leader = checker::inferred_leader_of(event)) say(to_string(*leader));
+    if (const auto leader = inferred_leader_of(event)) say(to_string(*leader));
     recorder_.record(std::move(event));
   };
   observer().start_recording(record, judged || awaited);

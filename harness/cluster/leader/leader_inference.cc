@@ -80,15 +80,14 @@ void LeaderInference::ended(const Node& node) {
   nodes_[node].running = false;
 }
 
-std::optional<checker::InferredLeader> LeaderInference::leader(Time now, Time grace,
-                                                               const std::set<Node>& except) const {
-  std::optional<checker::InferredLeader> best;
+std::optional<InferredLeader> LeaderInference::leader(Time now, Time grace, const std::set<Node>& except) const {
+  std::optional<InferredLeader> best;
   std::pair<int, Time> best_support;
   for (const auto& [candidate, own] : nodes_) {
     if (!own.running || except.contains(candidate)) continue;
-    if (nodes_.size() == 1) return checker::InferredLeader{candidate, {"cluster size"}};
+    if (nodes_.size() == 1) return InferredLeader{candidate, {"cluster size"}};
     if (own.follows != candidate) continue;
-    checker::InferredLeader inferred{.node = candidate};
+    InferredLeader inferred{.node = candidate};
     std::pair<int, Time> support;  // the followers, and their latest evidence
     for (const auto& [node, state] : nodes_) {
       const bool is_overdue = now - state.confirmed > std::max(grace, 2 * state.pace + jitter);

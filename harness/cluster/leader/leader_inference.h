@@ -21,8 +21,8 @@
 #include <utility>
 #include <vector>
 
-#include "checker/status/inferred_leader.h"
 #include "harness/cluster/leader/packet_classifier.h"
+#include "harness/report/model/inferred_leader.h"
 
 namespace ordeal::harness {
 
@@ -42,7 +42,7 @@ class LeaderInference {
   bool is_running(const Node& node) const { return nodes_.contains(node) && nodes_.at(node).running; }
 
   // A follower counts until its next evidence is overdue by the pace so far, but at least for `grace`.
-  std::optional<checker::InferredLeader> leader(Time now, Time grace, const std::set<Node>& except = {}) const;
+  std::optional<InferredLeader> leader(Time now, Time grace, const std::set<Node>& except = {}) const;
 
  private:
   struct NodeState {

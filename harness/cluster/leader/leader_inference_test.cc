@@ -52,7 +52,7 @@ class SimulatedPeers {
   }
 
   std::string leader(const std::set<std::string>& except = {}) const {
-    return inference.leader(now, 0s, except).value_or(checker::InferredLeader()).node;
+    return inference.leader(now, 0s, except).value_or(InferredLeader()).node;
   }
 
   LeaderInference inference;
@@ -183,7 +183,7 @@ TEST(LeaderInference, ConcludesFromResponsesToClients) {
       if (one[1] == '-') peers.inference.rejected({one[0]}, one.substr(2), peers.now);
       if (one[1] == '!') peers.inference.ended({one[0]});
     }
-    const auto leader = peers.inference.leader(peers.now + 1s, 1s).value_or(checker::InferredLeader());
+    const auto leader = peers.inference.leader(peers.now + 1s, 1s).value_or(InferredLeader());
     EXPECT_EQ(leader.node, row.leader) << row.responses;
     EXPECT_EQ(leader.from.empty() ? "" : *leader.from.begin(), row.from) << row.responses;
     EXPECT_FALSE(peers.inference.leader(peers.now + 2s, 1s)) << row.responses;

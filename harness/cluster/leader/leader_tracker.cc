@@ -40,12 +40,12 @@ void LeaderTracker::update(PeerPacketSource& source) {
   std::unique_lock lock(mutex_);
   for (const PeerPacket& packet : packets) inference_.observe(packet);
   updated_ = now;
-  const auto current = inference_.leader(now, LeaderClaims::lifetime).value_or(checker::InferredLeader());
+  const auto current = inference_.leader(now, LeaderClaims::lifetime).value_or(InferredLeader());
   if (current.node.empty()) found_.clear();
   if (!record_ || (current.node == recorded_.node && std::ranges::includes(recorded_.from, current.from))) return;
   recorded_ = current;
   lock.unlock();
-  record_(checker::inferred_leader_event(current));
+  record_(inferred_leader_event(current));
 }
 
 void LeaderTracker::record_to(std::function<void(checker::Event)> record) {
@@ -88,7 +88,7 @@ void LeaderTracker::accepted_write(const Node& node) {
   inference_.accepted_write(node, clock_());
 }
 
-std::optional<checker::InferredLeader> LeaderTracker::leader() const {
+std::optional<InferredLeader> LeaderTracker::leader() const {
   const std::lock_guard lock(mutex_);
   return inference_.leader(updated_, LeaderClaims::lifetime);
 }

@@ -36,7 +36,7 @@ class LeaderTracker {
   void accepted_write(const Node& node);
 
   // Like a claim, it outlasts its evidence by a second.
-  std::optional<checker::InferredLeader> leader() const;
+  std::optional<InferredLeader> leader() const;
   // Demands current evidence. With `newly_elected`, ignores the leader that it has returned last, while that one leads.
   std::optional<Node> find_leader(const std::set<Node>& except, bool newly_elected);
   void add_role(const Node& node, NodeView& view) const;  // unless the node has reported one
@@ -50,7 +50,7 @@ class LeaderTracker {
   std::chrono::nanoseconds updated_{0};  // evidence does not age while the tracker itself is delayed
   Node found_;
   std::function<void(checker::Event)> record_;
-  checker::InferredLeader recorded_;
+  InferredLeader recorded_;
   std::exception_ptr failure_;
   std::jthread thread_;
 };

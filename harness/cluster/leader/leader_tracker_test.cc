@@ -46,7 +46,7 @@ TEST_F(LeaderTrackerTest, RecordsTheLeaderButNoClaimEvenIfPacketsCannotBeCapture
   tracker_.start([]() -> std::vector<PeerPacket> { throw std::runtime_error("not permitted"); });
   const checker::Event event = recorded.get_future().get();
   tracker_.stop();
-  EXPECT_EQ(to_string(checker::inferred_leader_of(event).value()), "n2 is the leader (inferred from redirects)");
+  EXPECT_EQ(to_string(inferred_leader_of(event).value()), "n2 is the leader (inferred from redirects)");
   EXPECT_FALSE(checker::leader_claim_of(event));
   EXPECT_EQ(tracker_.failure(), nullptr);
 }

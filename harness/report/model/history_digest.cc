@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "checker/status/inferred_leader.h"
 #include "checker/status/leader_claim.h"
+#include "harness/report/model/inferred_leader.h"
 
 namespace ordeal::harness {
 namespace {
@@ -63,7 +63,7 @@ void HistoryDigest::observe_leader(const Event& event) {
 }
 
 void HistoryDigest::observe_inferred_leader(const Event& event) {
-  const std::optional<checker::InferredLeader> leader = checker::inferred_leader_of(event);
+  const std::optional<InferredLeader> leader = inferred_leader_of(event);
   if (!leader) return;
   inferred_from_.insert(leader->from.begin(), leader->from.end());
   if (!inferred_leaders_.empty() && !inferred_leaders_.back().until) {

@@ -12,7 +12,7 @@
 
 #include "checker/event.h"
 
-namespace ordeal::checker {
+namespace ordeal::harness {
 
 struct InferredLeader {
   std::string node{};            // empty: no leader is known any more
@@ -20,7 +20,7 @@ struct InferredLeader {
 };
 
 std::string to_string(const InferredLeader& leader);  // "n2 is the leader (inferred from traffic)"
-std::optional<InferredLeader> inferred_leader_of(const Event& event);
-Event inferred_leader_event(const InferredLeader& leader);
+std::optional<InferredLeader> inferred_leader_of(const checker::Event& event);
+checker::Event inferred_leader_event(const InferredLeader& leader);
 
-}  // namespace ordeal::checker
+}  // namespace ordeal::harness
