@@ -83,15 +83,27 @@ void Generator::require_catch_up() {
   if (profile_.changes_members) add(script::Await{script::SameMembers{voters_}, progress_bound()});
 }
 
-// The node that was disturbed last leads, and serves. Raft lets a transfer or an election have another winner.
+// A chosen node becomes the leader, and serves. Raft lets a transfer fail. But a node must win the election of a bare
+// majority in which it has the longest log.
 void Generator::require_leadership() {
-  if (target_.transfer && !suspect_.empty() && removed_.empty() && learners_.empty()) {
-    transfer(leader_, suspect_, timeouts(200));
-  } else {
-    move_leadership(pick(followers()));
+  if (voters_.size() < 2) return;
+  if (target_.transfer && !one_in(6)) {
+    const bool may_lead = !suspect_.empty() && removed_.empty() && learners_.empty();
+    transfer(leader_, may_lead ? suspect_ : pick(followers()), timeouts(200));
+    await_leader();
+    return commit();
   }
+  if (largest_minority() == 0) return;
+  const auto [core, rest] = split(shuffled(followers()), majority());
+  const Names outside = with_non_voters(joined(rest, {leader_}));
+  absences_.push_back({outside, cut(outside, split(core, 1).second)});
+  send(leader_, Op::write, fresh_key());
+  wait(20ms, 20ms);
+  absences_.push_back({outside, cut(outside, {core.front()})});
   await_leader();
   commit();
+  heal_everything();
+  await_leader();
 }
 
 // A follower can hide that its state is wrong, or that it can no longer lead.
