@@ -16,6 +16,8 @@ ordeal_library(harness_report PART_OF harness_waiting
     html/chart_frame.cc
     diagnosis/clues.cc
     comparison.cc
+    diagnosis/crash_report.cc
+    diagnosis/crash_signature.cc
     text/coverage_words.cc
     text/escape.cc
     html/fault_lanes.cc
@@ -55,7 +57,7 @@ ordeal_library(harness_report PART_OF harness_waiting
     html/witness_timeline.cc
     html/witness_cycle.cc
     text/accesses.cc
-  LINK harness_markup harness_url checker checker_formats nemesis_plan Boost::json)
+  LINK harness_markup harness_url checker checker_formats nemesis_plan Boost::json ${RE2_LIBRARY})
 
 if(ORDEAL_TESTS)
   add_library(harness_report_testing STATIC testing/sample_runs.cc testing/well_formed.cc)
@@ -68,6 +70,7 @@ ordeal_test(harness_report_test
   SOURCES
     diagnosis/clues_test.cc
     comparison_test.cc
+    diagnosis/crash_signature_test.cc
     text/escape_test.cc
     diagnosis/fingerprint_test.cc
     text/promise_words_test.cc

@@ -1,4 +1,5 @@
-// Which line of a program's last output says why it ended. Pure; any thread.
+// Which line of a program's last output says why it ended. Fingerprints depend on these rules, so they must not change;
+// reports quote crash_report.h instead. Pure; any thread.
 //
 //   panic: term went back from 7 to 5      <- this one, though 60 lines of stacks follow it
 //   goroutine 1 [running]:

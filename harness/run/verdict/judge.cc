@@ -13,6 +13,7 @@
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
 #include "harness/check/machine.h"
+#include "harness/cluster/crash_lines.h"
 #include "harness/cluster/log_excerpt.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/config/reserved_keys.h"
@@ -67,7 +68,6 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
   results.load_began = stages.load_began.value_or(std::chrono::nanoseconds(0));
   results.load_ended = stages.load_ended.value_or(results.ended);     // the load was cut short
   if (stages.setup_crashed) results.load_began = results.load_ended;  // there was none
-  results.exits = stages.exits;
   results.seen_online = stages.seen_online;
   results.frozen = stages.frozen;
   for (const PlayedStep& step : stages.steps)
@@ -97,6 +97,7 @@ class FinalCheck {
     results.target = input_.target.name;
     results.folder = std::filesystem::weakly_canonical(input_.folder.path()).string();
     tell_stages(stages_, out_.history, results);
+    results.exits = with_crash_lines(stages_.exits, input_.folder.path());
     if (plan_.seed) results.seed = *plan_.seed;
     out_.history.count_into(results);
     if (stages_.setup_crashed) {
@@ -114,7 +115,9 @@ class FinalCheck {
     results.suspects = find_suspects(results, out_.history, status_.conflict(), input_.folder.history());
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
     if (results.verdict != Verdict::invalid) results.other_keys.clear();
-    results.fingerprint = fingerprint_of(results, out_.history.faults(), anomalies_);
+    Results as_recorded = results;
+    as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
+    results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
     return std::move(out_);
   }
 
@@ -187,7 +190,7 @@ class FinalCheck {
   void check_nodes() {
     const auto logs = [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; };
     if (is_enabled(CheckKind::log_alarms)) add_result(checker::guarded_result(check_name(CheckKind::log_alarms), logs));
-    add(judge_exits(stages_.exits));
+    add(judge_exits(out_.results.exits));
   }
 
   void check_load() {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checker/pipeline/check_kind.h"
-#include "harness/report/diagnosis/reason_for_end.h"
+#include "harness/report/diagnosis/crash_report.h"
 #include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
@@ -222,9 +222,10 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
   Finding finding{.check = check_name(CheckKind::exits), .verdict = Verdict::valid};
   for (const NodeExit& exit : exits) {
     if (exit.expected) continue;
-    const std::string reason = reason_for_end(exit.last_lines);
-    const std::string sentence = fmt::format("{} exited unexpectedly after {}: {}{}{:.200}", exit.node,
-                                             duration_text(exit.time), exit.status, reason.empty() ? "" : ": ", reason);
+    std::string sentence =
+        fmt::format("{} exited unexpectedly after {}: {}", exit.node, duration_text(exit.time), crash_text(exit));
+    if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
+      sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
     if (finding.verdict == Verdict::valid) {
       finding.summary = sentence;
     } else {
