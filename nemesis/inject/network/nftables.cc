@@ -5,6 +5,8 @@
 //
 // Rules are found again by their labels. The chains stay until the namespace ends, because the kernel discards all
 // queued packets when a chain is unhooked.
+//
+// The counters of link_counters.h have a second table, whose chains come before and after those of the faults.
 
 #include <arpa/inet.h>
 #include <endian.h>
@@ -21,6 +23,7 @@
 #include <system_error>
 
 #include "nemesis/inject/network/firewall.h"
+#include "nemesis/inject/network/link_counters.h"
 #include "nemesis/inject/network/namespace_visit.h"
 #include "os/netlink.h"
 
@@ -68,12 +71,16 @@ void require_metadata(nlmsghdr* rule, int key, int comparison, auto value) {
   put_comparison(rule, comparison, value);
 }
 
-void require_header_field(nlmsghdr* rule, int header, int offset, auto value) {
+void load_header_field(nlmsghdr* rule, int header, int offset, int length) {
   put_expression(rule, "payload",
                  {{NFTA_PAYLOAD_DREG, NFT_REG_1},
                   {NFTA_PAYLOAD_BASE, header},
                   {NFTA_PAYLOAD_OFFSET, offset},
-                  {NFTA_PAYLOAD_LEN, sizeof value}});
+                  {NFTA_PAYLOAD_LEN, length}});
+}
+
+void require_header_field(nlmsghdr* rule, int header, int offset, auto value) {
+  load_header_field(rule, header, offset, sizeof value);
   put_comparison(rule, NFT_CMP_EQ, value);
 }
 
@@ -86,10 +93,10 @@ void put_match(nlmsghdr* rule, const PacketMatch& match) {
   if (match.to_port) require_header_field(rule, NFT_PAYLOAD_TRANSPORT_HEADER, destination_port, htons(*match.to_port));
 }
 
-void put_drop(nlmsghdr* rule) {
+void put_verdict(nlmsghdr* rule, int verdict) {
   put_expression(rule, "immediate", {{NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT}}, [&] {
     os::nest(rule, NFTA_IMMEDIATE_DATA, [&] {
-      os::nest(rule, NFTA_DATA_VERDICT, [&] { put_numbers(rule, {{NFTA_VERDICT_CODE, NF_DROP}}); });
+      os::nest(rule, NFTA_DATA_VERDICT, [&] { put_numbers(rule, {{NFTA_VERDICT_CODE, verdict}}); });
     });
   });
 }
@@ -113,24 +120,50 @@ const nlattr* rule_attribute(const nlmsghdr* rule, int type) {
 std::int64_t packets_counted_by(const nlmsghdr* rule) {
   const nlattr* counter = os::find_attribute(rule_attribute(rule, NFTA_RULE_EXPRESSIONS), NFTA_LIST_ELEM);
   const nlattr* packets = os::find_attribute(os::find_attribute(counter, NFTA_EXPR_DATA), NFTA_COUNTER_PACKETS);
-  return static_cast<std::int64_t>(be64toh(mnl_attr_get_u64(packets)));
+  return packets == nullptr ? 0 : static_cast<std::int64_t>(be64toh(mnl_attr_get_u64(packets)));
 }
 
-class Nftables final : public Firewall {
+// A table in the calling thread's namespace.
+class NftTable {
+ protected:
+  explicit NftTable(const char* table) : table_(table) {}
+
+  nlmsghdr* request(int type, int flags, const char* chain_of_rule = nullptr) {
+    nlmsghdr* added = socket_.add(NFNL_SUBSYS_NFTABLES << 8 | type, flags, nfgenmsg{NFPROTO_IPV4, NFNETLINK_V0, 0});
+    mnl_attr_put_strz(added, NFTA_TABLE_NAME, table_);  // equals NFTA_CHAIN_TABLE and NFTA_RULE_TABLE
+    if (chain_of_rule != nullptr) mnl_attr_put_strz(added, NFTA_RULE_CHAIN, chain_of_rule);
+    return added;
+  }
+
+  void transaction(const std::function<void()>& add_requests) {
+    const nfgenmsg header{AF_UNSPEC, NFNETLINK_V0, htons(NFNL_SUBSYS_NFTABLES)};
+    socket_.add(NFNL_MSG_BATCH_BEGIN, 0, header);
+    add_requests();
+    socket_.add(NFNL_MSG_BATCH_END, 0, header);
+    socket_.commit("nf_tables rejected the rules");
+  }
+
+  void add_chain(const HookedChain& chain) {
+    nlmsghdr* added = request(NFT_MSG_NEWCHAIN, NLM_F_CREATE);
+    mnl_attr_put_strz(added, NFTA_CHAIN_NAME, chain.name);
+    os::nest(added, NFTA_CHAIN_HOOK, [&] {
+      put_numbers(added, {{NFTA_HOOK_HOOKNUM, chain.hook}, {NFTA_HOOK_PRIORITY, chain.priority}});
+    });
+  }
+
+  const char* table_;
+  os::Netlink socket_{NETLINK_NETFILTER};
+};
+
+class Nftables final : public Firewall, NftTable {
  public:
   // For the calling thread's namespace. Tries every expression in a chain that no packet passes.
-  Nftables() {
+  Nftables() : NftTable("ordeal") {
     const int longest_transaction = 1 << 20;
     setsockopt(socket_.descriptor(), SOL_SOCKET, SO_SNDBUF, &longest_transaction, sizeof longest_transaction);
     transaction([&] {
       request(NFT_MSG_NEWTABLE, NLM_F_CREATE);
-      for (const HookedChain& chain : hooked_chains) {
-        nlmsghdr* added = request(NFT_MSG_NEWCHAIN, NLM_F_CREATE);
-        mnl_attr_put_strz(added, NFTA_CHAIN_NAME, chain.name);
-        os::nest(added, NFTA_CHAIN_HOOK, [&] {
-          put_numbers(added, {{NFTA_HOOK_HOOKNUM, chain.hook}, {NFTA_HOOK_PRIORITY, chain.priority}});
-        });
-      }
+      for (const HookedChain& chain : hooked_chains) add_chain(chain);
       mnl_attr_put_strz(request(NFT_MSG_NEWCHAIN, NLM_F_CREATE), NFTA_CHAIN_NAME, "trial");
       for (const auto action : {RuleSet::Action::drop, RuleSet::Action::impair})
         add_rules("trial", {.action = action, .matches = {{.to_port = 1}}});
@@ -169,21 +202,6 @@ class Nftables final : public Firewall {
   }
 
  private:
-  nlmsghdr* request(int type, int flags, const char* chain_of_rule = nullptr) {
-    nlmsghdr* added = socket_.add(NFNL_SUBSYS_NFTABLES << 8 | type, flags, nfgenmsg{NFPROTO_IPV4, NFNETLINK_V0, 0});
-    mnl_attr_put_strz(added, NFTA_TABLE_NAME, "ordeal");  // equals NFTA_CHAIN_TABLE and NFTA_RULE_TABLE
-    if (chain_of_rule != nullptr) mnl_attr_put_strz(added, NFTA_RULE_CHAIN, chain_of_rule);
-    return added;
-  }
-
-  void transaction(const std::function<void()>& add_requests) {
-    const nfgenmsg header{AF_UNSPEC, NFNETLINK_V0, htons(NFNL_SUBSYS_NFTABLES)};
-    socket_.add(NFNL_MSG_BATCH_BEGIN, 0, header);
-    add_requests();
-    socket_.add(NFNL_MSG_BATCH_END, 0, header);
-    socket_.commit("nf_tables rejected the rules");
-  }
-
   void add_rules(const char* chain, const RuleSet& rules) {
     const bool drops = rules.action == RuleSet::Action::drop;
     const auto add_rule = [&](const PacketMatch& match, bool counts) {
@@ -193,7 +211,7 @@ class Nftables final : public Firewall {
       os::nest(rule, NFTA_RULE_EXPRESSIONS, [&] {
         put_match(rule, match);
         if (counts) return put_expression(rule, "counter", {});
-        return drops ? put_drop(rule) : put_queue(rule, rules.queue);
+        return drops ? put_verdict(rule, NF_DROP) : put_queue(rule, rules.queue);
       });
     };
     for (const PacketMatch& match : rules.matches) {
@@ -212,11 +230,84 @@ class Nftables final : public Firewall {
         visitor(rule, mnl_attr_get_str(label) + prefix.size());
     });
   }
+};
 
-  os::Netlink socket_{NETLINK_NETFILTER};
+class CountingTable : NftTable {
+ public:
+  explicit CountingTable(const std::vector<std::string>& sources)
+      : NftTable("ordeal-counters"), counts_(sources.size()) {
+    transaction([&] {
+      request(NFT_MSG_NEWTABLE, NLM_F_CREATE);
+      for (const HookedChain& chain : chains) {
+        add_chain(chain);
+        append_rule(chain, skip_icmp);
+        append_rule(chain, skip_tcp_without_data);
+        for (const std::string& source : sources) {
+          append_rule(chain, [&](nlmsghdr* rule) {
+            put_match(rule, {.source = source});
+            put_expression(rule, "counter", {});
+          });
+        }
+      }
+    });
+  }
+
+  std::vector<LinkCount> read() {
+    constexpr std::size_t skipping_rules = 2;
+    const std::size_t links = counts_.size();
+    std::vector<std::uint64_t> packets;
+    std::size_t rules = 0;
+    request(NFT_MSG_GETRULE, NLM_F_DUMP);
+    socket_.commit("cannot list the counters of nf_tables", [&](const nlmsghdr* rule) {
+      if (rules++ % (skipping_rules + links) >= skipping_rules)
+        packets.push_back(static_cast<std::uint64_t>(packets_counted_by(rule)));
+    });
+    if (packets.size() != chains.size() * links) throw std::system_error(ENOENT, std::generic_category(), "counters");
+    for (std::size_t at = 0; at < links; ++at) {
+      if (packets[at] == packets[2 * links + at]) counts_[at] = {.sent = packets[at], .delivered = packets[links + at]};
+    }
+    return counts_;
+  }
+
+ private:
+  // The kernel lists them in this order, and not atomically. The third reveals a packet that arrived meanwhile, which
+  // would look like a loss in the next interval. All precede source NAT.
+  static constexpr std::array<HookedChain, 3> chains{
+      {{"sent", NF_INET_LOCAL_IN, -160}, {"delivered", NF_INET_LOCAL_IN, 10}, {"sent-again", NF_INET_LOCAL_IN, -161}}};
+
+  void append_rule(const HookedChain& chain, const std::function<void(nlmsghdr*)>& fill) {
+    nlmsghdr* rule = request(NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, chain.name);
+    os::nest(rule, NFTA_RULE_EXPRESSIONS, [&] { fill(rule); });
+  }
+
+  static void skip_icmp(nlmsghdr* rule) {
+    require_metadata(rule, NFT_META_L4PROTO, NFT_CMP_EQ, std::uint8_t{IPPROTO_ICMP});
+    put_verdict(rule, NF_ACCEPT);
+  }
+
+  static void skip_tcp_without_data(nlmsghdr* rule) {
+    constexpr int flags_offset = 13;
+    constexpr std::uint8_t psh_or_syn = 0x0a;
+    require_metadata(rule, NFT_META_L4PROTO, NFT_CMP_EQ, std::uint8_t{IPPROTO_TCP});
+    load_header_field(rule, NFT_PAYLOAD_TRANSPORT_HEADER, flags_offset, 1);
+    put_expression(rule, "bitwise",
+                   {{NFTA_BITWISE_SREG, NFT_REG_1}, {NFTA_BITWISE_DREG, NFT_REG_1}, {NFTA_BITWISE_LEN, 1}}, [&] {
+                     os::nest(rule, NFTA_BITWISE_MASK, [&] { mnl_attr_put_u8(rule, NFTA_DATA_VALUE, psh_or_syn); });
+                     os::nest(rule, NFTA_BITWISE_XOR, [&] { mnl_attr_put_u8(rule, NFTA_DATA_VALUE, 0); });
+                   });
+    put_comparison(rule, NFT_CMP_EQ, std::uint8_t{0});
+    put_verdict(rule, NF_ACCEPT);
+  }
+
+  std::vector<LinkCount> counts_;
 };
 
 }  // namespace
+
+LinkCounters count_packets(int network_namespace, const std::vector<std::string>& sources) {
+  const NamespaceVisit visit(network_namespace, "the node");
+  return [table = std::make_shared<CountingTable>(sources)] { return table->read(); };
+}
 
 std::unique_ptr<Firewall> sandbox_firewall(int network_namespace) {
   try {
