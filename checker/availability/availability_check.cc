@@ -91,7 +91,7 @@ struct AvailabilityCheck::State {
 
   Wait wait;
   nanoseconds load{0}, well{0}, unjudged{0};
-  nanoseconds longest{0}, longest_while_well{0};
+  nanoseconds longest_while_well{0};
   std::map<std::string, nanoseconds> causes;
   std::optional<Breach> worst;
 
@@ -125,7 +125,6 @@ struct AvailabilityCheck::State {
     now.awake += counted;
     if (!expected) return;
     load += passed;
-    longest = std::max(longest, now.awake - wait.from.awake);
     if (health.majority()) {
       well += passed;
       add_calm(counted);
@@ -292,10 +291,8 @@ Finding AvailabilityCheck::finding() const {
   }
   if (seen.unjudged * 2 > seen.load) finding.verdict = Verdict::not_exercised;
   finding.summary = fmt::format(
-      "{}the longest wait for a write was {:.1f} s while a majority was up and connected ({:.1f} of {:.1f} s of load), "
-      "and {:.1f} s overall",
-      seen.judged_part(), seconds(seen.longest_while_well), seconds(seen.well), seconds(seen.load),
-      seconds(seen.longest));
+      "{}the longest wait for a write was {:.1f} s while a majority was up and connected ({:.1f} of {:.1f} s of load)",
+      seen.judged_part(), seconds(seen.longest_while_well), seconds(seen.well), seconds(seen.load));
   return finding;
 }
 

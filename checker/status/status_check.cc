@@ -309,9 +309,14 @@ struct StatusCheck::State {
       finding.summary =
           answers == 0 ? "no node ever reported its status" : "every status had term 0, so none was checked";
     } else if (violations.empty()) {
-      finding.summary = fmt::format("no conflict in {} from {}: one leader per term ({}), no index or term decreased",
-                                    quantity(answers, "status response"), quantity(nodes.size(), "node"),
-                                    quantity(leaders.size(), "term"));
+      const std::string responses = quantity(answers, "status response") + " from " + quantity(nodes.size(), "node");
+      finding.summary = leaders.empty()
+                            ? fmt::format(
+                                  "partly checked: leaders were not compared, because no status had both that role and "
+                                  "a term; no other conflict in {}",
+                                  responses)
+                            : fmt::format("no conflict in {}: one leader per term ({}), no index or term decreased",
+                                          responses, quantity(leaders.size(), "term"));
       if (!states.empty())
         finding.summary += fmt::format(", one state hash per applied index ({} seen)", states.size());
     } else {

@@ -276,6 +276,16 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
   }
 }
 
+TEST(StatusCheck, DoesNotClaimToHaveComparedLeadersWithoutTerms) {
+  StatusCheck check;
+  for (const char* node : {"n1", "n2"}) {
+    check.observe(
+        {.process = nemesis_process, .f = status_observation, .value = Map{{"node", node}, {"role", "leader"}}});
+  }
+  EXPECT_EQ(check.finding({}).verdict, Verdict::valid);
+  EXPECT_THAT(check.finding({}).summary, HasSubstr("partly checked: leaders were not compared"));
+}
+
 TEST(StatusCheck, ShowsBothAnswers) {
   const Finding finding =
       judged(StatusCheck(), history_of({{1, "n1", 0, L, 3, 5, 5, "a"}, {9.5, "n2", 1, L, 3, 6, 6, "b"}}));
