@@ -51,7 +51,7 @@ adapter: [python3, )" TEST_ADAPTER + words + "]\n");
 TEST_F(OnAdapterTargets, ClientsDoTheirWorkThroughTheAdapter) {
   const EndedProgram run = ordeal({"run", plan_with_adapter(", alone"), "--store", store()});
   EXPECT_EQ(run.exit_code, 0) << run.output;
-  EXPECT_THAT(run.output, HasSubstr("valid  linearizable"));
+  EXPECT_THAT(run.output, ::testing::ContainsRegex(" valid +linearizable"));
   EXPECT_THAT(text_of(fs::path(store()) / "latest" / "adapter.log"),
               HasSubstr("--- ordeal: starting adapter python3 "));
 }

@@ -43,7 +43,7 @@ int check_run(const CheckFlags& flags) {
   const Target target = parse_target(read_file(folder.target()), folder.target().string());
   const auto tell = [&](const Judgement& judged) {
     for (const std::string& warning : judged.warnings) fmt::print(stderr, "ordeal: warning: {}\n", warning);
-    print_results(judged.results, folder.report().string(), flags.json);
+    print_results(judged, folder.report().string(), flags.json);
   };
   return judge_and_report({.plan = plan, .target = target, .folder = folder}, {.tell = tell});
 }

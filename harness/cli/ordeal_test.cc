@@ -29,6 +29,7 @@ TEST_F(OrdealRunsOnClusters, FindACorrectClusterValidWhileFaultsHaveEffect) {
                            "ordeal.log", "nodes/n1/stderr.log", "nodes/n3/data"}) {
     EXPECT_TRUE(fs::exists(folder_ / "store" / "latest" / file)) << file;
   }
+  EXPECT_FALSE(fs::exists(folder_ / "store/latest/samples.csv")) << "only a failed run keeps them";
   const Finished again = ordeal({"check", "store/latest", "--json"});
   EXPECT_EQ(again.exit_code, 0);
   EXPECT_EQ(again.out, run.out) << "judging the folder again must say the same";
@@ -44,9 +45,12 @@ TEST_F(OrdealRunsOnClusters, FindACorrectClusterValidWhileFaultsHaveEffect) {
 }
 
 TEST_F(OrdealRunsOnClusters, FindStaleReadsOfAnIsolatedLeader) {
-  const Finished run = ordeal({"run", "short.yaml", "--seed", "2", "--set", "workload.read=local", "--set",
-                               "nemesis.faults=[{partition: {kinds: [isolate-leader]}}]", "--set", "duration=30s"});
+  const Finished run =
+      ordeal({"run", "short.yaml", "--seed", "2", "--set", "workload.read=local", "--set",
+              "nemesis.faults=[{partition: {kinds: [isolate-leader]}}]", "--set", "duration=30s", "--pcap"});
   ASSERT_EQ(run.exit_code, 1) << run.out << run.err;
+  EXPECT_TRUE(contains(read_all(folder_ / "store/latest/failure.pcap"), "HTTP/1.1 200"));
+  EXPECT_TRUE(contains(read_all(folder_ / "store/latest/samples.csv"), "n1/stderr.log"));
   EXPECT_TRUE(contains(run.out, "invalid")) << run.out;
   EXPECT_TRUE(contains(run.out, "ordeal run short.yaml --seed 2")) << run.out;
   // At that moment every node was stopped and copied; afterwards it went on.

@@ -98,6 +98,7 @@ Action declare_replay(CLI::App& app) {
       ->type_name("FILE");
   app.add_flag(flag_names("replay", "--retarget"), flags->retarget,
                "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
+  add_pcap(app);
   add_store(app, flags->store, "the failed replays");
   app.footer(
       "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"

@@ -40,15 +40,16 @@ int report_run(const std::string& path, bool json, const std::string& at) {
   }
   const std::string text = read_file(folder.results());
   const Results results = results_from_json(text, folder.results().string());
+  HistoryDigest history;
   if (std::filesystem::exists(folder.history())) {
-    HistoryDigest history;
     for_each_event(folder.history(), [&](const checker::Event& event) { history.observe(event); });
     write_reports(results, history, folder, moment);
   }
   if (json) {
     fmt::print("{}\n", text);
   } else {
-    fmt::print("{}", to_summary(results, folder.report().string(), colour_on_standard_output()));
+    fmt::print("{}", to_summary(results, folder.report().string(), colour_on_standard_output(),
+                                headlines_of(results, history)));
   }
   return static_cast<int>(exit_code_of(results.verdict));
 }

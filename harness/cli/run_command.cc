@@ -109,6 +109,7 @@ Action declare_run(CLI::App& app) {
     flags->binary = binary;
   });
   app.add_flag("--keep-going", flags->keep_going, "Continue the workload after the first violation");
+  add_pcap(app);
   app.add_flag("--compact", flags->compact,
                "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "
                "history of any other run");

@@ -5,8 +5,10 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 
 #include "harness/cli/one_of.h"
+#include "harness/cluster/packet_recorder.h"
 #include "harness/config/config_error.h"
 #include "harness/config/units.h"
 
@@ -50,6 +52,12 @@ void add_calibration(CLI::App& app, std::string& calibration) {
                  "Use these values instead of measuring the target, such as '{startup: 2s, failover: 7s, rate: 20}', "
                  "or `off`; ignored if the target file sets `calibration`")
       ->type_name("VALUES");
+}
+
+void add_pcap(CLI::App& app) {
+  app.add_flag_callback(
+      "--pcap", [] { ::setenv(pcap_variable, "1", 1); },
+      "If a run fails, write the packets around the failure to failure.pcap in its directory");
 }
 
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default) {

@@ -20,6 +20,9 @@ void add_store(CLI::App& app, std::string& store, const std::string& keeps);
 // --calibration VALUES, for Calibrator.
 void add_calibration(CLI::App& app, std::string& calibration);
 
+// --pcap, for this process and every run that it starts.
+void add_pcap(CLI::App& app);
+
 // --jobs N, for BatchOptions. `by_default` describes the initial value of `jobs`.
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default = "as many as the machine sustains");
 

@@ -322,6 +322,7 @@ Action declare_scenario(CLI::App& app) {
       app.add_option(flag_names("scenario", "--run-dir"), flags->folder,
                      "Write the run to this directory, which must be new or empty (single scenario only)")
           ->type_name("DIR");
+  add_pcap(app);
   app.add_flag("--compact", flags->compact,
                "Save space: keep only the results of passing runs, and compress other runs");
   app.add_flag("--matrix", flags->matrix,

@@ -1,5 +1,6 @@
 #include "harness/cluster/cluster_observer.h"
 
+#include <algorithm>
 #include <atomic>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -22,6 +23,7 @@
 #include "harness/cluster/probe_result.h"
 #include "harness/cluster/reported_status.h"
 #include "harness/http/http_connection.h"
+#include "harness/report/model/role_history.h"
 
 namespace ordeal::harness {
 namespace {
@@ -152,10 +154,14 @@ struct ClusterObserver::State {
 
   void record_claim(ObservedNode& node, const ProbeResult& result) {
     std::unique_lock lock(mutex);
-    if (!records_claims || result.life != node.life || node.recorded_claim == result.claim()) return;
-    node.recorded_claim = result.claim();
+    if (!records_claims || result.life != node.life) return;
+    const bool repeats = std::exchange(node.recorded_claim, result.claim()) == result.claim();
+    const auto leads = [](const auto& one) { return one.second.recorded_claim && one.second.recorded_claim->leads; };
+    if (repeats && (!result.claim().leads || std::ranges::count_if(nodes, leads) < 2)) return;
     lock.unlock();
-    record(checker::leader_event(result.claim()));
+    checker::Event event = checker::leader_event(result.claim());
+    if (repeats) event.f = repeated_claim;
+    record(std::move(event));
   }
 
   // A node may read its role and its term at different moments, and so report that it leads in a term in which it does

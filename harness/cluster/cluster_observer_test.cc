@@ -197,6 +197,17 @@ TEST_F(ClusterObserverTest, FindsTheHighestClaimAndCallsItNewOnlyOnce) {
   EXPECT_THAT(observer.unresponsive({}), ElementsAre());
 }
 
+TEST_F(ClusterObserverTest, WithoutAStatusRecordsRepeatedClaimsWhileTwoNodesLead) {
+  FakeCluster cluster(loopback_nodes(2));
+  cluster.start();
+  record(cluster.processes->observer(), true);
+  for (const char* node : {"n1", "n2"}) cluster.tell(node, "/lead/0");
+  EXPECT_TRUE(await([&] {
+    const std::lock_guard lock(mutex_);
+    return !events_.empty() && events_.back().f == "still-leader" && !checker::leader_claim_of(events_.back());
+  }));
+}
+
 TEST_F(ClusterObserverTest, WithoutAStatusRecordsEachChangeOfAClaimAndEachLeaderThatIsFound) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();

@@ -1,153 +1,131 @@
 #include "harness/cluster/log_excerpt.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
-#include <charconv>
-#include <cmath>
-#include <cstdint>
+#include <cctype>
+#include <map>
 #include <optional>
-#include <string>
-#include <string_view>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
-#include "harness/cluster/log_tail.h"
-#include "harness/cluster/log_time.h"
 #include "harness/cluster/node_log.h"
-#include "harness/cluster/printable.h"
 
 namespace ordeal::harness {
 namespace {
 
-using std::chrono::nanoseconds;
-
-constexpr std::size_t lines_before = 1;  // lines of a log from before the chosen time
-
-// The time in a line of the harness: 29 ms in "starting n1 at 0.029 s: raftd ...".
-std::optional<nanoseconds> time_of_mark(std::string_view mark) {
-  const std::size_t at = mark.find(" at ");
-  if (at == std::string_view::npos) return std::nullopt;
-  double seconds = 0;
-  const char* begin = mark.data() + at + 4;
-  const auto read = std::from_chars(begin, mark.data() + mark.size(), seconds);
-  if (read.ec != std::errc() || !std::isfinite(seconds) || std::abs(seconds) > 1e9) return std::nullopt;
-  return nanoseconds(static_cast<std::int64_t>(seconds * 1e9));
+// The same for lines that differ only in numbers.
+std::string without_digits(std::string text) {
+  std::erase_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return text;
 }
-
-// Converts the times of a log to the clock of the history.
-class LogClock {
- public:
-  explicit LogClock(nanoseconds zero) : zero_(zero) {}
-
-  void started(nanoseconds time) { started_ = time; }
-
-  nanoseconds on_history(nanoseconds wall) {
-    if (started_) {
-      const nanoseconds begin = wall - *std::exchange(started_, std::nullopt);
-      if (zero_.count() == 0) {
-        begin_ = begin_ ? std::min(*begin_, begin) : begin;
-      } else {
-        // Time zones differ by full quarters of an hour. The rest is the time that the node took to its first line.
-        constexpr nanoseconds quarter = std::chrono::minutes(15);
-        const double quarters = std::round(std::chrono::duration<double>(begin - zero_) / quarter);
-        begin_ = zero_ + static_cast<std::int64_t>(quarters) * quarter;
-      }
-    }
-    return wall - begin_.value_or(zero_);
-  }
-
- private:
-  nanoseconds zero_;
-  std::optional<nanoseconds> started_, begin_;
-};
 
 // Chooses among the lines of one log.
-class Choice {
+class LogChoice {
  public:
-  explicit Choice(const LogExcerptOptions& options) : options_(options) {}
+  LogChoice(const FailureWindow& window, const std::vector<std::string>& quoted, std::chrono::nanoseconds ready)
+      : window_(window), quoted_(quoted), ready_(ready) {}
 
-  void add(LogLine line) {
-    const auto [first, last] = std::ranges::minmax(options_.moments);
-    if (line.time > last + options_.after) return;
-    if (line.time < first - options_.before) {
-      before_.push_back(std::move(line));
-      if (before_.size() > lines_before) before_.erase(before_.begin());
+  void add(LogLine& line) {
+    static const RE2 word(R"(\pL)");
+    const bool is_early = line.time<window_.from, is_late = line.earliest> window_.to;
+    if ((is_late && after_) || !RE2::PartialMatch(line.text, word)) return;
+    line.topic = topic_of(line);
+    if (is_early || is_late) {
+      if (line.topic == Topic::role) (is_early ? before_ : after_) = std::move(line);
       return;
     }
-    chosen_.push_back(std::move(line));
-    if (chosen_.size() >= 64 * std::max<std::size_t>(options_.per_node, 1)) keep_nearest();
+    std::vector<Entry>& entries = chosen_[line.topic];
+    std::string pattern = without_digits(line.text);
+    // The order of roles, starts and exits matters, so only an immediate repeat of a role is folded.
+    const auto same =
+        std::find_if(entries.rbegin(), entries.rend(), [&](const Entry& one) { return one.pattern == pattern; });
+    if (same != entries.rend() && line.topic != Topic::harness &&
+        (line.topic != Topic::role || same == entries.rbegin())) {
+      ++same->line.repeats;
+      same->line.repeated_until = line.time;
+      same->distance = std::min(same->distance, window_.distance(line.time));
+      return;
+    }
+    if (entries.size() > 100) keep_nearest(entries, 50);
+    entries.push_back({std::move(pattern), window_.distance(line.time), std::move(line)});
   }
 
-  std::vector<LogLine> take() {
-    keep_nearest();
-    std::vector<LogLine> all = std::move(before_);
-    std::ranges::move(chosen_, std::back_inserter(all));
-    std::ranges::sort(all, {}, &LogLine::number);
-    return all;
+  void append_to(std::vector<LogLine>& all) && {
+    if (before_ && !chosen_.contains(Topic::role)) all.push_back(*before_);
+    if (after_) all.push_back(*after_);
+    for (auto& [topic, entries] : chosen_) {
+      keep_nearest(entries, topic >= Topic::other ? 15 : topic == Topic::role ? 6 : 3);
+      for (Entry& entry : entries) all.push_back(std::move(entry.line));
+    }
   }
 
  private:
-  void keep_nearest() {
-    if (chosen_.size() <= options_.per_node) return;
-    const auto distance = [&](const LogLine& line) {
-      nanoseconds least = nanoseconds::max();
-      for (const nanoseconds moment : options_.moments) {
-        least = std::min(least, std::chrono::abs(moment - line.time));
-      }
-      return std::pair(least, line.number);
-    };
-    std::ranges::sort(chosen_, {}, distance);
-    chosen_.resize(options_.per_node);
+  using Topic = LogLine::Topic;
+  struct Entry {
+    std::string pattern;
+    std::chrono::nanoseconds distance;
+    LogLine line;
+  };
+
+  Topic topic_of(const LogLine& line) const {
+    static const RE2 role(
+        R"((?i)(bec[oa]m\w+|entering|now|term \d+:|(switch|transition|chang)\w* to) (an? |the )?)"
+        R"((leader|follower|(pre-?)?candidate|active (node|mode)|standby|primary|secondary)\b|step\w*[ -]?down|)"
+        R"((lost|acquired|gained|won) (\w+ )?(leader|election)|(leadership|election) (lost|acquired|won)|)"
+        R"((?-i:\b(LEADING|FOLLOWING|LOOKING)$))");
+    static const RE2 election(R"((?i)\belect(ed|ion)\b|\bvot(ed|ing) for|new leader|leader change|leadership)");
+    static const RE2 severe(R"((?i)\b(fatal|panic\w*|assertion|corrupt\w*|shut(ting)? ?down)\b|)"
+                            R"((?-i:\b(ERR|ERROR)\b|[a-z](Error|Exception)\b|^error\b|level"?[:=]"?error))");
+    static const RE2 complaint(R"((?i)\b(error|warn|warning|failed|cannot|unable)\b)");
+    const auto has = [&](const RE2& pattern) { return RE2::PartialMatch(line.text, pattern); };
+    if (std::ranges::any_of(quoted_, [&](const std::string& text) { return text.ends_with(line.text); }))
+      return Topic::failure;
+    if (line.time < ready_ && !has(severe)) return Topic::startup;
+    if (line.topic == Topic::harness) return line.topic;
+    // Without a timestamp or samples, it may be from long after the failure, such as the final shutdown.
+    if (line.earliest <= window_.to && line.time > window_.to + std::chrono::seconds(1) && !has(role))
+      return Topic::other;
+    if (line.text.starts_with("  ") || line.text.starts_with('\t')) return line.topic;  // a stack or a table
+    if (has(role)) return Topic::role;
+    if (has(severe)) return Topic::error;
+    if (line.topic == Topic::startup) return line.topic;  // which lists election settings and warns of defaults
+    return has(complaint) ? Topic::warning : has(election) ? Topic::election : Topic::other;
   }
 
-  const LogExcerptOptions& options_;
-  std::vector<LogLine> chosen_, before_;
-};
+  static void keep_nearest(std::vector<Entry>& entries, std::size_t count) {
+    std::ranges::stable_sort(entries, {}, &Entry::distance);
+    entries.resize(std::min(entries.size(), count));
+  }
 
-std::vector<LogLine> read_log(const std::filesystem::path& folder, const char* file, const LogExcerptOptions& options) {
-  Choice choice(options);
-  LogClock clock(options.zero);
-  LogLine line;
-  line.node = folder.filename().string();
-  line.file = file;
-  for_each_log_line(folder / file, [&](std::string_view text) {
-    ++line.number;
-    line.by_harness = text.starts_with(harness_mark);
-    if (line.by_harness) {
-      text.remove_prefix(harness_mark.size());
-      const auto time = time_of_mark(text);
-      if (!time) return;
-      line.time = *time;
-      if (text.starts_with(starting_mark)) {
-        clock.started(*time);
-        text = text.substr(0, text.find(" at "));  // the command that follows is long, and always the same
-      }
-    } else if (const auto dated = dated_line(text)) {
-      line.time = clock.on_history(dated->time);
-      text = dated->words;
-    }
-    line.text = printable(text);
-    choice.add(line);
-  });
-  return choice.take();
-}
+  const FailureWindow& window_;
+  const std::vector<std::string>& quoted_;
+  const std::chrono::nanoseconds ready_;
+  std::map<Topic, std::vector<Entry>> chosen_;
+  std::optional<LogLine> before_, after_;
+};
 
 }  // namespace
 
-std::vector<LogLine> log_excerpt(const std::filesystem::path& run_folder, const LogExcerptOptions& options) {
+std::vector<LogLine> log_excerpt(const std::filesystem::path& run_folder, const FailureWindow& window,
+                                 const LogTiming& timing, const std::vector<std::string>& quoted) {
   std::vector<LogLine> all;
   std::error_code error;
-  if (options.moments.empty()) return all;
+  if (window.moments.empty()) return all;
   for (const auto& node : std::filesystem::directory_iterator(run_folder / "nodes", error)) {
-    std::vector<LogLine> of_node = read_log(node.path(), standard_error, options);
-    // The lines of the harness are in both files.
-    for (LogLine& line : read_log(node.path(), standard_output, options)) {
-      if (!line.by_harness) of_node.push_back(std::move(line));
+    for (const char* file : {standard_error, standard_output}) {
+      LogChoice choice(window, quoted, timing.ready);
+      read_timed_log(node.path() / file, timing, [&](LogLine& line) {
+        // The lines of the harness are in both files.
+        if (line.topic != LogLine::Topic::harness || line.file == standard_error) choice.add(line);
+      });
+      std::move(choice).append_to(all);
     }
-    std::ranges::move(of_node, std::back_inserter(all));
   }
-  std::ranges::sort(all, {},
-                    [](const LogLine& line) { return std::tie(line.time, line.node, line.file, line.number); });
+  std::ranges::sort(all, {}, [](const LogLine& line) {
+    return std::tuple(line.time, line.node, line.file == standard_error, line.number);
+  });
   return all;
 }
 

@@ -60,10 +60,15 @@ std::uint64_t present_life(const std::filesystem::path& file) {
 }
 
 void for_each_log_line(const std::filesystem::path& file, const std::function<void(std::string_view)>& visit) {
+  for_each_log_line_with_end(file, [&](std::string_view line, std::uint64_t) { visit(line); });
+}
+
+void for_each_log_line_with_end(const std::filesystem::path& file,
+                                const std::function<void(std::string_view, std::uint64_t)>& visit) {
   std::uint64_t next = 0;
   std::string begun;
-  read_new_lines(file, next, begun, [&](std::string_view line, std::uint64_t) { visit(line); });
-  if (!begun.empty()) visit(begun);
+  read_new_lines(file, next, begun, visit);
+  if (!begun.empty()) visit(begun, next);
 }
 
 }  // namespace ordeal::harness

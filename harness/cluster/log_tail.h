@@ -31,5 +31,8 @@ std::uint64_t present_life(const std::filesystem::path& file);
 
 // Visits all lines, including an incomplete last one. Cuts lines after about 1 MiB.
 void for_each_log_line(const std::filesystem::path& file, const std::function<void(std::string_view)>& visit);
+// Also passes the offset at which each line ends.
+void for_each_log_line_with_end(const std::filesystem::path& file,
+                                const std::function<void(std::string_view, std::uint64_t)>& visit);
 
 }  // namespace ordeal::harness

@@ -171,9 +171,10 @@ class SandboxedRun {
     const auto print_verdict = [this](const Judgement& judged) {
       if (request_.output < RunRequest::Output::summary) return;
       display_.erase();
-      print_results(judged.results, as_typed(folder_.report()), request_.output == RunRequest::Output::json);
+      print_results(judged, as_typed(folder_.report()), request_.output == RunRequest::Output::json);
     };
-    return judge_and_report(input, {.compact = request_.compact, .tell = print_verdict});
+    const auto save = [this](const Judgement& judged) { session_.save_observations(judged.results, judged.history); };
+    return judge_and_report(input, {.compact = request_.compact, .save_evidence = save, .tell = print_verdict});
   }
 
   void rethrow_failures() const {

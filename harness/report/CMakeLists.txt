@@ -29,7 +29,13 @@ ordeal_library(harness_report PART_OF harness_waiting
     diagnosis/kept_entries.cc
     diagnosis/known_bugs.cc
     model/leader_spans.cc
-    html/moment_table.cc
+    html/log_tables.cc
+    html/sequence_diagram.cc
+    model/failure_window.cc
+    model/role_history.cc
+    model/run_samples.cc
+    model/sequence.cc
+    text/headlines.cc
     html/operation_explorer.cc
     model/operation_window.cc
     model/operations.cc
@@ -81,7 +87,9 @@ ordeal_test(harness_report_test
     table_test.cc
     diagnosis/kept_entries_test.cc
     model/leader_spans_test.cc
-    html/moment_table_test.cc
+    model/run_samples_test.cc
+    model/sequence_test.cc
+    text/headlines_test.cc
     html/operation_explorer_test.cc
     model/operation_window_test.cc
     model/operations_test.cc

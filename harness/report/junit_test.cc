@@ -43,7 +43,7 @@ TEST(Junit, AVerdictThatNoFindingCarriesIsATestCaseOfItsOwn) {
 TEST(Junit, AFailureHoldsTheEvidenceAndTheCommandThatRepeatsIt) {
   const std::string xml = to_junit(sample_run({.verdict = Verdict::invalid, .operations = 100}).results);
   EXPECT_TRUE(contains(xml, "message=\"Key 7: process 3 read 38, which had been overwritten before the read began.\""));
-  EXPECT_TRUE(contains(xml, "✗   12.049000 s  process 3 at n4   read → 38\n"));
+  EXPECT_TRUE(contains(xml, "✗   12.049000 s to 12.049870 s  process 3 at n4   read → 38\n"));
   EXPECT_TRUE(contains(xml, "it is a stale read."));
   EXPECT_TRUE(contains(xml, "repeat: ordeal run configs/quickstart.yaml --seed 7"));
 }

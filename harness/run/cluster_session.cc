@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <system_error>
@@ -14,6 +15,8 @@
 #include "harness/clients/adapter.h"
 #include "harness/cluster/bring_up.h"
 #include "harness/cluster/leader/leader_tracker.h"
+#include "harness/cluster/packet_recorder.h"
+#include "harness/cluster/run_sampler.h"
 #include "harness/cluster/secrets.h"
 #include "harness/cluster/version.h"
 #include "harness/config/loopback_section.h"
@@ -25,6 +28,7 @@
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/record/run_events.h"
+#include "harness/run/verdict/failure_evidence.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {
@@ -98,6 +102,15 @@ bool ClusterSession::start() {
                        .command = options_.repeat_command,
                        .build = build_of(options_.target, options_.binary),
                        .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now()}));
+  const char* pcap = std::getenv(pcap_variable);
+  const bool wants_pcap = pcap != nullptr && std::string_view(pcap) == "1";
+  if (network_) {
+    sampler_ =
+        std::make_unique<RunSampler>(network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); });
+    if (wants_pcap) packets_ = std::make_unique<PacketRecorder>(network_->nodes());
+  } else if (wants_pcap) {
+    say("--pcap is ignored: packets cannot be recorded on remote hosts");
+  }
   if (!start_nodes()) {
     machine_.stop();
     recorder_.record(stage_event(stage::setup_crashed));
@@ -201,7 +214,24 @@ void ClusterSession::stop() {
     redact_file(options_.folder.path() / "adapter.log");
   }
   for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
+  if (sampler_) sampler_->finish();
   rethrow_failures();
+}
+
+// The verdict matters more than these files, so a full disk only costs the files.
+void ClusterSession::save_observations(const Results& results, const HistoryDigest& history) {
+  const RunFolder& folder = options_.folder;
+  try {
+    if (sampler_) write_file(folder.path() / samples_file, sampler_->finish().to_csv());
+    if (!packets_) return;
+    const FailureWindow window = locate_failure(results, history, folder);
+    const auto capture = packets_->finish(results.zero_unix + window.from, results.zero_unix + window.to);
+    write_file(folder.path() / pcap_file, capture.pcap);
+    say(fmt::format("wrote {}{}", as_typed(folder.path() / pcap_file),
+                    capture.complete ? "" : "; packets are missing, because there were too many to keep"));
+  } catch (const std::system_error& error) {
+    say(error.what());
+  }
 }
 
 void ClusterSession::say(const std::string& line) {

@@ -35,6 +35,10 @@
 
 namespace ordeal::harness {
 
+class HistoryDigest;
+class PacketRecorder;
+class RunSampler;
+
 struct SessionOptions {
   const Plan& plan;  // including its seed; all references must outlive the session
   const Target& target;
@@ -67,6 +71,8 @@ class ClusterSession {
   void read_at_the_end(const std::vector<workloads::Operation>& reads,
                        const std::function<void(std::size_t done)>& progress = {});
   void stop();
+  // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
+  void save_observations(const Results& results, const HistoryDigest& history);
 
   // Writes a line to ordeal.log and to the terminal.
   void say(const std::string& line);
@@ -106,6 +112,8 @@ class ClusterSession {
   NodeProcesses& cluster_;
   MachineWatch machine_;
   TargetControl control_;
+  std::unique_ptr<RunSampler> sampler_;      // nullptr: the nodes run on hosts
+  std::unique_ptr<PacketRecorder> packets_;  // nullptr: likewise, or not requested
   bool interruption_recorded_ = false;
   checker::Process next_process_ = 0;
   std::vector<Endpoint> recovered_;  // the nodes that served again after healing

@@ -54,6 +54,7 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   const Judgement judged = judge(input);
   const checker::Verdict verdict = judged.results.verdict;
   if (coverage_request() != nullptr) save_behaviors(input.folder.path(), judged.history.faults());
+  if (reporting.save_evidence && verdict >= checker::Verdict::unavailable) reporting.save_evidence(judged);
   if (reporting.compact) make_small(input.folder, verdict);
   write_reports(judged.results, judged.history, input.folder);
   if (reporting.tell) reporting.tell(judged);
@@ -62,11 +63,12 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   return static_cast<int>(exit_code_of(verdict));
 }
 
-void print_results(const Results& results, const std::string& report, bool json) {
+void print_results(const Judgement& judged, const std::string& report, bool json) {
+  const Results& results = judged.results;
   if (json) {
     fmt::print("{}\n", to_json(results));
   } else {
-    fmt::print("{}", to_summary(results, report, colour_on_standard_output()));
+    fmt::print("{}", to_summary(results, report, colour_on_standard_output(), headlines_of(results, judged.history)));
   }
   std::fflush(stdout);
 }

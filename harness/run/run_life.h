@@ -31,6 +31,8 @@ int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>&
 
 struct Reporting {
   bool compact = false;  // keep only a small folder (small_folder.h)
+  // Called for a failed run, before the reports are written. May be empty.
+  std::function<void(const Judgement&)> save_evidence{};
   // Called when the reports are written, to tell the user. May be empty.
   std::function<void(const Judgement&)> tell{};
 };
@@ -39,6 +41,6 @@ struct Reporting {
 int judge_and_report(const JudgeInput& input, const Reporting& reporting = {});
 
 // Prints the results on standard output: the summary, which names the report, or results.json.
-void print_results(const Results& results, const std::string& report, bool json);
+void print_results(const Judgement& judged, const std::string& report, bool json);
 
 }  // namespace ordeal::harness

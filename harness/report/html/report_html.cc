@@ -1,7 +1,9 @@
 #include "harness/report/html/report_html.h"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -10,9 +12,10 @@
 #include <vector>
 
 #include "harness/http/url.h"
-#include "harness/report/html/moment_table.h"
+#include "harness/report/html/log_tables.h"
 #include "harness/report/html/operation_explorer.h"
 #include "harness/report/html/run_chart.h"
+#include "harness/report/html/sequence_diagram.h"
 #include "harness/report/html/witness_cycle.h"
 #include "harness/report/html/witness_timeline.h"
 #include "harness/report/model/exit_code.h"
@@ -21,6 +24,7 @@
 #include "harness/report/table.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/coverage_words.h"
+#include "harness/report/text/headlines.h"
 #include "harness/report/text/promise_words.h"
 #include "harness/report/text/quantities.h"
 #include "harness/report/text/verdict_words.h"
@@ -31,20 +35,61 @@ namespace {
 using checker::Finding;
 using checker::Verdict;
 
-constexpr std::size_t most_details = 50, most_before_witness = 4, longest_text = 6'000, longest_plan = 200'000;
+constexpr std::size_t most_details = 50, most_before_witness = 4, most_unfolded = 20, longest_text = 6'000,
+                      longest_plan = 200'000;
 
-// Empty if there are no texts.
+// Shows `quoted` parts as code. C's assert() quotes `like this', which stays as it is.
+Markup prose(const std::string& text) {
+  static const RE2 quoted(R"((?s)(.*?)`([^`\s](?:[^`\n]*[^`\s])?)`)", RE2::Latin1);
+  Markup result;
+  re2::StringPiece rest(text);
+  for (std::string before, code; RE2::Consume(&rest, quoted, &before, &code);)
+    result += before + render("report.html#code", {{"text", code}});
+  return result + std::string(rest);
+}
+
+// Texts that quote a node's output form one block. Empty if there are no texts.
 Markup bullet_list(const std::vector<std::string>& texts) {
+  constexpr std::string_view quote = "  | ";
   TemplateList items;
-  for (const std::string& text : texts) items.push_back({{"text", elided(text, longest_text)}});
+  for (auto text = texts.begin(); text != texts.end();) {
+    Markup item = text->starts_with(quote) ? "Output:" : prose(elided(*text++, longest_text));
+    std::string output;
+    for (; text != texts.end() && text->starts_with(quote); ++text)
+      output += elided(text->substr(quote.size()), 400) + "\n";
+    if (!output.empty()) item += render("report.html#output", {{"text", output}});
+    items.push_back({{"text", item}});
+  }
   return items.empty() ? Markup() : render("page.html#list", {{"items", items}});
+}
+
+Markup cause_list(const std::vector<std::string>& suspects) {
+  TemplateList items;
+  for (const std::string& line : suspects) {
+    std::string label;
+    for (const std::string known : {"Experiment", "Observed", "Guess"}) {
+      if (line.starts_with(known + ": ")) label = known;
+    }
+    items.push_back(
+        {{"label", label}, {"text", prose(elided(line.substr(label.empty() ? 0 : label.size() + 2), longest_text))}});
+  }
+  return items.empty() ? Markup() : render("report.html#causes", {{"items", items}});
+}
+
+// "09:06:56.335"; empty if it is not known.
+std::string utc_of_time_zero(const Results& results) {
+  const auto ms = results.zero_unix / std::chrono::milliseconds(1);
+  return ms <= 0 ? "" : fmt::format("{:%H:%M:%S}.{:03}", fmt::gmtime(static_cast<std::time_t>(ms / 1000)), ms % 1000);
 }
 
 Markup yes_or_no(bool yes) {
   return yes ? "yes" : render("page.html#strong", {{"text", "no"}});
 }
 
-Markup banner(const Results& results) {
+Markup banner(const Results& results, const HistoryDigest& history) {
+  TemplateList headlines;
+  for (const auto& [label, text] : headlines_of(results, history))
+    headlines.push_back({{"label", label}, {"text", elided(text, 600)}});
   const auto worst = std::ranges::max_element(results.findings, {}, &Finding::verdict);
   const bool violated = worst != results.findings.end() && worst->verdict >= Verdict::unavailable;
   return render("report.html#banner",
@@ -52,8 +97,9 @@ Markup banner(const Results& results) {
                  {"headline", verdict_word(results.verdict)},
                  {"meaning", verdict_meaning(results.verdict)},
                  {"exit_code", static_cast<int>(exit_code_of(results.verdict))},
-                 {"expected", violated ? promise_words(worst->check) : ""},
-                 {"observed", violated ? elided(worst->summary, 400) : ""},
+                 {"expected", prose(violated ? promise_words(worst->check) : "")},
+                 {"observed", prose(violated ? elided(worst->summary, 400) : "")},
+                 {"headlines", headlines},
                  {"plan", results.plan},
                  {"target", results.target},
                  {"seed", results.seed},
@@ -90,7 +136,7 @@ Markup figures(const Results& results) {
 }
 
 Markup witness_part(const checker::Witness& witness, const std::string& id) {
-  return render("report.html#witness", {{"explanation", elided(witness.explanation, longest_text)},
+  return render("report.html#witness", {{"explanation", prose(elided(witness.explanation, longest_text))},
                                         {"cycle", witness_cycle(witness, id + "-cycle")},
                                         {"key", elided(witness.key.value_or(""), 100)},
                                         {"timeline", witness_timeline(witness, id)},
@@ -104,14 +150,17 @@ Markup finding_part(const Finding& finding, std::size_t number) {
     details.push_back(fmt::format("and {} more in results.json", finding.details.size() - most_details));
   }
   // If there are many details, they go below the witness, which is what the reader looks for.
-  const bool folded = finding.witness && details.size() > most_before_witness;
+  const bool folded = details.size() > (finding.verdict == Verdict::valid ? 0
+                                        : finding.witness                 ? most_before_witness
+                                                                          : most_unfolded);
+  const ShownFinding shown = as_shown(finding);
   return render(
       "report.html#finding",
       {{"number", number},
-       {"verdict", checker::to_string(finding.verdict)},
-       {"holds", finding.verdict == Verdict::valid && details.empty() && !finding.witness},
+       {"verdict", shown.label},
+       {"holds", finding.verdict == Verdict::valid && !finding.witness},
        {"check", finding.check},
-       {"summary", elided(finding.summary, longest_text)},
+       {"summary", prose(elided(shown.summary, longest_text))},
        {"details", bullet_list(details)},
        {"folded", folded ? counted(finding.details.size(), "more detail") : ""},
        {"witness", finding.witness ? witness_part(*finding.witness, fmt::format("witness-{}", number)) : ""}});
@@ -176,7 +225,7 @@ Markup coverage_table(const std::vector<SituationSeen>& points) {
     if (point.times > 0) table.add({point.meaning, grouped(point.times), fault_count_words(point.under)});
   }
   for (const SituationSeen& point : points) {
-    if (point.times == 0) table.add({point.meaning, "never", point.why_never}, "weak");
+    if (point.times == 0) table.add({point.meaning, "never", prose(elided(point.why_never, 400))}, "weak");
   }
   return table.html();
 }
@@ -231,33 +280,36 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
   Markup findings;
   std::size_t number = 0;
   for (const Finding& finding : worst_first(results.findings)) findings += finding_part(finding, number++);
-  const bool witnessed = std::ranges::any_of(results.findings, [](const auto& one) { return one.witness.has_value(); });
-  const TemplateFields fields{
-      {"banner", banner(results)},
-      {"failed", results.verdict >= Verdict::unavailable},
-      {"figures", figures(results)},
-      {"findings", findings},
-      {"events_near", witnessed && !results.suspects.empty() ? "impossible operation" : "failure"},
-      {"events", bullet_list(results.suspects) + moment_table(results, history, links.log_lines, links.nodes)},
-      {"failing_keys", failing_keys_table(results)},
-      {"explorer", operation_explorer(results, links.operations)},
-      {"chart", run_chart(results, history)},
-      {"coverage", coverage_words(results)},
-      {"coverage_points", coverage_table(results.coverage.situations)},
-      {"operations", operation_table(results).html()},
-      {"errors", error_table(results)},
-      {"fault_counts", fault_count_table(results).html()},
-      {"faults", fault_table(history.faults())},
-      {"frozen", frozen_table(results, links)},
-      {"exits", exit_table(results.exits, links)},
-      {"nodes", node_list(results, history, links)},
-      {"command", results.repeat_command},
-      {"plan_yaml", elided(links.plan_yaml, longest_plan)},
-      {"results", links.results},
-      {"history", links.history},
-      {"schedule", links.schedule},
-      {"plan", links.plan},
-      {"log", links.log}};
+  const Sequence sequence =
+      sequence_of(results, history, failure_window(results, history, links.alarms), links.samples);
+  const TemplateFields fields{{"banner", banner(results, history)},
+                              {"failed", results.verdict >= Verdict::unavailable},
+                              {"figures", figures(results)},
+                              {"findings", findings},
+                              {"causes", cause_list(results.suspects)},
+                              {"sequence", sequence_diagram(sequence, history)},
+                              {"pcap", links.pcap},
+                              {"zero_utc", utc_of_time_zero(results)},
+                              {"log_lines", log_tables(links.log_lines, links.nodes)},
+                              {"failing_keys", failing_keys_table(results)},
+                              {"explorer", operation_explorer(results, links.operations)},
+                              {"chart", run_chart(results, history)},
+                              {"coverage", coverage_words(results)},
+                              {"coverage_points", coverage_table(results.coverage.situations)},
+                              {"operations", operation_table(results).html()},
+                              {"errors", error_table(results)},
+                              {"fault_counts", fault_count_table(results).html()},
+                              {"faults", fault_table(history.faults())},
+                              {"frozen", frozen_table(results, links)},
+                              {"exits", exit_table(results.exits, links)},
+                              {"nodes", node_list(results, history, links)},
+                              {"command", results.repeat_command},
+                              {"plan_yaml", elided(links.plan_yaml, longest_plan)},
+                              {"results", links.results},
+                              {"history", links.history},
+                              {"schedule", links.schedule},
+                              {"plan", links.plan},
+                              {"log", links.log}};
   const std::string title = verdict_word(results.verdict) + (results.plan.empty() ? "" : ": " + results.plan);
   return html_page(title, render("report.html#report", fields), {.script = "explorer.js"});
 }

@@ -1,7 +1,7 @@
 // report.html: one file that opens offline, without a server or a second file, and explains a run. Pure; any thread.
 //
 // The order is that of a reader's questions: the verdict and the broken promise; what each check found; the witness as
-// a timeline of the few operations that matter; what happened around it, beside the nodes' logs; the run on one time
+// a timeline of the few operations that matter; a sequence diagram; the nodes' logs; the run on one time
 // axis (leaders, faults, throughput, latencies); tables; how to repeat it. The file stays below 2 MB however long the
 // history is, since operations are drawn as quantiles per slice of time. Everything that comes from the target, the
 // plan or the history is escaped.
@@ -14,6 +14,7 @@
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/log_line.h"
 #include "harness/report/model/results.h"
+#include "harness/report/model/run_samples.h"
 
 namespace ordeal::harness {
 
@@ -26,9 +27,12 @@ struct ReportLinks {
   std::string history = "history.jsonl";
   std::string results = "results.json";
   std::string log = "ordeal.log";
-  std::string nodes = "nodes";          // nodes/n1/stderr.log
-  std::vector<LogLine> log_lines = {};  // of the nodes, around moments_of() the results
-  checker::History operations = {};     // to be looked at one by one: operation_window.h
+  std::string nodes = "nodes";             // nodes/n1/stderr.log
+  std::vector<LogLine> log_lines = {};     // of the nodes, around the failure
+  std::vector<FailureMoment> alarms = {};  // for failure_window()
+  RunSamples samples = {};
+  std::string pcap = {};
+  checker::History operations = {};  // to be looked at one by one: operation_window.h
 };
 
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links);

@@ -59,10 +59,10 @@ TEST(ReportHtml, TheWorstFindingComesFirst) {
 
 TEST(ReportHtml, TheWitnessShowsEachOperationWhatWasPossibleAndTheFaultsMeanwhile) {
   const std::string html = html_of(sample_run({.verdict = Verdict::invalid}));
-  EXPECT_TRUE(has_parts(html, {"write 38 → ok", "cas 38 to 41 → ok", "read → 41", "write 40 → no response",
-                               "read → 38 ✗", "it is a stale read.", "The value was 41: process 5 had read 41",
-                               "+8.81 ms: violation", "Events near the impossible operation", "pause one (n4)",
-                               "linearizable violated", "class=\"bar culprit\""}));
+  EXPECT_TRUE(
+      has_parts(html, {"write 38 → ok", "cas 38 to 41 → ok", "read → 41", "write 40 → no response", "read → 38 ✗",
+                       "it is a stale read.", "The value was 41: process 5 had read 41", "+8.81 ms: violation",
+                       "Sequence diagram", "pause one (n4)", "linearizable violated", "class=\"bar culprit\""}));
 }
 
 TEST(ReportHtml, SaysFirstWhatWasExpectedAndWhatWasSeen) {
@@ -71,6 +71,32 @@ TEST(ReportHtml, SaysFirstWhatWasExpectedAndWhatWasSeen) {
   EXPECT_LT(promised, html.find("<dt>Observed</dt><dd>Key 7: process 3 read 38"));
   EXPECT_LT(promised, html.find("<h2>Findings</h2>"));
   EXPECT_FALSE(contains(html_of(sample_run({.operations = 100})), "Expected")) << "nothing was broken";
+}
+
+TEST(ReportHtml, LabelsCausesAndSkippedChecksAndShowsCodeWithoutBackticks) {
+  SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
+  run.results.suspects = {"Guess: try `a < b`", "Assertion `x' failed, and `y' too"};
+  run.results.findings.push_back(sample_finding("status", Verdict::valid, "skipped: no `status`"));
+  const std::string html = html_of(run);
+  EXPECT_LT(html.find("<h2>Causes</h2>"), html.find("<h2>Findings</h2>"));
+  EXPECT_TRUE(
+      has_parts(html, {">Guess</span> <span>try <code>a &lt; b</code>", "<li><span>Assertion `x&#39; failed, and `y",
+                       ">skipped</span> status", "<p>no <code>status</code>"}));
+}
+
+TEST(ReportHtml, ShowsTheLogLinesThatMatterAndCollapsesTheOthers) {
+  SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
+  run.links.log_lines = {{.text = "a greeting", .topic = LogLine::Topic::startup},
+                         {.time = std::chrono::seconds(34),
+                          .node = "n4",
+                          .file = "stderr.log",
+                          .number = 17,
+                          .text = "stepping down",
+                          .topic = LogLine::Topic::role}};
+  const std::string html = html_of(run);
+  EXPECT_TRUE(has_parts(html, {"0.000 to 34.000 s", "<a href=\"nodes/n4/stderr.log\">n4:17</a>", "a greeting"}));
+  EXPECT_LT(html.find("stepping down"), html.find("<details><summary>Start-up lines"));
+  EXPECT_LT(html.find("<details><summary>Start-up lines"), html.find("a greeting"));
 }
 
 TEST(ReportHtml, TheProofComesBeforeManyMoreLikeIt) {
@@ -149,7 +175,10 @@ TEST(ReportHtml, HostileTextStaysTextEverywhere) {
                .history = hostile,
                .results = hostile,
                .log = hostile,
-               .nodes = hostile};
+               .nodes = hostile,
+               .log_lines = {{.node = hostile, .file = hostile, .text = hostile}},
+               .alarms = {{std::chrono::seconds(12), hostile}}};
+  results.suspects = {"Guess: `" + hostile + "`"};
   const std::string html = html_of(run);
   EXPECT_FALSE(contains(html, "]]>"));
   EXPECT_TRUE(contains(html, "&lt;script&gt;"));

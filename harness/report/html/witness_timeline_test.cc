@@ -121,7 +121,7 @@ TEST(WitnessText, KeepsTheOperationsNearestBeforeTheImpossibleOne) {
   const std::vector<PairedOperation> kept = paired_operations(events);
   ASSERT_EQ(kept.size(), 3U);
   EXPECT_TRUE(is_impossible(kept[2], witness));
-  EXPECT_EQ(operation_line(kept[2], true), "  12.049000 s  process 3 at n4   read → 38");
+  EXPECT_EQ(operation_line(kept[2], true), "  12.049000 s to 12.049870 s  process 3 at n4   read → 38");
   EXPECT_EQ(operation_line(kept[2], false), "  event 48217  process 3 at n4   read → 38");
 }
 

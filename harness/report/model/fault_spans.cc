@@ -1,5 +1,7 @@
 #include "harness/report/model/fault_spans.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -84,12 +86,29 @@ std::string struck_text(const Value& value) {
   return rows == nullptr ? "" : grudge_text(*rows);
 }
 
+std::string counter_text(std::string name, const Value& count) {
+  static const std::map<std::string, std::string> names{{"links_that_dropped", "cut links with traffic"},
+                                                        {"clocks_off", "clocks changed"},
+                                                        {"furthest", "largest clock offset"},
+                                                        {"cpu_permille", "CPU use in ‰"},
+                                                        {"cpu_permille_before", "earlier CPU use in ‰"}};
+  std::string amount = printed(count);
+  if (const auto* us = count.get_if<std::int64_t>(); us != nullptr && name.ends_with("_us")) {
+    amount = fmt::format("{:.3g} s", static_cast<double>(*us) / 1e6);
+    name.resize(name.rfind('_'));
+  }
+  if (names.contains(name)) name = names.at(name);
+  std::ranges::replace(name, '_', ' ');
+  return for_terminal(name) + ": " + amount;
+}
+
 std::string evidence_text(const Value& value) {
   const auto* counts = value.find_as<checker::Map>("evidence");
   if (counts == nullptr) return "";
   std::string text;
   for (const checker::Field& count : *counts) {
-    text += (text.empty() ? "" : ", ") + for_terminal(count.first) + " " + printed(count.second);
+    if (printed(count.second) == "0") continue;
+    text += (text.empty() ? "" : ", ") + counter_text(count.first, count.second);
   }
   return text;
 }

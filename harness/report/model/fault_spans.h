@@ -30,7 +30,7 @@ struct FaultSpan {
   std::chrono::nanoseconds began{0};               // when its injection began, which may take a while
   std::optional<std::chrono::nanoseconds> healed;  // nullopt: the history ended before
   bool effect = false;                             // an effect was observed
-  std::string evidence;                            // "dropped_packets 112"
+  std::string evidence;                            // "dropped packets: 112"
   std::string note;
   std::vector<nemesis::Loss> losses{};  // what a power failure took
   std::string during{};                 // the activity that it interrupted; empty: unspecified

@@ -38,6 +38,8 @@ void HistoryDigest::observe(const Event& event) {
   if (event.process == checker::nemesis_process) {
     faults_.observe(event);
     observe_leader(event);
+    roles_.observe(event);
+    observe_failure(event);
     observe_inferred_leader(event);
     snapshots_.observe(event);
   } else {
@@ -57,7 +59,13 @@ void HistoryDigest::observe_leader(const Event& event) {
   }
   if (!leaders_.empty()) {
     const Leadership& last = leaders_.back();
-    if (claim->term < last.term || (claim->term == last.term && claim->node == last.node)) return;
+    if (claim->term < last.term) return;
+    // Without terms, or in a split brain, the claims of two nodes alternate. That is no series of elections.
+    const bool is_known = claim->node == last.node
+                              ? claim->term != 0 || roles_.leads_now(last.node)
+                              : roles_.leads_now(claim->node) && roles_.leads_now(last.node) &&
+                                    roles_.at(claim->node, nanoseconds::max())->term == claim->term;
+    if (claim->term == last.term && is_known) return;
   }
   leaders_.push_back({.since = event.time, .node = claim->node, .term = claim->term});
 }
@@ -71,6 +79,34 @@ void HistoryDigest::observe_inferred_leader(const Event& event) {
     inferred_leaders_.back().until = event.time;
   }
   if (!leader->node.empty()) inferred_leaders_.push_back({.since = event.time, .node = leader->node, .inferred = true});
+}
+
+void HistoryDigest::observe_failure(const Event& event) {
+  using checker::CheckKind;
+  const checker::Value& value = event.value;
+  if (event.f == "stage") {
+    if (value.text_at("name") == "load-began") step_began_ = event.time;
+    if (value.text_at("name") == "healed") healed_ = event.time;
+    if (value.field_or("ended_load", false) && is_under_load(event.time))
+      stall_at_violation_ = under_load_.until(event.time);
+  } else if (event.f == "step") {
+    const nanoseconds began = std::exchange(step_began_, event.time);
+    if (value.text_at("verdict") != "invalid" && value.text_at("verdict") != "unavailable") return;
+    failures_.insert(
+        {CheckKind::steps,
+         {{began, "the failing step begins"}, {event.time, "the step fails: " + value.text_at("detail")}}});
+  } else if (event.f == "recovery" && !value.field_or("recovered", true) && value.text_at("excused").empty()) {
+    failures_.insert(
+        {CheckKind::liveness,
+         {{healed_, "all faults are healed"}, {event.time, value.text_at("node") + " has not recovered"}}});
+  } else if (event.f == "impossible-reply") {
+    failures_.try_emplace(CheckKind::replies, 1,
+                          FailureMoment{event.time, value.text_at("node") + " sends an impossible response"});
+  }
+}
+
+std::vector<FailureMoment> HistoryDigest::moments_of(checker::CheckKind check) const {
+  return failures_.contains(check) ? failures_.at(check) : std::vector<FailureMoment>();
 }
 
 void HistoryDigest::observe_client(const Event& event) {
@@ -108,6 +144,7 @@ void HistoryDigest::count_into(Results& results) const {
   for (const FaultSpan& span : faults()) results.faults[span.fault].count(span.effect);
   const nanoseconds ended = ended_.value_or(end_);
   results.longest_stall = began_ && ended > *began_ ? under_load_.until(ended) : statistics_.longest_stall();
+  if (stall_at_violation_) results.longest_stall = *stall_at_violation_;
 }
 
 TimeSlices HistoryDigest::slices(nanoseconds end, std::size_t most) const {

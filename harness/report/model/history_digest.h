@@ -6,17 +6,21 @@
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "checker/event.h"
+#include "checker/pipeline/check_kind.h"
 #include "checker/statistics/history_statistics.h"
 #include "harness/report/diagnosis/snapshots_seen.h"
 #include "harness/report/diagnosis/suspects.h"
+#include "harness/report/model/failure_moment.h"
 #include "harness/report/model/fault_spans.h"
 #include "harness/report/model/results.h"
+#include "harness/report/model/role_history.h"
 #include "harness/report/model/time_slices.h"
 
 namespace ordeal::harness {
@@ -47,6 +51,9 @@ class HistoryDigest {
   std::chrono::nanoseconds end() const { return end_; }  // the latest time of all events
   const std::vector<FaultSpan>& faults() const { return faults_.spans(); }
   const std::vector<Leadership>& leaders() const { return leaders_.empty() ? inferred_leaders_ : leaders_; }
+  const RoleHistory& roles() const { return roles_; }
+  // For the checks whose failures are events of the history: steps, liveness and replies.
+  std::vector<FailureMoment> moments_of(checker::CheckKind check) const;
   const std::vector<SnapshotSeen>& snapshots() const { return snapshots_.seen(); }
   const std::set<std::string>& nodes() const { return nodes_; }  // nodes that events name; only the first few hundred
   TimeSlices slices(std::chrono::nanoseconds end, std::size_t most) const;
@@ -55,6 +62,7 @@ class HistoryDigest {
   void observe_client(const checker::Event& event);
   void observe_leader(const checker::Event& event);
   void observe_inferred_leader(const checker::Event& event);
+  void observe_failure(const checker::Event& event);
   bool is_under_load(std::chrono::nanoseconds time) const;
 
   std::uint64_t events_ = 0;
@@ -64,6 +72,10 @@ class HistoryDigest {
   FaultSpans faults_;
   std::vector<Leadership> leaders_, inferred_leaders_;
   std::set<std::string> inferred_from_;
+  RoleHistory roles_;
+  std::map<checker::CheckKind, std::vector<FailureMoment>> failures_;
+  std::chrono::nanoseconds step_began_{0}, healed_{0};
+  std::optional<std::chrono::nanoseconds> stall_at_violation_;  // afterwards ordeal itself pauses the nodes
   SnapshotsSeen snapshots_;
   std::set<std::string> nodes_;
 

@@ -122,7 +122,7 @@ TEST(FaultSpans, SayWhoWasStruckAndWhatWasSeen) {
   ASSERT_EQ(spans.size(), 3U);
   EXPECT_EQ(spans[0].struck, "n1 n2 | n3");
   EXPECT_EQ(spans[0].healed, milliseconds(40));
-  EXPECT_EQ(spans[0].evidence, "dropped_packets 112, links 4");
+  EXPECT_EQ(spans[0].evidence, "dropped packets: 112, links: 4");
   EXPECT_EQ(spans[0].note, "late");
   EXPECT_TRUE(spans[0].effect);
   EXPECT_EQ(spans[1].struck, "n1 ⊘ n2 n3");

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/report/diagnosis/crash_report.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/operations.h"
 #include "harness/report/table.h"
@@ -77,11 +78,16 @@ void write_operations(Page& page, const Witness& witness) {
   if (left_out > 0) page.line(fmt::format("      ({} more in the report)", left_out));
   for (const PairedOperation& operation : paired_operations(events)) {
     const std::string row = operation_line(operation, has_times(events));
-    if (is_impossible(operation, witness)) {
-      page.line(page.warning("    ✗ " + elided(row, width - 22) + "  ← impossible"));
-    } else {
-      page.line("      " + elided(row, width - 6));
+    const bool impossible = is_impossible(operation, witness);
+    const std::string mark = impossible ? "  ← impossible" : "";
+    std::string text = (impossible ? "    ✗ " : "      ") + row;
+    // A long operation goes below its times, so that its result is not cut off.
+    if (const std::size_t split = text.find("  process"); columns_of(text + mark) > width && split != text.npos) {
+      page.line(text.substr(0, split));
+      text = std::string(10, ' ') + text.substr(split);
     }
+    text = elided(text, width - columns_of(mark)) + mark;
+    page.line(impossible ? page.warning(text) : text);
   }
 }
 
@@ -111,14 +117,16 @@ struct Columns {
 
 // "  invalid  linearizable  Key 7: ...", the sentence wrapped behind its first word.
 void write_finding(Page& page, const Finding& finding, const Columns& columns) {
-  const std::string verdict = left_aligned(checker::to_string(finding.verdict), columns.verdict);
+  const ShownFinding shown = as_shown(finding);
+  std::string verdict = left_aligned(shown.label, columns.verdict);
+  if (shown.label == checker::to_string(finding.verdict)) verdict = page.painted(finding.verdict, verdict);
   const std::string check = left_aligned(elided(for_terminal(finding.check), columns.check), columns.check);
   const std::size_t indent = 2 + columns.verdict + 2 + columns.check + 2;
-  std::vector<std::string> sentence = wrapped(for_terminal(finding.summary), width - indent);
+  std::vector<std::string> sentence = wrapped(for_terminal(shown.summary), width - indent);
   if (sentence.empty()) sentence.emplace_back();
-  page.line("  " + page.painted(finding.verdict, verdict) + "  " + check + "  " + sentence.front());
+  page.line("  " + verdict + "  " + check + "  " + sentence.front());
   for (std::size_t at = 1; at < sentence.size(); ++at) page.line(std::string(indent, ' ') + sentence[at]);
-  if (finding.verdict == Verdict::valid) return;
+  if (finding.verdict == Verdict::valid || finding.check == "exits") return;  // write_exits() has the details
   for (std::size_t at = 0; at < std::min(finding.details.size(), most_lines); ++at) {
     page.paragraph("", indent, finding.details[at]);
   }
@@ -128,32 +136,32 @@ void write_finding(Page& page, const Finding& finding, const Columns& columns) {
   if (finding.witness.has_value()) write_witness(page, *finding.witness);
 }
 
-// Where no operation is impossible, they are about the first finding that failed.
-void write_suspects(Page& page, const Results& results, const Finding& of) {
+void write_suspects(Page& page, const Results& results) {
   if (results.suspects.empty()) return;
   page.gap();
-  page.line(of.witness ? "    Possible causes and events near the impossible operation:"
-                       : "    Possible causes and events near the failure:");
+  page.line("    Causes:");
   for (const std::string& line : results.suspects) page.paragraph("      -", 8, line);
   page.gap();
 }
 
-void write_verdict(Page& page, const Results& results) {
+void write_verdict(Page& page, const Results& results, const std::vector<Headline>& headlines) {
   page.gap();
   page.line(fmt::format("{}  {}", page.painted(results.verdict, verdict_word(results.verdict)),
                         verdict_meaning(results.verdict)));
   page.gap();
+  for (const Headline& headline : headlines) page.paragraph("  " + headline.label, label_width + 2, headline.text);
+  page.gap();
   const std::vector<Finding> findings = worst_first(results.findings);
   Columns columns;
   for (const Finding& finding : findings) {
-    columns.verdict = std::max(columns.verdict, columns_of(checker::to_string(finding.verdict)));
+    columns.verdict = std::max(columns.verdict, columns_of(as_shown(finding).label));
     columns.check = std::max(columns.check, std::min(columns_of(for_terminal(finding.check)), widest_check));
   }
   const auto witnessed = std::ranges::find_if(findings, [](const Finding& one) { return one.witness.has_value(); });
   const auto suspected = witnessed != findings.end() ? witnessed : findings.begin();
   for (auto finding = findings.begin(); finding != findings.end(); ++finding) {
     write_finding(page, *finding, columns);
-    if (finding == suspected) write_suspects(page, results, *finding);
+    if (finding == suspected) write_suspects(page, results);
   }
   if (!findings.empty()) page.gap();
 }
@@ -218,7 +226,10 @@ void write_exits(Page& page, const Results& results) {
     const NodeExit& exit = unexpected[at];
     page.paragraph("", 2, fmt::format("{} after {}: {}", exit.node, duration_text(exit.time), exit.status));
     const std::size_t lines = exit.last_lines.size();
-    for (std::size_t line = lines - std::min(lines, most_lines); line < lines; ++line) {
+    const std::string cause = crash_report(exit).cause;
+    std::size_t first = 0;
+    while (first + most_lines < lines && (cause.empty() || exit.last_lines[first] != cause)) ++first;
+    for (std::size_t line = first; line < std::min(lines, first + most_lines); ++line) {
       page.line("    | " + elided(for_terminal(exit.last_lines[line]), width - 6));
     }
   }
@@ -254,9 +265,10 @@ void write_frozen(Page& page, const Results& results) {
 
 }  // namespace
 
-std::string to_summary(const Results& results, const std::string& report_path, bool colour) {
+std::string to_summary(const Results& results, const std::string& report_path, bool colour,
+                       const std::vector<Headline>& headlines) {
   Page page(colour);
-  write_verdict(page, results);
+  write_verdict(page, results, headlines);
   write_run(page, results);
   // A bare history is not counted if its verdict is unknown.
   if (!results.operations.empty() || !results.plan.empty()) {

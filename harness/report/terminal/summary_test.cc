@@ -79,6 +79,12 @@ exit code    0
 )");
 }
 
+TEST(Summary, DoesNotCallASkippedCheckValid) {
+  Results results = quickstart(Verdict::valid);
+  results.findings = {sample_finding("liveness", Verdict::valid, "skipped: a step failed")};
+  EXPECT_NE(to_summary(results, "", true).find("\n  skipped  liveness  a step failed\n"), std::string::npos);
+}
+
 TEST(Summary, OfAnInvalidRunTellsWhatWasImpossibleAndWhy) {
   Results results = quickstart(Verdict::invalid);
   results.findings = {liveness(),
@@ -97,11 +103,11 @@ INVALID  The target violated a safety property.
     it is a stale read.
 
     Relevant operations on key 7:
-        12.041060 s  process 1 at n2   write 38 → ok
-        12.043010 s  process 16 at n1  write 40 → no response
-        12.044100 s  process 2 at n3   cas 38 to 41 → ok
-        12.046400 s  process 5 at n3   read → 41
-    ✗   12.049000 s  process 3 at n4   read → 38  ← impossible
+        12.041060 s to 12.042300 s  process 1 at n2   write 38 → ok
+        12.043010 s onward          process 16 at n1  write 40 → no response
+        12.044100 s to 12.045930 s  process 2 at n3   cas 38 to 41 → ok
+        12.046400 s to 12.047120 s  process 5 at n3   read → 41
+    ✗   12.049000 s to 12.049870 s  process 3 at n4   read → 38  ← impossible
 
     Possible states just before this operation, and why each is ruled out:
       - The value was 41: process 5 had read 41, and nothing has written 38 again since. A read

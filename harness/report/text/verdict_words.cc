@@ -36,4 +36,14 @@ std::string verdict_meaning(Verdict verdict) {
   return wording(verdict).meaning;
 }
 
+ShownFinding as_shown(const checker::Finding& finding) {
+  const ShownFinding prefixes[] = {
+      {"skipped", "skipped: "}, {"skipped", "not checked: "}, {"partial", "partly checked: "}};
+  for (const auto& [label, prefix] : prefixes) {
+    if (finding.verdict == checker::Verdict::valid && finding.summary.starts_with(prefix))
+      return {label, finding.summary.substr(prefix.size())};
+  }
+  return {checker::to_string(finding.verdict), finding.summary};
+}
+
 }  // namespace ordeal::harness

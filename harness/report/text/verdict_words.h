@@ -14,4 +14,11 @@ std::string verdict_word(checker::Verdict verdict);
 // One sentence: what the verdict says about the target, or about the run.
 std::string verdict_meaning(checker::Verdict verdict);
 
+// A check that had nothing to examine does not fail the run, but must not look like one that passed.
+struct ShownFinding {
+  std::string label;  // the verdict, "skipped" or "partial"
+  std::string summary;
+};
+ShownFinding as_shown(const checker::Finding& finding);
+
 }  // namespace ordeal::harness

@@ -73,7 +73,12 @@ std::string operation_line(const PairedOperation& operation, bool timed) {
   const Event& first = operation.first();
   const std::string who =
       process_text(first.process) + (operation.node().empty() ? "" : " at " + for_terminal(operation.node()));
-  const std::string when = timed ? moment_text(first.time) : fmt::format("event {}", first.index);
+  std::string when = fmt::format("event {}", first.index);
+  if (timed) {
+    const bool ended = operation.outcome() != checker::EventType::info;
+    when = right_aligned(moment_text(first.time), 13) +
+           left_aligned(ended ? " to " + moment_text(operation.completion->time) : " onward", 15);
+  }
   return fmt::format("{}  {}  {} → {}", right_aligned(when, 13), left_aligned(who, 16), call_text(operation),
                      outcome_text(operation));
 }

@@ -14,16 +14,15 @@
 #include "checker/pipeline/other_keys.h"
 #include "harness/check/machine.h"
 #include "harness/cluster/crash_lines.h"
-#include "harness/cluster/log_excerpt.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/config/reserved_keys.h"
 #include "harness/report/diagnosis/fingerprint.h"
-#include "harness/report/html/moment_table.h"
 #include "harness/report/html/report_html.h"
 #include "harness/report/junit.h"
 #include "harness/report/model/operation_window.h"
 #include "harness/report/model/results_json.h"
 #include "harness/run/verdict/check_of_load.h"
+#include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "harness/run/verdict/growth_check.h"
 #include "harness/run/verdict/history_source.h"
@@ -260,9 +259,9 @@ void write_reports(const Results& results, const HistoryDigest& history, const R
   for (std::string* link : {&links.schedule, &links.history, &links.log, &links.nodes}) {
     if (!std::filesystem::exists(folder.path() / *link)) link->clear();
   }
-  const std::vector<std::chrono::nanoseconds> moments = moments_of(results);
-  links.log_lines = log_excerpt(folder.path(), {.moments = moments, .zero = results.zero_unix});
-  if (!at && !moments.empty()) at = std::ranges::max(moments);
+  const FailureWindow failure = add_failure_evidence(results, history, folder, links);
+  if (!at && failure.witness != nullptr) at = failure.witness->completion.time;
+  if (!at && !failure.moments.empty()) at = failure.moments.front().time;
   if (at && !links.history.empty()) {
     OperationWindow window(*at);
     for_each_event(folder.history(), [&](const Event& event) { window.observe(event); });
