@@ -13,6 +13,7 @@
 #include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/schedule_file.h"
+#include "harness/config/shell_word.h"
 #include "harness/execute/run_script.h"
 #include "harness/generate/from_plan.h"
 #include "harness/run/before_start.h"
@@ -37,24 +38,14 @@ struct RunOptions {
   bool json = false;
 };
 
-// Puts a word in quotes if a shell needs them.
-std::string in_quotes(const std::string& word) {
-  const bool plain = !word.empty() && word.find_first_not_of(
-                                          "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                                          "0123456789_-./=:,+@%") == std::string::npos;
-  if (plain) return word;
-  std::string text = "'";
-  for (const char c : word) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return text + "'";
-}
-
 std::string repeat_command(const RunOptions& flags, std::uint64_t seed, const std::string& calibration) {
-  std::string command = fmt::format("{} run {} --seed {}", in_quotes(program_as_typed()), in_quotes(flags.plan), seed);
-  for (const std::string& override : flags.overrides) command += " --set " + in_quotes(override);
-  if (!flags.binary.empty()) command += " --binary " + in_quotes(flags.binary);
-  if (!flags.schedule.empty()) command += " --schedule " + in_quotes(flags.schedule);
-  if (!calibration.empty()) command += " --calibration " + in_quotes(calibration);
-  if (flags.store != "store") command += " --store " + in_quotes(flags.store);
+  std::string command =
+      fmt::format("{} run {} --seed {}", shell_word(program_as_typed()), shell_word(flags.plan), seed);
+  for (const std::string& override : flags.overrides) command += " --set " + shell_word(override);
+  if (!flags.binary.empty()) command += " --binary " + shell_word(flags.binary);
+  if (!flags.schedule.empty()) command += " --schedule " + shell_word(flags.schedule);
+  if (!calibration.empty()) command += " --calibration " + shell_word(calibration);
+  if (flags.store != "store") command += " --store " + shell_word(flags.store);
   if (flags.keep_going) command += " --keep-going";
   return command;
 }

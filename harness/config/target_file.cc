@@ -1,12 +1,10 @@
 // Finds the files of targets, and resolves `extends`.
 
-#include <fmt/format.h>
-#include <yaml-cpp/emitter.h>
-
 #include <algorithm>
 
 #include <boost/algorithm/string/replace.hpp>
 #include "harness/config/aliases.h"
+#include "harness/config/document_yaml.h"
 #include "harness/config/input_file.h"
 #include "harness/config/limits_section.h"
 #include "harness/config/target.h"
@@ -104,31 +102,6 @@ Document read_document(const std::string& name, const fs::path& config_folder, i
   return document;
 }
 
-void emit(YAML::Emitter& out, const YamlNode& node) {
-  switch (node.kind) {
-    case YamlNode::Kind::null:
-      out << YAML::Null;
-      break;
-    case YamlNode::Kind::scalar:
-      if (node.quoted) out << YAML::DoubleQuoted;
-      out << node.text;
-      break;
-    case YamlNode::Kind::list:
-      out << YAML::Flow << YAML::BeginSeq;
-      for (const YamlNode& item : node.items) emit(out, item);
-      out << YAML::EndSeq;
-      break;
-    case YamlNode::Kind::map:
-      out << YAML::BeginMap;
-      for (const Entry& entry : node.entries) {
-        out << YAML::Key << YAML::DoubleQuoted << entry.key << YAML::Value;
-        emit(out, entry.value);
-      }
-      out << YAML::EndMap;
-      break;
-  }
-}
-
 }  // namespace
 
 fs::path find_target(const std::string& name, const fs::path& config_folder) {
@@ -138,11 +111,7 @@ fs::path find_target(const std::string& name, const fs::path& config_folder) {
 TargetFile load_target_file(const std::string& name, const fs::path& config_folder) {
   Document document = read_document(name, config_folder, 0);
   TargetFile file{.target = parse_target(document.root), .yaml = std::move(document.text)};
-  if (document.composed) {
-    YAML::Emitter out;
-    emit(out, document.root);
-    file.yaml = fmt::format("{}\n", out.c_str());
-  }
+  if (document.composed) file.yaml = document_yaml(document.root);
   return file;
 }
 
@@ -151,9 +120,7 @@ TargetFile with_calibration(TargetFile file, const Calibration& calibration) {
   YamlNode root = with_current_names(parse_document(file.yaml, file.target.name), AliasScope::target);
   root.entries.push_back({"calibration", root.place, parse_document(to_yaml(calibration), "calibration")});
   read_timing(root, file.target);
-  YAML::Emitter out;
-  emit(out, root);
-  file.yaml = fmt::format("{}\n", out.c_str());
+  file.yaml = document_yaml(root);
   return file;
 }
 
