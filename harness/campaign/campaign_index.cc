@@ -55,6 +55,9 @@ constexpr const char* migrations[] = {
          lines INTEGER NOT NULL, lines_reached INTEGER NOT NULL, branches INTEGER NOT NULL,
          branches_taken INTEGER NOT NULL, limitation TEXT NOT NULL, error TEXT NOT NULL,
          PRIMARY KEY (campaign, position));)",
+    R"(CREATE TABLE git_build (
+         campaign INTEGER NOT NULL REFERENCES campaign, name TEXT NOT NULL, repository TEXT NOT NULL,
+         hash TEXT NOT NULL, command TEXT NOT NULL, binary TEXT NOT NULL, PRIMARY KEY (campaign, name));)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -209,6 +212,16 @@ std::vector<Problem> CampaignIndex::problems(std::int64_t campaign) {
       .rows(&Problem::kind, &Problem::subject, &Problem::text);
 }
 
+void CampaignIndex::set_git_build(std::int64_t campaign, const GitBuild& build) {
+  database_.run("REPLACE INTO git_build VALUES (?, ?, ?, ?, ?, ?)", campaign, build.name, build.repository,
+                build.commit, build.command, build.binary);
+}
+
+std::vector<GitBuild> CampaignIndex::git_builds(std::int64_t campaign) {
+  return database_.prepare("SELECT name, repository, hash, command, binary FROM git_build WHERE campaign = ?", campaign)
+      .rows(&GitBuild::name, &GitBuild::repository, &GitBuild::commit, &GitBuild::command, &GitBuild::binary);
+}
+
 void CampaignIndex::add_avoided(std::int64_t campaign, const AvoidedRun& run) {
   database_.run("INSERT OR REPLACE INTO avoided VALUES (?, ?, ?, ?, ?)", campaign, run.number, run.build, run.feature,
                 run.reason);
@@ -262,6 +275,10 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
   const auto last_before = database_.prepare("SELECT ifnull(max(id), 0) FROM main.run").single<std::int64_t>();
   database_.run(
       "INSERT OR REPLACE INTO main.avoided SELECT ?, number, build, feature, reason FROM other.avoided "
+      "WHERE campaign = ?",
+      campaign.id, from.id);
+  database_.run(
+      "INSERT OR IGNORE INTO main.git_build SELECT ?, name, repository, hash, command, binary FROM other.git_build "
       "WHERE campaign = ?",
       campaign.id, from.id);
   constexpr const char* same =
@@ -339,10 +356,9 @@ std::vector<CampaignTally> CampaignIndex::tallies(int most) {
   for (const CampaignRow& campaign : nights("", most)) {
     CampaignTally tally{.campaign = campaign, .has_problems = !problems(campaign.id).empty()};
     Statement sums = database_.prepare(
-        "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3), "
-        "count(DISTINCT nullif(fingerprint, '')) FROM run WHERE campaign = ?",
+        "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3) FROM run WHERE campaign = ?",
         campaign.id);
-    sums.next(tally.passed, tally.failed, tally.silent, tally.harness_failures, tally.fingerprints);
+    sums.next(tally.passed, tally.failed, tally.silent, tally.harness_failures);
     tallies.push_back(tally);
   }
   return tallies;

@@ -81,7 +81,6 @@ bool matches(const RunFilter& filter, const RunRow& run);  // pure; ignores `cam
 struct CampaignTally {
   CampaignRow campaign{};
   std::uint64_t passed = 0, failed = 0, silent = 0;
-  std::uint64_t fingerprints = 0;  // how many different ones
   std::uint64_t harness_failures = 0;
   bool has_problems = false;  // the index has recorded a problem
 };
@@ -123,6 +122,11 @@ struct BuildCoverage {
   std::string limitation{}, error{};  // of its coverage runtime, and of the collection; empty: none
 };
 
+// How a campaign made a build from Git. `repository` is an absolute path; see CampaignBuild for the rest.
+struct GitBuild {
+  std::string name{}, repository{}, commit{}, command{}, binary{};
+};
+
 // When a fingerprint was seen.
 struct SeenFailure {
   std::string fingerprint;
@@ -135,6 +139,8 @@ class CampaignIndex {
   // Creates the file, or upgrades one from an older version. Throws if it is from a newer version. A file of this
   // version is not written, so that readers disturb nobody.
   explicit CampaignIndex(const std::filesystem::path& store);
+
+  std::filesystem::path store() const { return std::filesystem::absolute(database_.file()).parent_path(); }
 
   std::int64_t begin_campaign(const CampaignRow& campaign);  // returns its id
   void spend(std::int64_t campaign, double spent_s);
@@ -150,6 +156,9 @@ class CampaignIndex {
   // Keeps the first problem of each kind and subject.
   void add_problem(std::int64_t campaign, const Problem& problem);
   std::vector<Problem> problems(std::int64_t campaign);
+
+  void set_git_build(std::int64_t campaign, const GitBuild& build);
+  std::vector<GitBuild> git_builds(std::int64_t campaign);
 
   void add_avoided(std::int64_t campaign, const AvoidedRun& run);
   std::vector<AvoidedFeature> avoided(std::int64_t campaign);  // the most frequent first

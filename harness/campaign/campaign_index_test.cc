@@ -71,7 +71,7 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
       .run_all(
           "ALTER TABLE run DROP COLUMN shrunk_to; ALTER TABLE coverage RENAME COLUMN kind TO is_fault; "
           "ALTER TABLE campaign DROP COLUMN shards; ALTER TABLE campaign DROP COLUMN shard_count; "
-          "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; "
+          "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; DROP TABLE git_build; "
           "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");
@@ -150,7 +150,10 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   for (const FailureGroup& group : night.failures) order.push_back(group.fingerprint);
   EXPECT_EQ(order, (std::vector<std::string>{"quite/new", "old/again", "known/one"}));
   EXPECT_EQ(night.new_failures(), 2);
-  EXPECT_EQ(headline(night), "2 new failures, 1 known; 1 run passed, 1 inconclusive");
+  EXPECT_EQ(headline(night), "2 new failures, 1 known; 6 of 8 runs failed, 1 passed, 1 inconclusive");
+  EXPECT_TRUE(contains(to_json(night), R"({"plan":"swarm","build":"main","failed":3,"passed":0,"inconclusive":1})"));
+  EXPECT_TRUE(contains(to_markdown(night, ""), plan_table(night.plans).text()));
+  EXPECT_TRUE(contains(to_html(night), plan_table(night.plans).html().str()));
   ASSERT_EQ(night.long_not_seen.size(), 1U);
   EXPECT_EQ(night.long_not_seen[0].failure, "never/seen");
   EXPECT_EQ(night.trend.size(), 3U) << "two builds tonight, one the night before";

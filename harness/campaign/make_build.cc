@@ -40,7 +40,8 @@ std::string run_build_step(const CampaignBuild& build, const fs::path& builds, o
 }
 
 // Each revision has its own clone, so that the next campaign need not build it again.
-fs::path checkout(const CampaignBuild& build, const fs::path& builds) {
+// Also returns whether the clone is new.
+std::pair<fs::path, bool> checkout(const CampaignBuild& build, const fs::path& builds) {
   const auto git = [&](const auto&... arguments) {
     return run_build_step(build, builds, {{"env", "git", arguments...}});
   };
@@ -48,25 +49,28 @@ fs::path checkout(const CampaignBuild& build, const fs::path& builds) {
   const std::string commit =
       git("-C", repository, "rev-parse", "--verify", "--end-of-options", build.revision + "^{commit}");
   const std::string clone = builds / commit, incomplete = clone + ".new";
-  if (fs::exists(clone)) return clone;
+  if (fs::exists(clone)) return {clone, false};
   fs::remove_all(incomplete);
   git("clone", "--quiet", "--no-checkout", repository, incomplete);
   git("-C", incomplete, "checkout", "--quiet", "--detach", commit);
   fs::rename(incomplete, clone);
-  return clone;
+  return {clone, true};
 }
 
 }  // namespace
 
-fs::path make_build(const CampaignBuild& build, const fs::path& store) {
+MadeBuild make_build(const CampaignBuild& build, const fs::path& store) {
   if (build.binary.empty()) return {};
   const fs::path builds = fs::absolute(store) / "builds";
-  const fs::path directory = build.revision.empty() ? fs::current_path() : checkout(build, builds);
-  fs::path binary = directory / build.binary;
-  if (!build.command.empty() && (build.revision.empty() || !fs::exists(binary))) {
+  const auto [directory, is_new] =
+      build.revision.empty() ? std::pair(fs::current_path(), true) : checkout(build, builds);
+  const fs::path binary = directory / build.binary;
+  // In a new clone, an existing binary is a script that starts what the command builds.
+  if (!build.command.empty() && (is_new || !fs::exists(binary))) {
     run_build_step(build, builds, {.arguments = {"/bin/sh", "-c", build.command}, .directory = directory});
   }
-  if (fs::exists(binary)) return binary;  // an image is not executable
+  // An image is not executable.
+  if (fs::exists(binary)) return {binary, build.revision.empty() ? "" : directory.filename().string()};
   throw std::runtime_error(fmt::format("build {}: {} is missing", build.name, as_typed(binary)));
 }
 

@@ -8,9 +8,14 @@
 
 namespace ordeal::harness {
 
-// Returns the path of the program; empty: the target's own is used. A revision is cloned once, below `store`/builds,
+struct MadeBuild {
+  std::filesystem::path binary{};  // empty: the target's own is used
+  std::string commit{};            // the hash of the revision, if the build has one
+};
+
+// A revision is cloned once, below `store`/builds,
 // and its command runs in that clone; without a revision the command runs in the working directory. Throws
 // std::runtime_error, which says what failed and where its output is.
-std::filesystem::path make_build(const CampaignBuild& build, const std::filesystem::path& store);
+MadeBuild make_build(const CampaignBuild& build, const std::filesystem::path& store);
 
 }  // namespace ordeal::harness

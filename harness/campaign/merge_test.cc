@@ -118,8 +118,8 @@ TEST_F(MergedShards, OfVersionsThatRecordedNoShardsAreAccepted) {
 
 TEST_F(MergedShards, KeepTheirKnownFailuresUnlessOthersAreGiven) {
   const std::filesystem::path store = store_with(shard_row(1, 1), "known/one");
-  EXPECT_EQ(merged({store}), "no new failure, 1 known; 0 runs passed");
-  EXPECT_EQ(merged({store}, {.known = std::vector<KnownFailure>()}), "1 new failure; 0 runs passed");
+  EXPECT_EQ(merged({store}), "no new failure, 1 known; 1 of 1 run failed, 0 passed");
+  EXPECT_EQ(merged({store}, {.known = std::vector<KnownFailure>()}), "1 new failure; 1 of 1 run failed, 0 passed");
 }
 
 TEST_F(MergedShards, KeepTheirProblemsAndNameAFailedBuildOnce) {

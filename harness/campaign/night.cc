@@ -11,6 +11,7 @@
 #include <set>
 
 #include "checker/coverage/situations.h"
+#include "harness/campaign/regressions.h"
 
 namespace ordeal::harness {
 namespace {
@@ -68,6 +69,24 @@ std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRo
     if (!sum.first_verdicts.empty()) sum.row.first_verdict_s = sum.first_verdicts[sum.first_verdicts.size() / 2];
     rows.push_back(sum.row);
   }
+  return rows;
+}
+
+std::vector<PlanTally> tally_plans(const std::vector<RunRow>& runs) {
+  std::map<std::pair<std::string, std::string>, PlanTally> tallies;
+  for (const RunRow& run : runs) {
+    PlanTally& tally = tallies.try_emplace({run.plan, run.build}, PlanTally{run.plan, run.build}).first->second;
+    ++(run.outcome == RunStatus::failed ? tally.failed
+       : is_conclusive(run.outcome)     ? tally.passed
+                                        : tally.inconclusive);
+  }
+  std::vector<PlanTally> rows;
+  std::map<std::string, std::uint64_t> failed;  // by plan, so that its builds stay side by side
+  for (const auto& [key, tally] : tallies) {
+    rows.push_back(tally);
+    failed[tally.plan] += tally.failed;
+  }
+  std::ranges::stable_sort(rows, std::greater(), [&](const PlanTally& row) { return failed.at(row.plan); });
   return rows;
 }
 
@@ -136,6 +155,10 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
 
 }  // namespace
 
+const char* status_of(const FailureGroup& group) {
+  return group.is_known ? "known" : group.seen_before ? "recurring" : "new";
+}
+
 bool is_shrunk(const RunRow& run) {
   return !run.shrunk.empty() && run.kept != Kept::nothing;
 }
@@ -180,12 +203,28 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
     if (!curve.behaviors.empty()) night.curves.push_back(std::move(curve));
   }
   night.code_coverage = index.code_coverage(campaign.id);
+  night.plans = tally_plans(runs);
+  std::vector<TestedCommit> commits;
   for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {
     if (other.started > campaign.started) continue;
-    const std::vector<TrendRow> rows = trend_of(other, other.id == campaign.id ? runs : index.runs(other.id));
+    const std::vector<RunRow> its_runs = other.id == campaign.id ? runs : index.runs(other.id);
+    const std::vector<TrendRow> rows = trend_of(other, its_runs);
     night.trend.insert(night.trend.end(), rows.begin(), rows.end());
+    for (const GitBuild& build : index.git_builds(other.id)) commits.push_back(tested_commit(build, its_runs));
+  }
+  const std::vector<GitBuild> builds = index.git_builds(campaign.id);
+  for (FailureGroup& group : night.failures) {
+    if (!group.is_known) group.bisect = suggest_bisect(group.runs, builds, commits, index.store());
   }
   return night;
+}
+
+std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
+                                      const std::vector<KnownFailure>& known, const std::string& today) {
+  Night night{.campaign = campaign};
+  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX));
+  if (!night.failures.empty()) sort_out_known(known, today, index, night);
+  return std::move(night.failures);
 }
 
 }  // namespace ordeal::harness

@@ -20,7 +20,10 @@ struct FailureGroup {
   bool is_known = false;
   std::string link{};        // only for a known failure
   bool seen_before = false;  // in an earlier night
+  std::string bisect{};      // the command that finds the commit (regressions.h); empty: there is none
 };
+
+const char* status_of(const FailureGroup& group);  // "new", "recurring" or "known"
 
 bool is_shrunk(const RunRow& run);           // and the file is still there
 std::string folder_name(const RunRow& run);  // below the folder of its night
@@ -43,6 +46,12 @@ struct NightSituation {
   std::string why_never{};                       // empty: it came up
 };
 
+// The runs of one plan on one build.
+struct PlanTally {
+  std::string plan{}, build{};
+  std::uint64_t failed = 0, passed = 0, inconclusive = 0;  // harness failures count as inconclusive
+};
+
 struct Night {
   CampaignRow campaign{};
   int passed = 0, failed = 0, silent = 0;
@@ -62,6 +71,7 @@ struct Night {
   std::vector<std::string> inconclusive_builds{};  // builds that have runs, none of which passed or failed
   std::vector<Problem> recorded_problems{};        // outcome_of() adds those that follow from the runs
   std::vector<AvoidedFeature> avoided{};
+  std::vector<PlanTally> plans{};  // those with the most failed runs first
 
   int new_failures() const;  // how many groups are new
 };
@@ -69,5 +79,9 @@ struct Night {
 // Reads the campaign's current row from the index. `today`: "2026-12-18".
 Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vector<KnownFailure>& known,
                const std::string& today);
+
+// Only the failures of night_of(), without `bisect`. This is much faster.
+std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
+                                      const std::vector<KnownFailure>& known, const std::string& today);
 
 }  // namespace ordeal::harness

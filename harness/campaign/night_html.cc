@@ -7,6 +7,7 @@
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
+#include "harness/campaign/trend_plot.h"
 #include "harness/http/url.h"
 #include "harness/report/table.h"
 #include "harness/report/terminal/terminal_text.h"
@@ -36,10 +37,10 @@ Markup failure_part(const FailureGroup& group, const char* run_page) {
   }
   if (group.runs.size() > most_links) links += fmt::format(" and {} more", group.runs.size() - most_links);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
-  const char* status = group.is_known ? "known" : group.seen_before ? "recurring" : "new";
   const std::string shrunk = url_path(folder_name(best) + "/" + best.shrunk);
   return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
-                                          {"status", status},
+                                          {"status", status_of(group)},
+                                          {"bisect", group.bisect},
                                           {"fingerprint", group.fingerprint},
                                           {"why", elided(best.why, 2000)},
                                           {"count", counted(group.runs.size(), "run")},
@@ -118,7 +119,19 @@ const char* header_class(ExitCode code) {
 
 }  // namespace
 
-Markup to_sections(const Night& night, const char* run_page, const Markup& trend) {
+ReportTable plan_table(const std::vector<PlanTally>& plans) {
+  ReportTable table{
+      .columns = {{"plan"}, {"build", "soft"}, {"failed", "number"}, {"passed", "number"}, {"inconclusive", "number"}},
+      .style = "list"};
+  for (const PlanTally& row : plans) {
+    table.add({for_terminal(row.plan), for_terminal(row.build), grouped(row.failed), grouped(row.passed),
+               grouped(row.inconclusive)},
+              row.failed > 0 ? "bad" : "");
+  }
+  return table;
+}
+
+Markup to_sections(const Night& night, const char* run_page) {
   const CampaignOutcome outcome = outcome_of(night);
   Markup problems, failures, not_seen, expired;
   for (const Problem& problem : outcome.problems) problems += named_item(problem_name(problem.kind), problem.text);
@@ -132,7 +145,8 @@ Markup to_sections(const Night& night, const char* run_page, const Markup& trend
                                            {"load", seconds_text(night.load_s)},
                                            {"seed", night.campaign.seed},
                                            {"problems", problems},
-                                           {"trend", trend},
+                                           {"plans", plan_table(night.plans).html()},
+                                           {"trend", trend_plot(night.trend)},
                                            {"failures", failures},
                                            {"avoided", avoided_runs(night)},
                                            {"has_known", !not_seen.empty() || !expired.empty()},

@@ -19,10 +19,6 @@ namespace {
 
 namespace json = boost::json;
 
-const char* word_of(const FailureGroup& group) {
-  return group.is_known ? "known" : group.seen_before ? "recurring" : "new";
-}
-
 // Markdown has no effect within backquotes, except that the text may contain backquotes itself.
 std::string code(const std::string& text) {
   std::string quoted = for_terminal(text);
@@ -57,7 +53,11 @@ std::string headline_with(const Night& night, std::string (*quote)(const std::st
   const std::size_t known = night.failures.size() - fresh;
   text += fresh == 0 ? "no new failure" : counted(fresh, "new failure");
   if (known > 0) text += fmt::format(", {} known", known);
-  text += fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
+  const auto runs =
+      static_cast<std::uint64_t>(night.failed + night.passed + night.silent + std::ssize(night.harness_failures));
+  text += night.failed > 0
+              ? fmt::format("; {} of {} failed, {} passed", night.failed, counted(runs, "run"), night.passed)
+              : fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
   if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
   if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
   return text;
@@ -141,6 +141,28 @@ json::array json_of(const std::vector<BuildCoverage>& builds) {
   return all;
 }
 
+// The plans that failed on some build. A code block stays aligned in terminals, and in chats that have no tables.
+std::string failed_plans_markdown(const Night& night) {
+  constexpr std::size_t most_rows = 12;
+  std::vector<PlanTally> rows;
+  PlanTally rest{.plan = "(all others)"};
+  for (const PlanTally& row : night.plans) {
+    const auto has_failed = [&](const PlanTally& other) { return other.plan == row.plan && other.failed > 0; };
+    if (rows.size() < most_rows && std::ranges::any_of(night.plans, has_failed)) {
+      rows.push_back(row);
+    } else {
+      rest.failed += row.failed;
+      rest.passed += row.passed;
+      rest.inconclusive += row.inconclusive;
+    }
+  }
+  if (rows.empty() || night.plans.size() == 1) return "";
+  if (rows.size() < night.plans.size()) rows.push_back(rest);
+  std::string table = plan_table(rows).text();
+  std::ranges::replace(table, '`', '\'');
+  return "\n```\n" + table + "\n```\n";
+}
+
 std::string coverage_markdown(const Night& night) {
   std::string text;
   for (const BehaviorCurve& curve : night.curves) text += fmt::format("- {}\n", curve_summary(curve));
@@ -163,9 +185,10 @@ std::string to_markdown(const Night& night, const std::string& folder) {
   for (const Problem& problem : outcome_of(night).problems) {
     text += fmt::format("\n- {}: {}\n", problem_name(problem.kind), code(problem.text));
   }
+  text += failed_plans_markdown(night);
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    text += fmt::format("\n- {} {}, {}: {}\n", word_of(group), code(group.fingerprint),
+    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.fingerprint),
                         counted(group.runs.size(), "run"), code(best.why));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
     if (best.replays.runs > 0) text += fmt::format("  - failed replays: {}\n", to_string(best.replays));
@@ -173,6 +196,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
       text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),
                           code(fmt::format("{}/{}/{}", folder, folder_name(best), best.shrunk)));
     }
+    if (!group.bisect.empty()) text += fmt::format("  - find the commit: {}\n", code(group.bisect));
     if (best.kept != Kept::nothing) {
       text += fmt::format("  - {}\n", code(fmt::format("{}/{}/report.html", folder, folder_name(best))));
     }
@@ -222,6 +246,7 @@ std::string to_json(const Night& night) {
                         {"known", group.is_known},
                         {"link", valid_utf8(group.link)},
                         {"seen_before", group.seen_before},
+                        {"bisect", valid_utf8(group.bisect)},
                         {"runs", std::move(runs)}});
   }
   for (const RunRow& run : night.silent_runs) silent.push_back(json_of(run));
@@ -235,7 +260,14 @@ std::string to_json(const Night& night) {
                      {"longest_stall_s", row.longest_stall_s},
                      {"first_verdict_s", row.first_verdict_s}});
   }
-  json::array workloads;
+  json::array plans, workloads;
+  for (const PlanTally& row : night.plans) {
+    plans.push_back({{"plan", valid_utf8(row.plan)},
+                     {"build", valid_utf8(row.build)},
+                     {"failed", row.failed},
+                     {"passed", row.passed},
+                     {"inconclusive", row.inconclusive}});
+  }
   for (const std::string& name : night.workloads) workloads.emplace_back(name);
   const json::value all{{"campaign", valid_utf8(night.campaign.name)},
                         {"outcome", std::string(outcome_name(outcome.code))},
@@ -250,6 +282,7 @@ std::string to_json(const Night& night) {
                         {"silent", night.silent},
                         {"load_s", night.load_s},
                         {"failures", std::move(failures)},
+                        {"plans", std::move(plans)},
                         {"avoided", json_of(night.avoided)},
                         {"silent_runs", std::move(silent)},
                         {"harness_failures", std::move(harness_failures)},

@@ -36,8 +36,8 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
          night.passed = 0;
          add_failure(night, true);
        },
-       0, "no new failure, 1 known; 0 runs passed"},
-      {[](Night& night) { add_failure(night, false); }, 1, "1 new failure; 3 runs passed"},
+       0, "no new failure, 1 known; 1 of 1 run failed, 0 passed"},
+      {[](Night& night) { add_failure(night, false); }, 1, "1 new failure; 1 of 4 runs failed, 3 passed"},
       {[](Night& night) { night.passed = 0; }, 2, "INCOMPLETE (no run was conclusive); no new failure; 0 runs passed"},
       {[](Night& night) { night.campaign.ended.clear(); }, 2, "INCOMPLETE (the campaign was interrupted"},
       {[](Night& night) { night.inconclusive_builds = {"mine"}; }, 2,

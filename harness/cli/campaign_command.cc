@@ -121,7 +121,8 @@ void require_runnable(const Campaign& campaign, const CampaignBuild& build, cons
 }
 
 // A build that fails is left out, so that the others still get their runs. Returns a problem for each.
-std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& campaign, CampaignOptions& options) {
+std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& campaign, CampaignOptions& options,
+                                 std::vector<GitBuild>& from_git) {
   std::vector<Problem> problems;
   for (const CampaignBuild& build : campaign.builds) {
     options.binaries.emplace_back();
@@ -129,9 +130,11 @@ std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& cam
       const auto built = built_already(flags, build.name);
       if (built && built->empty())
         throw std::runtime_error(fmt::format("build {}: --built specifies no binary", build.name));
-      const fs::path binary = built ? *built : make_build(build, options.store);
+      const auto [binary, commit] = built ? MadeBuild{*built} : make_build(build, options.store);
       if (!built) require_runnable(campaign, build, binary);
       options.binaries.back() = binary;
+      if (!commit.empty())
+        from_git.push_back({build.name, fs::canonical(build.repository), commit, build.command, build.binary});
     } catch (const std::runtime_error& error) {
       options.missing.insert(options.binaries.size() - 1);
       options.say(fmt::format("warning: skipping {}", error.what()));
@@ -210,7 +213,8 @@ Night execute_campaign(const CampaignFlags& flags) {
   remember_interruptions();
   const os::Descriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));
-  const std::vector<Problem> failed_builds = make_builds(flags, campaign, options);
+  std::vector<GitBuild> git_builds;
+  const std::vector<Problem> failed_builds = make_builds(flags, campaign, options, git_builds);
   // Each shard calibrates on its own machine.
   Calibrator calibrator({.store = slurm.shards > 0 ? "" : flags.store, .scratch = flags.scratch});
   for (std::size_t build = 0; build < campaign.builds.size(); ++build) {
@@ -225,6 +229,7 @@ Night execute_campaign(const CampaignFlags& flags) {
   try {
     index.begin_attempt(row.id, known);
     for (const Problem& problem : failed_builds) index.add_problem(row.id, problem);
+    for (const GitBuild& build : git_builds) index.set_git_build(row.id, build);
     run_to_the_end(campaign, row, slurm, options, index);
   } catch (const std::exception& error) {
     return aborted_night(row, known, error.what(), index);

@@ -74,7 +74,8 @@ TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   // A follower lags without a partition, too. If only one of the runs sees that first, they fail in two ways.
   const bool alike = contains(night.out, "`, 2 runs: ");
   EXPECT_EQ(alike, !contains(night.out, "`linearizable/stale/no-fault`, 1 run: ")) << night.out;
-  EXPECT_TRUE(contains(night.out, alike ? "1 new failure; 2 runs passed" : "2 new failures; 2 runs passed"))
+  EXPECT_TRUE(contains(night.out, alike ? "1 new failure; 2 of 4 runs failed, 2 passed"
+                                        : "2 new failures; 2 of 4 runs failed, 2 passed"))
       << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
   const fs::path folder = only_folder_in(folder_ / "store/campaigns/night");
@@ -100,7 +101,7 @@ TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
   const Finished hunt = ordeal({"campaign", "hunt.yaml", "--binary", raftd, "--stop-on-failure"});
   EXPECT_EQ(hunt.exit_code, 1) << hunt.out << hunt.err;
   EXPECT_TRUE(contains(hunt.err, "FAILED        short on " + raftd)) << hunt.err;
-  EXPECT_TRUE(contains(hunt.out, "1 new failure; 0 runs passed")) << hunt.out;
+  EXPECT_TRUE(contains(hunt.out, "1 new failure; 1 of 1 run failed, 0 passed")) << hunt.out;
   EXPECT_EQ(ordeal({"campaign", "hunt.yaml", "--binary", "nothing-there"}).exit_code, 255);
   EXPECT_TRUE(contains(ordeal({"campaign", "hunt.yaml", "--binary", "hunt.yaml"}).err, "skipping build hunt.yaml"));
 }

@@ -1,4 +1,4 @@
-# `ordeal serve`. Pure: admission, listen_address, served_file; trend_bars <- pages. What acts:
+# `ordeal serve`. Pure: admission, listen_address, served_file, pages. What acts:
 # store_files, remembered_runs <- single_runs, playing_runs, archive <- site (an address becomes an answer) <- server
 # (sockets).
 
@@ -16,9 +16,9 @@ endblock()
 
 ordeal_library(harness_serve PART_OF harness_waiting
   SOURCES admission.cc archive.cc listen_address.cc pages.cc playing_runs.cc remembered_runs.cc served_file.cc
-          server.cc single_runs.cc site.cc store_files.cc trend_bars.cc
+          server.cc single_runs.cc site.cc store_files.cc
   LINK harness_http harness_campaign harness_history harness_report harness_config Boost::json boost_io ${LibArchive_LIBRARIES})
 ordeal_test(harness_serve_test
   SOURCES admission_test.cc archive_test.cc pages_test.cc remembered_runs_test.cc served_file_test.cc site_test.cc
-          store_files_test.cc trend_bars_test.cc
+          store_files_test.cc
   LINK harness_serve)

@@ -7,13 +7,13 @@
 #include <functional>
 #include <iterator>
 #include <set>
+#include <span>
 
 #include "harness/campaign/night_reports.h"
 #include "harness/http/url.h"
 #include "harness/report/table.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
-#include "harness/serve/trend_bars.h"
 
 namespace ordeal::harness {
 namespace {
@@ -53,15 +53,29 @@ Markup report_or_log(const RunRow& run) {
   return run.kept == Kept::nothing ? "removed" : store_link(run.folder + "/report.html", "report");
 }
 
-Markup run_table(const std::vector<RunRow>& runs) {
+std::span<const FailureGroup> groups_in(const std::string& campaign, const CampaignFailures& failures) {
+  if (const auto found = failures.find(campaign); found != failures.end()) return found->second;
+  return {};
+}
+
+const char* failure_status(const RunRow& run, const CampaignFailures& failures) {
+  for (const FailureGroup& group : groups_in(std::filesystem::path(run.folder).parent_path(), failures)) {
+    if (std::ranges::count(group.runs, run.id, &RunRow::id) > 0) return status_of(group);
+  }
+  return "";
+}
+
+Markup run_table(const std::vector<RunRow>& runs, const CampaignFailures& failures) {
   constexpr std::array coloured{"valid", "invalid", "unavailable", "unknown", "not-exercised"};
   ReportTable table{.style = "list"};
   table.columns = {{"verdict"}, {"plan"}, {"build", "soft"}, {"started (UTC)", "when"}, {"what failed", "why"}, {""}};
   for (const RunRow& run : runs) {
     const std::string style = std::ranges::count(coloured, run.verdict) > 0 ? run.verdict : "harness";
     const std::string& plan = run.plan.empty() ? run.folder : run.plan;
-    const TemplateFields failure{
-        {"fingerprint", run.fingerprint}, {"similar", similar_runs_url(run)}, {"why", elided(run.why, 300)}};
+    const TemplateFields failure{{"status", failure_status(run, failures)},
+                                 {"fingerprint", run.fingerprint},
+                                 {"similar", similar_runs_url(run)},
+                                 {"why", elided(run.why, 300)}};
     table.add({render("page.html#badge", {{"style", style}, {"text", run.verdict}}),
                run.kept == Kept::nothing ? plan : store_link(run.folder + "/", plan), run.build, moment(run.started),
                render("serve.html#failure", failure), report_or_log(run)});
@@ -69,10 +83,10 @@ Markup run_table(const std::vector<RunRow>& runs) {
   return table.html();
 }
 
-Markup campaign_table(const std::vector<CampaignTally>& campaigns) {
+Markup campaign_table(const std::vector<CampaignTally>& campaigns, const CampaignFailures& failures) {
   ReportTable table{.style = "list"};
-  table.columns = {{"campaign"},         {"started (UTC)", "when"},  {"", "soft"}, {"runs", "number"},
-                   {"failed", "number"}, {"fingerprints", "number"}, {"", "wide"}};
+  table.columns = {{"campaign"},         {"started (UTC)", "when"},  {"", "soft"},        {"runs", "number"},
+                   {"failed", "number"}, {"new failures", "number"}, {"known", "number"}, {"", "wide"}};
   for (const CampaignTally& tally : campaigns) {
     const CampaignRow& campaign = tally.campaign;
     const auto count = [&](std::uint64_t runs, const char* verdict) {
@@ -86,9 +100,13 @@ Markup campaign_table(const std::vector<CampaignTally>& campaigns) {
                                   {"harness_failures", tally.harness_failures},
                                   {"passed", tally.passed},
                                   {"inconclusive", tally.silent}};
-    table.add({store_link(campaign.folder + "/", campaign.name), moment(campaign.started), note,
-               count(tally.passed + tally.failed + tally.silent + tally.harness_failures, ""),
-               count(tally.failed, "failed"), grouped(tally.fingerprints), render("serve.html#outcomes", outcomes)});
+    const std::span<const FailureGroup> groups = groups_in(campaign.folder, failures);
+    const auto known = static_cast<std::size_t>(std::ranges::count(groups, true, &FailureGroup::is_known));
+    table.add(
+        {store_link(campaign.folder + "/", campaign.name), moment(campaign.started), note,
+         count(tally.passed + tally.failed + tally.silent + tally.harness_failures, ""), count(tally.failed, "failed"),
+         grouped(groups.size() - known), grouped(known), render("serve.html#outcomes", outcomes)},
+        groups.size() > known ? "bad" : "");
   }
   return campaigns.empty() ? render("serve.html#no_campaigns", {}) : table.html();
 }
@@ -132,11 +150,11 @@ TemplateFields run_banner(const RunRow& run) {
 }  // namespace
 
 std::string overview_page(const std::vector<PlayingRun>& playing, const std::vector<CampaignTally>& campaigns,
-                          const std::vector<RunRow>& runs) {
+                          const std::vector<RunRow>& runs, const CampaignFailures& failures) {
   return site_page("runs", "serve.html#overview",
                    {{"active", playing.empty() ? "" : counted(playing.size(), "run")},
-                    {"campaigns", campaign_table(campaigns)},
-                    {"runs", run_table(runs)}});
+                    {"campaigns", campaign_table(campaigns, failures)},
+                    {"runs", run_table(runs, failures)}});
 }
 
 std::string runs_page(const RunPage& page) {
@@ -158,23 +176,25 @@ std::string runs_page(const RunPage& page) {
       {"campaign",
        campaign ? store_link(campaign->folder + "/", campaign->name) + ", " + moment(campaign->started) : ""},
       {"unread", page.unread == 0 ? "" : counted(page.unread, "run")},
-      {"runs", run_table(page.runs)},
+      {"runs", run_table(page.runs, page.failures)},
       {"pagination", pagination(page.number, page.has_more, [&](int number) { return runs_url(filter, number); })},
       {"filtered", filter != RunFilter{}}};
   return site_page("runs", "serve.html#runs", fields, /*refresh=*/page.unread > 0);
 }
 
-std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number, bool has_more) {
+std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number, bool has_more,
+                           const CampaignFailures& failures) {
   const auto url = [](int page) { return fmt::format("/campaigns?page={}", page); };
-  return site_page("campaigns", "serve.html#campaigns",
-                   {{"campaigns", campaign_table(campaigns)}, {"pagination", pagination(number, has_more, url)}});
+  return site_page(
+      "campaigns", "serve.html#campaigns",
+      {{"campaigns", campaign_table(campaigns, failures)}, {"pagination", pagination(number, has_more, url)}});
 }
 
 std::string campaign_page(const Night& night) {
   return site_page(night.campaign.name, "serve.html#campaign",
                    {{"all", runs_url({.campaign = night.campaign.id})},
                     {"failed", runs_url({.campaign = night.campaign.id, .verdict = "failed"})},
-                    {"report", to_sections(night, "", trend_bars(night.trend))}});
+                    {"report", to_sections(night, "")}});
 }
 
 std::string playing_page(const std::vector<PlayingRun>& playing) {

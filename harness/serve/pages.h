@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,6 +19,9 @@ namespace ordeal::harness {
 
 inline constexpr int rows_a_page = 50;
 
+// The failures of the campaigns that a page mentions, by the directory of the campaign.
+using CampaignFailures = std::map<std::string, std::vector<FailureGroup>>;
+
 struct RunPage {
   RunFilter filter{};
   std::optional<CampaignRow> campaign{};  // the one that the filter names
@@ -26,6 +30,7 @@ struct RunPage {
   std::vector<RunRow> latest{};  // the filter suggests their names
   bool has_more = false;         // there are older runs
   std::size_t unread = 0;        // runs that were not read yet, and may belong here
+  CampaignFailures failures{};
 };
 
 // The folder of a run, or a folder below it.
@@ -38,10 +43,11 @@ struct FolderPage {
 };
 
 std::string overview_page(const std::vector<PlayingRun>& playing, const std::vector<CampaignTally>& campaigns,
-                          const std::vector<RunRow>& runs);
+                          const std::vector<RunRow>& runs, const CampaignFailures& failures = {});
 std::string runs_page(const RunPage& page);
 // `number`: of the page, from 1.
-std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number = 1, bool has_more = false);
+std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number = 1, bool has_more = false,
+                           const CampaignFailures& failures = {});
 std::string campaign_page(const Night& night);
 std::string playing_page(const std::vector<PlayingRun>& playing);
 std::string folder_page(const FolderPage& page);

@@ -48,7 +48,7 @@ std::string run_of(const StoreFiles& files, const std::filesystem::path& path) {
   return "";
 }
 
-// The failures that were known already when the campaign wrote its report. Only campaign.json says that, not the index.
+// The failures that were known already when the campaign wrote its report.
 std::vector<KnownFailure> known_in(const std::string& campaign_json) {
   std::vector<KnownFailure> known;
   boost::system::error_code damaged;
@@ -65,6 +65,35 @@ std::vector<KnownFailure> known_in(const std::string& campaign_json) {
                      .link = link != nullptr && link->is_string() ? std::string(link->get_string()) : ""});
   }
   return known;
+}
+
+std::vector<KnownFailure> known_to(const CampaignRow& campaign, CampaignIndex& index, const StoreFiles& files) {
+  constexpr std::uint64_t longest = std::uint64_t{64} << 20;
+  const bool is_indexed = campaign.shard_count > 0;  // older versions recorded neither shards nor known failures
+  return is_indexed ? index.known_failures(campaign.id)
+                    : known_in(files.read(campaign.folder + "/campaign.json", longest));
+}
+
+// A known failure that has expired since then stays known in this campaign, as in its report.
+std::string last_day_of(const CampaignRow& campaign) {
+  return (campaign.ended.empty() ? utc_text(std::chrono::system_clock::now()) : campaign.ended).substr(0, 10);
+}
+
+CampaignFailures failures_for(const std::vector<CampaignTally>& campaigns, const std::vector<RunRow>& runs,
+                              std::optional<CampaignIndex> index, const StoreFiles& files) {
+  CampaignFailures failures;
+  for (const CampaignTally& tally : campaigns) {
+    if (tally.failed > 0) failures.try_emplace(tally.campaign.folder);
+  }
+  for (const RunRow& run : runs) {
+    if (run.outcome == RunStatus::failed) failures.try_emplace(std::filesystem::path(run.folder).parent_path());
+  }
+  if (!index || failures.empty()) return failures;
+  for (const CampaignRow& row : index->nights("", INT32_MAX)) {
+    if (failures.contains(row.folder))
+      failures[row.folder] = failures_of(*index, row, known_to(row, *index, files), last_day_of(row));
+  }
+  return failures;
 }
 
 int page_in(const WebAddress& address) {
@@ -140,6 +169,7 @@ SiteAnswer Site::runs(const WebAddress& address) {
   list.runs = newest_runs(list.filter, rows_until(list.number));
   list.has_more = cut_to(list.number, list.runs);
   if (list.filter.campaign == 0) list.unread = singles_.unread();
+  list.failures = failures_for({}, list.runs, index(), files_);
   return page(runs_page(list));
 }
 
@@ -148,7 +178,7 @@ SiteAnswer Site::campaigns(const WebAddress& address) const {
   std::vector<CampaignTally> list;
   if (auto campaigns = index()) list = campaigns->tallies(rows_until(number));
   const bool has_more = cut_to(number, list);
-  return page(campaigns_page(list, number, has_more));
+  return page(campaigns_page(list, number, has_more, failures_for(list, {}, index(), files_)));
 }
 
 std::string Site::page_of_campaign(const std::string& folder) const {
@@ -157,9 +187,7 @@ std::string Site::page_of_campaign(const std::string& folder) const {
   const std::vector<CampaignRow> nights = campaigns->nights("", INT32_MAX);
   const auto row = std::ranges::find(nights, folder, &CampaignRow::folder);
   if (row == nights.end()) return "";
-  constexpr std::uint64_t longest = std::uint64_t{64} << 20;
-  const std::string today = utc_text(std::chrono::system_clock::now()).substr(0, 10);
-  return campaign_page(night_of(*campaigns, *row, known_in(files_.read(folder + "/campaign.json", longest)), today));
+  return campaign_page(night_of(*campaigns, *row, known_to(*row, *campaigns, files_), last_day_of(*row)));
 }
 
 std::string Site::page_of_folder(const std::string& folder, bool is_run) {
@@ -220,7 +248,8 @@ SiteAnswer Site::answer(const WebAddress& address) {
   if (!what.empty()) return not_there();
   std::vector<CampaignTally> last;
   if (auto all = index()) last = all->tallies(campaigns_on_overview);
-  return page(overview_page(playing(), last, newest_runs({}, runs_on_overview)));
+  const std::vector<RunRow> newest = newest_runs({}, runs_on_overview);
+  return page(overview_page(playing(), last, newest, failures_for(last, newest, index(), files_)));
 }
 
 }  // namespace ordeal::harness

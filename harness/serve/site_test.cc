@@ -134,12 +134,22 @@ TEST_F(SiteTest, ListsCampaignsByPages) {
 
 TEST_F(SiteTest, ShowsCampaignsAndRunsByTheirFolders) {
   EXPECT_TRUE(contains(page("/campaigns"), "href=\"/store/" + night_ + "/\""));
-  EXPECT_TRUE(contains(page("/store/" + night_ + "/"), "1 new failure; 119 runs passed"));
+  EXPECT_TRUE(contains(page("/store/" + night_ + "/"), "1 new failure; 1 of 120 runs failed, 119 passed"));
   const std::string run = page("/store/quick/20261224T090000Z-7/");
   EXPECT_TRUE(contains(run, "href=\"/archive/quick/20261224T090000Z-7.tar.gz\"")) << run;
   EXPECT_TRUE(contains(run, "href=\"nodes/n1/data/\""));
   EXPECT_EQ(get("/store/quick/20261224T090000Z-7").location, "/store/quick/20261224T090000Z-7/");
   EXPECT_EQ(get("/archive/quick/20261224T090000Z-7.tar.gz").type, "application/gzip");
+}
+
+TEST_F(SiteTest, ListsSeparateNewFailuresFromKnownOnes) {
+  EXPECT_TRUE(contains(page("/campaigns"), "\"new failures\">1<"));
+  EXPECT_TRUE(contains(page("/runs?verdict=failed"), "<strong>new</strong>"));
+  Database(folder_.path() / "campaigns.sqlite").run("UPDATE campaign SET shard_count = 1, ended = '2020-01-01'");
+  CampaignIndex(folder_.path()).begin_attempt(1, {{.failure = "liveness/*", .until = "2020-01-02"}});
+  EXPECT_TRUE(contains(page("/"), "\"new failures\">0<"));
+  EXPECT_TRUE(contains(page("/"), "\"known\">1<"));
+  EXPECT_TRUE(contains(page("/runs?verdict=failed"), "<strong>known</strong>"));
 }
 
 TEST_F(SiteTest, KnowsWhichFailuresTheCampaignTookForKnown) {
