@@ -20,6 +20,7 @@ nav:
       - guides/write-a-scenario.md
       - guides/check-a-history.md
       - guides/replay-and-shrink.md
+      - guides/report-a-bug.md
       - guides/nightly-and-ci.md
       - guides/coverage.md
       - guides/remote-hosts.md

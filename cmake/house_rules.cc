@@ -68,7 +68,7 @@ const std::vector<std::string> linearizability_layers = {"problem",  "appends", 
 const std::vector<std::string> harness_layers = {"history", "http",    "check",    "config", "sandbox",  "report",
                                                  "cluster", "clients", "children", "hosts",  "script",   "generate",
                                                  "run",     "execute", "agent",    "batch",  "campaign", "serve",
-                                                 "mutants", "shrink",  "targets",  "cli"};
+                                                 "bundle",  "bisect",  "mutants",  "shrink", "targets",  "cli"};
 
 struct Layering {
   std::string path;

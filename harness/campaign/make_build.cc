@@ -41,14 +41,14 @@ std::string run_build_step(const CampaignBuild& build, const fs::path& builds, o
 
 // Each revision has its own clone, so that the next campaign need not build it again.
 // Also returns whether the clone is new.
-std::pair<fs::path, bool> checkout(const CampaignBuild& build, const fs::path& builds) {
+std::pair<fs::path, bool> checkout(const CampaignBuild& build, const fs::path& builds, const fs::path& clones) {
   const auto git = [&](const auto&... arguments) {
     return run_build_step(build, builds, {{"env", "git", arguments...}});
   };
   const std::string repository = fs::absolute(build.repository);
   const std::string commit =
       git("-C", repository, "rev-parse", "--verify", "--end-of-options", build.revision + "^{commit}");
-  const std::string clone = builds / commit, incomplete = clone + ".new";
+  const std::string clone = clones / commit, incomplete = clone + ".new";
   if (fs::exists(clone)) return {clone, false};
   fs::remove_all(incomplete);
   git("clone", "--quiet", "--no-checkout", repository, incomplete);
@@ -59,11 +59,11 @@ std::pair<fs::path, bool> checkout(const CampaignBuild& build, const fs::path& b
 
 }  // namespace
 
-MadeBuild make_build(const CampaignBuild& build, const fs::path& store) {
+MadeBuild make_build(const CampaignBuild& build, const fs::path& store, const fs::path& clones) {
   if (build.binary.empty()) return {};
   const fs::path builds = fs::absolute(store) / "builds";
-  const auto [directory, is_new] =
-      build.revision.empty() ? std::pair(fs::current_path(), true) : checkout(build, builds);
+  const auto [directory, is_new] = build.revision.empty() ? std::pair(fs::current_path(), true)
+                                                          : checkout(build, builds, clones.empty() ? builds : clones);
   const fs::path binary = directory / build.binary;
   // In a new clone, an existing binary is a script that starts what the command builds.
   if (!build.command.empty() && (is_new || !fs::exists(binary))) {

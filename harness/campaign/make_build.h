@@ -13,9 +13,10 @@ struct MadeBuild {
   std::string commit{};            // the hash of the revision, if the build has one
 };
 
-// A revision is cloned once, below `store`/builds,
+// A revision is cloned once, below `clones` or else `store`/builds,
 // and its command runs in that clone; without a revision the command runs in the working directory. Throws
 // std::runtime_error, which says what failed and where its output is.
-MadeBuild make_build(const CampaignBuild& build, const std::filesystem::path& store);
+MadeBuild make_build(const CampaignBuild& build, const std::filesystem::path& store,
+                     const std::filesystem::path& clones = {});
 
 }  // namespace ordeal::harness

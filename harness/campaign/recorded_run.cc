@@ -43,6 +43,19 @@ void drop_steps_after(std::uint64_t line, RecordedRun& run) {
 
 }  // namespace
 
+bool is_bundle(const RunFolder& folder) {
+  return fs::exists(folder.path() / bundle_manifest);
+}
+
+void run_locally(RecordedRun& run) {
+  run.plan.hosts.clear();
+  if (!run.scenario) return;
+  const Target target = parse_target(run.target_yaml, "target.yaml");
+  script::Script script =
+      compile(script::parse_scenario(*run.scenario, run.plan.name + ".yaml", target.name), target).script;
+  if (!std::exchange(script.settings.hosts, {}).empty()) run.scenario = to_yaml(script);
+}
+
 RecordedRun read_recorded_run(const RunFolder& folder) {
   const fs::path scenario = folder.path() / "scenario.yaml";
   const bool plays_steps = fs::exists(scenario);
@@ -52,7 +65,7 @@ RecordedRun read_recorded_run(const RunFolder& folder) {
         fmt::format("{}: not a run directory, because {} is missing; pass a directory such as store/latest",
                     folder.path().string(), file.filename().string()));
   }
-  RecordedRun run{.plan = load_plan(folder.plan(), {}), .target_yaml = read_file(folder.target())};
+  RecordedRun run{.plan = load_plan(folder.plan(), {}), .target_yaml = load_target_file(folder.target(), {}).yaml};
   nemesis::Schedule drawn;
   if (plays_steps) {
     run.scenario = read_file(scenario);
@@ -78,6 +91,10 @@ RecordedRun read_recorded_run(const RunFolder& folder) {
     const std::uint64_t line = is_crash ? static_cast<std::uint64_t>(line_at_crash) : run.results->last_step_line;
     const bool is_decided = !run.results->fingerprint.empty() || run.results->verdict == checker::Verdict::valid;
     if (plays_steps && is_decided && line > 0) drop_steps_after(line, run);
+  }
+  if (is_bundle(folder)) {
+    run.build.program.clear();  // the target names it
+    run_locally(run);
   }
   return run;
 }

@@ -24,6 +24,13 @@ struct RecordedRun {
   std::optional<Results> results{};       // nullopt: the run was never judged
 };
 
+// Marks a run directory as an unpacked bundle (bundle/write_bundle.h), which comes from another machine.
+inline constexpr const char* bundle_manifest = "bundle.json";
+bool is_bundle(const RunFolder& folder);
+
+// Removes the hosts on which the run was recorded.
+void run_locally(RecordedRun& run);
+
 // Of a generated or exploratory scenario, returns only the steps up to its failure or its time limit.
 // Throws ConfigError, naming the folder and the cure, if it is no run folder.
 RecordedRun read_recorded_run(const RunFolder& folder);

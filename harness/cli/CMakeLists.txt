@@ -6,9 +6,9 @@ ordeal_program(ordeal
     shrink_command.cc study_failures.cc doctor_command.cc complete_command.cc help_command.cc init_command.cc one_of.cc plan_command.cc
     run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc plan_keys.cc playable_scenarios.cc
     scenario_command.cc calibrator.cc fitted_campaign.cc
-    target_binary.cc targets_command.cc
+    bisect_command.cc target_binary.cc targets_command.cc
   LINK harness_agent harness_run harness_history harness_check harness_campaign harness_serve harness_shrink harness_mutants harness_execute harness_generate harness_targets CLI11::CLI11
-    Boost::json)
+    harness_bisect harness_bundle Boost::json)
 
 # The version has its own library, so that a new commit recompiles one tiny source.
 set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version_text.cc)
@@ -28,6 +28,8 @@ ordeal_test(ordeal_test SOURCES ordeal_test.cc availability_test.cc campaign_com
 ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mutants harness_cluster harness_report LABELS cluster
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/clients/testdata/adapter.py"
   RUNS ordeal raftd)
+
+ordeal_test(upstream_test SOURCES upstream_test.cc LABELS cluster RUNS ordeal raftd)
 
 # What earlier versions wrote.
 ordeal_test(released_test SOURCES released_test.cc LABELS cluster

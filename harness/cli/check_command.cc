@@ -40,7 +40,7 @@ int check_run(const CheckFlags& flags) {
                                   flags.path, file.filename().string()));
   }
   const Plan plan = load_plan(folder.plan(), {});
-  const Target target = parse_target(read_file(folder.target()), folder.target().string());
+  const Target target = load_target(folder.target(), {});
   const auto tell = [&](const Judgement& judged) {
     for (const std::string& warning : judged.warnings) fmt::print(stderr, "ordeal: warning: {}\n", warning);
     print_results(judged, folder.report().string(), flags.json);

@@ -1,12 +1,16 @@
 // `ordeal replay RUN`: repeats a run with the same faults at the same nodes and times, and tells how often it fails.
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
 #include <memory>
 
+#include "harness/bundle/open_bundle.h"
+#include "harness/bundle/repeat_rates.h"
 #include "harness/campaign/replay.h"
+#include "harness/campaign/reproducer.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -14,7 +18,9 @@
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/version.h"
 #include "harness/config/aliases.h"
+#include "harness/report/diagnosis/fingerprint.h"
 #include "harness/report/model/exit_code.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
@@ -30,20 +36,54 @@ struct ReplayFlags {
   int times = 10;
   int jobs = 0;
   std::string binary;  // empty: the program of the recorded run
-  bool retarget = false;
+  bool retarget = false, recorded = false;
   std::string store = "store";
 };
 
+struct ReplayedBinary {
+  fs::path path;
+  bool is_recorded;  // it is the same build as in the recorded run
+};
+
 // The program of the recorded run if it still exists, else the target's.
-fs::path binary_for(const ReplayFlags& flags, const RecordedRun& run) {
+ReplayedBinary binary_for(const ReplayFlags& flags, const RecordedRun& run) {
   const Target target = parse_target(run.target_yaml, flags.run + "/target.yaml");
   const bool there = fs::exists(run.build.program);
   const fs::path binary = target_binary(flags.binary.empty() && there ? run.build.program : flags.binary, target);
   const std::string sum = build_of(target, binary).sha256;
   if (!run.build.sha256.empty() && sum != run.build.sha256) {
-    fmt::print(stderr, "ordeal: note: {} differs from the binary of the recorded run\n", as_typed(binary));
+    fmt::print(stderr, "ordeal: note: {} differs from the binary of the recorded run\n",
+               as_typed(target.build.empty() ? binary : fs::path(target.build)));
   }
-  return binary;
+  return {binary, sum == run.build.sha256 && binary == run.build.program};
+}
+
+// A bundle stays unpacked in the store, because the failed replays refer to its files.
+RunFolder open_run_or_bundle(const ReplayFlags& flags) {
+  must_exist(flags.run);
+  const bool is_archive = fs::is_regular_file(flags.run);
+  RunFolder folder(is_archive ? fs::absolute(flags.store) / fmt::format("bundle-{}-{}", time_stamp(), ::getpid())
+                              : fs::path(flags.run));
+  if (is_archive) unpack_bundle(flags.run, folder.path());
+  if (!is_bundle(folder)) return folder;
+  for (const std::string& note : bundle_notes(folder)) fmt::print(stderr, "ordeal: note: {}\n", for_terminal(note));
+  fmt::print(stderr, "ordeal: executing the commands of the bundle in {}\n", as_typed(folder.path()));
+  return folder;
+}
+
+// For the issue text of a bundle, in which only the recorded failure counts.
+void save_rate(const RunFolder& folder, const RecordedRun& run, bool retargeted, const ReplayTally& tally) {
+  if (!run.results || run.results->fingerprint.empty() || tally.rate.runs == 0 || interrupted()) return;
+  Rate rate{.runs = tally.rate.runs};
+  for (const auto& [fingerprint, times] : tally.fingerprints) {
+    if (same_failure(fingerprint, run.results->fingerprint)) rate.failed += times;
+  }
+  try {
+    add_replays(folder, retargeted, rate);
+  } catch (const std::system_error& error) {  // the run may belong to another user
+    fmt::print(stderr, "ordeal: note: the rate was not saved in {}: {}\n", as_typed(folder.path()),
+               error.code().message());
+  }
 }
 
 void print_replay(const RunSpec& run, const RunOutcome& outcome) {
@@ -62,16 +102,14 @@ void print_tally(const ReplayTally& tally, const RecordedRun& run) {
 }
 
 int replay_run(const ReplayFlags& flags) {
-  must_exist(flags.run);
-  RecordedRun run = read_recorded_run(RunFolder(flags.run));
-  if (flags.retarget && run.schedule) {
-    for (nemesis::ScheduledFault& fault : *run.schedule) fault.aim.reset();
-  }
+  const RunFolder source = open_run_or_bundle(flags);
+  auto [run, shrunk] = reproducer_of(source, is_bundle(source) && !flags.recorded);
+  if (flags.retarget) retarget(run);
   const ProbeCache probe_cache;
-  const fs::path binary = binary_for(flags, run);
+  const auto [binary, is_recorded] = binary_for(flags, run);
   const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), *run.plan.seed);
-  fmt::print(stderr, "ordeal: replaying {} on {}, seed {}{}; storing failed runs in {}\n", run.plan.name,
-             as_typed(binary), *run.plan.seed,
+  fmt::print(stderr, "ordeal: replaying {} on {}, seed {}{}; storing failed runs in {}\n",
+             shrunk.empty() ? run.plan.name : shrunk, as_typed(binary), *run.plan.seed,
              run.schedule ? ", " + counted(run.schedule->size(), "scheduled fault") : "", as_typed(folder));
   remember_interruptions();
   outlive_readers();
@@ -79,8 +117,10 @@ int replay_run(const ReplayFlags& flags) {
                                          .binary = binary,
                                          .directory = folder,
                                          .times = flags.times,
+                                         .vary_seed = !shrunk.empty(),
                                          .finished = print_replay});
   print_tally(tally, run);
+  if (is_recorded) save_rate(source, run, flags.retarget && run.schedule, tally);
   if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.rate.runs < flags.times ? ExitCode::inconclusive : ExitCode::valid);
@@ -90,7 +130,8 @@ int replay_run(const ReplayFlags& flags) {
 
 Action declare_replay(CLI::App& app) {
   auto flags = std::make_shared<ReplayFlags>();
-  app.add_option("RUN", flags->run, "Run directory of a plan or scenario")->required();
+  app.add_option("RUN", flags->run, "Run directory of a plan or scenario, or a bundle from `ordeal report --bundle`")
+      ->required();
   app.add_option("--times", flags->times, "Number of replays")->check(CLI::Range(1, 100'000))->capture_default_str();
   add_jobs(app, flags->jobs);
   app.add_option("--binary", flags->binary,
@@ -99,11 +140,13 @@ Action declare_replay(CLI::App& app) {
   app.add_flag(flag_names("replay", "--retarget"), flags->retarget,
                "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
   add_pcap(app);
+  app.add_flag("--recorded", flags->recorded, "Replay the recorded run of a bundle instead of its shrunk test");
   add_store(app, flags->store, "the failed replays");
   app.footer(
       "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"
       "triggered by an event waits for that event again. If the failure depends on which node is the\n"
       "leader, --retarget reproduces it more often.\n\n"
+      "A bundle contains commands, which run with your permissions. Replay only bundles that you trust.\n\n"
       "Example: ordeal replay store/latest --times 20 --jobs 4\n\n"
       "Exit codes:\n"
       "  0    Every replay passed\n"

@@ -1,4 +1,5 @@
 // `ordeal report RUN`: prints the summary again, and writes a new report.html, from results.json and the history.
+// With --bundle, it packs the run for a bug report instead.
 
 #include <fmt/format.h>
 
@@ -7,15 +8,21 @@
 #include <memory>
 #include <optional>
 
+#include "harness/bundle/write_bundle.h"
 #include "harness/cli/given_path.h"
+#include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
+#include "harness/cli/version_text.h"
 #include "harness/config/config_error.h"
 #include "harness/config/units.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results_json.h"
 #include "harness/report/terminal/summary.h"
+#include "harness/report/terminal/terminal_text.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/process/interruption.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
 
@@ -54,6 +61,45 @@ int report_run(const std::string& path, bool json, const std::string& at) {
   return static_cast<int>(exit_code_of(results.verdict));
 }
 
+struct BundleFlags {
+  bool wanted = false;
+  std::string to = "bug-" + time_stamp() + ".tar.gz";
+  std::vector<std::string> include;
+  std::string version;
+};
+
+int bundle_run(const std::string& path, const BundleFlags& flags) {
+  namespace fs = std::filesystem;
+  must_exist(path);
+  BundleOptions options{.archive = flags.to,
+                        .shipped = config_folder().lexically_normal(),
+                        .harness_version = version_text(),
+                        .tested_version = flags.version};
+  if (!flags.to.ends_with(".tar.gz") || options.archive.filename().string().starts_with('.'))
+    throw ConfigError(fmt::format("--to {}: expected a file name such as stale-read.tar.gz", flags.to));
+  for (const std::string& extra : flags.include) {
+    must_exist(extra);
+    options.extra.push_back(fs::absolute(extra).lexically_normal());
+  }
+  remember_interruptions();
+  const WrittenBundle bundle = write_bundle(RunFolder(path), options);
+  fmt::print("{}", bundle.issue);
+  std::fflush(stdout);
+  const auto print = [](const char* label, const std::string& text) {
+    fmt::print(stderr, "{:<13}{}\n", label, for_terminal(text));
+  };
+  std::map<fs::path, std::vector<fs::path>> by_directory;
+  for (const fs::path& file : bundle.target_files) by_directory[file.parent_path()].push_back(file);
+  for (const auto& [directory, files] : by_directory)
+    print("includes",
+          files.size() == 1 ? as_typed(files.front()) : counted(files.size(), "file") + " from " + as_typed(directory));
+  for (const std::string& note : bundle.notes) print("note", note);
+  for (const std::string& hint : bundle.hints) print("hint", hint);
+  print("bundle",
+        fmt::format("{} ({}); review it before you publish it", flags.to, bytes_text(fs::file_size(flags.to))));
+  return static_cast<int>(ExitCode::valid);
+}
+
 }  // namespace
 
 Action declare_report(CLI::App& app) {
@@ -65,15 +111,34 @@ Action declare_report(CLI::App& app) {
   app.add_option("--at", *at,
                  "Show the operations around this time in report.html, such as 4.2s (default: around the failure)")
       ->type_name("TIME");
+  auto bundle = std::make_shared<BundleFlags>();
+  CLI::Option* wanted =
+      app.add_flag("--bundle", bundle->wanted,
+                   "Print an issue text in Markdown, and write an archive that `ordeal replay` runs on another machine")
+          ->excludes("--json", "--at");
+  app.add_option("--to", bundle->to, "Write the bundle to this file (default: bug-TIME.tar.gz)")
+      ->type_name("FILE")
+      ->needs(wanted);
+  app.add_option("--include", bundle->include,
+                 "Add a file or directory that the target needs to the bundle (repeatable)")
+      ->type_name("PATH")
+      ->allow_extra_args(false)
+      ->needs(wanted);
+  app.add_option(
+         "--tested-version", bundle->version,
+         "Version or commit of the tested system, for the issue text (default: from the target's version probe)")
+      ->type_name("TEXT")
+      ->needs(wanted);
   app.footer(
       "Example: ordeal report store/latest\n\n"
       "Exit codes:\n"
-      "  0    The run is valid\n"
+      "  0    The run is valid, or a bundle was written\n"
       "  1    The run is invalid or unavailable\n"
       "  2    The run is unknown or not-exercised\n"
       "  254  Usage error\n"
       "  255  Harness failure");
-  return [path, json, at] { return report_run(*path, *json, *at); };
+  return
+      [path, json, at, bundle] { return bundle->wanted ? bundle_run(*path, *bundle) : report_run(*path, *json, *at); };
 }
 
 }  // namespace ordeal::harness

@@ -29,6 +29,7 @@ Action declare_serve(CLI::App& app);
 Action declare_shrink(CLI::App& app);
 Action declare_replay(CLI::App& app);
 Action declare_doctor(CLI::App& app);
+Action declare_bisect(CLI::App& app);
 Action declare_list(CLI::App& app);
 Action declare_mutants(CLI::App& app);
 Action declare_adapter(CLI::App& app);

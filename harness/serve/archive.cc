@@ -2,6 +2,7 @@
 
 #include <archive.h>
 #include <archive_entry.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -62,7 +63,9 @@ void Archive::add_next_file() {
   if (!file) return;  // it is gone by now
   const std::unique_ptr<archive_entry, void (*)(archive_entry*)> header(archive_entry_new(), archive_entry_free);
   archive_entry_set_pathname(header.get(), path.lexically_relative(above_).c_str());
-  archive_entry_set_mode(header.get(), file->is_folder ? AE_IFDIR | 0755 : AE_IFREG | 0644);
+  struct stat status {};
+  const bool is_program = ::fstat(file->descriptor.get(), &status) == 0 && (status.st_mode & S_IXUSR) != 0;
+  archive_entry_set_mode(header.get(), file->is_folder ? AE_IFDIR | 0755 : AE_IFREG | (is_program ? 0755U : 0644U));
   archive_entry_set_size(header.get(), static_cast<la_int64_t>(file->size));
   archive_entry_set_mtime(header.get(), file->changed_s, 0);
   require(archive_write_header(tar_.get(), header.get()) >= ARCHIVE_WARN);

@@ -1,0 +1,149 @@
+#include "harness/bundle/read_issue.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "harness/bundle/plain_steps.h"
+#include "harness/campaign/reproducer.h"
+#include "harness/generate/from_plan.h"
+#include "harness/report/model/fault_spans.h"
+#include "harness/run/record/run_events.h"
+#include "harness/run/verdict/history_source.h"
+#include "harness/script/scenario.h"
+
+namespace ordeal::harness {
+namespace {
+
+using std::chrono::nanoseconds;
+
+// By this time, the failure had occurred.
+nanoseconds failure_deadline(const Results& results) {
+  const checker::Finding& finding = reported_finding(results);
+  if (finding.witness) return finding.witness->completion.time;
+  if (results.seen_online && results.seen_online->check == finding.check) return results.seen_online->time;
+  const std::vector<NodeExit> crashes = unexpected_exits(results);
+  if (finding.check == "exits" && !crashes.empty()) return crashes.front().time;
+  for (const NodeExit& crash : crashes) {
+    if (finding.check == "log-alarms" && finding.summary.starts_with(crash.node + " ")) return crash.time;
+  }
+  return finding.check == "steps" ? results.load_ended : results.ended;
+}
+
+void add_plain_step(const script::Step& step, const std::string& outcome, std::vector<std::string>& steps) {
+  if (const std::string text = plain_step(step); !text.empty()) steps.push_back(text + outcome);
+}
+
+std::string plain_outcome(const script::Step& step, const PlayedStep& played) {
+  const bool is_informative = played.result != StepResult::passed || script::awaited<script::Leader>(step) != nullptr ||
+                              std::holds_alternative<script::Invoke>(step.action) ||
+                              std::holds_alternative<script::Receive>(step.action) ||
+                              std::holds_alternative<script::ChangeMember>(step.action);
+  if (!is_informative || played.detail.empty()) return "";
+  return fmt::format(" → {}{}", played.result == StepResult::skipped ? "skipped: " : "", played.detail);
+}
+
+// Includes the step during which the failure occurred.
+void add_played_steps(const script::Script& script, const RunFolder& folder, nanoseconds until,
+                      std::vector<std::string>& steps) {
+  auto next = script.steps.begin();
+  bool is_over = false;
+  for_each_event(folder.history(), [&](const checker::Event& event) {
+    const std::optional<PlayedStep> played = step_of(event);
+    if (!played || is_over) return;
+    const auto step = std::ranges::find(next, script.steps.end(), played->line, &script::Step::line);
+    if (step == script.steps.end()) return;
+    add_plain_step(*step, plain_outcome(*step, *played), steps);
+    next = step + 1;
+    is_over = event.time >= until || played->verdict >= checker::Verdict::unavailable;
+  });
+  if (!is_over && next != script.steps.end())
+    add_plain_step(*next, " → the test ended before this step completed", steps);
+}
+
+script::Script injected_faults(const RecordedRun& run, const RunFolder& folder, nanoseconds until) {
+  FaultSpans faults;
+  for_each_event(folder.history(), [&](const checker::Event& event) { faults.observe(event); });
+  nemesis::Schedule schedule = *run.schedule;
+  std::erase_if(schedule, [&](const nemesis::ScheduledFault& fault) {
+    const auto span = std::ranges::find(faults.spans(), static_cast<std::int64_t>(fault.id), &FaultSpan::id);
+    return span == faults.spans().end() || span->began > until;
+  });
+  Plan plan = run.plan;
+  plan.duration = std::min(until, run.results->load_ended) - run.results->load_began;
+  return from_plan(plan, schedule);
+}
+
+std::vector<std::string> issue_steps(const Reproducer& test, const RunFolder& folder) {
+  const RecordedRun& run = test.run;
+  const bool from_history = test.shrunk.empty() && std::filesystem::exists(folder.history());
+  const nanoseconds until = failure_deadline(*run.results);
+  script::Script script;
+  if (run.scenario) {
+    const Target target = parse_target(run.target_yaml, folder.target());
+    // The history refers to the lines of the original file.
+    const std::string yaml = from_history ? read_file(folder.path() / "scenario.yaml") : *run.scenario;
+    script = compile(script::parse_scenario(yaml, run.plan.name + ".yaml", target.name), target).script;
+  } else {
+    script = from_history ? injected_faults(run, folder, until)
+                          : from_plan(run.plan, run.schedule ? *run.schedule : schedule_of(run.plan));
+  }
+  std::vector<std::string> steps{plain_setup(script)};
+  if (run.scenario && from_history) {
+    add_played_steps(script, folder, until, steps);
+  } else {
+    for (const script::Step& step : script.steps) {
+      const bool is_duration = !run.scenario && script::awaited<script::Elapsed>(step) != nullptr;
+      add_plain_step(step, is_duration ? " This time and those above count from the start of the clients." : "", steps);
+    }
+  }
+  if (!from_history || until > run.results->load_ended)
+    steps.emplace_back("End all faults, restart any node that is down, and read from every node.");
+  return steps;
+}
+
+// The log around the alarm, or else the last lines of the first node that crashed.
+IssueExcerpt crash_excerpt(const Results& results, const RunFolder& folder) {
+  const checker::Finding& finding = reported_finding(results);
+  std::string file;
+  int alarm = 0;
+  if (!finding.details.empty() &&
+      re2::RE2::PartialMatch(finding.details.front(), R"(^(nodes/\w+/\w+\.log):(\d+):)", &file, &alarm)) {
+    IssueExcerpt excerpt{fmt::format("{} around line {}", file, alarm), {}};
+    std::ifstream log(folder.path() / file);
+    std::string line;
+    for (int number = 1; number - 25 <= alarm && std::getline(log, line); ++number) {
+      if (number >= alarm - 12 && !line.empty()) excerpt.lines.push_back(line);
+    }
+    return excerpt;
+  }
+  const std::vector<NodeExit> crashes = unexpected_exits(results);
+  if (crashes.empty() || finding.check == "exits") return {};  // that finding quotes the lines itself
+  return {fmt::format("{} exited with {} after this output", crashes[0].node, crashes[0].status),
+          crashes[0].last_lines};
+}
+
+IssueExcerpt first_command_line(const RunFolder& folder) {
+  std::ifstream log(folder.path() / "nodes/n1/stderr.log");
+  std::string line, command;
+  std::getline(log, line);
+  if (!re2::RE2::PartialMatch(line, "^--- ordeal: starting [^:]*: (.*)", &command)) return {};
+  return {"Command line of n1", {command}};
+}
+
+}  // namespace
+
+Issue read_issue(const RunFolder& folder) {
+  const Reproducer test = reproducer_of(folder);
+  const Results& results = test.run.results.value();
+  return {.results = results,
+          .steps = issue_steps(test, folder),
+          .shrunk = test.shrunk,
+          .evidence = {crash_excerpt(results, folder)},
+          .configuration = {first_command_line(folder)},
+          .rates = repeat_rates(folder)};
+}
+
+}  // namespace ordeal::harness
