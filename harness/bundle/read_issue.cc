@@ -10,6 +10,7 @@
 #include "harness/campaign/reproducer.h"
 #include "harness/generate/from_plan.h"
 #include "harness/report/model/fault_spans.h"
+#include "harness/report/text/quantities.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/script/scenario.h"
@@ -42,7 +43,10 @@ std::string plain_outcome(const script::Step& step, const PlayedStep& played) {
                               std::holds_alternative<script::Receive>(step.action) ||
                               std::holds_alternative<script::ChangeMember>(step.action);
   if (!is_informative || played.detail.empty()) return "";
-  return fmt::format(" → {}{}", played.result == StepResult::skipped ? "skipped: " : "", played.detail);
+  std::string detail = played.detail;
+  re2::RE2::Replace(&detail, R"(^info\b)", "outcome unknown");
+  re2::RE2::Replace(&detail, "^ok, ", "returned ");
+  return fmt::format(" → {}{}", played.result == StepResult::skipped ? "skipped: " : "", detail);
 }
 
 // Includes the step during which the failure occurred.
@@ -90,13 +94,20 @@ std::vector<std::string> issue_steps(const Reproducer& test, const RunFolder& fo
     script = from_history ? injected_faults(run, folder, until)
                           : from_plan(run.plan, run.schedule ? *run.schedule : schedule_of(run.plan));
   }
+  if (from_history && until < run.results->load_began) {
+    script.has_load = false;
+    return {plain_setup(script) + " The failure occurred during the setup, before any fault or test request."};
+  }
   std::vector<std::string> steps{plain_setup(script)};
   if (run.scenario && from_history) {
     add_played_steps(script, folder, until, steps);
   } else {
     for (const script::Step& step : script.steps) {
-      const bool is_duration = !run.scenario && script::awaited<script::Elapsed>(step) != nullptr;
-      add_plain_step(step, is_duration ? " This time and those above count from the start of the clients." : "", steps);
+      if (const auto* end = script::awaited<script::Elapsed>(step); end != nullptr && !run.scenario) {
+        steps.push_back(fmt::format("Stop the clients {} after they started.", duration_text(end->duration)));
+      } else {
+        add_plain_step(step, "", steps);
+      }
     }
   }
   if (!from_history || until > run.results->load_ended)
