@@ -62,7 +62,7 @@ TEST(BisectConfidence, NeedsMoreReplaysForARarerOrLessWellMeasuredFailure) {
   EXPECT_DOUBLE_EQ(miss_chance({6, 6}, 2), 1.0 / 8 * 2 / 9);
   EXPECT_EQ(replays_needed({6, 6}, 0.01, 100), 3);
   EXPECT_EQ(replays_needed({500, 1000}, 0.01, 100), 7) << "0.5 to the power of 7 is below 1%";
-  EXPECT_EQ(replays_needed({6, 12}, 0.01, 100), 9);
+  EXPECT_EQ(replays_needed({6, 12}, 0.01, 100), 10);
   EXPECT_EQ(replays_needed({1, 100}, 0.01, 100), 100);
 }
 

@@ -106,7 +106,7 @@ std::string plain_fault(const Fault& fault, const script::Inject& inject) {
       {"stop", "Shut down {} gracefully"},
       {"pause", "Pause {} with SIGSTOP"},
       {"power-failure", "Simulate a power failure of {}: SIGKILL, and unsynced writes are lost"}};
-  std::string text(Fault::description);
+  std::string text(Fault::description.substr(0, Fault::description.find(':')));
   if constexpr (requires { plain_nodes(inject, fault.selector); }) {
     const std::string nodes = plain_nodes(inject, fault.selector);
     text = phrases.contains(Fault::name) ? fmt::format(fmt::runtime(phrases.at(Fault::name)), nodes)
