@@ -39,6 +39,7 @@ struct Wait {
   TimeAndEvent from;
   nanoseconds overdue{0}, calm{0}, longest_calm{0};
   std::map<std::string, nanoseconds> causes{};  // what was struck while no demand could be made
+  std::map<HealthProblem, nanoseconds> last_active{};
 };
 
 struct OpenWrite {
@@ -49,7 +50,7 @@ struct OpenWrite {
 struct Breach {
   nanoseconds from{0}, to{0};
   std::string sentence;
-  std::vector<HealthProblem> meanwhile;
+  std::vector<std::string> faults{};
 };
 
 // Everything except a read needs the agreement of a majority, so it counts as a write.
@@ -169,7 +170,13 @@ struct AvailabilityCheck::State {
 
   void blame(nanoseconds from, std::string sentence) {
     if (worst && worst->to - worst->from > now.time - from) return;
-    worst = {.from = from, .to = now.time, .sentence = std::move(sentence), .meanwhile = health.problems()};
+    worst = {.from = from, .to = now.time, .sentence = std::move(sentence)};
+    // The end of a run heals its faults, so those that explain an outage are often gone just before it ends.
+    for (const auto& [problem, until] : wait.last_active) {
+      if (until <= from || std::ranges::count(health.problems(), problem) > 0) continue;
+      worst->faults.push_back(fmt::format("{} until {:.3f} s", words_of(problem), seconds(until)));
+    }
+    for (const HealthProblem& problem : health.problems()) worst->faults.push_back(words_of(problem));
   }
 
   std::string words_of_one_calm(const TimeAndEvent& began) const {
@@ -269,6 +276,7 @@ void AvailabilityCheck::observe(const Event& event) {
   state_->pass_time(event.time);
   if (event.process != nemesis_process) return state_->client_event(event);
   state_->judge_calm();
+  for (const HealthProblem& problem : state_->health.problems()) state_->wait.last_active[problem] = state_->now.time;
   if (state_->health.observe(event)) state_->epochs.push_back(state_->moment());
 }
 
@@ -278,11 +286,10 @@ Finding AvailabilityCheck::finding() const {
   if (seen.worst) {
     finding.verdict = Verdict::unavailable;
     finding.summary = seen.worst->sentence;
-    std::string meanwhile;
-    for (const HealthProblem& problem : seen.worst->meanwhile)
-      meanwhile += (meanwhile.empty() ? "" : ", ") + words_of(problem);
-    finding.details.push_back(meanwhile.empty() ? "no fault was active at the end of the outage"
-                                                : "faults active at the end of the outage: " + meanwhile);
+    const std::vector<std::string>& faults = seen.worst->faults;
+    finding.details.push_back(faults.empty()
+                                  ? "no fault stopped a node or cut a link between nodes during the outage"
+                                  : fmt::format("faults active during the outage: {}", fmt::join(faults, ", ")));
     return finding;
   }
   if (seen.writes == 0) {

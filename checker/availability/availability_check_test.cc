@@ -274,7 +274,9 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
 
 TEST(Availability, TheFindingSaysWhatWasStruckMeanwhile) {
   const Finding finding = Story().writes(0, 5).strike(5, 1, "kill", {"n1", "n2"}).timeouts(5, 20).ends(20);
-  EXPECT_THAT(finding.details, testing::ElementsAre("faults active at the end of the outage: kill (n1, n2)"));
+  EXPECT_THAT(finding.details, testing::ElementsAre("faults active during the outage: kill (n1, n2)"));
+  const Finding healed = Story().writes(0, 5).strike(5, 1, "kill", {"n1"}).timeouts(5, 20).heal(20, 1).ends(20.1);
+  EXPECT_THAT(healed.details, testing::ElementsAre("faults active during the outage: kill (n1) until 20.000 s"));
 }
 
 TEST(Availability, WhatWasNotJudgedIsSaidWithTheReason) {

@@ -50,19 +50,24 @@ void CausalReverseCheck::wrote(const Event& event, const Open& call) {
   const auto write = table.writes.find(call.value);
   if (write == table.writes.end() || write->second.place.call != call.call) return;
   if (event.type == EventType::fail && !write->second.has_other_source) {
-    if (write->second.seen_by.call != OperationPlace::nowhere) {
-      complain(
-          {.anomaly = "made-up",
-           .sentence = fmt::format("dirty read: a read returned {}, although its write failed", in_words(call.value)),
-           .key = event.key,
-           .read = write->second.seen_by,
-           .writes = {{.call = call.call, .completion = event.index}}});
-    }
+    const OperationPlace place{.call = call.call, .completion = event.index};
+    if (write->second.seen_by.call != OperationPlace::nowhere)
+      complain_of_dirty_read(call.value, event.key, write->second.seen_by, place);
+    table.failed[call.value] = place;
     table.writes.erase(write);
   }
   if (event.type != EventType::ok) return;
   write->second.place.completion = event.index;
   table.acknowledged.push_back(&*write);
+}
+
+void CausalReverseCheck::complain_of_dirty_read(const Value& element, const std::optional<std::string>& key,
+                                                OperationPlace read, OperationPlace write) {
+  complain({.anomaly = "made-up",
+            .sentence = fmt::format("dirty read: a read returned {}, although its write failed", in_words(element)),
+            .key = key,
+            .read = read,
+            .writes = {write}});
 }
 
 void CausalReverseCheck::was_read(const Event& read, OperationPlace place) {
@@ -78,6 +83,8 @@ void CausalReverseCheck::was_read(const Event& read, OperationPlace place) {
     const auto write = table.writes.find(element);
     if (write == table.writes.end()) {
       if (began_with(element)) continue;
+      if (table.failed.contains(element))
+        return complain_of_dirty_read(element, read.key, place, table.failed[element]);
       return complain({.anomaly = "made-up",
                        .sentence = fmt::format("unexpected element: a read returned {}, which no client had written",
                                                in_words(element)),

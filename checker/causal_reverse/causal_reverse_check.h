@@ -48,6 +48,7 @@ class CausalReverseCheck final : public ObjectCheck {
   struct Table {
     Writes writes;                                        // those that may have taken effect, by their element
     std::vector<const Writes::value_type*> acknowledged;  // in the order of their returns
+    std::unordered_map<Value, OperationPlace, ValueHash> failed;
   };
   struct Open {
     std::uint64_t call;
@@ -63,6 +64,8 @@ class CausalReverseCheck final : public ObjectCheck {
   bool began_with(const Value& element) const;
   void wrote(const Event& event, const Open& call);
   void was_read(const Event& read, OperationPlace place);
+  void complain_of_dirty_read(const Value& element, const std::optional<std::string>& key, OperationPlace read,
+                              OperationPlace write);
   void complain(Violation violation);
 
   Value began_with_;

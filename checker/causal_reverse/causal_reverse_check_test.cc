@@ -36,7 +36,7 @@ TEST(CausalReverse, IsAWriteThatWasSeenWithoutAnEarlierOne) {
       {"one of two at the same time", together + "2 invoke read; 2 ok read [2]", Verdict::valid, ""},
       {"an earlier one that may not exist", unanswered + "2 invoke read; 2 ok read [2]", Verdict::valid, ""},
       {"one that failed", "0 invoke write 1; 0 fail write 1; 1 invoke read; 1 ok read [1]", Verdict::invalid,
-       "a read returned 1, which no client had written"},
+       "a read returned 1, although its write failed"},
       {"one that fails later", "0 invoke write 1; 1 invoke read; 1 ok read [1]; 0 fail write 1", Verdict::invalid,
        "a read returned 1, although its write failed"},
       {"one that failed, and was written again meanwhile",

@@ -15,8 +15,7 @@ class FaultWords {
   std::string sentence() const {
     switch (fault_.kind) {
       case OrderFault::Kind::unwritten:
-        return fmt::format("Process {} {}, but no client had written the observed value by then.", process(fault_.one),
-                           did(fault_.one));
+        return fmt::format("Process {} {}, but {}.", process(fault_.one), did(fault_.one), why_unwritten());
       case OrderFault::Kind::replaced_twice:
         return fmt::format("Process {} {}, and process {} {}, but only one cas can replace a given value.",
                            process(fault_.one), did(fault_.one), process(fault_.other), did(fault_.other));
@@ -42,6 +41,16 @@ class FaultWords {
   }
 
  private:
+  std::string why_unwritten() const {
+    const RegisterOperation& reader = operations_[fault_.one];
+    for (const RegisterOperation& write : operations_) {
+      if (!write.failed || write.left != reader.found || write.place.call > reader.place.completion) continue;
+      return fmt::format("process {}'s write of {} (events {} to {}) failed, and a failed write must have no effect",
+                         write.process, value(write.left), write.place.call, write.place.completion);
+    }
+    return "no client had written the observed value by then";
+  }
+
   std::string value(Atom atom) const { return in_words(vocabulary_.value(atom)); }
   bool was_written(Atom atom) const {
     return std::ranges::find(operations_, atom, &RegisterOperation::left) != operations_.end();

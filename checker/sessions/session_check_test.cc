@@ -76,7 +76,7 @@ TEST(SessionCheck, JudgesWhatWasPromised) {
       {"what follows an unanswered operation is another session",
        "0 ok write 1; 0 ok write 2; 0 info write 3; 5 ok read 1", "ordered-sequential", Verdict::valid, ""},
       {"a write that had failed is never seen, whatever was promised", "0 fail write 1; 1 ok read 1", "monotonic-reads",
-       Verdict::invalid, "Process 1 read 1 (events 2 to 3), but no client had written the observed value by then."},
+       Verdict::invalid, "Process 1 read 1 (events 2 to 3), but process 0's write of 1 (events 0 to 1) failed"},
       {"values that nobody wrote: one of them may have been there from the begin", "1 ok read 2; 1 ok read 1",
        "monotonic-reads", Verdict::unknown, "reads returned two values that no client wrote"},
       {"nil is no value where another one was there from the begin", "1 ok read 7; 1 ok read nil; 1 ok read 7",
