@@ -114,7 +114,8 @@ template <typename Fields>
 std::optional<Quantity> look_up(const Operand& operand, const std::string& node, const NodeView& view,
                                 const Fields& fields, Observation& judged) {
   if (!view.silent.empty()) {
-    judged.silent = fmt::format("{} ({}) did not respond: {}", operand.name, node, view.silent);
+    const std::string name = operand.name == node ? node : fmt::format("{} ({})", operand.name, node);
+    judged.silent = fmt::format("{} did not respond: {}", name, view.silent);
     return std::nullopt;
   }
   const auto found = fields.find(operand.field);

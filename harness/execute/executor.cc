@@ -1,6 +1,7 @@
 #include "harness/execute/executor.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "harness/cluster/log_tail.h"
 #include "harness/config/abilities.h"
 #include "harness/config/nemesis_section.h"
+#include "harness/execute/step_words.h"
 #include "harness/script/scenario.h"
 
 namespace ordeal::harness {
@@ -45,14 +47,16 @@ bool Executor::run(Duration time_limit) {
     }
     rest = rest.subspan(schedule_leading_faults(rest));
     if (rest.empty()) break;
+    const std::string expected = expectation_words(rest.front(), script_, bindings_);
     const StepOutcome outcome = outcome_of(rest.front());
     const RunState state = supervise_();
     if (state == RunState::decided) return true;  // the step may have been cut short, so its outcome proves nothing
-    PlayedStep step = as_recorded(rest.front(), outcome);
+    PlayedStep step = as_recorded(rest.front(), outcome, expected);
     if (state == RunState::interrupted) {
       step.result = StepResult::failed;
       step.verdict = checker::Verdict::unknown;
       step.detail = "interrupted";
+      step.expected.clear();
     }
     record(step);
     on_course_ = on_course_ && step.result != StepResult::failed;
@@ -171,8 +175,13 @@ Observation Executor::observe(const script::Elapsed& elapsed) const {
 Observation Executor::observe(const script::Leader& wanted) {
   const nemesis::Nodes except = nodes(wanted.except);
   if (const auto leader = environment_.status.find_leader(except, wanted.newly_elected)) return bind(wanted, *leader);
-  if (wanted.newly_elected) return {.holds = false, .seen = "no new leader was elected"};
-  return {.holds = false, .seen = target_.leader ? "no node is the leader" : "no leader could be inferred"};
+  // An excluded node may well lead, and so may one that does not respond.
+  std::vector<nemesis::Node> asked = environment_.cluster.nodes();
+  std::erase_if(asked, [&](const nemesis::Node& one) { return except.contains(one); });
+  return {.holds = false,
+          .seen = fmt::format("none of {} {} {} leader", fmt::join(asked, ", "),
+                              target_.leader ? "reported being" : "could be inferred to be",
+                              wanted.newly_elected ? "a new" : "the")};
 }
 
 // Later steps rely on the names being bound to different nodes, even if none of them leads.
@@ -219,7 +228,7 @@ Observation Executor::observe(const script::Conditions& conditions) {
   }
   if (reported.empty()) return {.holds = true, .seen = "inferred from network traffic"};
   query(mentioned_in(reported));
-  return decide(reported, bindings_);
+  return decide_in_words(reported, bindings_);
 }
 
 // The entries of other clients must not be mistaken for a request that was rejected.
@@ -247,7 +256,7 @@ void Executor::query(const Mentioned& mentioned) {
 
 StepOutcome Executor::execute(const script::Assert& assertion) {
   query(mentioned_in(assertion.conditions));
-  return outcome_of_assertion(decide(assertion.conditions, bindings_), assertion);
+  return outcome_of_assertion(decide_in_words(assertion.conditions, bindings_), assertion);
 }
 
 StepOutcome Executor::execute(const script::Resources& step) {

@@ -30,7 +30,9 @@ class Execution : public FakeEnvironmentTest {
     executor.finish();
     Verdict worst = Verdict::valid;
     for (const checker::Event& event : rest_of(history_)) {
-      if (const auto step = step_of(event)) worst = checker::worse(worst, step->verdict);
+      const auto step = step_of(event);
+      if (step) worst = checker::worse(worst, step->verdict);
+      if (step && step->result == StepResult::failed) last_failure_ = step->expected + ", but " + step->detail;
     }
     return worst;
   }
@@ -44,6 +46,7 @@ class Execution : public FakeEnvironmentTest {
 
   Target target_ = load_target_file("raftd", ORDEAL_CONFIGS).target;
   script::Duration time_limit_ = script::Duration::max();
+  std::string last_failure_;
   RunState state_ = RunState::running;
   RunHistory history_{recorder_.file()};
 };
@@ -57,6 +60,21 @@ TEST_F(Execution, OfAPlanInjectsItsScheduleAndLastsItsDuration) {
   EXPECT_THAT(nodes_.actions, ElementsAre("inject 1 kill n2", "heal 1", "inject 2 kill n2", "heal 2"));
   EXPECT_EQ(time_.now().time_since_epoch(), 10min);
   EXPECT_EQ(recorded(recorder_).size(), 4U) << "a plan records no steps";
+}
+
+TEST_F(Execution, DescribesAFailedStepWithRealNodesAndValues) {
+  const std::pair<const char*, const char*> table[] = {
+      {"{note: {v3: L.commit_index}}, {await: {that: F.commit_index > v3, within: 2s}}",
+       "n1.commit_index to be greater than 5, but after 2 s, n1.commit_index was 5"},
+      {"{assert: L.term != G.term}", "n2.term to differ from n3.term, but n2.term was 1, n3.term was 1"},
+      {"{await: {leader: M, not: L, within: 1s}}",
+       "a leader other than n2, but after 1 s, none of n1, n3 reported being the leader"},
+      {"{invoke: {at: F, write: 7, expect: fail}}", "the write of 7 to key x at n1 to fail, but it succeeded"},
+      {"{start: G}", "n3 to restart, but n3 was not"}};
+  for (const auto& [steps, sentence] : table) {
+    execute(steps);
+    EXPECT_THAT(last_failure_, testing::StartsWith(sentence));
+  }
 }
 
 TEST_F(Execution, StartsNoStepAfterTheTimeLimitButCompletesAServiceProbe) {

@@ -90,7 +90,10 @@ void Executor::report_background_faults_without_effect() const {
   for (const auto& [id, step] : background_faults_) {
     FaultState fault = faults_.state(id);
     if (fault.phase == FaultState::Phase::scheduled) fault.evidence.note = "the scenario ended before the fault's time";
-    if (!fault.evidence.effect) record(as_recorded(*step, require_effect(fault.evidence)));
+    if (fault.evidence.effect) continue;
+    // The step's variables may stand for other nodes by now.
+    record(as_recorded(*step, require_effect(fault.evidence),
+                       fmt::format("the fault \"{}\" to take effect", to_string(fault))));
   }
 }
 

@@ -42,10 +42,15 @@ bool wants_only_ok(const script::Expectation& expectation) {
   return expectation.types == std::vector{EventType::ok};
 }
 
-std::string one_of_text(const std::vector<Value>& values) {
-  std::string text;
-  for (const Value& value : values) text += (text.empty() ? "" : " or ") + to_string(value);
-  return text;
+// Citing the event makes the run keep the operation's requests and responses.
+std::string unexpected_response(const Event& completion) {
+  const std::string result = shows_something(completion)        ? "returned " + to_string(shown_by(completion))
+                             : completion.type == EventType::ok ? "succeeded"
+                             : completion.type == EventType::fail
+                                 ? "failed with the error " + completion.error
+                                 : "was indeterminate after the error " + completion.error;
+  if (completion.node.empty()) return "it " + result;  // it is not in the history
+  return fmt::format("it {} (at {}, event {})", result, completion.node, completion.index);
 }
 
 }  // namespace
@@ -54,11 +59,12 @@ StepOutcome passed(std::string detail) {
   return {StepEnd::passed, std::move(detail)};
 }
 
-PlayedStep as_recorded(const script::Step& step, const StepOutcome& outcome) {
+PlayedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected) {
   PlayedStep played{.line = step.line, .text = step.text, .detail = outcome.detail};
   if (outcome.end == StepEnd::skipped) played.result = StepResult::skipped;
   if (!outcome.failed()) return played;
   played.result = StepResult::failed;
+  played.expected = std::move(expected);
   played.verdict = outcome.end == StepEnd::violated      ? Verdict::invalid
                    : outcome.end == StepEnd::unavailable ? Verdict::unavailable
                                                          : Verdict::not_exercised;
@@ -76,19 +82,17 @@ bool should_retry(const script::Expectation& expectation, const Event& completio
 
 StepOutcome outcome_of_response(const script::Expectation& expectation, const Event& completion, bool retried) {
   if (std::ranges::find(expectation.types, completion.type) == expectation.types.end()) {
-    std::vector<std::string_view> wanted;
-    for (const EventType type : expectation.types) wanted.push_back(checker::name_of(type));
-    const std::string detail = fmt::format("expected {}, got {}", fmt::join(wanted, " or "), reported(completion));
+    const std::string detail = unexpected_response(completion);
     if (expectation.kind == script::Expectation::Kind::needs) return {StepEnd::missed, detail};
     if (expectation.kind == script::Expectation::Kind::assert_ && completion.type == EventType::ok) {
-      return {StepEnd::violated, "the invariant does not hold: " + detail};
+      return {StepEnd::violated, detail};
     }
     return {retried ? StepEnd::timed_out : StepEnd::unexpected, detail};
   }
   const Value shown = shown_by(completion);
   const std::vector<Value>& sees = expectation.sees;
   if (shows_something(completion) && !sees.empty() && std::ranges::find(sees, shown) == sees.end()) {
-    return {StepEnd::unexpected, fmt::format("expected the value {}, got {}", one_of_text(sees), to_string(shown))};
+    return {StepEnd::unexpected, unexpected_response(completion)};
   }
   return passed(reported(completion));
 }
@@ -97,15 +101,15 @@ StepOutcome outcome_of_assertion(const Observation& observed, const script::Asse
   if (observed.holds.value_or(false)) return passed(observed.seen);
   if (!observed.lacking.empty()) return {StepEnd::skipped, observed.lacking};
   if (!observed.holds) return {StepEnd::unexpected, observed.silent};
-  if (assertion.is_assumption) return {StepEnd::unexpected, "this state was not reached: " + observed.seen};
-  return {StepEnd::violated, "the invariant does not hold: " + observed.seen};
+  if (assertion.is_assumption) return {StepEnd::unexpected, observed.seen};
+  return {StepEnd::violated, observed.seen};
 }
 
 StepOutcome outcome_of_wait(const Observation& observed, const script::Await& await, std::chrono::nanoseconds within) {
   if (observed.holds.value_or(false)) return passed(observed.seen);
   if (!observed.lacking.empty()) return {StepEnd::missed, observed.lacking};
   return {await.may_not_happen ? StepEnd::missed : StepEnd::timed_out,
-          fmt::format("this state was not reached within {}: {}", duration_text(within),
+          fmt::format("{}{}", within == std::chrono::nanoseconds::max() ? "" : "after " + duration_text(within) + ", ",
                       observed.silent.empty() ? observed.seen : observed.silent)};
 }
 

@@ -39,7 +39,7 @@ enum class StepEnd : std::uint8_t {
 
 struct StepOutcome {
   StepEnd end = StepEnd::passed;
-  std::string detail{};  // what was seen, or why the step was skipped
+  std::string detail{};  // what was seen, or why the step was skipped; for a failure, it completes "expected ..., but"
 
   bool failed() const { return end != StepEnd::passed && end != StepEnd::skipped && end != StepEnd::finished; }
   bool ends_script() const { return failed() && end != StepEnd::unexpected; }
@@ -48,7 +48,7 @@ struct StepOutcome {
 StepOutcome passed(std::string detail);
 
 // The step as the history records it, with the verdict that its outcome supports.
-PlayedStep as_recorded(const script::Step& step, const StepOutcome& outcome);
+PlayedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected = "");
 
 // Whether an operation that should have succeeded may be retried: a node that has just been elected, or whose
 // leadership transfer failed, may reject requests for a moment. An indeterminate operation is retried only if applying

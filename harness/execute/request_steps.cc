@@ -92,7 +92,7 @@ StepOutcome Executor::execute(const script::ChangeMember& change) {
     std::string seen = nemesis::describe_members(progress.members);
     if (progress.deposed_leader) seen += fmt::format("; {} did not remove itself, so it was deposed first", changed);
     if (change.expect != script::Expect::failed) return passed(seen);
-    return {StepEnd::unexpected, "expected the change to fail, but it was committed: " + seen};
+    return {StepEnd::unexpected, "it was committed: " + seen};
   }
   // Some systems reject a change that is impossible now, some let it wait, and some accept it without committing it.
   const bool was_rejected = change.expect == script::Expect::failed && !progress.changed();
@@ -152,7 +152,7 @@ StepOutcome Executor::execute(const script::TransferLeadership& step) {
       return passed(transfer.reply.said);
     const std::string seen = transfer.describe();
     if (should_fail != (transfer.leader == transfer.to)) return passed(seen);
-    if (should_fail) return {StepEnd::missed, "expected the transfer to fail, but it succeeded: " + seen};
+    if (should_fail) return {StepEnd::missed, "it succeeded: " + seen};
     if (transfer.leader != transfer.from) return {StepEnd::missed, seen};  // Raft allows a third node to win
     if (now() - began > default_timeout_ || must_end())
       return {StepEnd::timed_out, "the leadership was not transferred: " + seen};

@@ -148,20 +148,21 @@ TEST_F(ScenarioCommand, ThoseOfTheLeadersDeathPassOnRaftd) {
 TEST_F(ScenarioCommand, AnUnexpectedValueInAValidHistoryIsInconclusiveAndCheckSaysTheSame) {
   const EndedProgram ended = ordeal({"scenario", two_writes_that_show("1")});
   EXPECT_EQ(ended.exit_code, 2) << ended.output;
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("line 11,"), HasSubstr("expected the value 1, got 2")));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("line 11]"), HasSubstr("to return 1, but it returned 2")));
   const EndedProgram checked = ordeal({"check", (folder_.path() / "store/latest").string()}, /*with_store=*/false);
   EXPECT_EQ(checked.exit_code, 2) << checked.output;
-  EXPECT_THAT(checked.output, AllOf(HasSubstr("NOT EXERCISED"), HasSubstr("the value 1, got 2")));
+  EXPECT_THAT(checked.output, AllOf(HasSubstr("NOT EXERCISED"), HasSubstr("but it returned 2")));
 }
 
 TEST_F(ScenarioCommand, AFalseAssertionIsInvalidUnlessAnEarlierStepMissedItsState) {
   const std::string leader = "  - await: {leader: L}\n", assertion = "  - assert: L.term == 0\n";
   const EndedProgram violated = ordeal({"scenario", scenario("one", leader + assertion)});
   EXPECT_EQ(violated.exit_code, 1) << violated.output;
-  EXPECT_THAT(violated.output, AllOf(HasSubstr("line 5,"), HasSubstr("the invariant does not hold: L.term = ")));
+  EXPECT_THAT(violated.output,
+              AllOf(HasSubstr("line 5]"), testing::ContainsRegex("expected n..term to be 0, but n..term was ")));
   const EndedProgram missed = ordeal({"scenario", scenario("one", leader + "  - assume: L.term > 999\n" + assertion)});
   EXPECT_EQ(missed.exit_code, 2) << missed.output;
-  EXPECT_THAT(missed.output, HasSubstr("line 5, assume: L.term > 999: this state was not reached"));
+  EXPECT_THAT(missed.output, testing::ContainsRegex("to be greater than 999, but n..term was .*line 5"));
 }
 
 // Every node is a cluster of its own, so a write is acknowledged at once, and no other node ever sees it.
@@ -175,7 +176,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
       "extends: raftd\nname: apart\nstatus: null\nleader: null\ncommand:\n  - ${binary}\n  - --id=${id}\n" + apart;
   const EndedProgram strict = ordeal({"scenario", name, "--steps", "--target", folder_.write("apart.yaml", target)});
   EXPECT_EQ(strict.exit_code, 1) << strict.output;
-  EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: expected the value 1, got nil"), HasSubstr("-> ok, 1"),
+  EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: it returned nil"), HasSubstr("-> ok, 1"),
                                    HasSubstr("stale read, not linearizable")));
   const std::string weak = folder_.write("apart.yaml", target + "consistency: linearizable-writes\n");
   const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
@@ -198,7 +199,7 @@ TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGi
         std::string("  - ") + before + "\n  - await: {that: now < 0, within: 1ms}\nexploratory: true\n";
     const EndedProgram ended = ordeal({"scenario", scenario("waits", steps), "--target", raftd_behind(script)});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.output;
-    EXPECT_THAT(ended.output, AllOf(HasSubstr("now < 0, within: 1ms}: this state was not reached"), HasSubstr(said)));
+    EXPECT_THAT(ended.output, AllOf(HasSubstr("expected now to be less than 0, but after 1 ms"), HasSubstr(said)));
   }
 }
 
@@ -366,7 +367,7 @@ TEST_F(ScenarioCommand, NodesListTheSameMembersOnlyWhenAllHaveHeardOfAChange) {
 )");
   const EndedProgram ended = ordeal({"scenario", name});
   EXPECT_EQ(ended.exit_code, 2) << ended.output;  // a server that was removed need not learn of it
-  EXPECT_THAT(ended.output, AllOf(HasSubstr("line 9,"), HasSubstr("the members are n1, n2, n3")));
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("line 9]"), HasSubstr("the members are n1, n2, n3")));
 }
 
 TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLeads) {
@@ -377,7 +378,7 @@ TEST_F(ScenarioCommand, ASearchBlamesNoClusterThatServesWhileItDoesNotSayWhoLead
     const char *before, *said;
     int exit_code;
   } cases[] = {{"invoke: {at: n1, write: 1, timeout: 20s}", "serves reads but does not respond to the leader probe", 0},
-               {"kill: [n2, n3]", "no node is the leader", 2}};
+               {"kill: [n2, n3]", "none of n1, n2, n3 reported being the leader", 2}};
   for (const auto& [before, said, exit_code] : cases) {
     const std::string steps =
         std::string("  - ") + before + "\n  - await: {leader: L, within: 1ms}\nexploratory: true\n";

@@ -142,7 +142,8 @@ Event step_event(const PlayedStep& step) {
                                 {"text", step.text},
                                 {"result", std::string(words_of_results[static_cast<std::size_t>(step.result)])},
                                 {"verdict", checker::to_string(step.verdict)},
-                                {"detail", step.detail}});
+                                {"detail", step.detail},
+                                {"expected", step.expected}});
 }
 
 Event machine_event(const Strain& strain) {
@@ -192,7 +193,8 @@ std::optional<PlayedStep> step_of(const Event& event) {
                   .text = event.value.text_at("text"),
                   .result = StepResult::failed,
                   .verdict = verdict_named(event.value.text_at("verdict")),
-                  .detail = event.value.text_at("detail")};
+                  .detail = event.value.text_at("detail"),
+                  .expected = event.value.text_at("expected")};
   for (std::size_t i = 0; i < words_of_results.size(); ++i) {
     if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
   }

@@ -60,6 +60,7 @@ struct PlayedStep {
   StepResult result = StepResult::passed;
   checker::Verdict verdict = checker::Verdict::valid;  // only for a failed step
   std::string detail;                                  // what was seen
+  std::string expected{};                              // of a failed step: "n2 to catch up with n1"; may be empty
   bool operator==(const PlayedStep&) const = default;
 };
 

@@ -176,7 +176,9 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
   std::size_t skipped = 0;
   for (const PlayedStep& step : stages.steps) {
     const std::string where = step.line > 0 ? fmt::format("line {}, ", step.line) : "";
-    const std::string sentence = fmt::format("{}{}: {}", where, step.text, step.detail);
+    const std::string sentence = step.expected.empty() ? fmt::format("{}{}: {}", where, step.text, step.detail)
+                                                       : fmt::format("expected {}, but {} [scenario line {}]",
+                                                                     step.expected, step.detail, step.line);
     if (step.result == StepResult::skipped) {
       ++skipped;
       finding.details.push_back("skipped: " + sentence);
