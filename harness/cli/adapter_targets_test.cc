@@ -64,6 +64,7 @@ TEST_F(OnAdapterTargets, AnImpossibleReplyEndsTheRunWithAFindingAlsoWithinAnOper
     const fs::path file = fs::path(store()) / "latest" / "results.json";
     const Results results = results_from_json(text_of(file), file);
     EXPECT_EQ(results.fingerprint, "replies/foreign-reply/no-fault");
+    EXPECT_THAT(text_of(file.parent_path() / "exchanges.jsonl"), HasSubstr("the reply was for key"));
     EXPECT_THAT(results.findings.at(0).summary, HasSubstr("n1 sent an impossible response to "));
     EXPECT_THAT(results.findings.at(0).summary, HasSubstr("the reply was for key <other>\\x1b"));
   }

@@ -35,6 +35,7 @@ TEST_F(MaelstromNodes, ThatDoNotReplicateFailBothWorkloads) {
   for (const char* workload : {"lin-kv", "txn-list-append"}) {
     const Finished run = short_run(variant(workload, "environment: {BEHAVIOR: alone}"));
     EXPECT_EQ(run.exit_code, 1) << run.out << run.err;
+    EXPECT_TRUE(has_parts(read_all(folder_ / "store/latest/exchanges.jsonl"), {"msg_id", "in_reply_to"}));
   }
 }
 

@@ -3,7 +3,7 @@ ordeal_library(harness_clients PART_OF harness_busy
   SOURCES adapter.cc adapter_check.cc adapter_client.cc adapter_dialogue.cc adapter_program.cc adapter_protocol.cc
           classify.cc client.cc etcd_answer.cc etcd_client.cc template_response.cc key_mapping.cc key_value_client.cc
           odd_node.cc raftd_client.cc redirected_client.cc retrying_client.cc
-          templated_client.cc watch_answer.cc wire_value.cc
+          templated_client.cc traced_http.cc watch_answer.cc wire_value.cc
   LINK harness_http harness_cluster checker workloads boost_io Boost::json)
 
 # A key-value server; only tests link it.

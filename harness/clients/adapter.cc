@@ -274,10 +274,12 @@ asio::awaitable<AdapterReply> Adapter::State::do_call(AdapterPlace place, const 
   if (serving && !writing) asio::co_spawn(io, write_calls(), [](std::exception_ptr) {});
   co_await answered.async_wait(wait_for_result);
   open.erase(id);
-  if (call.reply) co_return std::move(*call.reply);
-  if (!call.written) co_return AdapterReply{AdapterReply::Reach::unsent, {}};
-  overdue.insert(id);
-  co_return AdapterReply{AdapterReply::Reach::silent, {}};
+  if (!call.reply) {
+    call.reply = AdapterReply{call.written ? AdapterReply::Reach::silent : AdapterReply::Reach::unsent};
+    if (call.written) overdue.insert(id);
+  }
+  call.reply->request = std::move(call.line);
+  co_return std::move(*call.reply);
 }
 
 Adapter::Adapter(AdapterSpec spec) : state_(std::make_unique<State>(std::move(spec))) {

@@ -39,6 +39,7 @@ struct AdapterReply {
   };
   Reach reach = Reach::unsent;
   AdapterAnswer answer{};  // set if it was answered
+  std::string request{};   // the line for the adapter
 };
 
 class Adapter {

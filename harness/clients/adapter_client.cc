@@ -98,13 +98,15 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
 }
 
 boost::asio::awaitable<Outcome> AdapterClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
+  const auto sent = unix_now();
   const AdapterReply reply = co_await adapter_->call(place_, operation, timeout);
   leader_hint_ = reply.answer.leader;
   Outcome outcome = outcome_of(operation, reply);
   if (trace_) {
-    trace_(call_line(reply.answer.id, place_, operation, timeout),
-           reply.reach == AdapterReply::Reach::answered ? reply.answer.line
-                                                        : "none (" + outcome.error + "); see adapter.log");
+    trace_({place_.node, sent, unix_now(), reply.request,
+            reply.reach == AdapterReply::Reach::answered ? reply.answer.line
+                                                         : "none (" + outcome.error + "); see adapter.log",
+            reply.answer.trace});
   }
   co_return outcome;
 }

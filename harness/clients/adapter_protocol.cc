@@ -144,10 +144,11 @@ std::variant<AdapterAbilities, std::string> parse_abilities(std::string_view lin
 }
 
 std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
-  const auto object = object_of(line);
+  auto object = object_of(line);
   if (!object) return "expected a JSON object";
   AdapterAnswer answer;
-  answer.line = line;
+  answer.trace = text_in(*object, "trace");
+  answer.line = object->erase("trace") > 0 ? json::serialize(*object) : std::string(line);
   const json::value* id = object->if_contains("id");
   if (id == nullptr || !number_of(*id)) return "\"id\" must be an integer";
   answer.id = *number_of(*id);

@@ -51,7 +51,8 @@ struct AdapterAnswer {
   std::optional<checker::List> list{};  // the value, if it is a list
   std::string leader{};                 // for the error "not-leader": a text that names the leader; may be empty
   std::string impossible{};             // describes a reply that no correct system gives; empty: there was none
-  std::string line{};                   // as the adapter wrote it
+  std::string line{};                   // as the adapter wrote it, but without the trace
+  std::string trace{};                  // its messages to and from the target
 };
 
 std::string greeting();  // the first line that ordeal writes, with its line break

@@ -15,6 +15,7 @@
 
 #include "checker/event.h"
 #include "harness/config/target.h"
+#include "harness/report/model/exchange.h"
 #include "workloads/generator.h"
 
 namespace boost::asio {
@@ -57,8 +58,8 @@ class Client {
   virtual Revisions revisions() const { return {}; }
 };
 
-// Receives each request and its response, or the reason why none came. The text is neither escaped nor redacted.
-using RequestTrace = std::function<void(std::string request, std::string response)>;
+// Receives each request when it ends, including redirects and retries. The text is neither escaped nor redacted.
+using RequestTrace = std::function<void(Exchange)>;
 
 struct ClientOptions {
   ClientSpec client{};
@@ -71,7 +72,7 @@ struct ClientOptions {
   // client.
   std::string session = {};
   bool session_per_request = false;           // every change opens a new session
-  RequestTrace trace = {};                    // for `ordeal targets check`; empty in runs
+  RequestTrace trace = {};                    // may be empty
   std::shared_ptr<Pipelines> pipelines = {};  // nullptr: a connection carries one request at a time
 };
 

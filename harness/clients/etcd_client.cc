@@ -6,7 +6,6 @@
 #include <boost/asio/io_context.hpp>
 #include <cassert>
 
-#include "harness/clients/client_access.h"
 #include "harness/clients/etcd_answer.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -96,10 +95,9 @@ HttpRequest etcd_request(const Operation& operation, bool serializable, std::uin
 }  // namespace
 
 EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io)
-    : connection_(options.address, io.get_executor(), connection_options(options)),
+    : connection_(options, options.address, io.get_executor()),
       serializable_(options.read_mode == "local"),
-      value_bytes_(options.value_bytes),
-      trace_(options) {}
+      value_bytes_(options.value_bytes) {}
 
 boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   const HttpRequest message = etcd_request(operation, serializable_, value_bytes_);
@@ -107,11 +105,9 @@ boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, 
     const HttpAnswer stream = co_await connection_.listen(
         message, timeout, listening_of(operation, timeout),
         [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::etcd); });
-    trace_(message, stream);
     co_return watch_outcome(operation, stream, WatchDialect::etcd);
   }
   const HttpAnswer answer = co_await connection_.exchange(message, timeout);
-  trace_(message, answer);
   co_return etcd_outcome(operation, answer, &revisions_);
 }
 

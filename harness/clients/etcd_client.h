@@ -16,9 +16,8 @@
 
 #pragma once
 
-#include "harness/clients/http_trace.h"
 #include "harness/clients/key_value_client.h"
-#include "harness/http/http_connection.h"
+#include "harness/clients/traced_http.h"
 
 namespace ordeal::harness {
 
@@ -31,10 +30,9 @@ class EtcdClient final : public KeyValueClient {
   boost::asio::awaitable<Outcome> request(const workloads::Operation& operation,
                                           std::chrono::nanoseconds timeout) override;
 
-  HttpConnection connection_;
+  TracedHttp connection_;
   bool serializable_;
   std::uint64_t value_bytes_;
-  HttpTrace trace_;
   Revisions revisions_;
 };
 

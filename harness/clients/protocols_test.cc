@@ -151,7 +151,7 @@ TEST(LineClient, ComparesByVersionWithMappedKeysAndResponsesOfSeveralLines) {
   ScriptedServer server({replies("hello\nVALUE 7 @5\nEND\n"), replies("hello\nOK\nEND\n")});
   ClientOptions options = line_client(server.address(), "until: 'END\\n'\nreconnect: true\nkeys: alphanumeric");
   std::vector<std::string> requests;
-  options.trace = [&](const std::string& request, const std::string&) { requests.push_back(request); };
+  options.trace = [&](const Exchange& exchange) { requests.push_back(exchange.request); };
   EXPECT_EQ(ended(Asker(options).ask({"cas", "3.1", List{7, 8}})), "ok");
   EXPECT_THAT(requests, testing::ElementsAre(server.address() + " GET 3z2e1", server.address() + " CAS 3z2e1 5 8"));
 }

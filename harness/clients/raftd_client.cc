@@ -14,7 +14,6 @@
 #include <utility>
 
 #include "harness/clients/classify.h"
-#include "harness/clients/client_access.h"
 #include "harness/clients/deadline.h"
 #include "harness/clients/watch_answer.h"
 #include "harness/clients/wire_value.h"
@@ -149,12 +148,10 @@ RaftdClient::RaftdClient(const ClientOptions& options, boost::asio::io_context& 
     : read_mode_(options.read_mode),
       value_bytes_(options.value_bytes),
       session_(options.session),
-      session_per_request_(options.session_per_request),
-      trace_(options) {
-  connections_.push_back(
-      std::make_unique<HttpConnection>(options.address, io.get_executor(), connection_options(options)));
+      session_per_request_(options.session_per_request) {
+  connections_.push_back(std::make_unique<TracedHttp>(options, options.address, io.get_executor()));
   for (const std::string& address : options.retry_at) {
-    connections_.push_back(std::make_unique<HttpConnection>(address, io.get_executor(), connection_options(options)));
+    connections_.push_back(std::make_unique<TracedHttp>(options, address, io.get_executor()));
   }
 }
 
@@ -168,7 +165,6 @@ boost::asio::awaitable<Outcome> RaftdClient::request(const Operation& operation,
   if (!session_.empty() && operation.f != "read") co_return co_await change_in_session(operation, timeout);
   request_ = request_for(operation);
   HttpAnswer answer = co_await connections_.front()->exchange(request_, timeout);
-  trace_(request_, answer);
   co_return raftd_outcome(operation, answer, &revisions_);
 }
 
@@ -177,7 +173,6 @@ boost::asio::awaitable<Outcome> RaftdClient::watch(const Operation& operation, s
   const HttpAnswer answer = co_await connections_.front()->listen(
       request_, timeout, listening_of(operation, timeout),
       [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::raftd); });
-  trace_(request_, answer);
   co_return watch_outcome(operation, answer, WatchDialect::raftd);
 }
 
@@ -212,7 +207,6 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
   at_ = 0;
   while (true) {
     HttpAnswer answer = co_await connections_[at_]->exchange(request_, deadline.of_one_request());
-    trace_(request_, answer);
     Outcome outcome = raftd_outcome(operation, answer);
     // Whether a compare-and-set matches is decided only once, when it is applied. So a mismatch is a final answer, too.
     const bool is_applied = outcome.type == EventType::ok || outcome.error == "mismatch";
@@ -243,7 +237,7 @@ boost::asio::awaitable<void> RaftdClient::send_again(const Operation& operation,
   if (overtaken_) co_await connections_[at_]->exchange(*overtaken_, timeout);
 }
 
-HttpConnection& RaftdClient::next_connection() {
+TracedHttp& RaftdClient::next_connection() {
   at_ = (at_ + 1) % connections_.size();
   return *connections_[at_];
 }

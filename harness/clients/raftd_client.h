@@ -36,9 +36,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/clients/http_trace.h"
 #include "harness/clients/key_value_client.h"
-#include "harness/http/http_connection.h"
+#include "harness/clients/traced_http.h"
 
 namespace ordeal::harness {
 
@@ -63,10 +62,10 @@ class RaftdClient final : public KeyValueClient {
   boost::asio::awaitable<void> send_again(const workloads::Operation& operation, std::chrono::nanoseconds timeout,
                                           Outcome& outcome);
   HttpRequest request_for(const workloads::Operation& operation) const;
-  HttpConnection& next_connection();
+  TracedHttp& next_connection();
 
-  std::vector<std::unique_ptr<HttpConnection>> connections_;  // that to the client's own node, then those for repeating
-  std::size_t at_ = 0;                                        // index of the connection that is used for repeating now
+  std::vector<std::unique_ptr<TracedHttp>> connections_;  // that to the client's own node, then those for repeating
+  std::size_t at_ = 0;                                    // index of the connection that is used for repeating now
   std::string read_mode_;
   std::uint64_t value_bytes_;
   HttpRequest request_;  // of the present operation
@@ -74,7 +73,6 @@ class RaftdClient final : public KeyValueClient {
   bool session_per_request_;
   std::uint64_t sessions_ = 0, serial_ = 0, changes_ = 0;
   std::optional<HttpRequest> overtaken_;  // the last increment that returned ok
-  HttpTrace trace_;
   Revisions revisions_;
 };
 

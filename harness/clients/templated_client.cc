@@ -13,6 +13,7 @@
 #include "harness/clients/client_access.h"
 #include "harness/clients/key_mapping.h"
 #include "harness/clients/template_response.h"
+#include "harness/clients/traced_http.h"
 #include "harness/clients/wire_value.h"
 #include "harness/http/base64.h"
 #include "harness/http/http_connection.h"
@@ -97,8 +98,7 @@ std::string request_text(const ClientOptions& options, const ProtocolRequest& re
   } else if (protocol != Protocol::cli) {
     parts.insert(parts.begin(), options.address + message.target);
   }
-  if (!message.body.empty()) parts.push_back(message.body);
-  return fmt::format("{}", fmt::join(parts, " "));
+  return fmt::format("{}{}", fmt::join(parts, " "), headers_and_body(message));
 }
 
 }  // namespace
@@ -210,8 +210,12 @@ boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation&
 boost::asio::awaitable<Outcome> TemplatedClient::send(const Operation& operation, const OperationTemplate& request,
                                                       const Values& values, std::chrono::nanoseconds timeout) {
   const ProtocolRequest filled = values.fill(request);
+  const auto sent = unix_now();
   response_ = co_await connection_->exchange(filled, timeout);
-  if (options_.trace) options_.trace(request_text(options_, filled), response_text(templates_.protocol, response_));
+  if (options_.trace) {
+    options_.trace({options_.node, sent, unix_now(), request_text(options_, filled),
+                    response_text(templates_.protocol, response_)});
+  }
   Outcome outcome = values.outcome_of(operation, request, response_);
   if (outcome.error == not_leader) {
     leader_hint_ = leader_hint_in(request, response_);

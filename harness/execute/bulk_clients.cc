@@ -73,7 +73,7 @@ struct BulkClients::State {
     const script::Bulk& step = job.step;
     ClientProcess process(processes);
     if (step.sessions) job.options.session = fmt::format("bulk-{}", process.number());
-    RecordedClient client(step.at, make_client(job.options, io), recorder);
+    RecordedClient client({job.options}, io, recorder);
     boost::asio::steady_timer& timer = job.pauses.emplace_back(io);
     workloads::Operation operation{.f = typical_call(step).f, .key = {}, .value = {}};
     for (std::chrono::milliseconds delay{0}; job.has_more();) {

@@ -35,8 +35,7 @@ struct ClusterClients::StepClients {
     const ConnectionKey key{call.client, call.at, options.read_mode, call.bytes, call.retry_at};
     if (!connections.contains(key)) {
       close_least_recently_used();
-      connections[key] = std::make_shared<Connection>(
-          Connection{{call.at, make_client(options, io), recorder}, ClientProcess(numbers)});
+      connections[key] = std::make_shared<Connection>(Connection{{{options}, io, recorder}, ClientProcess(numbers)});
     }
     const std::shared_ptr<Connection> connection = connections.at(key);
     connection->last_call = ++calls;
@@ -61,7 +60,7 @@ struct ClusterClients::StepClients {
   }
 
   boost::asio::awaitable<KeyReading> read(script::Call call, ClientOptions options) {
-    RecordedClient client(call.at, make_client(options, io), recorder);
+    RecordedClient client({options}, io, recorder);
     ClientProcess process(numbers);
     const workloads::Operation operation{.f = call.f, .key = call.key, .value = {}};
     KeyReading reading;

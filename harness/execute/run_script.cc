@@ -15,6 +15,7 @@
 #include "harness/execute/freeze_cluster.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
+#include "harness/run/directory/exchanges_file.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/run_display.h"
 #include "harness/run/run_life.h"
@@ -173,7 +174,11 @@ class SandboxedRun {
       display_.erase();
       print_results(judged, as_typed(folder_.report()), request_.output == RunRequest::Output::json);
     };
-    const auto save = [this](const Judgement& judged) { session_.save_observations(judged.results, judged.history); };
+    const auto save = [this](const Judgement& judged) {
+      save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
+      if (judged.results.verdict >= checker::Verdict::unavailable)
+        session_.save_observations(judged.results, judged.history);
+    };
     return judge_and_report(input, {.compact = request_.compact, .save_evidence = save, .tell = print_verdict});
   }
 

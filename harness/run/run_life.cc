@@ -54,7 +54,7 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   const Judgement judged = judge(input);
   const checker::Verdict verdict = judged.results.verdict;
   if (coverage_request() != nullptr) save_behaviors(input.folder.path(), judged.history.faults());
-  if (reporting.save_evidence && verdict >= checker::Verdict::unavailable) reporting.save_evidence(judged);
+  if (reporting.save_evidence && verdict != checker::Verdict::valid) reporting.save_evidence(judged);
   if (reporting.compact) make_small(input.folder, verdict);
   write_reports(judged.results, judged.history, input.folder);
   if (reporting.tell) reporting.tell(judged);

@@ -48,8 +48,8 @@ TargetTestResult compare_with_example(const std::string& workload, const workloa
 TracedOutcome perform_once(ClientOptions options, const workloads::Operation& operation,
                            std::chrono::nanoseconds timeout) {
   std::vector<TracedRequest> requests;
-  options.trace = [&](std::string request, std::string response) {
-    requests.push_back({std::move(request), std::move(response)});
+  options.trace = [&](Exchange exchange) {
+    requests.push_back({std::move(exchange.request), std::move(exchange.response)});
   };
   boost::asio::io_context loop{1};
   const std::unique_ptr<Client> client = make_client(options, loop);

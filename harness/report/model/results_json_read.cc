@@ -9,6 +9,7 @@
 
 #include "checker/formats/event_fields.h"
 #include "harness/config/config_error.h"
+#include "harness/report/model/evidence_json.h"
 #include "harness/report/model/results_fields.h"
 #include "harness/report/model/results_json.h"
 
@@ -181,7 +182,28 @@ json::value parse(std::string_view text, const std::string& file) {
   throw ConfigError(fmt::format("{}:{}:{}: invalid JSON ({}); {}", file, line, column, wrong, cure));
 }
 
+template <typename T>
+T line_or_default(std::string_view line) {
+  try {
+    T fields;
+    JsonPlace(parse(line, ""), "", "").read(fields);
+    return fields;
+  } catch (const ConfigError&) {
+    return {};
+  }
+}
+
 }  // namespace
+
+std::optional<OperationExchanges> exchanges_from_json(std::string_view line) {
+  auto operation = line_or_default<OperationExchanges>(line);
+  return operation.events.empty() ? std::nullopt : std::optional(std::move(operation));
+}
+
+std::optional<NodeStart> node_start_from_json(std::string_view line) {
+  auto start = line_or_default<NodeStart>(line);
+  return start.command.empty() ? std::nullopt : std::optional(std::move(start));
+}
 
 Results results_from_json(std::string_view text, const std::string& file) {
   const json::value value = parse(text, file);

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "checker/formats/event_fields.h"
+#include "harness/report/model/evidence_json.h"
 #include "harness/report/model/results_fields.h"
 #include "harness/report/model/results_json.h"
 #include "harness/report/text/escape.h"
@@ -109,6 +110,14 @@ void print(const json::value& value, std::size_t indent, std::string& out) {
 }
 
 }  // namespace
+
+std::string to_json_line(const OperationExchanges& operation) {
+  return json::serialize(ToJson()(operation)) + "\n";
+}
+
+std::string to_json_line(const NodeStart& start) {
+  return json::serialize(ToJson()(start)) + "\n";
+}
 
 std::string to_json(const Results& results) {
   std::string out;

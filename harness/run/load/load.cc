@@ -20,7 +20,6 @@
 #include <utility>
 
 #include "harness/clients/classify.h"
-#include "harness/clients/retrying_client.h"
 #include "harness/config/client_abilities.h"
 #include "harness/http/pipelines.h"
 #include "harness/run/load/recorded_client.h"
@@ -57,8 +56,8 @@ std::size_t group_of(std::size_t slot, const LoadOptions& options) {
   return slot - slot / nodes % group_size * nodes;
 }
 
-std::unique_ptr<Client> make_load_client(std::size_t slot, const LoadOptions& options,
-                                         const std::shared_ptr<Pipelines>& pipelines, asio::io_context& io) {
+std::vector<ClientOptions> attempts_of_client(std::size_t slot, const LoadOptions& options,
+                                              const std::shared_ptr<Pipelines>& pipelines) {
   const std::size_t nodes = options.endpoints.size();
   const bool retries = options.behaviors.retry;
   std::vector<ClientOptions> attempts;
@@ -78,8 +77,7 @@ std::unique_ptr<Client> make_load_client(std::size_t slot, const LoadOptions& op
     if (attempt > 0) client.session += fmt::format("-retry{}", attempt);
     attempts.push_back(std::move(client));
   }
-  if (retries) return std::make_unique<RetryingClient>(attempts, io);
-  return make_client(attempts.front(), io);
+  return attempts;
 }
 
 // Draws when clients work and when they rest, from the begin of the load on.
@@ -162,8 +160,7 @@ Load::State::State(LoadOptions given, workloads::Generator& drawn_from, Recorder
     std::shared_ptr<Pipelines>& pipelines = groups[group_of(i, options)];
     if (!pipelines && (behaviors.pipeline || behaviors.abandon))
       pipelines = std::make_shared<Pipelines>(behaviors.abandon);
-    const std::string& node = options.endpoints[i % options.endpoints.size()].node;
-    clients.emplace_back(node, make_load_client(i, options, pipelines, io), recorder);
+    clients.emplace_back(attempts_of_client(i, options, pipelines), io, recorder);
     timers.emplace_back(io);
   }
 }

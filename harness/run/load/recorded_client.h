@@ -9,6 +9,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "checker/event.h"
 #include "harness/clients/client.h"
@@ -42,7 +43,8 @@ class ClientProcess {
 
 class RecordedClient {
  public:
-  RecordedClient(std::string node, std::unique_ptr<Client> client, Recorder& recorder);
+  // With several `attempts`, it retries (retrying_client.h).
+  RecordedClient(std::vector<ClientOptions> attempts, boost::asio::io_context& io, Recorder& recorder);
 
   // Returns the return event as it was recorded. Throws what the recorder throws. `process` and `operation` must live
   // until then.
@@ -52,6 +54,7 @@ class RecordedClient {
 
  private:
   std::string node_;
+  std::unique_ptr<OperationExchanges> traced_ = std::make_unique<OperationExchanges>();  // keeps its address in a move
   std::unique_ptr<Client> client_;
   Recorder& recorder_;
 };

@@ -26,7 +26,7 @@ constexpr std::size_t final_readers_per_node = 4;
 RecordedClient client_of(const AskOptions& options, const Endpoint& endpoint, asio::io_context& io,
                          Recorder& recorder) {
   const ClientOptions client{.client = options.client, .node = endpoint.node, .address = endpoint.address};
-  return {endpoint.node, make_client(client, io), recorder};
+  return {{client}, io, recorder};
 }
 
 asio::awaitable<void> pause(asio::steady_timer& timer) {

@@ -18,6 +18,7 @@
 #include "checker/formats/json/json_lines.h"
 #include "checker/streaming/retired_processes.h"
 #include "harness/cluster/secrets.h"
+#include "harness/run/record/exchange_log.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -58,6 +59,7 @@ struct Recorder::State {
   const std::filesystem::path file;
   const std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
   const os::Descriptor descriptor;
+  ExchangeLog exchanges;
 
   mutable std::mutex mutex;  // guards everything below, and the order of the file
   std::uint64_t events = 0;
@@ -141,6 +143,10 @@ std::chrono::nanoseconds Recorder::now() const {
 
 const std::filesystem::path& Recorder::file() const {
   return state_->file;
+}
+
+ExchangeLog& Recorder::exchanges() {
+  return state_->exchanges;
 }
 
 std::uint64_t Recorder::events() const {

@@ -4,7 +4,7 @@
 // record() returns. So a SIGKILL of the harness loses no event that was recorded. If the disk refuses (full), record()
 // throws std::system_error naming the file, and nothing that was recorded before is lost.
 //
-// The recorder keeps no events, so its memory does not grow with the run. history_source.h reads the file.
+// The recorder keeps no events, so its memory is bounded. history_source.h reads the file.
 
 #pragma once
 
@@ -17,6 +17,8 @@
 #include "checker/event.h"
 
 namespace ordeal::harness {
+
+class ExchangeLog;
 
 class Recorder {
  public:
@@ -38,6 +40,7 @@ class Recorder {
 
   std::uint64_t events() const;  // recorded so far; all of them are in the file
   const std::filesystem::path& file() const;
+  ExchangeLog& exchanges();  // of the recorded operations
 
  private:
   struct State;
