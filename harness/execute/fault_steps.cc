@@ -22,7 +22,9 @@ std::string evidence_summary(const nemesis::Evidence& evidence) {
 
 // A fault without effect proves nothing.
 StepOutcome require_effect(const nemesis::Evidence& evidence) {
-  return {evidence.effect ? StepEnd::passed : StepEnd::missed, evidence_summary(evidence)};
+  const std::string summary = evidence_summary(evidence);
+  if (evidence.effect) return passed(summary);
+  return {StepEnd::missed, "no effect was observed" + (summary.empty() ? "" : ": " + summary)};
 }
 
 // A step does all of its parts even if one fails, since a search continues. Its outcome is the first failure.

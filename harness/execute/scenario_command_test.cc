@@ -407,7 +407,7 @@ TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOn
 )";
   const EndedProgram directed = ordeal({"scenario", scenario("twice", steps)});
   EXPECT_EQ(directed.exit_code, 2) << directed.output;
-  EXPECT_THAT(directed.output, AllOf(HasSubstr("elected: N"), HasSubstr("no new leader was elected")));
+  EXPECT_THAT(directed.output, AllOf(HasSubstr("expected a new leader"), HasSubstr("reported being a new leader")));
   const EndedProgram explores = ordeal({"scenario", scenario("twice", steps + "exploratory: true\n")});
   EXPECT_EQ(explores.exit_code, 0) << explores.output;
 }
