@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/cluster/node_log.h"
+#include "harness/cluster/start_log.h"
 
 namespace ordeal::harness {
 
@@ -27,7 +28,8 @@ void AgentFiles::send_rest(const std::filesystem::path& file, const std::string&
 
 void AgentFiles::send_outputs() {
   const std::lock_guard lock(outputs_);
-  for (const char* name : {standard_output, standard_error}) send_rest(folder_ / name, "output", name, sent_[name]);
+  for (const char* name : {standard_output, standard_error, starts_file})
+    send_rest(folder_ / name, "output", name, sent_[name]);
 }
 
 void AgentFiles::send_data() {

@@ -24,6 +24,10 @@ std::string without_credentials(std::string_view text) {
   return result;
 }
 
+bool names_credential(const std::string& name) {
+  return without_credentials(name + "=x").ends_with('*');
+}
+
 std::string without_middle(std::string text, std::size_t limit) {
   if (text.size() <= limit) return text;
   text = redacted(text);

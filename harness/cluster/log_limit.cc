@@ -11,6 +11,7 @@
 
 #include "harness/cluster/node_log.h"
 #include "harness/cluster/secrets.h"
+#include "harness/cluster/start_log.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -161,6 +162,7 @@ void compact_logs(const std::filesystem::path& node_folder) {
     copy_trimmed_log(node_folder / name, node_folder / name);
     redact_file(node_folder / name);
   }
+  redact_file(node_folder / starts_file);
 }
 
 LogLimiter::LogLimiter(std::vector<std::filesystem::path> node_folders, AlarmMatcher alarms)

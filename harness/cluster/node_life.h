@@ -17,6 +17,7 @@
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/node_log.h"
 #include "harness/cluster/node_processes.h"
+#include "harness/cluster/start_log.h"
 #include "nemesis/inject/clock/node_clock.h"
 #include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/node_disk.h"
@@ -36,6 +37,7 @@ struct NodeProcesses::Node {
 
   const NodeDescription& description;
   NodeLog log;
+  StartLog start_log{description.folder};              // guarded by starting_
   std::unique_ptr<nemesis::NodeClock> clock;           // has its own lock, which is taken before mutex_
   std::optional<nemesis::CallListener> exec_listener;  // for `clock`, unless `disk` listens; guarded by starting_
   // Everything below is guarded by mutex_.

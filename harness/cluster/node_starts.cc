@@ -61,6 +61,7 @@ void NodeProcesses::launch_one(Node& node) {
                       .output = logs[0].get(),
                       .errors = logs[1].get()};
   program.arguments.insert(program.arguments.begin(), executable);
+  node.start_log.add(describe_start(target, variables, program.arguments), clock_(), other);
   program.environment[std::string(node_mark)] = description.folder.native();
   if (!description.sandbox.container) add_coverage_environment(description.folder, program.environment);
   if (controls_clocks_) program.at_first_instruction = [&](pid_t stopped) { node.clock->control(stopped); };

@@ -18,6 +18,7 @@
 #include "harness/cluster/packet_recorder.h"
 #include "harness/cluster/run_sampler.h"
 #include "harness/cluster/secrets.h"
+#include "harness/cluster/start_log.h"
 #include "harness/cluster/version.h"
 #include "harness/config/loopback_section.h"
 #include "harness/hosts/host_injector.h"
@@ -96,11 +97,12 @@ std::unique_ptr<nemesis::Injector> ClusterSession::make_injector() {
 
 bool ClusterSession::start() {
   const Plan& plan = options_.plan;
+  build_ = build_of(options_.target, options_.binary);
   recorder_.record(
       run_began_event({.seed = plan.seed.value(),
                        .started = utc_now(),
                        .command = options_.repeat_command,
-                       .build = build_of(options_.target, options_.binary),
+                       .build = build_,
                        .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now()}));
   const char* pcap = std::getenv(pcap_variable);
   const bool wants_pcap = pcap != nullptr && std::string_view(pcap) == "1";
@@ -215,6 +217,7 @@ void ClusterSession::stop() {
   }
   for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
   if (sampler_) sampler_->finish();
+  add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, build_.version);
   rethrow_failures();
 }
 

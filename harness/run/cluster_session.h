@@ -114,6 +114,7 @@ class ClusterSession {
   TargetControl control_;
   std::unique_ptr<RunSampler> sampler_;      // nullptr: the nodes run on hosts
   std::unique_ptr<PacketRecorder> packets_;  // nullptr: likewise, or not requested
+  Build build_;
   bool interruption_recorded_ = false;
   checker::Process next_process_ = 0;
   std::vector<Endpoint> recovered_;  // the nodes that served again after healing

@@ -31,7 +31,7 @@ int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>&
 
 struct Reporting {
   bool compact = false;  // keep only a small folder (small_folder.h)
-  // Called for a failed run, before the reports are written. May be empty.
+  // Called unless the run has passed, before the reports are written. May be empty.
   std::function<void(const Judgement&)> save_evidence{};
   // Called when the reports are written, to tell the user. May be empty.
   std::function<void(const Judgement&)> tell{};
