@@ -26,12 +26,13 @@ enum class CheckKind : std::uint8_t {
   growth,
   exercised,
   online,
+  assertions,
   operations
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(CheckKind::operations)> check_names = {
     "setup",      "complete", "steps",         "replies", "status",    "liveness", "availability",
-    "log-alarms", "exits",    "steady-leader", "growth",  "exercised", "online"};
+    "log-alarms", "exits",    "steady-leader", "growth",  "exercised", "online",   "assertions"};
 
 inline std::string check_name(CheckKind kind) {
   return std::string(check_names.at(static_cast<std::size_t>(kind)));

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/cluster/node_log.h"
+#include "harness/cluster/sdk_assertions.h"
 #include "harness/cluster/start_log.h"
 
 namespace ordeal::harness {
@@ -30,6 +31,7 @@ void AgentFiles::send_outputs() {
   const std::lock_guard lock(outputs_);
   for (const char* name : {standard_output, standard_error, starts_file})
     send_rest(folder_ / name, "output", name, sent_[name]);
+  for (const auto& file : sdk_output_files(folder_)) send_rest(file, "output", file.filename(), sent_[file.filename()]);
 }
 
 void AgentFiles::send_data() {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
@@ -78,6 +79,7 @@ Markup coverage(const Night& night) {
   return render("campaign.html#coverage", {{"workloads", fmt::to_string(fmt::join(night.workloads, ", "))},
                                            {"builds", builds},
                                            {"curves", curves},
+                                           {"assertions", assertion_table(night)},
                                            {"operations", counts_table(night.operations, "operation", "invoked", "ok")},
                                            {"faults", counts_table(night.faults, "fault", "injected", "took effect")}});
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
@@ -166,6 +167,7 @@ std::string failed_plans_markdown(const Night& night) {
 std::string coverage_markdown(const Night& night) {
   std::string text;
   for (const BehaviorCurve& curve : night.curves) text += fmt::format("- {}\n", curve_summary(curve));
+  if (const std::string summary = assertion_summary(night); !summary.empty()) text += "- " + summary + "\n";
   for (const BuildCoverage& build : night.code_coverage) {
     const std::string note = coverage_note(build);
     text += fmt::format("- Code of build {}: {}.{}\n", code(build.name), totals_text(build.totals),

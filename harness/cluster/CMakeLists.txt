@@ -5,7 +5,7 @@ ordeal_library(harness_cluster PART_OF harness_waiting
           protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
           crash_lines.cc log_limit.cc log_tail.cc log_template.cc log_time.cc packet_recorder.cc run_sampler.cc timed_log.cc
           node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc
-          evidence_redaction.cc start_log.cc
+          evidence_redaction.cc sdk_assertions.cc start_log.cc
           cluster_observer.cc node_probes.cc probe_cache.cc probe_result.cc process_table.cc
           leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
           target_control.cc reported_status.cc resource_usage.cc sha256.cc traffic_capture.cc version.cc

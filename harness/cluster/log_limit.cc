@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/cluster/node_log.h"
+#include "harness/cluster/sdk_assertions.h"
 #include "harness/cluster/secrets.h"
 #include "harness/cluster/start_log.h"
 #include "os/descriptor.h"
@@ -163,6 +164,7 @@ void compact_logs(const std::filesystem::path& node_folder) {
     redact_file(node_folder / name);
   }
   redact_file(node_folder / starts_file);
+  for (const std::filesystem::path& file : sdk_output_files(node_folder)) redact_file(file);
 }
 
 LogLimiter::LogLimiter(std::vector<std::filesystem::path> node_folders, AlarmMatcher alarms)

@@ -38,6 +38,7 @@ struct NodeProcesses::Node {
   const NodeDescription& description;
   NodeLog log;
   StartLog start_log{description.folder};              // guarded by starting_
+  int starts = 0;                                      // guarded by starting_
   std::unique_ptr<nemesis::NodeClock> clock;           // has its own lock, which is taken before mutex_
   std::optional<nemesis::CallListener> exec_listener;  // for `clock`, unless `disk` listens; guarded by starting_
   // Everything below is guarded by mutex_.

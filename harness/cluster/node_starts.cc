@@ -12,6 +12,7 @@
 #include "harness/cluster/launch.h"
 #include "harness/cluster/node_life.h"
 #include "harness/cluster/process_table.h"
+#include "harness/cluster/sdk_assertions.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -62,6 +63,7 @@ void NodeProcesses::launch_one(Node& node) {
                       .errors = logs[1].get()};
   program.arguments.insert(program.arguments.begin(), executable);
   node.start_log.add(describe_start(target, variables, program.arguments), clock_(), other);
+  program.environment.emplace(sdk_output_variable, sdk_output_file(description.folder, ++node.starts));
   program.environment[std::string(node_mark)] = description.folder.native();
   if (!description.sandbox.container) add_coverage_environment(description.folder, program.environment);
   if (controls_clocks_) program.at_first_instruction = [&](pid_t stopped) { node.clock->control(stopped); };

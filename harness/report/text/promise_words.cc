@@ -11,7 +11,7 @@ namespace ordeal::harness {
 
 std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Words, 17> table = {{
+  constexpr std::array<Words, 18> table = {{
       {"linearizable",
        "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
@@ -30,6 +30,7 @@ std::string promise_words(std::string_view check) {
       {"liveness", "Every node serves requests again after all faults are healed."},
       {"availability", "Writes succeed whenever a majority of nodes is running and connected."},
       {"log-alarms", "No node logs a crash or data corruption."},
+      {"assertions", "The assertions in the code of the target hold."},
       {"exits", "No node exits unexpectedly."},
       {"steady-leader", "A healthy leader is not deposed."},
       {"steps", "Every step of the scenario has the expected result."},

@@ -29,6 +29,7 @@
 #include "harness/run/verdict/log_finding.h"
 #include "harness/run/verdict/run_checks.h"
 #include "harness/run/verdict/run_coverage.h"
+#include "harness/run/verdict/sdk_finding.h"
 
 namespace ordeal::harness {
 namespace {
@@ -109,6 +110,7 @@ class FinalCheck {
     }
     results.coverage = coverage_of_run(coverage_.judged(), is_scenario() ? nullptr : &plan_, input_.target,
                                        results.load_ended - results.load_began);
+    check_assertions();
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
     permit_data_loss(stages_, results.findings);
     results.suspects = find_suspects(results, out_.history, status_.conflict(), input_.folder.history());
@@ -190,6 +192,12 @@ class FinalCheck {
     const auto logs = [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; };
     if (is_enabled(CheckKind::log_alarms)) add_result(checker::guarded_result(check_name(CheckKind::log_alarms), logs));
     add(judge_exits(out_.results.exits));
+  }
+
+  void check_assertions() {
+    const SdkAssertions assertions = read_sdk_assertions(input_.folder.path());
+    if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
+    add_sdk_coverage(assertions, out_.results.coverage);
   }
 
   void check_load() {

@@ -1,0 +1,43 @@
+// Reads the assertions that a program with the Antithesis SDK writes to the file in ANTITHESIS_SDK_LOCAL_OUTPUT. Any
+// thread.
+//
+// The SDK truncates its file, so each start of a node gets a new one. The files are beside the node's logs: disk faults
+// do not reach them, and a container sees them. The SDK reports each assertion when it is declared (in instrumented
+// builds), when it first holds, and when it first fails.
+
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace ordeal::harness {
+
+inline constexpr const char* sdk_output_variable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+
+std::filesystem::path sdk_output_file(const std::filesystem::path& node_folder, int start);
+std::vector<std::filesystem::path> sdk_output_files(const std::filesystem::path& node_folder);  // oldest first
+
+struct FailedSdkAssertion {
+  std::string node, message;
+  bool is_unreachable = false;  // otherwise it should always hold
+  std::string source{};         // "raft.go:41"; may be empty
+  std::string details{};        // JSON; may be empty
+  std::string place{};          // "nodes/n1/antithesis-1.jsonl:7"
+};
+
+// The texts are printable and redacted.
+struct SdkAssertions {
+  bool is_used = false;
+  std::vector<FailedSdkAssertion> failures{};  // the first 20 of each node
+  // The first 2,000 assertions that a test should satisfy, by message, and how often they were reported as satisfied.
+  std::map<std::string, std::uint64_t> goals{};
+  std::uint64_t malformed_lines = 0;  // a last line that a kill has cut short does not count
+  std::vector<std::string> unread{};  // files that exceed `max_bytes` together, or have a line of more than 16 MiB
+};
+
+SdkAssertions read_sdk_assertions(const std::filesystem::path& run, std::uint64_t max_bytes = 1 << 30);
+
+}  // namespace ordeal::harness
