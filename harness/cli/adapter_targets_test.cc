@@ -36,6 +36,7 @@ command: ["${binary}", "--id=${id}", "--cluster=${members}", "--client-address=$
 member: ${id}=${ip}:7100
 ready: {http: "http://${ip}:8100/status"}
 client: adapter
+pipelining: true
 endpoint: ${ip}:8100
 adapter: [python3, )" TEST_ADAPTER + words + "]\n");
     const std::string usual = "name: adapted\nnodes: 1\nduration: 2s\nseed: 1\nchecks: [linearizable, liveness]\n";
@@ -68,6 +69,15 @@ TEST_F(OnAdapterTargets, AnImpossibleReplyEndsTheRunWithAFindingAlsoWithinAnOper
     EXPECT_THAT(results.findings.at(0).summary, HasSubstr("n1 sent an impossible response to "));
     EXPECT_THAT(results.findings.at(0).summary, HasSubstr("the reply was for key <other>\\x1b"));
   }
+}
+
+TEST_F(OnAdapterTargets, ClientsCanPipelineButNotAbandon) {
+  const std::string plan = plan_with_adapter(", alone, crosstalk");
+  ordeal({"run", plan, "--store", store(), "--set", "client-behaviors=[pipeline]"});
+  EXPECT_THAT(text_of(fs::path(store()) / "latest/exchanges.jsonl"), HasSubstr("pipeline"));
+  const EndedProgram rejected = ordeal({"run", plan, "--store", store(), "--set", "client-behaviors=[abandon]"});
+  EXPECT_EQ(rejected.exit_code, 254);
+  EXPECT_THAT(rejected.output, HasSubstr("does not support abandon"));
 }
 
 TEST_F(OnAdapterTargets, AnAdapterThatCannotServeIsRefusedBeforeARunBegins) {

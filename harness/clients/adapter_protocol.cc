@@ -177,6 +177,7 @@ std::string call_line(std::int64_t id, const AdapterPlace& place, const workload
                     {"f", operation.adapter_name()},
                     {"key", operation.key},
                     {"timeout", std::chrono::ceil<std::chrono::milliseconds>(timeout).count()}};
+  if (place.pipeline > 0) call["pipeline"] = place.pipeline;
   if (place.value_bytes > 0) call["bytes"] = place.value_bytes;
   if (operation.f == "read") {
     call["read"] = place.read_mode;

@@ -38,6 +38,7 @@ struct AdapterPlace {
   std::string endpoint;           // "10.77.0.2:6379"
   std::string read_mode;          // "linearizable"
   std::uint64_t value_bytes = 0;  // see ClientOptions
+  int pipeline = 0;               // requests with the same number share a connection; 0: none
 };
 
 // The answer to one call.

@@ -7,6 +7,7 @@
 #include "harness/clients/raftd_client.h"
 #include "harness/clients/redirected_client.h"
 #include "harness/clients/templated_client.h"
+#include "harness/http/pipelines.h"
 
 namespace ordeal::harness {
 
@@ -21,12 +22,14 @@ std::unique_ptr<Client> make_one(const ClientOptions& options, boost::asio::io_c
     case ClientKind::templated:
       return std::make_unique<TemplatedClient>(options, io);
     case ClientKind::adapter:
-      return std::make_unique<AdapterClient>(options.client.running,
-                                             AdapterPlace{.node = options.node,
-                                                          .endpoint = options.address,
-                                                          .read_mode = options.read_mode,
-                                                          .value_bytes = options.value_bytes},
-                                             options.trace);
+      return std::make_unique<AdapterClient>(
+          options.client.running,
+          AdapterPlace{.node = options.node,
+                       .endpoint = options.address,
+                       .read_mode = options.read_mode,
+                       .value_bytes = options.value_bytes,
+                       .pipeline = options.pipelines ? options.pipelines->number() : 0},
+          options.trace);
   }
   assert(false);
   return nullptr;

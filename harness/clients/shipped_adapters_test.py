@@ -69,6 +69,32 @@ class Redis(unittest.TestCase):
                                       (CAS, b"$-1\r\n", "info foreign-reply impossible")]:
             self.assertEqual(outcome("redis.py", call, [master, reply]), expected, (call, reply))
 
+    def test_pipelined_requests_share_a_connection_and_are_indeterminate_if_it_ends(self) -> None:
+        def serve(sentinel: socket.socket, port: int) -> None:
+            with sentinel.accept()[0] as connection:
+                while connection.recv(65536):
+                    connection.sendall(b"*2\r\n$9\r\n127.0.0.1\r\n$5\r\n%05d\r\n" % port)
+
+        with socket.create_server(("127.0.0.1", 0)) as sentinel, socket.create_server(("127.0.0.1", 0)) as master, \
+                subprocess.Popen([sys.executable, ADAPTERS / "redis.py"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                 text=True) as process:
+            assert process.stdout
+            threading.Thread(target=serve, args=(sentinel, master.getsockname()[1]), daemon=True).start()
+            process.stdout.readline()  # the handshake
+            shared = {"endpoint": f"127.0.0.1:{sentinel.getsockname()[1]}", "key": "7", "timeout": 20000, "pipeline": 1}
+            for _ in range(2):  # the second round needs a new connection
+                for number, call in enumerate([READ, WRITE, READ, WRITE, WRITE]):
+                    print(json.dumps({"id": number, **shared, **call}), file=process.stdin, flush=True)
+                    if number == 0:
+                        connection = master.accept()[0]
+                    connection.recv(65536)
+                with connection:
+                    connection.sendall(b"$1\r\n1\r\n-READONLY\r\n$1\r\n3\r\n")
+                answers = sorted((json.loads(process.stdout.readline()) for _ in range(5)), key=lambda one: one["id"])
+                self.assertEqual([summary(one) for one in answers],
+                                 ["ok 1", "fail READONLY", "ok 3", "info closed", "info closed"])
+                self.assertTrue(answers[2]["trace"].endswith(r": $1\r\n3\r\n"), answers[2])
+
 
 class ZooKeeper(unittest.TestCase):
     def test_a_reply_with_another_xid_is_impossible(self) -> None:

@@ -78,8 +78,7 @@ void read_sizes(const Setting& setting, Target& target) {
 
 bool matches_responses_by_position(const ClientSpec& client) {
   const ClientTemplates& templates = client.templates;
-  return client.kind != ClientKind::adapter && templates.protocol != Protocol::grpc &&
-         templates.protocol != Protocol::cli && !templates.reconnect;
+  return templates.protocol != Protocol::grpc && templates.protocol != Protocol::cli && !templates.reconnect;
 }
 
 void read_growth(const Setting& setting, GrowthAllowance& growth) {

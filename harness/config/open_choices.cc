@@ -115,7 +115,8 @@ void draw_workload(Plan& plan, const Target& target) {
   // Each behavior also hides some bugs: a retry hides a write that is applied although it failed, for example.
   const auto sometimes = [&](bool is_possible) { return is_possible && draw.below(3) == 0; };
   const bool pipelining = target.client.pipelining;
-  if (!plan.behaviors) plan.behaviors = {sometimes(true), sometimes(pipelining), sometimes(pipelining)};
+  const bool can_abandon = pipelining && target.client.kind != ClientKind::adapter;
+  if (!plan.behaviors) plan.behaviors = {sometimes(true), sometimes(pipelining), sometimes(can_abandon)};
   if (std::erase(plan.checks, placeholder) > 0) {
     const std::vector<std::string> own = workloads::own_checks_of(plan.workload);
     plan.checks.insert(plan.checks.begin(), own.begin(), own.end());

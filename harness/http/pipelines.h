@@ -14,6 +14,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <functional>
@@ -39,6 +40,9 @@ class Pipelines {
   Pipelines(const Pipelines&) = delete;
   Pipelines& operator=(const Pipelines&) = delete;
 
+  // Unique in the process. An adapter has its own connections, and needs only to know which clients share them.
+  int number() const { return number_; }
+
   // `peer` only supplies the address and the TLS settings. `timeout` covers connecting, sending and receiving.
   boost::asio::awaitable<HttpAnswer> exchange(const Transport& peer, std::string bytes,
                                               std::chrono::nanoseconds timeout, ReadResponse read);
@@ -49,6 +53,8 @@ class Pipelines {
 
   bool abandons_next(std::chrono::steady_clock::time_point now);
 
+  static inline std::atomic<int> last_number_ = 0;
+  const int number_ = ++last_number_;
   const bool abandons_;
   int requests_since_abandon_ = 0;
   std::chrono::steady_clock::time_point next_abandon_;
