@@ -6,7 +6,7 @@ target_include_directories(harness_markup SYSTEM PRIVATE ${MUSTACHE_INCLUDE_DIR}
 target_compile_options(harness_markup PRIVATE ${quick_to_compile})
 target_link_libraries(harness_markup PRIVATE fmt::fmt)
 precompile_headers(harness_markup standard_headers)
-set(templates campaign.html drawing.svg explorer.js junit.xml page.html report.html serve.html style.css)
+set(templates campaign.html drawing.svg evidence.html explorer.js junit.xml page.html report.html serve.html style.css)
 list(TRANSFORM templates PREPEND html/templates/)
 ordeal_embed(harness_markup ${templates} ../cluster/protocols/grpc_gateway.py)
 
@@ -20,6 +20,8 @@ ordeal_library(harness_report PART_OF harness_waiting
     diagnosis/crash_signature.cc
     text/coverage_words.cc
     text/escape.cc
+    html/evidence_html.cc
+    text/evidence_text.cc
     html/fault_lanes.cc
     model/fault_spans.cc
     model/inferred_leader.cc

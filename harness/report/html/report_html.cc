@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/http/url.h"
+#include "harness/report/html/evidence_html.h"
 #include "harness/report/html/log_tables.h"
 #include "harness/report/html/operation_explorer.h"
 #include "harness/report/html/run_chart.h"
@@ -303,6 +304,8 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
                               {"frozen", frozen_table(results, links)},
                               {"exits", exit_table(results.exits, links)},
                               {"nodes", node_list(results, history, links)},
+                              {"exchanges", exchanges_section(links.exchanges, results)},
+                              {"configuration", configuration_section(links.starts)},
                               {"command", results.repeat_command},
                               {"plan_yaml", elided(links.plan_yaml, longest_plan)},
                               {"results", links.results},

@@ -11,8 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/model/exchange.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/log_line.h"
+#include "harness/report/model/node_start.h"
 #include "harness/report/model/results.h"
 #include "harness/report/model/run_samples.h"
 
@@ -33,6 +35,8 @@ struct ReportLinks {
   RunSamples samples = {};
   std::string pcap = {};
   checker::History operations = {};  // to be looked at one by one: operation_window.h
+  std::vector<OperationExchanges> exchanges{};
+  std::vector<NodeStart> starts{};
 };
 
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links);

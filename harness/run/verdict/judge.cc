@@ -14,6 +14,7 @@
 #include "checker/pipeline/other_keys.h"
 #include "harness/check/machine.h"
 #include "harness/cluster/crash_lines.h"
+#include "harness/cluster/start_log.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/config/reserved_keys.h"
 #include "harness/report/diagnosis/fingerprint.h"
@@ -21,6 +22,7 @@
 #include "harness/report/junit.h"
 #include "harness/report/model/operation_window.h"
 #include "harness/report/model/results_json.h"
+#include "harness/run/directory/exchanges_file.h"
 #include "harness/run/verdict/check_of_load.h"
 #include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/find_suspects.h"
@@ -262,6 +264,8 @@ void write_reports(const Results& results, const HistoryDigest& history, const R
   write_file(folder.results(), to_json(results));
   write_file(folder.junit(), to_junit(results));
   ReportLinks links;
+  links.exchanges = load_exchanges(folder.path());
+  links.starts = load_starts(folder.path());
   links.plan_yaml = read_file(folder.plan());
   links.history = folder.history().filename().string();
   for (std::string* link : {&links.schedule, &links.history, &links.log, &links.nodes}) {
