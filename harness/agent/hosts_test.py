@@ -39,6 +39,13 @@ nemesis:
   faults: [kill, pause, {partition: {kinds: [isolate-one, isolate-leader]}}, {packets: {kinds: [delay, loss]}}]
 """
 
+WITH_SDK = """
+extends: raftd
+files: {said: '{"antithesis_assert":{"assert_type":"reachability","hit":true,"must_hit":true,"message":"started"}}'}
+command: [sh, -c, 'cp said "$ANTITHESIS_SDK_LOCAL_OUTPUT"; exec "$@"', sh, "${binary}", "--id=${id}",
+          "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
+"""
+
 # A plan whose faults need no root.
 OF_A_GUEST = """
 name: of-a-guest
@@ -276,8 +283,11 @@ class NodesOnHosts(unittest.TestCase):
         return ordeal
 
     def test_a_plan_of_one_machine_gives_its_verdict_on_hosts(self) -> None:
-        self.assertEqual(self.start(PLAN).wait(), 0, self.printed())
+        (self.folder / "sdk.yaml").write_text(WITH_SDK)
+        self.assertEqual(self.start(PLAN, "--target", "./sdk.yaml").wait(), 0, self.printed())
         results = json.loads((self.folder / "run/results.json").read_text())
+        self.assertEqual(results["coverage"]["situations"][-1]["name"], "assertion: started")
+        self.assertIn("--id=2", (self.folder / "run/nodes/n2/starts.jsonl").read_text())
         self.assertEqual(results["verdict"], "valid")
         for node in ("n1", "n2", "n3"):
             self.assertIn("--- ordeal: starting", (self.folder / f"run/nodes/{node}/stderr.log").read_text())
@@ -322,7 +332,7 @@ steps:
         self.assertEqual(ordeal.wait(), 2, self.printed())
         self.assertIn("is the leader (inferred from traffic)", self.printed())
         self.assertIn("inferred from network traffic", self.printed())
-        self.assertRegex(self.printed(), "(?s)line 9.*received no packet")
+        self.assertRegex(self.printed(), r"(?s)received no packet.*line\s+9")
 
     def test_members_change_clients_are_cut_off_and_faults_wait_for_calls_and_packets(self) -> None:
         targets = ["raftd"] + (["etcd"] if shutil.which("etcd") else [])

@@ -46,7 +46,7 @@ TEST_F(RunEvidence, IncludesAnAssertionThatFailedBeforeAPowerFailure) {
 say() { echo "{\"antithesis_assert\":{\"hit\":true,\"must_hit\":true,\"condition\":false,$1}}"; }
 say '"assert_type":"sometimes","message":"a snapshot is sent"' > "$ANTITHESIS_SDK_LOCAL_OUTPUT"
 mkdir started && say '"assert_type":"always","message":"Terms grow"' >> "$ANTITHESIS_SDK_LOCAL_OUTPUT")",
-                                    "{invoke: {at: n1, delete: true}}, {power-failure: {nodes: n1, duration: 10ms}}");
+                                    "{invoke: {at: n1, write: nil}}, {power-failure: {nodes: n1, duration: 10ms}}");
   EXPECT_EQ(run.exit_code, 1) << run.out << run.err;
   EXPECT_TRUE(has_parts(stored("results.json"), {"n1 failed the assertion", "assertions/terms-grow/"}));
   EXPECT_TRUE(has_parts(stored("report.html"), {"assertion: a snapshot is sent", "never satisfied"}));

@@ -41,6 +41,7 @@ TEST(SdkAssertionCheck, FailsOnlyForAFalseAlwaysOrAReachedUnreachable) {
                {sdk_line("reachability", true, false, true), Verdict::valid, 0},
                {sdk_line("reachability", true, true, true), Verdict::valid, 1},
                {sdk_line("reachability", false, false, false), Verdict::valid},
+               {sdk_line("reachability", false, true, true), Verdict::invalid},  // from the Python SDK
                {sdk_line("reachability", false, true, false), Verdict::invalid}};
   for (const auto& [line, verdict, hits] : table) {
     const SdkAssertions found = assertions_in(line);
