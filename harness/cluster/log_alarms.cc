@@ -177,6 +177,9 @@ std::size_t AlarmMatcher::overlap() const {
 }
 
 std::size_t AlarmMatcher::find(std::string_view piece, bool continues_line) const {
+  // The Antithesis SDK for Python prints this only because ordeal asks for its output, and "Assertion" is a usual
+  // alarm.
+  if (piece.starts_with("Assertion output will be sent to: ")) return std::string_view::npos;
   std::size_t first = std::string_view::npos;
   for (const std::string& alarm : alarms_) first = std::min(first, find_outside_paths(piece, alarm));
   const re2::StringPiece text(piece.data(), piece.size());

@@ -26,7 +26,7 @@ TEST(LogAlarms, EveryLineThatHoldsAnAlarmIsFoundInTheOrderOfNodeFileAndLine) {
   run.write("nodes/n10/stderr.log", "panic: ten");
   run.write("nodes/n2/stdout.log", "fine\nan Assertion, and panic: too\n");
   run.write("nodes/n2/stderr.log", "\n\npanic: two\nPANIC: \npanic : \n");
-  run.write("nodes/n3/stdout.log", "fine\n");
+  run.write("nodes/n3/stdout.log", "fine\nAssertion output will be sent to: \"antithesis-1.jsonl\"\n");
   run.write("nodes/n3/data/stderr.log", "panic: not a log\n");
   EXPECT_THAT(scan_logs(run.path(), alarms),
               ElementsAre(LogAlarm{"n2", "nodes/n2/stderr.log", 3, "panic: two"},
