@@ -5,12 +5,17 @@
 
 #include <algorithm>
 #include <fstream>
+#include <set>
+#include <sstream>
 
 #include "harness/bundle/plain_steps.h"
 #include "harness/campaign/reproducer.h"
+#include "harness/cluster/start_log.h"
 #include "harness/generate/from_plan.h"
 #include "harness/report/model/fault_spans.h"
+#include "harness/report/text/evidence_text.h"
 #include "harness/report/text/quantities.h"
+#include "harness/run/directory/exchanges_file.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/script/scenario.h"
@@ -136,12 +141,51 @@ IssueExcerpt crash_excerpt(const Results& results, const RunFolder& folder) {
           crashes[0].last_lines};
 }
 
+// For a run directory without starts.jsonl.
 IssueExcerpt first_command_line(const RunFolder& folder) {
   std::ifstream log(folder.path() / "nodes/n1/stderr.log");
   std::string line, command;
   std::getline(log, line);
   if (!re2::RE2::PartialMatch(line, "^--- ordeal: starting [^:]*: (.*)", &command)) return {};
   return {"Command line of n1", {command}};
+}
+
+IssueExcerpt excerpt_of_text(const std::string& caption, const std::string& text) {
+  IssueExcerpt excerpt{caption, {}};
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) excerpt.lines.push_back(line);
+  return excerpt;
+}
+
+std::vector<IssueExcerpt> evidence_excerpts(const Results& results, const RunFolder& folder) {
+  constexpr std::size_t max_operations = 6;
+  const checker::Finding& finding = reported_finding(results);
+  std::vector<OperationExchanges> operations = load_exchanges(folder.path());
+  const auto is_reported = [&](std::uint64_t event) -> bool {
+    if (finding.witness) return std::ranges::count(finding.witness->operations, event, &checker::Event::index) > 0;
+    return re2::RE2::PartialMatch(finding.summary, re2::RE2(fmt::format(R"(\bevents? {}\b)", event)));
+  };
+  std::erase_if(operations,
+                [&](const OperationExchanges& one) { return std::ranges::none_of(one.events, is_reported); });
+  std::vector<IssueExcerpt> excerpts{crash_excerpt(results, folder)};
+  for (const OperationTranscript& transcript : transcripts_of(operations, results, max_operations))
+    excerpts.push_back(excerpt_of_text("Requests and responses of " + transcript.title, transcript.text));
+  return excerpts;
+}
+
+// Each node's first start in each version. Nodes have similar files, so only those of the first are quoted.
+std::vector<IssueExcerpt> configuration_excerpts(const RunFolder& folder) {
+  constexpr std::size_t max_starts = 10;
+  const std::vector<NodeStart> starts = load_starts(folder.path());
+  if (starts.empty()) return {first_command_line(folder)};
+  std::vector<IssueExcerpt> excerpts;
+  std::set<std::pair<std::string, bool>> shown;
+  for (const NodeStart& start : starts) {
+    if (shown.size() < max_starts && shown.emplace(start.node, start.upgraded).second)
+      excerpts.push_back(excerpt_of_text("Command line of " + start_title(start), start_text(start)));
+  }
+  for (const auto& [path, text] : starts.front().files) excerpts.push_back(excerpt_of_text(path, text));
+  return excerpts;
 }
 
 }  // namespace
@@ -152,8 +196,8 @@ Issue read_issue(const RunFolder& folder) {
   return {.results = results,
           .steps = issue_steps(test, folder),
           .shrunk = test.shrunk,
-          .evidence = {crash_excerpt(results, folder)},
-          .configuration = {first_command_line(folder)},
+          .evidence = evidence_excerpts(results, folder),
+          .configuration = configuration_excerpts(folder),
           .rates = repeat_rates(folder)};
 }
 

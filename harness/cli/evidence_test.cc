@@ -39,6 +39,8 @@ TEST_F(RunEvidence, OfAStaleReadIsInTheReportAlsoAfterANewCheck) {
   EXPECT_TRUE(
       has_parts(page, {"Node configuration", "version 7.1", "MODE=of n2", "--id=2", "limit &lt;5&gt;", "id is 2"}));
   EXPECT_FALSE(contains(page + stored("nodes/n1/starts.jsonl"), "hunter2"));
+  EXPECT_TRUE(
+      has_parts(ordeal({"report", "store/latest", "--bundle"}).out, {"< HTTP 404", "Command line of n2", "id is 1"}));
 }
 
 TEST_F(RunEvidence, IncludesAnAssertionThatFailedBeforeAPowerFailure) {

@@ -1,7 +1,6 @@
 #include "harness/cluster/start_log.h"
 
 #include <algorithm>
-#include <boost/algorithm/string/replace.hpp>
 #include <fstream>
 #include <set>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "harness/cluster/node_description.h"
 #include "harness/cluster/secrets.h"
 #include "harness/cluster/version.h"
+#include "harness/config/shell_word.h"
 #include "harness/report/model/evidence_json.h"
 #include "os/descriptor.h"
 
@@ -20,11 +20,8 @@ namespace fs = std::filesystem;
 
 // Of --name=value only the value is quoted, so that without_credentials() finds its end.
 std::string quoted_start_argument(const std::string& argument) {
-  const std::size_t special =
-      argument.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=/.,:@%");
-  if (special == std::string::npos && !argument.empty()) return argument;
-  const std::size_t value = argument.substr(0, special).find('=') + 1;
-  return argument.substr(0, value) + "'" + boost::replace_all_copy(argument.substr(value), "'", R"('\'')") + "'";
+  const std::string name = argument.substr(0, argument.find('=') + 1);
+  return shell_word(name) == name ? name + shell_word(argument.substr(name.size())) : shell_word(argument);
 }
 
 std::vector<fs::path> configuration_paths(const Target& target, const NodeVariables& variables,
