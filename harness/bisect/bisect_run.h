@@ -10,8 +10,8 @@
 
 #include "harness/batch/run_batch.h"
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/rate.h"
 #include "harness/campaign/reproducer.h"
+#include "harness/report/model/rate.h"
 
 namespace ordeal::harness {
 

@@ -5,7 +5,7 @@
 
 #pragma once
 
-#include "harness/campaign/rate.h"
+#include "harness/report/model/rate.h"
 
 namespace ordeal::harness {
 

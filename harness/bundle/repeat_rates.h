@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/rate.h"
+#include "harness/report/model/rate.h"
 #include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {

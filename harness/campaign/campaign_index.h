@@ -15,7 +15,7 @@
 #include "harness/campaign/database.h"
 #include "harness/campaign/known_failures.h"
 #include "harness/campaign/problem.h"
-#include "harness/campaign/rate.h"
+#include "harness/report/model/rate.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/behaviors.h"
 

@@ -15,6 +15,7 @@ ordeal_library(harness_report PART_OF harness_waiting
   SOURCES
     html/chart_frame.cc
     diagnosis/clues.cc
+    model/rate.cc
     comparison.cc
     diagnosis/crash_report.cc
     diagnosis/crash_signature.cc
@@ -77,6 +78,7 @@ endif()
 ordeal_test(harness_report_test
   SOURCES
     diagnosis/clues_test.cc
+    model/rate_test.cc
     comparison_test.cc
     diagnosis/crash_signature_test.cc
     text/escape_test.cc

@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/campaign/rate.h"
+#include "harness/report/model/rate.h"
 #include "harness/script/script.h"
 
 namespace ordeal::harness {

@@ -10,8 +10,8 @@
 #include <string>
 
 #include "harness/batch/run_batch.h"
-#include "harness/campaign/rate.h"
 #include "harness/campaign/recorded_run.h"
+#include "harness/report/model/rate.h"
 
 namespace ordeal::harness {
 

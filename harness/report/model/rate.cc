@@ -1,4 +1,4 @@
-#include "harness/campaign/rate.h"
+#include "harness/report/model/rate.h"
 
 #include <fmt/format.h>
 
