@@ -109,7 +109,11 @@ void Generator::heal_everything() {
 void Generator::corrupt_bare_majority() {
   const bool is_offered =
       !target_.corruptible.empty() && why_excluded(nemesis::FaultSpec{nemesis::CorruptFileSpec{}}, target_).empty();
-  if (!is_offered || !profile_.has_disk_faults || largest_minority() == 0 || one_in(3)) return;
+  if (!is_offered || largest_minority() == 0) return;
+  // Most scripts with disk faults compact their log at once, so some others have to corrupt a long log.
+  const bool keeps_log =
+      !profile_.settings.knobs.contains("snapshots") && profile_.transfer_time == 0ms && profile_.has(Failure::kill);
+  if (profile_.has_disk_faults ? one_in(3) : !keeps_log || !one_in(4)) return;
   const auto [behind, loyal] = split(shuffled(followers()), largest_minority());
   const auto [survivor, others] = split(joined(loyal, {leader_}), 1);
   const Heal partition = fail(behind, Failure::partition).fault;

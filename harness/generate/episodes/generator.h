@@ -56,7 +56,7 @@ class Generator : Builder {
   void episode(Activity first);
   void prepare(Activity activity);
   void fall_behind(Activity recovery);
-  void diverge();
+  void diverge(Activity recovery = Activity::truncation);
   void reelect();
   void move_leadership(const std::string& successor);
   void replace_leader(std::optional<milliseconds> within = {});

@@ -38,6 +38,8 @@ void Generator::prepare(Activity activity) {
   const bool changes_leader = activity == election || activity == leadership_transfer || activity == truncation;
   if (one_in(changes_leader ? 3 : 10)) reelect();
   if (activity == truncation) return diverge();
+  if (activity == snapshot_transfer && profile_.scale.batch_bytes <= large_transfer && one_in(2))
+    return diverge(activity);
   if (activity == catch_up || activity == snapshot_transfer) return fall_behind(activity);
   if (activity == election || activity == leadership_transfer ? !one_in(4) : one_in(2)) return;
   one_in(3) ? diverge() : fall_behind(catch_up);
@@ -59,19 +61,25 @@ void Generator::fall_behind(Activity recovery) {
 }
 
 // The leader is left with a minority, and accepts requests that must never take effect. The others continue.
-void Generator::diverge() {
+void Generator::diverge(Activity recovery) {
   const std::string old = suspect_ = leader_;
   const Names loyal = split(shuffled(followers()), one_in(3) ? 0 : largest_minority() - 1).first;
   absences_.push_back(fail(joined(joined({old}, loyal), learners_), Failure::partition));
-  absences_.back().recovery = Activity::truncation;
+  absences_.back().recovery = recovery;
   maybe_jump_clocks({old});
   if (profile_.changes_members && one_in(2)) attempt_removals(old, present());
   send(old, Op::write, fresh_key());
-  add(doomed_batch());
+  script::Bulk doomed = doomed_batch();
+  const bool needs_snapshot = recovery == Activity::snapshot_transfer;
+  if (needs_snapshot && doomed.bytes == 0) doomed.count = doomed.concurrency = log_uniform(random_, 64, 256);
+  add(doomed);
   replace_leader(attempts_.empty() ? std::nullopt : std::optional(timeouts(400)));
   script::Bulk replacements = batch(/*is_large=*/false);
   if (!one_in(4)) replacements.count = up_to(8);  // usually fewer than the old leader has
+  if (needs_snapshot) replacements.count = log_uniform(random_, 8, 64);
   add(replacements);
+  // Otherwise the entries that wait in its connections would repair its log before a snapshot does.
+  if (needs_snapshot && profile_.has(Failure::kill)) heal(kill({old}));
 }
 
 // The leader loses its office and regains it without a restart, so it must discard what it knew as a leader. Messages
