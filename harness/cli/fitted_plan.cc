@@ -95,6 +95,8 @@ FittedPlan fitted_plan(const std::filesystem::path& file, const std::vector<std:
   if (is_on_another && !sets(overrides, "nemesis.faults")) leave_out_excluded_faults(plan, target.target, file);
   if (const std::string why = why_unsupported_size(plan.nodes, plan.spares, target.target); !why.empty())
     throw ConfigError(fmt::format("{}: nodes: {}", quotable_path(file), why));
+  if (plan.pin == pin_to_leader && !target.target.leader)
+    throw ConfigError(fmt::format("{}: `pin: leader` needs `leader` in the target file", quotable_path(file)));
   if (const std::string why = why_behaviors_unsupported(plan.behaviors, target.target); !why.empty())
     throw ConfigError(fmt::format("{}: {}", quotable_path(file), why));
   require_abilities(plan.nemesis, target.target, file);

@@ -38,7 +38,8 @@ constexpr Key keys[] = {
     {"timeout",
      "Request timeout; a range such as 100ms..3s gives each client its own. If unset, it grows to outlast the plan's "
      "longest pause, up to 10s"},
-    {"pin", "Send all requests to this node instead of spreading the clients across all nodes"},
+    {"pin",
+     "Send all requests to this node, or with `leader` to the nodes that claim to lead, instead of to all nodes"},
     {"workload.name", "Workload from `ordeal list workloads`, or `any` to let the seed choose"},
     {"nemesis.interval",
      "Mean time between fault injections; a fault also waits while `max-concurrent` others are active"},

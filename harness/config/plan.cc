@@ -205,7 +205,7 @@ void read_load(const Section& section, Plan& plan) {
   const auto pin = section.find("pin");
   // null or an empty text: the clients are spread over all nodes.
   const bool spread = !pin || pin->node.kind == YamlNode::Kind::null || is_the_word(*pin, "");
-  if (!spread) plan.pin = node_of(*pin, plan.nodes);
+  if (!spread) plan.pin = is_the_word(*pin, pin_to_leader) ? pin_to_leader : node_of(*pin, plan.nodes);
   if (const auto workload = section.find("workload")) {
     plan.any_workload = is_any_workload(*workload);
     if (!plan.any_workload) plan.workload = read_workload(*workload, plan.clients);

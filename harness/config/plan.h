@@ -18,6 +18,8 @@
 
 namespace ordeal::harness {
 
+inline constexpr const char* pin_to_leader = "leader";  // as Plan::pin: the nodes that claim to lead at the time
+
 struct Plan {
   std::string name;                  // required; names the folder in the store
   std::string target = "raftd";      // a file of configs/targets/ without .yaml, or a path

@@ -11,10 +11,12 @@
 #include <tuple>
 #include <utility>
 
+#include "checker/status/leader_claim.h"
 #include "harness/config/client_abilities.h"
 #include "harness/config/reserved_keys.h"
 #include "harness/run/load/recorded_client.h"
 #include "harness/run/load/reply_check.h"
+#include "harness/run/record/run_events.h"
 
 namespace ordeal::harness {
 
@@ -85,7 +87,8 @@ struct ClusterClients::StepClients {
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
 };
 
-ClusterClients::ClusterClients(const script::Script& script, ClusterSession& session) : session_(session) {
+ClusterClients::ClusterClients(const script::Script& script, ClusterSession& session)
+    : session_(session), uses_only_leaders_(script.settings.pin == pin_to_leader) {
   if (const Plan& plan = script.settings; script.has_load) {
     LoadOptions options{.clients = plan.clients,
                         .rate = plan.rate,
@@ -98,7 +101,12 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
                         .client = session.target().client,
                         .behaviors = plan.behaviors.value_or(ClientBehaviors()),
                         .fails_over = plan.promises.empty() && session.target().promises.empty()};
-    if (!plan.pin.empty()) std::erase_if(options.endpoints, [&](const Endpoint& one) { return one.node != plan.pin; });
+    if (uses_only_leaders_) {
+      options.is_used = [this](const std::string& node) { return leaders().contains(node); };
+      options.fails_over = false;
+    } else if (!plan.pin.empty()) {
+      std::erase_if(options.endpoints, [&](const Endpoint& one) { return one.node != plan.pin; });
+    }
     generator_ = workloads::make_generator(plan.workload, *plan.seed);
     load_ = std::make_unique<Load>(std::move(options), *generator_, session.recorder());
   }
@@ -106,7 +114,21 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
   if (has_bulk(script)) bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
   session.recorder().listen(this, [this, has_load = script.has_load](const checker::Event& event) {
     if (event.key && (!has_load || event.key->starts_with(key_marker))) step_keys_.observe(event);
+    if (uses_only_leaders_) track_leaders(event);
   });
+}
+
+void ClusterClients::track_leaders(const checker::Event& event) {
+  const std::lock_guard lock(leaders_mutex_);
+  if (const auto exit = exit_of(event)) leaders_.erase(exit->node);
+  const auto claim = checker::leader_claim_of(event);
+  if (claim) leaders_.erase(claim->node);
+  if (claim && claim->leads) leaders_.insert(claim->node);
+}
+
+nemesis::Nodes ClusterClients::leaders() const {
+  const std::lock_guard lock(leaders_mutex_);
+  return leaders_;
 }
 
 ClusterClients::~ClusterClients() {
@@ -136,6 +158,11 @@ std::future<BulkCounts> ClusterClients::send_bulk(const script::Bulk& bulk, std:
 }
 
 std::future<checker::Event> ClusterClients::send(const script::Call& call) {
+  if (const nemesis::Nodes nodes = leaders(); call.f == "read" && !nodes.empty() && !nodes.contains(call.at)) {
+    script::Call moved = call;
+    moved.at = *nodes.begin();
+    return send(moved);
+  }
   const ClientOptions options = options_for(call);
   if (call.recorded) keys_.insert(call.key);
   return steps_->spawn(call.recorded ? steps_->recorded(call, options) : steps_->unrecorded(call, options));
@@ -148,7 +175,7 @@ std::future<KeyReading> ClusterClients::read(const nemesis::Node& node, const st
 
 // A load that has never written may ask for something that the target does not support.
 void ClusterClients::expect_progress(const nemesis::Nodes& nodes) {
-  if (load_ && load_->counts().written > 0) load_->expect_progress(nodes);
+  if (load_ && load_->counts().written > 0 && !uses_only_leaders_) load_->expect_progress(nodes);
 }
 
 bool ClusterClients::switch_load(bool on) {

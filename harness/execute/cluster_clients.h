@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -41,7 +42,13 @@ class ClusterClients final : public Clients {
 
   ClientOptions options_for(const script::Call& call) const;
 
+  void track_leaders(const checker::Event& event);
+  nemesis::Nodes leaders() const;
+
   ClusterSession& session_;
+  const bool uses_only_leaders_;
+  mutable std::mutex leaders_mutex_;
+  nemesis::Nodes leaders_;  // whose last report was that they lead; guarded by the mutex
   std::unique_ptr<workloads::Generator> generator_;
   std::unique_ptr<Load> load_;
   std::unique_ptr<StepClients> steps_;

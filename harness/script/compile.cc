@@ -212,6 +212,7 @@ Compiled compile_script(Script script, const Scenario& scenario, const Target& t
   if (uses_counters(script) && allows_stale_reads(target, "linearizable")) {
     add("the counter check needs linearizable reads, and the target declares a weaker consistency model");
   }
+  if (settings.pin == pin_to_leader && !target.leader) add("`pin: leader` needs `leader` in the target file");
   add(why_behaviors_unsupported(settings.behaviors, target));
   add(why_unsupported_size(settings.nodes, settings.spares, target));
   add(script.has_load ? why_unsupported(settings.workload, target, settings.value_bytes)

@@ -175,6 +175,11 @@ asio::awaitable<void> Load::State::run_client(std::size_t slot, ClientProcess pr
     co_await await_burst(slot);
     if (!is_needed(slot)) co_await take_slot(slot, has_abandoned);
     if (stopping) co_return;
+    if (options.is_used && !options.is_used(options.endpoints[slot % options.endpoints.size()].node)) {
+      timer.expires_after(hurried_pause);
+      co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+      continue;
+    }
     ++open;  // first, so that whoever has paused the load and then sees no open operation can rely on it
     if (paused) {
       --open;

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstdint>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -53,6 +54,7 @@ struct LoadOptions {
   checker::Process first_process = 0;  // the clients begin with this number and the next ones
   ClientBehaviors behaviors{};
   bool fails_over = true;  // false: a retry goes to the same node, because another could be further behind
+  std::function<bool(const std::string& node)> is_used{};  // if set, a client waits while it returns false
 };
 
 struct LoadCounts {
