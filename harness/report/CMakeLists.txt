@@ -30,7 +30,12 @@ ordeal_library(harness_report PART_OF harness_waiting
     model/history_digest.cc
     junit.cc
     diagnosis/kept_entries.cc
-    diagnosis/known_bugs.cc
+    diagnosis/cause.cc
+    diagnosis/experiments.cc
+    diagnosis/guesses.cc
+    diagnosis/isolations.cc
+    diagnosis/replica_facts.cc
+    diagnosis/symptom.cc
     model/leader_spans.cc
     html/log_tables.cc
     html/sequence_diagram.cc
@@ -89,7 +94,9 @@ ordeal_test(harness_report_test
     junit_test.cc
     html/markup_test.cc
     table_test.cc
+    diagnosis/guesses_test.cc
     diagnosis/kept_entries_test.cc
+    diagnosis/replica_facts_test.cc
     model/leader_spans_test.cc
     model/run_samples_test.cc
     model/sequence_test.cc

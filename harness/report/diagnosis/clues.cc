@@ -1,10 +1,8 @@
 #include "harness/report/diagnosis/clues.h"
 
 #include <algorithm>
-#include <set>
 
 #include "checker/status/leader_claim.h"
-#include "harness/report/model/operations.h"
 
 namespace ordeal::harness {
 namespace {
@@ -47,26 +45,6 @@ void note(Clues::Nodes& nodes, nanoseconds moment, const Event& event, const che
   }
 }
 
-// Whether this grudge, {n1: [n2, n3], ...}, keeps the node from hearing a majority. Nodes that hear everybody, and are
-// heard, are not in it; so a node must not hear more than half of the others.
-bool cuts_off(const Value& grudge, const std::string& node) {
-  const auto* rows = grudge.get_if<checker::Map>();
-  if (rows == nullptr) return false;
-  std::set<std::string> all, unheard;
-  for (const auto& [receiver, senders] : *rows) {
-    const auto* list = senders.get_if<checker::List>();
-    if (list == nullptr || list->empty()) continue;
-    all.insert(receiver);
-    for (const Value& sender : *list) {
-      const auto* name = sender.get_if<std::string>();
-      if (name == nullptr) continue;
-      all.insert(*name);
-      if (receiver == node) unheard.insert(*name);
-    }
-  }
-  return 2 * (all.size() - unheard.size()) < all.size();
-}
-
 }  // namespace
 
 const Event* newest_change(const checker::Witness& witness) {
@@ -78,10 +56,10 @@ const Event* newest_change(const checker::Witness& witness) {
   return newest;
 }
 
-ClueFinder::ClueFinder(const checker::Witness& witness) : witness_(witness), newest_(newest_change(witness)) {
-  for (const PairedOperation& one : paired_operations(witness.operations)) {
-    if (newest_ != nullptr && one.completion == newest_) called_ = one.first().time;
-  }
+ClueFinder::ClueFinder(const checker::Witness& witness) : witness_(witness), newest_(newest_change(witness)) {}
+
+const std::string& serving_node(const checker::Witness& witness) {
+  return witness.completion.node.empty() ? witness.call.node : witness.completion.node;
 }
 
 void ClueFinder::observe(const Event& event) {
@@ -128,19 +106,7 @@ void ClueFinder::observe_nemesis(const Event& event) {
     if (newest_ != nullptr) note(clues_.at_acknowledgement, newest_->time, event, *claim);
   }
   if (newest_ == nullptr) return;
-  if (event.f == "partition") observe_partition(event);
   if (event.f == "status" || event.f == "exit") observe_progress(event);
-}
-
-void ClueFinder::observe_partition(const Event& event) {
-  const auto id = event.value.field_or<std::int64_t>("id");
-  const auto phase = event.value.text_at("phase");
-  const Value* grudge = event.value.find("grudge");
-  if (phase == "injected" && grudge != nullptr && event.time <= called_ && cuts_off(*grudge, newest_->node)) {
-    cut_off_.insert(id);
-  } else if (phase == "healed" && cut_off_.erase(id) > 0 && event.time >= newest_->time) {
-    clues_.acknowledged_alone = clues_.acknowledged_alone || event.value.field_or<bool>("effect");
-  }
 }
 
 }  // namespace ordeal::harness

@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "checker/verdict.h"
@@ -39,8 +38,6 @@ struct Clues {
   // that one is lost. nullopt: neither can be seen, for example because of later writes, or since the node that was
   // asked last had not caught up.
   std::optional<bool> shows_later{};
-  // The node that acknowledged the newer value could not hear a majority while it did so.
-  bool acknowledged_alone = false;
   // The node that answered the impossible read had ended and started again since the newer value was acknowledged.
   bool restarted = false;
 };
@@ -48,6 +45,9 @@ struct Clues {
 // The return of the newest change that the impossible operation should have seen; nullptr: none is known. Points into
 // the witness.
 const checker::Event* newest_change(const checker::Witness& witness);
+
+// After a redirect, this is not the node that the client asked.
+const std::string& serving_node(const checker::Witness& witness);
 
 class ClueFinder {
  public:
@@ -57,19 +57,16 @@ class ClueFinder {
 
  private:
   void observe_nemesis(const checker::Event& event);
-  void observe_partition(const checker::Event& event);
   void observe_progress(const checker::Event& event);
   void weigh_old_answer();
 
   const checker::Witness& witness_;
   const checker::Event* newest_;
-  std::chrono::nanoseconds called_{0};  // when the newest change was called
   Clues clues_;
   bool recovered_ = false;
   std::int64_t committed_ = 0;                   // as far as nodes had said when the newest change returned
   std::map<std::string, std::int64_t> applied_;  // what each node said last; 0 after its end
   std::optional<std::string> answered_old_;      // the node that still showed the old value after healing
-  std::set<std::int64_t> cut_off_;               // ids of the partitions that isolate the node of the newest change
 };
 
 }  // namespace ordeal::harness

@@ -99,21 +99,5 @@ TEST(Clues, HoldWhatNodesSaidOfLeadingLastBeforeAMomentAndFirstAfterIt) {
   EXPECT_EQ(clues.at_read.at("n2").after->term, 21);
 }
 
-Event partition(int at, const char* phase, const checker::Map& grudge) {
-  return observation(at, "partition", checker::Map{{"id", 1}, {"phase", phase}, {"grudge", grudge}, {"effect", true}});
-}
-
-TEST(Clues, TellWhetherTheNewerValueWasAcknowledgedWithoutAMajority) {
-  const checker::List n1{"n1"}, others{"n2", "n3"}, n3{"n3"};
-  const checker::Map alone{{"n1", others}, {"n2", n1}, {"n3", n1}}, with_n2{{"n1", n3}, {"n2", n3}, {"n3", n1}};
-  const auto found = [&](int from, int to, const checker::Map& grudge) {
-    return clues_in({partition(from, "injected", grudge), partition(to, "healed", grudge)}).acknowledged_alone;
-  };
-  EXPECT_TRUE(found(9, 13, alone));
-  EXPECT_FALSE(found(9, 13, with_n2));
-  EXPECT_FALSE(found(11, 13, alone)) << "the others may have had it by then";
-  EXPECT_FALSE(found(9, 11, alone)) << "the others may have got it then";
-}
-
 }  // namespace
 }  // namespace ordeal::harness

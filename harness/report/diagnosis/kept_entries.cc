@@ -32,8 +32,7 @@ void KeptEntriesFinder::observe(const checker::Event& event) {
 std::string words_of(const KeptEntries& kept) {
   return fmt::format(
       "At {2}, the log of {0} ended at index {1}, although {0} had accepted the last entry of its leader {3}, at index "
-      "{4}. Likely cause: followers do not truncate entries that conflict with the leader's log. To confirm, compare "
-      "the two logs from index {4}.",
+      "{4}.",
       kept.node, kept.end, moment_text(kept.time), kept.leader, kept.leader_end);
 }
 

@@ -36,7 +36,6 @@ class KeptEntriesFinder {
   std::optional<KeptEntries> first_;
 };
 
-// With what would confirm it.
 std::string words_of(const KeptEntries& kept);
 
 }  // namespace ordeal::harness

@@ -2,126 +2,62 @@
 
 #include <fmt/format.h>
 
-#include <optional>
+#include "harness/report/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
 
-using OptionalAnswer = std::optional<Clues::Answer>;
-
-constexpr std::chrono::seconds silent{1};  // a node that runs is asked, and says whether it leads, more often
-
-// A node that led, or may have led, when the read was answered.
-struct Leader {
-  std::string node;
-  Clues::Answer said{};  // by which it is known: its last answer before the read, or the first one after it
-};
-
-// nullopt: nobody led, or several did and no term tells which of them is the newest.
-std::optional<Leader> newest_leader(const Clues::Nodes& nodes, OptionalAnswer Clues::Around::*when) {
-  std::optional<Leader> newest;
-  bool tied = false;
-  for (const auto& [node, around] : nodes) {
-    const OptionalAnswer& answer = around.*when;
-    if (!answer || !answer->leads || (newest && answer->term < newest->said.term)) continue;
-    tied = newest && answer->term == newest->said.term;
-    newest = {.node = node, .said = *answer};
-  }
-  return tied ? std::nullopt : newest;
-}
-
-Clues::Around said_by(const std::string& node, const Clues::Nodes& nodes) {
+Clues::Around reports_of(const std::string& node, const Clues::Nodes& nodes) {
   const auto found = nodes.find(node);
   return found == nodes.end() ? Clues::Around() : found->second;
 }
 
-bool leads_in(const OptionalAnswer& answer, std::int64_t term) {
-  return answer && answer->leads && answer->term == term;
+std::string claim_text(const Clues::Answer& claim) {
+  return fmt::format("reported at {} that it leads{}", moment_text(claim.time),
+                     claim.term == 0 ? "" : fmt::format(" in term {}", claim.term));
 }
 
-// What else explains a read that misses a value which nobody had read before.
-std::string or_acknowledged_early(const Clues& clues) {
-  if (clues.shown_before) return "";
-  return " Alternatively, the newer value was acknowledged before it reached a majority. To test that, rerun the plan "
-         "with `kill` as its only fault and look for lost writes.";
-}
-
-// `did`: "was the leader"
-std::string by_follower(const StaleRead& read, const std::string& leader, const char* did, const Clues& clues) {
-  return fmt::format(
-      "{0} served the read, but {1} {2}. Likely cause: {0} read from its local state. To confirm, rerun the plan with "
-      "`--set pin={1}`, which sends all requests to that node.{3}",
-      read.asked, leader, did, or_acknowledged_early(clues));
-}
-
-// Nobody had said yet that it leads. Whoever acknowledged the newer value knew it.
-std::string by_somebody(const StaleRead& read, const Clues& clues) {
-  if (read.acknowledged_by.empty() || read.acknowledged_by == read.asked) return "";
-  return fmt::format(
-      "{0} served the read, but {1} had acknowledged the newer value. Likely cause: {0} read from its local state, as "
-      "a follower or as a new leader. To confirm, make every read wait until the leader has committed an entry in its "
-      "own term.{2}",
-      read.asked, read.acknowledged_by, or_acknowledged_early(clues));
-}
-
-std::string by_old_leader(const std::string& old, const std::string& newer) {
-  return fmt::format(
-      "Likely cause: {} still acted as leader after {} was elected. To confirm, make the leader check with a majority "
-      "before it serves a read (ReadIndex).",
-      old, newer);
-}
-
-// `is_known`: it had said that it leads before the read.
-std::string by_new_leader(const StaleRead& read, bool is_known, const Clues& clues) {
-  return fmt::format(
-      "Likely cause: {} served reads immediately after its election. A new leader does not know the latest commit "
-      "index until it commits an entry in its own term. To confirm, make reads wait for that entry.{}{}",
-      read.asked, is_known ? "" : " The node may also have served the read as a follower, before its election.",
-      or_acknowledged_early(clues));
-}
-
-std::string by_settled_leader(const StaleRead& read, const Clues& clues) {
-  return fmt::format(
-      "{} was elected in between and had applied its whole log, but did not have the newer value. Likely cause: {}. To "
-      "confirm, look for the value in the Raft logs.",
-      read.asked,
-      clues.shown_before ? "it was elected without a committed entry"
-                         : "the value was acknowledged before it reached a majority");
-}
-
-std::string by_steady_leader(const StaleRead& read) {
-  return fmt::format(
-      "{} was the leader throughout, but its response missed an acknowledged write. Likely cause: the write was "
-      "acknowledged before it was committed and applied. To confirm, rerun the plan with only `kill`: it should then "
-      "lose writes.",
-      read.asked);
+// Nodes are polled, so a claim may follow shortly after what the node did as the leader.
+std::optional<Clues::Answer> claim_around(const Clues::Around& reports, const StaleRead& read) {
+  if (reports.before && reports.before->leads) return reports.before;
+  const bool follows =
+      reports.after && reports.after->leads && reports.after->time <= read.called + std::chrono::seconds(1);
+  return follows ? reports.after : std::nullopt;
 }
 
 }  // namespace
 
-std::string explain(const StaleRead& read, const Clues& clues) {
-  const std::optional<Leader> known = newest_leader(clues.at_read, &Clues::Around::before);
-  std::optional<Leader> next = newest_leader(clues.at_read, &Clues::Around::after);
-  if (next && next->said.time > read.called + silent) next.reset();
-  if (known && next && next->said.term <= known->said.term) next.reset();  // nobody was elected meanwhile
-  const Clues::Around asked = said_by(read.asked, clues.at_read);
-  const bool may_be_new = next && next->node == read.asked;
-  if (!known) return may_be_new ? "" : by_somebody(read, clues);
-  const bool led = asked.before && asked.before->leads;
-  if (!led && !may_be_new) {
-    if (next) return by_follower(read, next->node, "was elected at about that time", clues);
-    return by_follower(read, known->node,
-                       known->said.time + silent < read.called ? "was the last known leader" : "was the leader", clues);
+std::optional<Guess> guess_from_read(const StaleRead& read, const Clues& clues) {
+  // Only a value that returns was certainly not lost in a restart.
+  if (clues.shows_later == false || (clues.restarted && clues.shows_later != true)) return std::nullopt;
+  const Clues::Around reports = reports_of(read.node, clues.at_read);
+  const std::optional<Clues::Answer> own = claim_around(reports, read);
+  if (!own) {
+    // After an election, the leader may lack the value too.
+    const auto then = reports_of(read.node, clues.at_acknowledgement).before;
+    if (!reports.before || (then && then->term != reports.before->term && clues.shows_later != true))
+      return std::nullopt;
+    return Guess{Cause::follower_read, fmt::format("{} served the read. It had reported at {} that it does not lead.",
+                                                   read.node, moment_text(reports.before->time))};
   }
-  if (led && known->node != read.asked) return by_old_leader(read.asked, known->node);
-  const std::int64_t term = may_be_new ? next->said.term : known->said.term;
-  const Clues::Around then = said_by(read.asked, clues.at_acknowledgement);
-  const bool was_elected = then.before && !leads_in(then.before, term);
-  const bool had_settled = !may_be_new && known->said.settled && *known->said.settled < read.called;
-  if (was_elected && !had_settled) return by_new_leader(read, led, clues);
-  if (next && !may_be_new) return by_old_leader(read.asked, next->node);
-  if (was_elected) return by_settled_leader(read, clues);
-  return leads_in(asked.after, term) && !clues.shown_before ? by_steady_leader(read) : "";
+  const std::string served = fmt::format("{} served the read, and {}", read.node, claim_text(*own));
+  const Clues::Around then = reports_of(read.node, clues.at_acknowledgement);
+  const bool led_then = then.before && then.before->leads && then.before->term == own->term;
+  for (const auto& [node, others] : clues.at_read) {
+    const std::optional<Clues::Answer> rival = claim_around(others, read);
+    if (node == read.node || !rival) continue;
+    if (own->term == 0 ? led_then && node == read.acknowledged_by : rival->term > own->term)
+      return Guess{Cause::deposed_leader, fmt::format("{}. {} {}.", served, node, claim_text(*rival))};
+  }
+  if (led_then) {
+    if (read.acknowledged_by != read.node) return std::nullopt;  // another leader may have gone unnoticed
+    return Guess{Cause::early_read, served + ". It had acknowledged the newer value itself."};
+  }
+  if (!then.before) return std::nullopt;
+  if (!own->settled || *own->settled >= read.called)
+    return Guess{Cause::early_read, served + ". It had not made that claim when the newer value was acknowledged."};
+  return Guess{clues.shown_before ? Cause::incomplete_leader : Cause::early_commit,
+               served + ". It had applied its whole log."};
 }
 
 }  // namespace ordeal::harness

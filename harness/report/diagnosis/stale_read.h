@@ -1,21 +1,23 @@
-// Which known bug a stale read looks like, by who led when it was answered. Pure; any thread.
+// Which cause a stale read points to, by the role that its node reported before and after it. Pure; any thread.
 
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 
+#include "harness/report/diagnosis/cause.h"
 #include "harness/report/diagnosis/clues.h"
 
 namespace ordeal::harness {
 
 struct StaleRead {
-  std::string asked;  // the node that answered it
+  std::string node;  // that served it
   std::chrono::nanoseconds called{0};
-  std::string acknowledged_by{};  // the node that acknowledged the newer value; empty: not known
+  std::string acknowledged_by{};  // the node that acknowledged the newer value; empty: unknown
 };
 
-// A few sentences, with what would confirm them; empty if nothing known looks like this.
-std::string explain(const StaleRead& read, const Clues& clues);
+// nullopt: the facts fit no cause, or the newer value was lost, so that the read is not to blame.
+std::optional<Guess> guess_from_read(const StaleRead& read, const Clues& clues);
 
 }  // namespace ordeal::harness

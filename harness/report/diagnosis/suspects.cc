@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/report/diagnosis/known_bugs.h"
+#include "harness/report/diagnosis/clues.h"
 #include "harness/report/model/operations.h"
 #include "harness/report/text/quantities.h"
 #include "harness/report/text/witness_text.h"
@@ -19,12 +19,13 @@ using checker::EventType;
 using checker::StatusConflict;
 using std::chrono::nanoseconds;
 
-constexpr std::size_t most_lines = 8;
+constexpr std::size_t usual_suspects = 4;
 
 // The most suspicious stands first.
 enum class Rank : std::uint8_t {
   took_data,  // that is contradicted or missing now
   swallowed,  // failed the disk of a node that the violation names, and that node went on
+  restarted,  // ended several nodes together, among them one that the violation names
   near,       // struck a node that the violation names
   elsewhere,
 };
@@ -33,6 +34,7 @@ struct Suspect {
   Rank rank = Rank::elsewhere;
   nanoseconds before{0};  // so long before the violation it went on, struck or healed
   std::string text;
+  std::string kind;  // of the fault or event
 };
 
 std::optional<TimeInQuestion> time_of(const checker::Witness& witness) {
@@ -55,12 +57,16 @@ std::string suspect_text(const FaultSpan& fault, const TimeInQuestion& time) {
   return fmt::format("{}{}, {}{}", fault.fault, struck, when, seen.empty() ? "" : ": " + seen);
 }
 
-// What the violation is about.
-struct Inquiry {
-  TimeInQuestion time;
-  std::set<std::string> nodes;  // that it names
-  nanoseconds written{0};       // when the data was written that may be lost
-};
+bool ends_processes(const FaultSpan& fault) {
+  return fault.kind == "kill" || fault.kind == "stop" || fault.kind == "power-failure" || fault.kind == "crash-loop";
+}
+
+// All that a power failure took from a file may have been written later.
+bool can_have_taken(const FaultSpan& fault, nanoseconds written) {
+  return std::ranges::any_of(fault.losses, [&](const nemesis::Loss& loss) {
+    return loss.age.count() == 0 || fault.began - loss.age <= written;
+  });
+}
 
 nanoseconds distance(const FaultSpan& fault, const TimeInQuestion& time) {
   const bool active = !fault.healed || *fault.healed >= time.to;
@@ -70,9 +76,10 @@ nanoseconds distance(const FaultSpan& fault, const TimeInQuestion& time) {
 }
 
 Suspect suspect_of(const FaultSpan& fault, const Inquiry& question) {
-  Suspect suspect{.before = distance(fault, question.time), .text = suspect_text(fault, question.time)};
+  Suspect suspect{
+      .before = distance(fault, question.time), .text = suspect_text(fault, question.time), .kind = fault.kind};
   const bool near = std::ranges::any_of(question.nodes, [&](const auto& node) { return fault.nodes.contains(node); });
-  if (near) suspect.rank = Rank::near;
+  if (near) suspect.rank = ends_processes(fault) && fault.nodes.size() > 1 ? Rank::restarted : Rank::near;
   if (fault.kind == "corrupt-file" || can_have_taken(fault, question.written)) suspect.rank = Rank::took_data;
   return suspect;
 }
@@ -91,15 +98,52 @@ const FaultSpan* swallowed_error(const std::string& node, nanoseconds time, cons
 }
 
 std::string suspect_text(const SnapshotSeen& snapshot) {
-  return fmt::format("{} {}, seen at {}", snapshot.node, words_of(snapshot), moment_text(snapshot.time));
+  const char* did = snapshot.how == SnapshotSeen::How::installed      ? "installed a snapshot"
+                    : snapshot.how == SnapshotSeen::How::started_from ? "restarted from a snapshot"
+                                                                      : "took a snapshot past its commit index,";
+  return fmt::format("{} {} up to index {}, seen at {}", snapshot.node, did, snapshot.upto, moment_text(snapshot.time));
 }
 
-std::vector<std::string> lines_of(std::string known_bug, const Inquiry& question, const Surroundings& around) {
+std::vector<std::string> most_suspicious(std::vector<Suspect> suspects) {
+  std::ranges::stable_sort(suspects, {}, [](const Suspect& one) { return std::pair(one.rank, one.before); });
+  std::vector<std::string> lines;
+  std::set<std::string> kinds;
+  for (Suspect& suspect : suspects) {
+    if (kinds.insert(suspect.kind).second || lines.size() < usual_suspects) lines.push_back(std::move(suspect.text));
+  }
+  if (lines.size() < suspects.size())
+    lines.push_back(counted(suspects.size() - lines.size(), "more event") + " of these kinds");
+  return lines;
+}
+
+}  // namespace
+
+NearbyEvents nearby_events(const Inquiry& question, const Surroundings& around) {
   const TimeInQuestion& time = question.time;
+  NearbyEvents events;
+  for (const NodeExit& exit : around.exits) events.restart |= time.holds(exit.time);
+  for (const Leadership& leader : around.leaders)
+    events.election |= time.holds(leader.since) && &leader != &around.leaders.front();
+  for (const SnapshotSeen& snapshot : around.snapshots)
+    events.snapshot |= time.holds(snapshot.time) && question.nodes.contains(snapshot.node);
+  for (const std::string& node : question.nodes)
+    events.ignored_disk_error |= swallowed_error(node, time.to, around) != nullptr;
+  for (const FaultSpan& fault : around.faults) {
+    events.unsynced_loss |= time.meets(fault) && can_have_taken(fault, question.written);
+    const bool has_just_healed = fault.healed && abs(*fault.healed - time.to) < std::chrono::milliseconds(150);
+    events.just_started |=
+        has_just_healed && ends_processes(fault) && std::ranges::includes(fault.nodes, question.nodes);
+  }
+  return events;
+}
+
+std::vector<std::string> suspects(const Inquiry& question, const Surroundings& around) {
+  const TimeInQuestion& time = question.time;
+  if (time.to.count() == 0) return {};
   std::vector<Suspect> suspects;
-  const auto add = [&](const std::string& node, nanoseconds at, std::string text) {
+  const auto add = [&](const char* kind, const std::string& node, nanoseconds at, std::string text) {
     const Rank rank = question.nodes.contains(node) ? Rank::near : Rank::elsewhere;
-    suspects.push_back({.rank = rank, .before = time.to - at, .text = std::move(text)});
+    suspects.push_back({.rank = rank, .before = time.to - at, .text = std::move(text), .kind = kind});
   };
   std::set<const FaultSpan*> swallowed;
   for (const std::string& node : question.nodes) {
@@ -108,68 +152,54 @@ std::vector<std::string> lines_of(std::string known_bug, const Inquiry& question
     suspects.push_back({.rank = Rank::swallowed,
                         .before = time.to - *error->healed,
                         .text = fmt::format("{} ({}), injected at {}: {} kept running after disk I/O errors",
-                                            error->fault, error->struck, moment_text(error->injected), node)});
+                                            error->fault, error->struck, moment_text(error->injected), node),
+                        .kind = error->kind});
   }
   for (const FaultSpan& fault : around.faults) {
     if (fault.effect && time.meets(fault) && !swallowed.contains(&fault))
       suspects.push_back(suspect_of(fault, question));
   }
   for (const NodeExit& exit : around.exits) {
-    if (exit.expected || !time.holds(exit.time)) continue;
-    add(exit.node, exit.time,
+    if (exit.expected || !time.holds(exit.time) || exit.time == time.to) continue;
+    add("exit", exit.node, exit.time,
         fmt::format("{} exited unexpectedly at {}: {}", exit.node, moment_text(exit.time), exit.status));
   }
   for (const SnapshotSeen& snapshot : around.snapshots) {
-    if (time.holds(snapshot.time)) add(snapshot.node, snapshot.time, suspect_text(snapshot));
+    if (time.holds(snapshot.time)) add("snapshot", snapshot.node, snapshot.time, suspect_text(snapshot));
   }
   for (const Leadership& leader : around.leaders) {
     // The first leader of a run was elected before anything was heard of it.
     if (!time.holds(leader.since) || &leader == &around.leaders.front()) continue;
-    add(leader.node, leader.since,
+    add("election", leader.node, leader.since,
         fmt::format("{} became leader at {}{}", leader.node, moment_text(leader.since),
                     leader.inferred    ? " (inferred)"
                     : leader.term == 0 ? ""
                                        : fmt::format(", in term {}", leader.term)));
   }
-  std::ranges::stable_sort(suspects, {}, [](const Suspect& one) { return std::pair(one.rank, one.before); });
-  std::vector<std::string> lines;
-  if (!known_bug.empty()) lines.push_back(std::move(known_bug));
-  const std::size_t room = most_lines - lines.size();
-  const std::size_t shown = suspects.size() <= room ? suspects.size() : room - 1;
-  for (std::size_t at = 0; at < shown; ++at) lines.push_back(std::move(suspects[at].text));
-  if (shown < suspects.size()) lines.push_back(fmt::format("and {} more", suspects.size() - shown));
-  return lines;
+  return most_suspicious(std::move(suspects));
 }
 
-}  // namespace
-
-std::vector<std::string> suspects(const checker::Witness& witness, const Surroundings& around) {
-  const std::optional<TimeInQuestion> time = time_of(witness);
-  if (!time) return {};
-  Inquiry question{.time = *time, .nodes = {}, .written = acknowledged(witness)};
-  const std::string& asked = witness.completion.node.empty() ? witness.call.node : witness.completion.node;
-  if (!asked.empty()) question.nodes.insert(asked);
-  return lines_of(known_bug(witness, *time, around), question, around);
+Inquiry inquiry_into(const checker::Witness& witness) {
+  const checker::Event* newest = newest_change(witness);
+  return {.time = time_of(witness).value_or(TimeInQuestion()),
+          .nodes = {serving_node(witness)},
+          .written = newest != nullptr ? newest->time : witness.call.time};
 }
 
-std::vector<std::string> suspects(const StatusConflict& conflict, const Surroundings& around) {
-  const TimeInQuestion time{.from = conflict.since, .to = conflict.now.time};
-  const Inquiry question{.time = time, .nodes = {conflict.before.node, conflict.now.node}, .written = time.to};
-  return lines_of(known_bug(conflict, time, around), question, around);
+Inquiry inquiry_into(const StatusConflict& conflict) {
+  return {.time = {conflict.since, conflict.now.time},
+          .nodes = {conflict.before.node, conflict.now.node},
+          .written = conflict.now.time};
 }
 
-std::vector<std::string> suspects(const NodeExit& exit, const Surroundings& around) {
-  // Since it ended before, or as long as a fault takes to show in a server that goes on.
+Inquiry inquiry_into(const NodeExit& crash, const Surroundings& around) {
+  // Since its previous exit, or as long as a fault takes to show in a server that keeps running.
   constexpr nanoseconds longest = std::chrono::seconds(10);
-  TimeInQuestion time{.from = std::max(exit.time - longest, nanoseconds(0)), .to = exit.time};
-  std::vector<NodeExit> others;
+  TimeInQuestion time{.from = std::max(crash.time - longest, nanoseconds(0)), .to = crash.time};
   for (const NodeExit& other : around.exits) {
-    if (other.node == exit.node && other.time < exit.time) time.from = std::max(time.from, other.time);
-    if (other != exit) others.push_back(other);
+    if (other.node == crash.node && other.time < crash.time) time.from = std::max(time.from, other.time);
   }
-  const Surroundings without{
-      .faults = around.faults, .leaders = around.leaders, .exits = others, .snapshots = around.snapshots};
-  return lines_of("", {.time = time, .nodes = {exit.node}, .written = time.to}, without);
+  return {.time = time, .nodes = {crash.node}, .written = time.to};
 }
 
 }  // namespace ordeal::harness

@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,20 +35,41 @@ struct Leadership {
   bool inferred = false;                            // the node reported nothing
 };
 
-struct Clues;  // clues.h
-
 struct Surroundings {
   const std::vector<FaultSpan>& faults;
   const std::vector<Leadership>& leaders;  // in the order of their times
   const std::vector<NodeExit>& exits;
   const std::vector<SnapshotSeen>& snapshots;
-  const Clues* clues = nullptr;  // about the impossible read, if there is one
 };
 
-// If the events match a known kind of bug, the first line names it and says how to confirm it. Then comes one line for
-// each event. Empty if the evidence has no times, or if nothing happened.
-std::vector<std::string> suspects(const checker::Witness& witness, const Surroundings& around);
-std::vector<std::string> suspects(const checker::StatusConflict& conflict, const Surroundings& around);
-std::vector<std::string> suspects(const NodeExit& exit, const Surroundings& around);  // of a node that ended by itself
+struct TimeInQuestion {
+  std::chrono::nanoseconds from{0}, to{0};
+  bool holds(std::chrono::nanoseconds time) const { return time >= from && time <= to; }
+  bool meets(const FaultSpan& fault) const { return fault.began <= to && (!fault.healed || *fault.healed >= from); }
+};
+
+// What a failure is about.
+struct Inquiry {
+  TimeInQuestion time{};                // ends at 0 if the evidence has no times
+  std::set<std::string> nodes{};        // that it names
+  std::chrono::nanoseconds written{0};  // when the data was written that may be lost
+};
+
+Inquiry inquiry_into(const checker::Witness& witness);
+Inquiry inquiry_into(const checker::StatusConflict& conflict);
+Inquiry inquiry_into(const NodeExit& crash, const Surroundings& around);
+
+// What happened in the time in question.
+struct NearbyEvents {
+  bool restart = false, election = false;
+  bool unsynced_loss = false;  // a power failure may have taken the data in question
+  // At a node that the failure names:
+  bool snapshot = false, ignored_disk_error = false, just_started = false;
+};
+
+NearbyEvents nearby_events(const Inquiry& question, const Surroundings& around);
+
+// One line for each event. Of many events, the first of each kind is always among those listed.
+std::vector<std::string> suspects(const Inquiry& question, const Surroundings& around);
 
 }  // namespace ordeal::harness

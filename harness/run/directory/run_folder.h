@@ -33,6 +33,7 @@ class RunFolder {
   std::filesystem::path history() const;  // or history.jsonl.zst, if only that exists
   std::filesystem::path shrunk_plan() const { return path_ / "shrunk.yaml"; }
   std::filesystem::path shrunk_scenario() const { return path_ / "shrunk-scenario.yaml"; }
+  std::filesystem::path experiments() const { return path_ / "experiments.json"; }
   std::filesystem::path results() const { return path_ / "results.json"; }
   std::filesystem::path junit() const { return path_ / "junit.xml"; }
   std::filesystem::path report() const { return path_ / "report.html"; }

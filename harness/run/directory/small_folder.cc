@@ -45,9 +45,15 @@ void pack_history(const RunFolder& folder) {
 }
 
 void leave_results(const RunFolder& folder) {
-  const std::set<fs::path> left{
-      folder.plan(),    folder.target(),      folder.schedule(),        folder.path() / "scenario.yaml",
-      folder.results(), folder.shrunk_plan(), folder.shrunk_scenario(), folder.path() / coverage_directory};
+  const std::set<fs::path> left{folder.plan(),
+                                folder.target(),
+                                folder.schedule(),
+                                folder.path() / "scenario.yaml",
+                                folder.results(),
+                                folder.experiments(),
+                                folder.shrunk_plan(),
+                                folder.shrunk_scenario(),
+                                folder.path() / coverage_directory};
   std::vector<fs::path> others;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder.path())) {
     if (!left.contains(entry.path())) others.push_back(entry.path());

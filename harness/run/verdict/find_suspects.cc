@@ -1,52 +1,114 @@
 #include "harness/run/verdict/find_suspects.h"
 
 #include <algorithm>
+#include <optional>
 
-#include "harness/report/diagnosis/clues.h"
-#include "harness/report/diagnosis/kept_entries.h"
+#include "harness/config/nemesis_section.h"
+#include "harness/report/diagnosis/guesses.h"
+#include "harness/report/diagnosis/replica_facts.h"
+#include "harness/report/diagnosis/stale_read.h"
 #include "harness/report/diagnosis/suspects.h"
+#include "harness/report/diagnosis/symptom.h"
+#include "harness/run/record/run_events.h"
 #include "harness/run/verdict/history_source.h"
 
 namespace ordeal::harness {
-
-using checker::Finding;
-using checker::Verdict;
-
 namespace {
 
-bool has_failed(const Results& results) {
-  return std::ranges::any_of(results.findings, [](const Finding& one) {
-    return one.verdict == Verdict::invalid || one.verdict == Verdict::unavailable;
-  });
-}
+class Diagnosis {
+ public:
+  Diagnosis(const Results& results, const HistoryDigest& digest, const nemesis::Nodes& voters)
+      : results_(results),
+        around_{.faults = digest.faults(),
+                .leaders = digest.leaders(),
+                .exits = results.exits,
+                .snapshots = digest.snapshots()},
+        voters_(voters.size()),
+        isolations_(voters) {
+    const auto found = std::ranges::find_if(results.findings, [](const auto& one) { return one.witness.has_value(); });
+    if (found != results.findings.end()) witness_ = &*found->witness;
+  }
+
+  std::vector<std::string> sentences(const std::filesystem::path& history, const Experiments& experiments) && {
+    for_each_event(history, [this](const checker::Event& event) { observe(event); });
+    const Inquiry inquiry = choose_inquiry();
+    std::vector<std::string> lines;
+    for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
+    const FailureFacts facts = gather_facts(history, inquiry);
+    const std::vector<Guess> guesses = guess_causes(facts, experiments);
+    for (std::size_t rank = 0; rank < guesses.size(); ++rank) {
+      if (rank < 2) lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + cause_text(guesses[rank].cause));
+      if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
+    }
+    for (const std::string& event : suspects(inquiry, around_)) lines.push_back("Observed: " + event);
+    return lines;
+  }
+
+ private:
+  void observe(const checker::Event& event) {
+    status_.observe(event);
+    isolations_.observe(event);
+    if (recovery_of(event)) recovery_end_ = event.time;
+    if (const auto step = step_of(event); step && step->verdict >= checker::Verdict::unavailable)
+      failed_step_ = event.time;
+  }
+
+  Inquiry choose_inquiry() const {
+    if (symptom_.starts_with("crash/")) return inquiry_into(unexpected_exits(results_).front(), around_);
+    // What a node reports about itself is nearer to the cause than what clients saw of it afterwards.
+    const auto conflict = status_.conflict();
+    if (conflict && (witness_ == nullptr || conflict->since <= witness_->completion.time))
+      return inquiry_into(*conflict);
+    if (witness_ != nullptr) return inquiry_into(*witness_);
+    const auto end = results_.fingerprint.starts_with("liveness/") ? recovery_end_ : results_.load_ended;
+    return {.time = {.to = failed_step_.value_or(results_.seen_online ? results_.seen_online->time : end)}};
+  }
+
+  FailureFacts gather_facts(const std::filesystem::path& history, const Inquiry& inquiry) const {
+    const TimeInQuestion& time = inquiry.time;
+    ReplicaFacts replicas(isolations_, voters_);
+    std::optional<ClueFinder> clues;
+    if (witness_ != nullptr && witness_->call.f == "read") clues.emplace(*witness_);
+    for_each_event(history, [&](const checker::Event& event) {
+      if (event.time <= time.to) replicas.observe(event);
+      if (clues) clues->observe(event);
+    });
+    FailureFacts facts{.symptom = symptom_, .violations = replicas.violations(), .outage = replicas.outage()};
+    if (const checker::Event* newest = clues ? newest_change(*witness_) : nullptr) {
+      const Clues& found = clues->clues();
+      if (!symptom_.starts_with("status/"))
+        facts.stale_read = guess_from_read({serving_node(*witness_), witness_->call.time, newest->node}, found);
+      if (!facts.stale_read && found.shows_later != true) facts.lost_write_was_read = found.shown_before;
+    }
+    facts.nearby = nearby_events(inquiry, around_);
+    facts.members_differ = results_.fingerprint.starts_with("steps/await-same-members");
+    for (const FaultSpan& fault : around_.faults) {
+      facts.has_earlier_fault |= fault.began <= time.to;
+      facts.has_earlier_loss |= fault.began <= time.to && !fault.losses.empty();
+    }
+    return facts;
+  }
+
+  const Results& results_;
+  const std::string symptom_ = symptom_of(results_);
+  const Surroundings around_;
+  const checker::Witness* witness_ = nullptr;
+  checker::StatusCheck status_;  // even if the plan does not enable it
+  std::size_t voters_;
+  Isolations isolations_;
+  std::optional<std::chrono::nanoseconds> failed_step_;
+  std::chrono::nanoseconds recovery_end_{0};
+};
 
 }  // namespace
 
-std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest,
-                                       const std::optional<checker::StatusConflict>& conflict,
-                                       const std::filesystem::path& history) {
-  Surroundings around{
-      .faults = digest.faults(), .leaders = digest.leaders(), .exits = results.exits, .snapshots = digest.snapshots()};
-  const auto witnessed =
-      std::ranges::find_if(results.findings, [](const Finding& one) { return one.witness.has_value(); });
-  const bool seen_by_clients = witnessed != results.findings.end();
-  // What a node says of itself is nearer to the cause than what clients saw of it afterwards.
-  if (conflict && (!seen_by_clients || conflict->since <= witnessed->witness->completion.time)) {
-    std::vector<std::string> lines = suspects(*conflict, around);
-    if (!lines.empty() || !seen_by_clients) return lines;
-  }
-  if (seen_by_clients) {
-    ClueFinder finder(*witnessed->witness);
-    for_each_event(history, [&](const checker::Event& event) { finder.observe(event); });
-    around.clues = &finder.clues();
-    return suspects(*witnessed->witness, around);
-  }
-  const auto ended = std::ranges::find(results.exits, false, &NodeExit::expected);
-  if (ended != results.exits.end()) return suspects(*ended, around);
-  if (!has_failed(results)) return {};
-  KeptEntriesFinder finder;
-  for_each_event(history, [&](const checker::Event& event) { finder.observe(event); });
-  return finder.first() ? std::vector{words_of(*finder.first())} : std::vector<std::string>();
+std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
+                                       int nodes) {
+  if (results.fingerprint.empty()) return {};
+  const std::filesystem::path file = folder.experiments();
+  const Experiments experiments = exists(file) ? experiments_from_json(read_file(file), file.string()) : Experiments();
+  const std::vector<std::string> voters = node_names(nodes);
+  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder.history(), experiments);
 }
 
 }  // namespace ordeal::harness

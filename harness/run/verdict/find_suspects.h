@@ -1,23 +1,20 @@
-// What the report suspects of having caused a failure (harness/report/diagnosis/suspects.h). Any thread.
+// Diagnoses a failed run from its directory. Any thread.
 
 #pragma once
 
-#include <filesystem>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "checker/status/status_check.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
+#include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 
-// `results` must have the findings and exits; `conflict` is what the nodes' answers about themselves contradict, if
-// they do. Empty if nothing failed, or if what failed cannot be tied to a moment. Reads the history again for a read
-// that cannot be linearized.
-std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest,
-                                       const std::optional<checker::StatusConflict>& conflict,
-                                       const std::filesystem::path& history);
+// Sentences that each begin with "Experiment: ", "Guess: " or "Observed: ". `results` has its fingerprint, and the
+// cluster began with `nodes` voters. Reads the history twice if the run has failed. Throws ConfigError if
+// experiments.json is invalid.
+std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
+                                       int nodes);
 
 }  // namespace ordeal::harness

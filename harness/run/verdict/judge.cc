@@ -115,12 +115,12 @@ class FinalCheck {
     check_assertions();
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
     permit_data_loss(stages_, results.findings);
-    results.suspects = find_suspects(results, out_.history, status_.conflict(), input_.folder.history());
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
     if (results.verdict != Verdict::invalid) results.other_keys.clear();
     Results as_recorded = results;
     as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
     results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
+    results.suspects = find_suspects(results, out_.history, input_.folder, plan_.nodes);
     return std::move(out_);
   }
 
@@ -135,7 +135,6 @@ class FinalCheck {
 
   void observe(const Event& event) {
     out_.history.observe(event);
-    status_.observe(event);
     availability_.observe(event);
     steady_leader_.observe(event);
     coverage_.observe(event);
@@ -235,7 +234,6 @@ class FinalCheck {
   RunHistory history_;
   RunStages stages_;
   std::vector<checker::Check> checks_;
-  checker::StatusCheck status_;  // for the suspects, even if the plan does not enable it
   checker::Check availability_;
   OfLoad<checker::SteadyLeaderCheck> steady_leader_;
   OfLoad<checker::Coverage> coverage_;
