@@ -3,7 +3,7 @@ ordeal_program(ordeal
   SOURCES
     main.cc program.cc adapter_command.cc agent_command.cc campaign_command.cc campaign_flags.cc campaign_report.cc fitted_plan.cc given_path.cc run_command.cc check_command.cc
     check_history.cc client_names.cc check_flags.cc compare_command.cc convert_command.cc report_command.cc replay_command.cc
-    shrink_command.cc study_failures.cc doctor_command.cc complete_command.cc help_command.cc init_command.cc one_of.cc plan_command.cc
+    explain_command.cc shrink_command.cc study_failures.cc doctor_command.cc complete_command.cc help_command.cc init_command.cc one_of.cc plan_command.cc
     run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc plan_keys.cc playable_scenarios.cc
     scenario_command.cc calibrator.cc fitted_campaign.cc
     bisect_command.cc target_binary.cc targets_command.cc

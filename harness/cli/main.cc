@@ -27,6 +27,7 @@ constexpr Subcommand subcommands[] = {
     {"report", "Regenerate the report of a run, or bundle it for a bug report", declare_report},
     {"campaign", "Execute many runs and group their failures", declare_campaign},
     {"replay", "Repeat a recorded run and measure how often it fails", declare_replay},
+    {"explain", "Find by experiment what a failure needs", declare_explain},
     {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink},
     {"bisect", "Find the commit that introduced a failure", declare_bisect},
     {"serve", "Browse runs and campaigns in a web browser", declare_serve},

@@ -26,6 +26,7 @@ Action declare_convert(CLI::App& app);
 Action declare_report(CLI::App& app);
 Action declare_campaign(CLI::App& app);
 Action declare_serve(CLI::App& app);
+Action declare_explain(CLI::App& app);
 Action declare_shrink(CLI::App& app);
 Action declare_replay(CLI::App& app);
 Action declare_doctor(CLI::App& app);

@@ -90,6 +90,7 @@ Plan to_plan(const Script& faults) {
   Plan plan = faults.settings;
   plan.nemesis.faults.clear();
   for (const script::Step& step : faults.steps) {
+    if (!std::holds_alternative<Inject>(step.action)) continue;  // the wait that replaces a removed fault
     const Inject& inject = fault_in(step);
     const nemesis::ScheduledFault fault{
         .lasting = *inject.duration, .fault = inject.fault, .when = inject.when, .aim = inject.aim};

@@ -10,6 +10,7 @@
 #include "harness/generate/from_plan.h"
 #include "harness/report/text/quantities.h"
 #include "harness/script/scenario.h"
+#include "harness/shrink/candidate.h"
 #include "harness/shrink/fault_script.h"
 #include "harness/shrink/minimize.h"
 
@@ -56,7 +57,7 @@ class Shrinker {
     ShrunkRun shrunk{.plan = result(best, faults_before_failure(run_))};
     if (best.script.steps.empty()) return shrunk;
 
-    as_plan_ = false;
+    form_ = ScriptForm::scenario;
     Plan plan = to_plan(best.script);
     plan.seed = run_.plan.seed;
     const Script steps = as_shrunk_scenario(from_plan(plan, schedule_of(plan)));
@@ -146,11 +147,8 @@ class Shrinker {
   }
 
   Rate run(const Script& candidate, int times, const std::function<bool(const Rate&)>& is_enough) {
-    RecordedRun staged{.plan = as_plan_ ? to_plan(candidate) : candidate.settings,
-                       .target_yaml = run_.target_yaml,
-                       .build = run_.build};
-    staged.plan.seed = run_.plan.seed;
-    if (!as_plan_) staged.scenario = text_of(candidate);
+    const std::optional<RecordedRun> staged = candidate_run(candidate, form_, run_, target_);
+    if (!staged) return {};
     slowest_failure_ = std::chrono::seconds(2);
     const auto record_time = [&](const RunSpec&, const RunOutcome& outcome) {
       if (outcome.status != RunStatus::failed) return;
@@ -160,35 +158,25 @@ class Shrinker {
     BatchOptions batch = options_.batch;
     batch.interrupted = [this] { return interrupted(); };
     const ReplayTally tally =
-        replay(staged, {.batch = batch,
-                        .binary = options_.binary,
-                        .directory = options_.directory / std::to_string(++batches_),
-                        .times = times,
-                        .vary_seed = true,
-                        .like = run_.results->fingerprint,
-                        .is_enough = [&](const ReplayTally& so_far) { return is_enough(so_far.rate); },
-                        .finished = record_time});
+        replay(*staged, {.batch = batch,
+                         .binary = options_.binary,
+                         .directory = options_.directory / std::to_string(++batches_),
+                         .times = times,
+                         .vary_seed = true,
+                         .like = run_.results->fingerprint,
+                         .is_enough = [&](const ReplayTally& so_far) { return is_enough(so_far.rate); },
+                         .finished = record_time});
     if (tally.rate.runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
     any_conclusive_ = any_conclusive_ || tally.rate.runs > 0;
     return last_rate_ = tally.rate;
   }
 
-  // A reduction may break a rule of the settings: a fault names a node that is gone, or readers outnumber the clients.
-  bool is_valid(const Script& candidate) const {
-    try {
-      if (as_plan_) parse_plan(text_of(candidate), "the candidate", {});
-      if (!as_plan_) parse(text_of(candidate), candidate.settings.name);
-      return true;
-    } catch (const ConfigError&) {
-      return false;
-    }
-  }
+  bool is_valid(const Script& candidate) const { return candidate_run(candidate, form_, run_, target_).has_value(); }
 
   script::Scenario parse(const std::string& yaml, const std::string& name) const {
     return script::parse_scenario(yaml, name + ".yaml", target_.name);
   }
-  std::string text_of(const Script& script) const { return as_plan_ ? to_yaml(to_plan(script)) : to_yaml(script); }
   bool interrupted() const {
     return options_.batch.interrupted() ||
            (run_.scenario && Clock::now() - start_ - options_.overtime > options_.budget);
@@ -202,14 +190,15 @@ class Shrinker {
 
   Shrunk result(const Measured& best, std::size_t size_before) const {
     return {best.script.steps.size(), size_before, best.rate,
-            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint, text_of(best.script))};
+            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint,
+                        file_text(best.script, form_))};
   }
 
   const RecordedRun& run_;
   const ShrinkOptions& options_;
   const Target target_ = parse_target(run_.target_yaml, "target.yaml");
   const Clock::time_point start_ = Clock::now();
-  bool as_plan_ = !run_.scenario;  // the kind of file in which candidates are run and printed
+  ScriptForm form_ = run_.scenario ? ScriptForm::scenario : ScriptForm::plan;  // of the candidates
   int batches_ = 0;
   bool any_conclusive_ = false;
   Rate last_rate_;                           // of the last batch

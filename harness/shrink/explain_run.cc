@@ -1,0 +1,160 @@
+#include "harness/shrink/explain_run.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/campaign/replay.h"
+#include "harness/config/config_error.h"
+#include "harness/config/pace.h"
+#include "harness/report/diagnosis/symptom.h"
+#include "harness/run/verdict/find_suspects.h"
+#include "harness/run/verdict/history_source.h"
+#include "harness/run/verdict/judge.h"
+#include "harness/script/scenario.h"
+#include "harness/shrink/ablation.h"
+#include "harness/shrink/candidate.h"
+#include "harness/shrink/fault_script.h"
+
+namespace ordeal::harness {
+namespace {
+
+using script::Script;
+
+// Without one of its faults, a script misses states that later steps wait for. Those waits must neither take long nor
+// blame the target. In an outage, the steps that require service still may.
+Script tolerating_changes(Script script, bool is_outage, const Target& target) {
+  const auto limit = 4 * election_timeout(target, script.settings.knobs) + std::chrono::milliseconds(500);
+  const bool moves_data = has_bulk(script);
+  script.exploratory = true;
+  script.strict = script.strict && is_outage;
+  std::erase_if(script.steps, [](const auto& step) { return std::holds_alternative<script::Assert>(step.action); });
+  for (script::Step& step : script.steps) {
+    auto* await = std::get_if<script::Await>(&step.action);
+    const auto* leader = script::awaited<script::Leader>(step);
+    const bool awaits_state = script::awaited<script::Conditions>(step) || script::awaited<script::Progress>(step);
+    const bool awaits_election = leader != nullptr && (!leader->except.empty() || leader->newly_elected);
+    if (is_outage || !(awaits_election || (awaits_state && !moves_data))) continue;
+    await->within = std::min(await->within.value_or(limit), limit);
+    await->may_not_happen = true;
+  }
+  return script;
+}
+
+class Experimenter {
+ public:
+  Experimenter(const RecordedRun& run, const ExplainOptions& options) : run_(run), options_(options) {}
+
+  Experiments run(const RunFolder& folder) && {
+    if (std::filesystem::exists(folder.shrunk_scenario()))
+      try_scenario(read_file(folder.shrunk_scenario()), "shrunk-scenario", "the shrunk scenario");
+    if (run_.scenario) {
+      try_scenario(*run_.scenario, run_.plan.name, "the recorded scenario");
+    } else {
+      const std::size_t faults = faults_before_failure(run_);
+      const Script once = last_faults(run_, faults, FaultTargets::chosen_again);
+      try_script({once, ScriptForm::plan}, "the recorded faults");
+      if (faults > 0) try_script({repeated(once), ScriptForm::plan}, "the recorded faults in random order");
+    }
+    if (found_.baseline.failed > 0 && !asserts_invariant()) {
+      const auto run = [&](const Script& script, int runs, int failures) {
+        return measure({script, best_.form}, runs, failures);
+      };
+      const auto report = [&](const Experiment& one) { report_rate(one.without, "without " + one.description); };
+      found_.all = ablate(best_.script, found_.baseline, target_,
+                          {.run = run,
+                           .time_is_up = [this] { return time_is_up(); },
+                           .report = report,
+                           .runs = options_.runs,
+                           .is_outage = anomaly_ == outage_symptom});
+    }
+    found_.is_complete = !time_is_up();
+    return std::move(found_);
+  }
+
+ private:
+  struct Candidate {
+    Script script{};
+    ScriptForm form = ScriptForm::scenario;
+  };
+
+  // With fewer faults, a correct system could break the invariant of a step too.
+  bool asserts_invariant() const { return anomaly_.starts_with("steps/"); }
+  bool time_is_up() const {
+    return options_.batch.interrupted() || std::chrono::steady_clock::now() - start_ > options_.budget;
+  }
+
+  void report_rate(const Rate& rate, const std::string& what) const {
+    options_.report(fmt::format("{:>2} of {:>2} runs failed {}", rate.failed, rate.runs, what));
+  }
+
+  void try_scenario(const std::string& yaml, const std::string& name, const std::string& what) {
+    const Script script = compile(script::parse_scenario(yaml, name + ".yaml", target_.name), target_).script;
+    try_script({asserts_invariant() ? script : tolerating_changes(script, anomaly_ == outage_symptom, target_)}, what);
+  }
+
+  // Keeps the script that fails most often, and is content with half of the runs.
+  void try_script(const Candidate& candidate, const std::string& what) {
+    if (2 * found_.baseline.failed >= options_.runs || time_is_up()) return;
+    const Rate rate = measure(candidate, options_.runs, options_.runs);
+    report_rate(rate, "with " + what);
+    if (found_.baseline.runs > 0 && rate.failed <= found_.baseline.failed) return;
+    best_ = candidate;
+    found_ = {.script = what, .baseline = rate};
+  }
+
+  // A run that fails in another way may have ended before the failure in question was due, so it does not count.
+  Rate measure(const Candidate& candidate, int runs, int failures) {
+    const std::optional<RecordedRun> staged = candidate_run(candidate.script, candidate.form, run_, target_);
+    if (!staged) return {};
+    Rate rate;
+    const auto count = [&](const RunSpec&, const RunOutcome& outcome) {
+      const bool failed =
+          outcome.status == RunStatus::failed && anomaly_of_symptom(symptom_of(*outcome.results)) == anomaly_;
+      if (time_is_up() || !(failed || outcome.status == RunStatus::passed)) return;
+      rate = {.failed = rate.failed + (failed ? 1 : 0), .runs = rate.runs + 1};
+    };
+    BatchOptions batch = options_.batch;
+    batch.interrupted = [this] { return time_is_up(); };
+    batch.interruption_grace = {};
+    const ReplayTally tally =
+        replay(*staged, {.batch = batch,
+                         .binary = options_.binary.empty() ? run_.build.program : options_.binary.string(),
+                         .directory = options_.directory,
+                         .times = runs,
+                         .is_enough = [&](const ReplayTally&) { return rate.failed >= failures; },
+                         .finished = count});
+    std::filesystem::remove_all(options_.directory);
+    if (tally.rate.runs == 0 && tally.inconclusive > 0)
+      options_.report("all runs were inconclusive: " + tally.last_reason);
+    return rate;
+  }
+
+  const RecordedRun& run_;
+  const ExplainOptions& options_;
+  const Target target_ = parse_target(run_.target_yaml, "target.yaml");
+  const std::string anomaly_ = anomaly_of_symptom(symptom_of(*run_.results));
+  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  Candidate best_;
+  Experiments found_;
+};
+
+}  // namespace
+
+Experiments explain_run(const RunFolder& folder, const ExplainOptions& options) {
+  RecordedRun run = read_recorded_run(folder);
+  if (!run.results || run.results->fingerprint.empty())
+    throw ConfigError(
+        "nothing to explain: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict");
+  Experiments experiments = Experimenter(run, options).run(folder);
+  if (experiments.baseline.runs == 0) return experiments;
+  write_file(folder.experiments(), to_json(experiments));
+  if (!std::filesystem::exists(folder.history())) return experiments;
+  HistoryDigest digest;
+  for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
+  run.results->suspects = find_suspects(*run.results, digest, folder, run.plan.nodes);
+  write_reports(*run.results, digest, folder);
+  return experiments;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,30 @@
+// Runs the experiments of ablation.h on a failed run, and adds their results to its directory and its reports. Main
+// thread only, because it starts child processes.
+
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <string>
+
+#include "harness/batch/run_batch.h"
+#include "harness/report/diagnosis/experiments.h"
+#include "harness/run/directory/run_folder.h"
+
+namespace ordeal::harness {
+
+struct ExplainOptions {
+  BatchOptions batch;
+  std::filesystem::path binary{};   // empty: the recorded one
+  std::filesystem::path directory;  // for the runs; removed at the end
+  std::chrono::nanoseconds budget;
+  int runs = 10;  // see AblationOptions
+  std::function<void(const std::string& line)> report;
+};
+
+// Starts from the shrunk scenario if there is one. Stores nothing if no replay was conclusive. Throws ConfigError if
+// the run did not fail.
+Experiments explain_run(const RunFolder& folder, const ExplainOptions& options);
+
+}  // namespace ordeal::harness
