@@ -19,6 +19,7 @@ nav:
       - guides/write-an-adapter.md
       - guides/write-a-scenario.md
       - guides/check-a-history.md
+      - guides/find-the-cause.md
       - guides/replay-and-shrink.md
       - guides/report-a-bug.md
       - guides/nightly-and-ci.md
@@ -51,6 +52,7 @@ nav:
       - results/bugs-found.md
       - results/other-systems.md
       - results/mutation-score.md
+      - results/diagnosis.md
       - results/checker-benchmarks.md
       - results/raftd-benchmarks.md
       - results/campaign-costs.md

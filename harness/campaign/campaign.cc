@@ -173,6 +173,12 @@ KeepRules keep_rules(const Setting& setting) {
 
 }  // namespace
 
+std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::duration<double> searched) {
+  using std::chrono::seconds;
+  const seconds share = std::min(floor<seconds>(searched / 5), seconds(600));
+  return campaign.explain.value_or(share < seconds(10) ? seconds(0) : share);
+}
+
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_folder) {
   const YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::campaign);
   if (find(root, "nemesis") != nullptr) {
@@ -180,7 +186,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
            "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
   }
   const Section section({root, ""}, {"name", "plans", "builds", "targets", "seeds", "seed", "budget", "jobs", "replays",
-                                     "shrink", "keep", "known"});
+                                     "explain", "shrink", "keep", "known"});
   Campaign campaign;
   const Setting name = section.require("name", "add a name for the campaign, such as name: nightly");
   campaign.name = text_of(name);
@@ -204,6 +210,8 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
   if (const auto replays = section.find("replays")) {
     campaign.replays = static_cast<int>(whole_number_of(*replays, 0, 1000));
   }
+  if (const auto explain = section.find("explain"))
+    campaign.explain = is_the_word(*explain, "no") ? std::chrono::seconds(0) : duration_of(*explain);
   if (const auto shrink = section.find("shrink")) campaign.shrink = duration_of(*shrink);
   if (const auto keep = section.find("keep")) campaign.keep = keep_rules(*keep);
   if (const auto known = section.find("known")) campaign.known = file_path_of(*known);

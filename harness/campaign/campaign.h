@@ -66,12 +66,17 @@ struct Campaign {
   std::vector<std::uint64_t> seeds{};   // empty: they are drawn until the budget is used up
   std::optional<std::uint64_t> seed{};  // determines all draws; nullopt: it is drawn itself
   std::chrono::nanoseconds budget = std::chrono::hours(1);
-  int jobs = 0;                        // 0: as many as the machine can bear
-  int replays = 0;                     // for each new failure, at the end
-  std::chrono::nanoseconds shrink{0};  // for all new failures together, after that
+  int jobs = 0;                                       // 0: as many as the machine can bear
+  std::optional<std::chrono::nanoseconds> explain{};  // for experiments on all new failures; see explain_budget()
+  int replays = 0;                                    // for each new failure, at the end
+  std::chrono::nanoseconds shrink{0};                 // for all new failures together, after that
   KeepRules keep{};
   std::string known{};  // a file with known failures; empty: there is none
 };
+
+// Unless the campaign specifies it: a fifth of the time for which it has searched, at most 10 minutes. Less than 10 s
+// would decide nothing, and becomes 0.
+std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::duration<double> searched);
 
 // Throws ConfigError with the message `file:line:column: key: what is wrong; what would be right`. `config_folder`
 // contains the plans and scenarios that are named without a path.

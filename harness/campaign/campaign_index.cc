@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <sstream>
 #include <string_view>
 
 #include "harness/config/config_error.h"
+#include "harness/report/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -58,6 +60,12 @@ constexpr const char* migrations[] = {
     R"(CREATE TABLE git_build (
          campaign INTEGER NOT NULL REFERENCES campaign, name TEXT NOT NULL, repository TEXT NOT NULL,
          hash TEXT NOT NULL, command TEXT NOT NULL, binary TEXT NOT NULL, PRIMARY KEY (campaign, name));)",
+    R"(ALTER TABLE run ADD COLUMN symptom TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN faults TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN was_tested INTEGER NOT NULL DEFAULT 0;
+       ALTER TABLE run ADD COLUMN needs TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN needed_faults TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN guess TEXT NOT NULL DEFAULT '';)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -67,15 +75,28 @@ constexpr std::string_view any_failure = "failed";  // in place of a verdict
 constexpr const char* run_columns =
     "run.id, number, plan, workload, build, build_text, target, run.seed, run.started, outcome, verdict, fingerprint, "
     "why, run.folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
-    "replays, replays_failed, shrunk, shrunk_to";
+    "replays, replays_failed, shrunk, shrunk_to, symptom, faults, was_tested, needs, needed_faults, guess";
+
+std::string kinds_column(const std::set<std::string>& kinds) {
+  return fmt::to_string(fmt::join(kinds, " "));
+}
+
+std::set<std::string> kinds_in_column(const std::string& column) {
+  std::istringstream words(column);
+  return {std::istream_iterator<std::string>(words), std::istream_iterator<std::string>()};
+}
 
 std::vector<RunRow> runs_of(Statement rows) {
   std::vector<RunRow> runs;
   RunRow run;
+  std::string faults, needed;
   while (rows.next(run.id, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed,
                    run.started, run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes,
                    run.load_s, run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.replays.runs,
-                   run.replays.failed, run.shrunk, run.shrunk_to)) {
+                   run.replays.failed, run.shrunk, run.shrunk_to, run.symptom, faults, run.cause.was_tested,
+                   run.cause.needs, needed, run.cause.guess)) {
+    run.faults = kinds_in_column(faults);
+    run.cause.needed_faults = kinds_in_column(needed);
     runs.push_back(run);
   }
   return runs;
@@ -130,6 +151,12 @@ void record_results(const Results& results, RunRow& run) {
   run.longest_stall_s = seconds(results.longest_stall);
   run.ok_operations = all_operations(results).ok;
   if (results.seen_online) run.first_verdict_s = seconds(results.seen_online->time - results.load_began);
+  run.symptom = symptom_of(results);
+  if (run.symptom.empty()) return;
+  for (const auto& [fault, counts] : results.faults) run.faults.insert(fault.substr(0, fault.find(' ')));
+  const auto guess =
+      std::ranges::find_if(results.suspects, [](const auto& line) { return line.starts_with("Guess: "); });
+  run.cause.guess = guess == results.suspects.end() ? "" : guess->substr(guess->find(' ') + 1);
 }
 
 bool matches(const RunFilter& filter, const RunRow& run) {
@@ -242,11 +269,13 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
   Transaction transaction(database_);
   database_.run(
       "INSERT INTO run (campaign, number, plan, workload, build, build_text, target, seed, started, outcome, verdict, "
-      "fingerprint, why, folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations) "
-      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "fingerprint, why, folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
+      "symptom, faults, guess) "
+      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       campaign, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed, run.started,
       run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes, run.load_s,
-      run.longest_stall_s, run.first_verdict_s, run.ok_operations);
+      run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.symptom, kinds_column(run.faults),
+      run.cause.guess);
   const std::int64_t id = database_.last_id();
   add_behaviors(database_, campaign, run.number, behaviors);
   const auto cover = [&](Covered kind, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
@@ -283,7 +312,8 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
       campaign.id, from.id);
   constexpr const char* same =
       "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
-      "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to";
+      "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to, "
+      "symptom, faults, was_tested, needs, needed_faults, guess";
   database_.run(fmt::format("INSERT INTO main.run (campaign, folder, {0}) "
                             "SELECT ?, ? || substr(folder, length(?) + 1), {0} FROM other.run WHERE campaign = ? "
                             "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
@@ -311,6 +341,11 @@ void CampaignIndex::keep(std::int64_t run, Kept kept, std::uint64_t bytes) {
 
 void CampaignIndex::record_replays(std::int64_t run, const Rate& rate) {
   database_.run("UPDATE run SET replays = ?, replays_failed = ? WHERE id = ?", rate.runs, rate.failed, run);
+}
+
+void CampaignIndex::record_cause(std::int64_t run, const RunCause& cause) {
+  database_.run("UPDATE run SET was_tested = ?, needs = ?, needed_faults = ?, guess = ? WHERE id = ?", cause.was_tested,
+                cause.needs, kinds_column(cause.needed_faults), cause.guess, run);
 }
 
 void CampaignIndex::record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,16 @@ inline constexpr const char* missing_verdict = "no verdict";  // the run was ski
 // How much of a run folder still exists.
 enum class Kept : std::uint8_t { nothing, results, all };
 
+inline constexpr const char* no_fault_needed = "none";
+
+// What is known about the cause of a failed run.
+struct RunCause {
+  bool was_tested = false;                // by experiments
+  std::string needs{};                    // needs_text() of them
+  std::set<std::string> needed_faults{};  // kinds, or no_fault_needed; empty: unknown
+  std::string guess{};                    // the first one in its report
+};
+
 struct RunRow {
   std::int64_t id = 0;
   std::uint64_t number = 0;  // the run's number within its campaign
@@ -58,9 +69,12 @@ struct RunRow {
   double load_s = 0, longest_stall_s = 0;
   double first_verdict_s = 0;  // from the start of the load until a violation was seen; 0: none was
   std::uint64_t ok_operations = 0;
-  Rate replays{};           // how often it failed again when replayed
-  std::string shrunk{};     // a smaller plan or scenario, as a file of the folder; empty: there is none
-  std::string shrunk_to{};  // how small that is, and how often it fails, in words
+  Rate replays{};                  // how often it failed again when replayed
+  std::string shrunk{};            // a smaller plan or scenario, as a file of the folder; empty: there is none
+  std::string shrunk_to{};         // how small that is, and how often it fails, in words
+  std::string symptom{};           // of a failure; empty if an older version recorded it
+  std::set<std::string> faults{};  // the kinds that a failed run injected
+  RunCause cause{};
 };
 
 // Copies the figures of a run into its row of the index.
@@ -173,6 +187,7 @@ class CampaignIndex {
   void keep(std::int64_t run, Kept kept, std::uint64_t bytes);
   void keep_no_folder_of(std::int64_t campaign);
   void record_replays(std::int64_t run, const Rate& rate);
+  void record_cause(std::int64_t run, const RunCause& cause);
   void record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to);
   std::vector<RunRow> runs(std::int64_t campaign);
   // The runs of all its nights that still have a folder.

@@ -25,21 +25,9 @@ std::string month_before(const std::string& today) {
   return fmt::format("{:%F}", fmt::gmtime(::timegm(&time)));
 }
 
-std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs) {
-  std::map<std::string, FailureGroup> groups;
-  for (const RunRow& run : runs) {
-    if (run.outcome == RunStatus::failed) groups[run.fingerprint].runs.push_back(run);
-  }
-  std::vector<FailureGroup> all;
-  for (auto& [fingerprint, group] : groups) {
-    group.fingerprint = fingerprint;
-    std::ranges::stable_sort(group.runs, [](const RunRow& a, const RunRow& b) {
-      if (is_shrunk(a) != is_shrunk(b)) return is_shrunk(a);
-      return a.kept != b.kept ? a.kept > b.kept : a.bytes < b.bytes;
-    });
-    all.push_back(std::move(group));
-  }
-  return all;
+std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs, const std::vector<KnownFailure>& known,
+                                    const std::string& today) {
+  return group_failures(runs, [&](const RunRow& run) { return find_known(known, run.fingerprint, today) != nullptr; });
 }
 
 std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRow>& runs) {
@@ -129,10 +117,11 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
   const std::vector<SeenFailure> seen = index.failures_seen(night.campaign.name);
   for (FailureGroup& group : night.failures) {
     const KnownFailure* found = find_known(known, group.fingerprint, today);
-    group.is_known = found != nullptr;
     if (found != nullptr) group.link = found->link;
-    const auto first = std::ranges::find(seen, group.fingerprint, &SeenFailure::fingerprint);
-    group.seen_before = first != seen.end() && first->first_campaign != night.campaign.id;
+    group.seen_before = std::ranges::all_of(group.runs, [&](const RunRow& run) {
+      const auto first = std::ranges::find(seen, run.fingerprint, &SeenFailure::fingerprint);
+      return first != seen.end() && first->first_campaign != night.campaign.id;
+    });
   }
   std::ranges::stable_sort(night.failures, [](const FailureGroup& a, const FailureGroup& b) {
     if (a.is_known != b.is_known) return !a.is_known;
@@ -157,10 +146,6 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
 
 const char* status_of(const FailureGroup& group) {
   return group.is_known ? "known" : group.seen_before ? "recurring" : "new";
-}
-
-bool is_shrunk(const RunRow& run) {
-  return !run.shrunk.empty() && run.kept != Kept::nothing;
 }
 
 std::string folder_name(const RunRow& run) {
@@ -193,7 +178,7 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
   }
   night.workloads = {workloads.begin(), workloads.end()};
   night.avoided = index.avoided(campaign.id);
-  night.failures = groups_of(runs);
+  night.failures = groups_of(runs, known, today);
   sort_out_known(known, today, index, night);
   night.faults = index.coverage(campaign.id, Covered::faults);
   night.operations = index.coverage(campaign.id, Covered::operations);
@@ -222,7 +207,7 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
 std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
                                       const std::vector<KnownFailure>& known, const std::string& today) {
   Night night{.campaign = campaign};
-  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX));
+  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX), known, today);
   if (!night.failures.empty()) sort_out_known(known, today, index, night);
   return std::move(night.failures);
 }

@@ -9,23 +9,13 @@
 
 #include "harness/campaign/campaign_index.h"
 #include "harness/campaign/coverage/behavior_curve.h"
+#include "harness/campaign/failure_groups.h"
 #include "harness/campaign/known_failures.h"
 
 namespace ordeal::harness {
 
-// All runs that failed in the same way.
-struct FailureGroup {
-  std::string fingerprint{};
-  std::vector<RunRow> runs{};  // the most useful first: shrunk ones, complete folders, small ones
-  bool is_known = false;
-  std::string link{};        // only for a known failure
-  bool seen_before = false;  // in an earlier night
-  std::string bisect{};      // the command that finds the commit (regressions.h); empty: there is none
-};
-
 const char* status_of(const FailureGroup& group);  // "new", "recurring" or "known"
 
-bool is_shrunk(const RunRow& run);           // and the file is still there
 std::string folder_name(const RunRow& run);  // below the folder of its night
 
 // The results of one build in one night.

@@ -27,27 +27,36 @@ Markup run_link(const RunRow& run, const char* page) {
   return run.kept == Kept::nothing ? name : hyperlink(directory + "/" + page, name);
 }
 
-Markup failure_part(const FailureGroup& group, const char* run_page) {
+TemplateList fingerprint_items(const FailureGroup& group, const char* run_page) {
   constexpr std::size_t most_links = 12;
+  TemplateList items;
+  for (const FailureGroup& part : split_by_fingerprint(group)) {
+    Markup links;
+    for (std::size_t at = 0; at < std::min(part.runs.size(), most_links); ++at)
+      links += (at == 0 ? "" : ", ") + run_link(part.runs[at], run_page);
+    if (part.runs.size() > most_links) links += fmt::format(" and {} more", part.runs.size() - most_links);
+    items.push_back({{"fingerprint", part.fingerprint}, {"runs", links}});
+  }
+  return items;
+}
+
+Markup failure_part(const FailureGroup& group, const char* run_page) {
   const RunRow& best = group.runs.front();
   std::set<std::string> builds;
-  Markup links;
-  for (std::size_t at = 0; at < group.runs.size(); ++at) {
-    builds.insert(group.runs[at].build);
-    if (at < most_links) links += (at == 0 ? "" : ", ") + run_link(group.runs[at], run_page);
-  }
-  if (group.runs.size() > most_links) links += fmt::format(" and {} more", group.runs.size() - most_links);
+  for (const RunRow& run : group.runs) builds.insert(run.build);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
   const std::string shrunk = url_path(folder_name(best) + "/" + best.shrunk);
   return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
                                           {"status", status_of(group)},
                                           {"bisect", group.bisect},
-                                          {"fingerprint", group.fingerprint},
+                                          {"name", group.name},
                                           {"why", elided(best.why, 2000)},
                                           {"count", counted(group.runs.size(), "run")},
                                           {"builds", fmt::to_string(fmt::join(builds, ", "))},
                                           {"plan", best.plan},
-                                          {"runs", links},
+                                          {"fingerprints", fingerprint_items(group, run_page)},
+                                          {"needs", best.cause.needs},
+                                          {"guess", best.cause.guess},
                                           {"tracker", web ? hyperlink(group.link, group.link) : group.link},
                                           {"replays", best.replays.runs > 0 ? to_string(best.replays) : ""},
                                           {"shrunk", is_shrunk(best) ? hyperlink(shrunk, best.shrunk) : ""},

@@ -74,6 +74,9 @@ json::value json_of(const RunRow& run) {
           {"started", run.started},
           {"verdict", run.verdict},
           {"why", valid_utf8(run.why)},
+          {"symptom", valid_utf8(run.symptom)},
+          {"needs", valid_utf8(run.cause.needs)},
+          {"guess", run.cause.guess},
           {"folder", run.kept == Kept::nothing ? "" : valid_utf8(run.folder)},
           {"replays", run.replays.runs},
           {"replays_failed", run.replays.failed},
@@ -190,9 +193,16 @@ std::string to_markdown(const Night& night, const std::string& folder) {
   text += failed_plans_markdown(night);
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.fingerprint),
-                        counted(group.runs.size(), "run"), code(best.why));
+    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.name), counted(group.runs.size(), "run"),
+                        code(best.why));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
+    if (!best.cause.needs.empty())
+      text += fmt::format("  - needs, by experiment: {}\n", plain_or_code(best.cause.needs, " ,;:-()"));
+    if (!best.cause.guess.empty()) text += fmt::format("  - guess: {}\n", plain_or_code(best.cause.guess, " ,.'"));
+    std::vector<std::string> fingerprints;
+    for (const FailureGroup& part : split_by_fingerprint(group))
+      fingerprints.push_back(fmt::format("{} ({})", code(part.fingerprint), part.runs.size()));
+    if (group.name != group.fingerprint) text += fmt::format("  - fingerprints: {}\n", fmt::join(fingerprints, ", "));
     if (best.replays.runs > 0) text += fmt::format("  - failed replays: {}\n", to_string(best.replays));
     if (is_shrunk(best)) {
       text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),
@@ -241,10 +251,14 @@ std::string to_json(const Night& night) {
     problems.push_back({{"kind", std::string(problem_name(problem.kind))}, {"text", valid_utf8(problem.text)}});
   }
   for (const RunRow& run : night.harness_failures) harness_failures.push_back(json_of(run));
-  for (const FailureGroup& group : night.failures) {
+  std::vector<FailureGroup> parts;
+  for (const FailureGroup& group : night.failures)
+    std::ranges::move(split_by_fingerprint(group), std::back_inserter(parts));
+  for (const FailureGroup& group : parts) {
     json::array runs;
     for (const RunRow& run : group.runs) runs.push_back(json_of(run));
     failures.push_back({{"fingerprint", group.fingerprint},
+                        {"group", group.name},
                         {"known", group.is_known},
                         {"link", valid_utf8(group.link)},
                         {"seen_before", group.seen_before},

@@ -131,7 +131,8 @@ class ClusterNight {
       job = slurm_.submit({.name = "ordeal-" + row_.name,
                            .numbers = numbers,
                            .of = slurm_options_.shards,
-                           .time = campaign_.budget + campaign_.shrink + for_the_last_runs,
+                           .time = campaign_.budget + explain_budget(campaign_, campaign_.budget) + campaign_.shrink +
+                                   for_the_last_runs,
                            .script = script,
                            .folder = folder_,
                            .sbatch = slurm_options_.sbatch,

@@ -169,8 +169,8 @@ void run_to_the_end(const Campaign& campaign, const CampaignRow& row, const Slur
   const bool is_complete = end == CampaignEnd::done || end == CampaignEnd::enough;
   // Shards have each done this themselves.
   if (is_complete && slurm.shards == 0) {
-    study_failures(campaign, night_of(index, row, index.known_failures(row.id), today()), fs::absolute(options.store),
-                   index);
+    const auto failures = [&] { return night_of(index, row, index.known_failures(row.id), today()); };
+    study_failures(campaign, failures, fs::absolute(options.store), index);
   }
   if (is_complete && !interrupted()) {
     index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
@@ -259,6 +259,9 @@ Action declare_campaign(CLI::App& app) {
   add_store(app, flags->store, "the runs and their index");
   app.add_option("--budget", flags->budget,
                  "Stop starting new runs after this time, such as 8h (overrides the campaign file)")
+      ->type_name("DURATION");
+  app.add_option("--explain", flags->explain,
+                 "Total time for experiments on new failures at the end, or `no` (overrides the campaign file)")
       ->type_name("DURATION");
   app.add_option("--shrink", flags->shrink,
                  "Total time for shrinking new failures at the end, such as 30m (overrides the campaign file)")

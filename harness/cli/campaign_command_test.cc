@@ -71,12 +71,10 @@ TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
                 stale + "}\n");
   const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told", "--scratch", "disk"});
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
-  // A follower lags without a partition, too. If only one of the runs sees that first, they fail in two ways.
-  const bool alike = contains(night.out, "`, 2 runs: ");
-  EXPECT_EQ(alike, !contains(night.out, "`linearizable/stale/no-fault`, 1 run: ")) << night.out;
-  EXPECT_TRUE(contains(night.out, alike ? "1 new failure; 2 of 4 runs failed, 2 passed"
-                                        : "2 new failures; 2 of 4 runs failed, 2 passed"))
-      << night.out;
+  // A follower lags without a partition, too. If only one of the runs sees that first, their fingerprints differ.
+  const bool alike = !contains(night.out, "`linearizable/stale/no-fault` (1)");
+  EXPECT_TRUE(contains(night.out, "`linearizable/stale`, 2 runs: ")) << night.out;
+  EXPECT_TRUE(contains(night.out, "1 new failure; 2 of 4 runs failed, 2 passed")) << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
   const fs::path folder = only_folder_in(folder_ / "store/campaigns/night");
   for (const char* file :
@@ -130,6 +128,29 @@ steps:
   EXPECT_TRUE(contains(read_all(folder / "campaign.html"), "href=\"00001/shrunk-scenario.yaml\""));
   EXPECT_TRUE(contains(read_all(folder / "00001/shrunk-scenario.yaml"), "transfer:"));
   EXPECT_TRUE(contains(ordeal({"campaign", "merge", "store", "--store", "all"}).out, "shrunk to 2 steps"));
+}
+
+TEST_F(OrdealRunsOnClusters, FindByExperimentWhichFaultANewFailureNeeds) {
+  write_all(folder_ / "touchy.yaml", "extends: raftd\nname: touchy\nlog-alarms: [handing the leadership over]\n");
+  write_all(folder_ / "two.yaml",
+            "{name: two, description: Two faults, steps: [{await: {leader: L, followers: [F, G]}}, "
+            "{transfer: {from: L, to: F}}, {pause: G}, {resume: G}]}");
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], jobs: 3, explain: 1h, plans: [{scenario: ./two.yaml}]}");
+  const Finished night = ordeal({"campaign", "night.yaml", "--target", "./touchy.yaml"});
+  ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
+  EXPECT_TRUE(contains(night.out, "needs, by experiment: a leadership transfer (")) << night.out << night.err;
+  EXPECT_TRUE(contains(ordeal({"campaign", "merge", "store", "--store", "all"}).out, "guess: Leadership transfer."));
+  const std::string run = only_folder_in(folder_ / "store/campaigns/night") / "00001";
+  EXPECT_EQ(ordeal({"explain", run, "--budget", "1ms"}).exit_code, 2);
+  EXPECT_TRUE(contains(ordeal({"check", run}).out, "Runs also failed without: a follower paused"));
+}
+
+// Local reads are stale only at followers, as long as the leader stays.
+TEST_F(OrdealRunsOnClusters, SendRequestsOnlyToTheLeaderIfPinnedToIt) {
+  const Finished run = ordeal({"run", "./short.yaml", "--run-dir", "run", "--set", "pin=leader", "workload.read=local",
+                               "nemesis.faults=[]", "duration=2s"});
+  EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+  EXPECT_EQ(ordeal({"explain", "run"}).exit_code, 254);
 }
 
 TEST_F(OrdealRunsOnClusters, PlayNoScenarioByGuessingWhatAnAdapterCanDo) {

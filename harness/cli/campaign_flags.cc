@@ -74,6 +74,9 @@ Campaign load_campaign(const CampaignFlags& flags) {
   leave_out(flags.left_out, campaign);
   choose_builds(flags, campaign);
   if (!flags.budget.empty()) campaign.budget = duration_of_flag("--budget", flags.budget, "30m or 8h");
+  if (!flags.explain.empty())
+    campaign.explain =
+        flags.explain == "no" ? std::chrono::seconds(0) : duration_of_flag("--explain", flags.explain, "10m or no");
   if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink, "30m or 8h");
   if (flags.seed) campaign.seed = flags.seed;
   if (flags.jobs > 0) campaign.jobs = flags.jobs;
@@ -134,6 +137,7 @@ std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Camp
     if (!value.empty()) words.push_back(fmt::format("{}={}", flag, value));
   };
   add("--budget", flags.budget);
+  add("--explain", flags.explain);
   add("--shrink", flags.shrink);
   add("--known", flags.known);
   add("--target", flags.target);

@@ -19,7 +19,7 @@ namespace ordeal::harness {
 struct CampaignFlags {
   std::vector<std::string> words;  // the file; or "merge" and the stores
   std::string store = "store";
-  std::string budget, shrink, known, notify, shard, target;
+  std::string budget, explain, shrink, known, notify, shard, target;
   std::string scratch;              // a folder on a local disk in which runs are played
   std::string engine;               // "slurm"; empty: this machine plays
   int shards = 0;                   // in how many parts an engine plays

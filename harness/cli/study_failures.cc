@@ -3,12 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "harness/campaign/replay.h"
 #include "harness/cluster/probe_cache.h"
-#include "harness/report/diagnosis/fingerprint.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/process/interruption.h"
+#include "harness/shrink/explain_run.h"
 #include "harness/shrink/shrink_run.h"
 
 namespace ordeal::harness {
@@ -60,25 +61,55 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
   if (small.plan) keep(*small.plan, "fault", folder.shrunk_plan());
 }
 
+// The shortest run of each new group that has not been tested yet.
+std::vector<RunRow> runs_to_explain(const Night& night) {
+  std::vector<RunRow> runs;
+  for (const FailureGroup& group : night.failures) {
+    const RunRow run = std::ranges::min(group.runs, {}, [](const RunRow& one) {
+      return std::tuple(!one.cause.was_tested, one.kept != Kept::all, one.load_s);
+    });
+    if (!group.is_known && !run.cause.was_tested && run.kept == Kept::all) runs.push_back(run);
+  }
+  return runs;
+}
+
+void explain_campaign_run(const Campaign& campaign, RunRow run, const RunFolder& folder, Clock::duration budget,
+                          CampaignIndex& index) {
+  const auto say = [&](const std::string& line) {
+    fmt::print(stderr, "ordeal: explaining run {}: {}\n", run.number, line);
+  };
+  const Experiments experiments = explain_run(
+      folder, {.batch = {.jobs = campaign.jobs}, .directory = scratch_beside(folder), .budget = budget, .report = say});
+  if (interrupted()) return;  // so that --resume starts again
+  run.cause = {.was_tested = true, .needs = needs_text(experiments), .needed_faults = experiments.needed_fault_kinds()};
+  if (experiments.needs_no_fault()) run.cause.needed_faults = {no_fault_needed};
+  record_results(results_in(folder), run);
+  index.record_cause(run.id, run.cause);
+}
+
 }  // namespace
 
-void study_failures(const Campaign& campaign, const Night& night, const std::filesystem::path& store,
-                    CampaignIndex& index) {
+void study_failures(const Campaign& campaign, const std::function<Night()>& read_night,
+                    const std::filesystem::path& store, CampaignIndex& index) {
   const ProbeCache probe_cache;
-  // Fingerprints that differ only in the last fault are mostly one bug, so one of each is shrunk before the others.
-  std::vector<RunRow> first, others;
+  Night night = read_night();
+  // An explanation often covers several groups, so the first gets most of the time, and the groups are formed again.
+  auto end = Clock::now() + explain_budget(campaign, std::chrono::duration<double>(night.campaign.spent_s));
+  for (; Clock::now() < end && !interrupted(); night = read_night()) {
+    const std::vector<RunRow> runs = runs_to_explain(night);
+    if (runs.empty()) break;
+    const Clock::duration left = end - Clock::now();
+    const Clock::duration share = runs.size() > 1 && left > std::chrono::minutes(2) ? left / 2 : left;
+    explain_campaign_run(campaign, runs.front(), RunFolder(store / runs.front().folder), share, index);
+  }
+  std::vector<RunRow> runs;
   for (const FailureGroup& group : night.failures) {
-    const RunRow& run = group.runs.front();
-    if (group.is_known || run.kept != Kept::all) continue;
-    replay_failure(campaign, run, RunFolder(store / run.folder), index);
-    const auto is_like = [&](const RunRow& other) { return same_failure(run.fingerprint, other.fingerprint); };
-    (std::ranges::any_of(first, is_like) ? others : first).push_back(run);
+    if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
   }
-  const auto end = Clock::now() + campaign.shrink;
-  for (const std::vector<RunRow>& runs : {first, others}) {
-    std::ptrdiff_t waiting = std::ssize(runs);
-    for (const RunRow& run : runs) shrink_failure(campaign, run, RunFolder(store / run.folder), end, waiting--, index);
-  }
+  for (const RunRow& run : runs) replay_failure(campaign, run, RunFolder(store / run.folder), index);
+  end = Clock::now() + campaign.shrink;
+  std::ptrdiff_t waiting = std::ssize(runs);
+  for (const RunRow& run : runs) shrink_failure(campaign, run, RunFolder(store / run.folder), end, waiting--, index);
 }
 
 }  // namespace ordeal::harness

@@ -1,17 +1,18 @@
-// What a campaign does with its new failures when its runs are over: the smallest run of each is played again, and
-// shrunk, as far as the campaign asks for that. Only for the main thread.
+// What a campaign does after its runs: it explains, replays and shrinks one run of each new group of failures. Main
+// thread only.
 
 #pragma once
 
 #include <filesystem>
+#include <functional>
 
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/night.h"
 
 namespace ordeal::harness {
 
-// Puts each result into the index when it is known, and passes over those that are there. A signal ends it.
-void study_failures(const Campaign& campaign, const Night& night, const std::filesystem::path& store,
-                    CampaignIndex& index);
+// Puts each result into the index when it is known, and skips those that are there. A signal ends it.
+void study_failures(const Campaign& campaign, const std::function<Night()>& read_night,
+                    const std::filesystem::path& store, CampaignIndex& index);
 
 }  // namespace ordeal::harness
