@@ -156,6 +156,7 @@ RaftdClient::RaftdClient(const ClientOptions& options, boost::asio::io_context& 
 }
 
 boost::asio::awaitable<Outcome> RaftdClient::invoke(const Operation& operation, std::chrono::nanoseconds timeout) {
+  acknowledged_by_.clear();
   if (operation.f == "increment") co_return co_await increment(operation, timeout);
   co_return co_await KeyValueClient::invoke(operation, timeout);
 }
@@ -211,7 +212,10 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
     // Whether a compare-and-set matches is decided only once, when it is applied. So a mismatch is a final answer, too.
     const bool is_applied = outcome.type == EventType::ok || outcome.error == "mismatch";
     const bool is_lost = is_applied && std::exchange(loses_first_answer, false) && connections_.size() > 1;
-    if (is_applied && !is_lost) co_return outcome;
+    if (is_applied && !is_lost) {
+      if (at_ > 0) acknowledged_by_ = connections_[at_]->node();
+      co_return outcome;
+    }
     if (outcome.type == EventType::fail && !may_have_happened && !is_lost) co_return outcome;
     may_have_happened = true;
     outcome.type = EventType::info;

@@ -47,6 +47,7 @@ class RaftdClient final : public KeyValueClient {
 
   boost::asio::awaitable<Outcome> invoke(const workloads::Operation& operation,
                                          std::chrono::nanoseconds timeout) override;
+  std::string asked_last() const override { return acknowledged_by_; }
   Revisions revisions() const override { return revisions_; }
 
  private:
@@ -74,6 +75,7 @@ class RaftdClient final : public KeyValueClient {
   std::uint64_t sessions_ = 0, serial_ = 0, changes_ = 0;
   std::optional<HttpRequest> overtaken_;  // the last increment that returned ok
   Revisions revisions_;
+  std::string acknowledged_by_;  // the other node at which a retry of the last operation succeeded
 };
 
 }  // namespace ordeal::harness

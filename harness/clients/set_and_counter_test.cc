@@ -139,6 +139,15 @@ const Operation cas{"cas", "x", checker::List{41, 42}}, write{"write", "x", 43};
 const SendBytes done{http_answer(200, R"({"index":9})")};
 const SendBytes mismatch{http_answer(409, R"({"code":"mismatch","message":"m","definite":true,"actual":"7"})")};
 
+TEST(ClientWithASession, NamesTheNodeThatAcknowledgedARetry) {
+  ScriptedServer first({{request, Close{}}, {request, done}}), second({{request, done}});
+  Asker asker({.address = first.address(), .retry_at = {second.address()}, .session = "session"});
+  EXPECT_EQ(ended(asker.ask(write)), "ok");
+  EXPECT_EQ(asker.asked_last(), second.address());
+  EXPECT_EQ(ended(asker.ask(write)), "ok");
+  EXPECT_EQ(asker.asked_last(), "");
+}
+
 TEST(ClientWithASession, RepeatsAChangeUntilItKnows) {
   const std::vector<RetryCase> cases{
       {"closed without an answer", {request, Close{}}, {request, done}, "ok [41, 42]"},

@@ -26,6 +26,7 @@ class TracedHttp {
                                             const HttpConnection::IsEnough& is_enough) {
     return traced(request, http_.listen(request, timeout, listening, is_enough));
   }
+  const std::string& node() const { return node_; }  // its address, if the name is unknown
 
  private:
   boost::asio::awaitable<HttpAnswer> traced(const HttpRequest& request, boost::asio::awaitable<HttpAnswer> sending);

@@ -27,6 +27,7 @@ class Asker {
     io_.run();
     return outcome.get();
   }
+  std::string asked_last() const { return client_->asked_last(); }
   Revisions revisions() const { return client_->revisions(); }
 
  private:
