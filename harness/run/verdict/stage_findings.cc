@@ -64,6 +64,7 @@ void RunStages::observe(const Event& event) {
   if (const auto strain = strain_of(event); strain && load_began && is_too_much(*strain)) {
     Overload& overload = load_ended ? overload_after_load : overload_under_load;
     ++overload.seconds;
+    ++overload_in_step_.seconds;
     if (strain->wait >= overload.worst.wait) overload.worst = *strain;
   }
   if (auto recovery = recovery_of(event)) recoveries.push_back(std::move(*recovery));
@@ -73,7 +74,13 @@ void RunStages::observe(const Event& event) {
   }
   if (auto seen = violation_of(event); seen && !seen_online) seen_online = std::move(seen);
   if (auto node = frozen_of(event)) frozen.push_back(std::move(*node));
-  if (auto step = step_of(event)) steps.push_back(std::move(*step));
+  if (auto step = step_of(event)) {
+    if (step->verdict == Verdict::unavailable)
+      outage_was_overloaded = overload_in_step_.explains_failure_in(event.time - step_began_);
+    overload_in_step_ = {};
+    step_began_ = event.time;
+    steps.push_back(std::move(*step));
+  }
   if (auto files = damaged_files_of(event)) {
     damaged.insert(files->nodes.begin(), files->nodes.end());
     if ((files->majority || files->wiped) && !loss_permitted) loss_permitted = std::move(*files);
@@ -195,7 +202,7 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
   }
   const Overload& overload = stages.overload_under_load;
   if (finding.verdict == Verdict::unavailable && overload.seconds > 0 && stages.load_ended &&
-      overload.explains_failure_in(*stages.load_ended - *stages.load_began)) {
+      (stages.outage_was_overloaded || overload.explains_failure_in(*stages.load_ended - *stages.load_began))) {
     blame_machine(overload.worst, plan, finding);
   }
   if (finding.summary.empty() && !stages.ended) {

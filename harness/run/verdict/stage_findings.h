@@ -38,6 +38,7 @@ class RunStages {
   std::optional<std::chrono::nanoseconds> interrupted;  // when a signal came
   bool nodes_were_signalled = false;                    // it went to the nodes, too: their `exits` are expected
   Overload overload_under_load, overload_after_load;
+  bool outage_was_overloaded = false;  // during the step that found the cluster unavailable
   std::vector<NodeRecovery> recoveries;
   std::vector<NodeExit> exits;
   std::optional<SeenViolation> seen_online;  // the first violation that the online check saw
@@ -49,6 +50,9 @@ class RunStages {
 
  private:
   void excuse_signalled_nodes();
+
+  Overload overload_in_step_;
+  std::chrono::nanoseconds step_began_{0};
 };
 
 // unknown, with when and why the run was cut short; nullopt: it came to its end.

@@ -99,6 +99,18 @@ checker::Event stage_at(std::string_view name, std::chrono::nanoseconds time) {
   return event;
 }
 
+TEST(Steps, BlameNoOutageOnTheTargetIfTheMachineWasOverloadedDuringThatStep) {
+  checker::Event passed = step_event({1, "sleep", StepResult::passed, Verdict::valid, ""});
+  checker::Event outage = step_event({2, "await", StepResult::failed, Verdict::unavailable, "no leader"});
+  passed.time = 80s;
+  outage.time = 100s;
+  for (const auto& [position, verdict] : {std::pair(1, Verdict::unavailable), std::pair(2, Verdict::not_exercised)}) {
+    checker::History history{stage_at(stage::load_began, 0s), passed, outage, stage_at(stage::load_ended, 100s)};
+    history.insert(history.begin() + position, 6, machine_event({.wait = 400ms, .late = 1ms}));
+    EXPECT_EQ(judge_steps(plan_of_three(), stages_of(history)).verdict, verdict);
+  }
+}
+
 TEST(Completeness, IsMissingOfWhatWasCutShort) {
   const checker::Event began = stage_at(stage::load_began, 1s), ended = stage_at(stage::load_ended, 61s);
   struct Case {
