@@ -102,6 +102,8 @@ std::string observed_section(const Issue& issue) {
       markdown_excerpt(finding.witness ? witness_excerpt(*finding.witness) : IssueExcerpt{"Evidence", finding.details});
   for (const IssueExcerpt& excerpt : issue.evidence) text += markdown_excerpt(excerpt);
   std::vector<std::string> others;
+  others.reserve(issue.headlines.size());
+  for (const Headline& headline : issue.headlines) others.push_back(headline.label + ": " + headline.text);
   for (const checker::Finding& other : issue.results.findings) {
     if (&other != &finding && other.verdict >= checker::Verdict::unavailable && other.check != "steps")
       others.push_back(other.summary);

@@ -8,6 +8,7 @@
 
 #include "harness/bundle/repeat_rates.h"
 #include "harness/report/model/results.h"
+#include "harness/report/text/headlines.h"
 
 namespace ordeal::harness {
 
@@ -25,6 +26,7 @@ struct Issue {
   std::vector<std::string> versions{};  // besides the build in `results`
   std::vector<std::string> notes{};     // what the bundle lacks
   std::string bundle{};                 // the name of the archive
+  std::vector<Headline> headlines{};
 };
 
 // The finding that the fingerprint names.

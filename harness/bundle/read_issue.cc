@@ -12,7 +12,7 @@
 #include "harness/campaign/reproducer.h"
 #include "harness/cluster/start_log.h"
 #include "harness/generate/from_plan.h"
-#include "harness/report/model/fault_spans.h"
+#include "harness/report/model/history_digest.h"
 #include "harness/report/text/evidence_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/exchanges_file.h"
@@ -193,12 +193,16 @@ std::vector<IssueExcerpt> configuration_excerpts(const RunFolder& folder) {
 Issue read_issue(const RunFolder& folder) {
   const Reproducer test = reproducer_of(folder);
   const Results& results = test.run.results.value();
+  HistoryDigest digest;
+  if (std::filesystem::exists(folder.history()))
+    for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
   return {.results = results,
           .steps = issue_steps(test, folder),
           .shrunk = test.shrunk,
           .evidence = evidence_excerpts(results, folder),
           .configuration = configuration_excerpts(folder),
-          .rates = repeat_rates(folder)};
+          .rates = repeat_rates(folder),
+          .headlines = headlines_of(results, digest)};
 }
 
 }  // namespace ordeal::harness
