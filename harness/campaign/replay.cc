@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/report/diagnosis/fingerprint.h"
+#include "harness/report/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 
@@ -16,7 +16,9 @@ void ReplayTally::add(const RunOutcome& outcome, const std::string& like) {
   ++rate.runs;
   if (outcome.status == RunStatus::passed) return;
   ++fingerprints[outcome.results->fingerprint];
-  if (like.empty() || same_failure(outcome.results->fingerprint, like)) ++rate.failed;
+  const std::string symptom = symptom_of(*outcome.results), anomaly = anomaly_of_symptom(symptom);
+  ++anomalies[anomaly];
+  if (like.empty() || like == symptom || like == anomaly) ++rate.failed;
 }
 
 ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options) {

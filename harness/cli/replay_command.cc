@@ -18,7 +18,7 @@
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/version.h"
 #include "harness/config/aliases.h"
-#include "harness/report/diagnosis/fingerprint.h"
+#include "harness/report/diagnosis/symptom.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
@@ -74,10 +74,8 @@ RunFolder open_run_or_bundle(const ReplayFlags& flags) {
 // For the issue text of a bundle, in which only the recorded failure counts.
 void save_rate(const RunFolder& folder, const RecordedRun& run, bool retargeted, const ReplayTally& tally) {
   if (!run.results || run.results->fingerprint.empty() || tally.rate.runs == 0 || interrupted()) return;
-  Rate rate{.runs = tally.rate.runs};
-  for (const auto& [fingerprint, times] : tally.fingerprints) {
-    if (same_failure(fingerprint, run.results->fingerprint)) rate.failed += times;
-  }
+  const auto same = tally.anomalies.find(anomaly_of_symptom(symptom_of(*run.results)));
+  const Rate rate{.failed = same == tally.anomalies.end() ? 0 : same->second, .runs = tally.rate.runs};
   try {
     add_replays(folder, retargeted, rate);
   } catch (const std::system_error& error) {  // the run may belong to another user

@@ -8,6 +8,7 @@
 #include "harness/campaign/replay.h"
 #include "harness/config/config_error.h"
 #include "harness/generate/from_plan.h"
+#include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
 #include "harness/script/scenario.h"
 #include "harness/shrink/candidate.h"
@@ -163,7 +164,7 @@ class Shrinker {
                          .directory = options_.directory / std::to_string(++batches_),
                          .times = times,
                          .vary_seed = true,
-                         .like = run_.results->fingerprint,
+                         .like = symptom_of(*run_.results),
                          .is_enough = [&](const ReplayTally& so_far) { return is_enough(so_far.rate); },
                          .finished = record_time});
     if (tally.rate.runs == 0 && tally.inconclusive > 0)
