@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "harness/cluster/evidence_redaction.h"
 #include "harness/config/aliases.h"
 #include "harness/config/document_yaml.h"
 #include "os/descriptor.h"
@@ -116,8 +117,13 @@ class TargetRelocation {
     for (YamlNode& item : node.items) collect(item, key, is_captured);
     for (Entry& entry : node.entries) {
       if (key == "auth" || key == "headers") collect_credential(entry);
+      if (key == "environment" && names_credential(entry.key) && !entry.value.text.starts_with('/'))
+        collect_credential(entry);
+      vocabulary_ += entry.key + " " + (entry.key == "binary" || entry.key == "name" ? entry.value.text : "") + " ";
       collect(entry.value, entry.key, is_captured);
     }
+    static const RE2 password_flag(R"((?i)-(?:password|passwd|secret|api-key)=([^\s'"$/][^\s'"$]*))");
+    for (const std::string& value : all_matches(node.text, password_flag)) result_.credentials.insert(value);
     if (has_private_key(node.text)) {
       node.text = "removed";
       result_.notes.push_back(fmt::format("A private key was removed from target.yaml, at {}.", key));
@@ -151,10 +157,29 @@ class TargetRelocation {
       if (is_captured && !is_script_file(file)) leave_out(file, "a setup step may read a secret from it");
     }
     if (!is_script) return;
-    for (const fs::path& neighbor : neighbors_used_by(path)) add(neighbor, is_captured);
+    for (const fs::path& neighbor : neighbors_used_by(path)) {
+      const std::string head = head_of(neighbor);
+      const bool is_text_data = !is_script_file(neighbor) && head.find('\0') == std::string::npos;
+      if (is_text_data && without_credentials(head) != head) {
+        doubtful_.insert(neighbor);
+      } else {
+        add(neighbor, is_captured);
+      }
+    }
   }
 
   PortableTarget finish(YamlNode& root) {
+    for (const fs::path& file : doubtful_) {
+      if (!files_.contains(file) && !paths_.root_of(file.string()).empty())
+        leave_out(file, "it may contain a credential; add it with --include");
+    }
+    // Overwriting such a value everywhere would also change keys, program names or the numbers of the history.
+    const auto is_ambiguous = [&](const std::string& value) {
+      return vocabulary_.find(value) != std::string::npos || value.find_first_not_of("0123456789") == std::string::npos;
+    };
+    if (std::erase_if(result_.credentials, is_ambiguous) > 0)
+      result_.notes.emplace_back(
+          "A credential in target.yaml was NOT overwritten, because it is a number or also a name in that file.");
     rewrite(root);
     result_.yaml = document_yaml(root);
     for (const fs::path& file : files_) {
@@ -218,6 +243,8 @@ class TargetRelocation {
   PortableTarget result_;
   std::set<std::pair<fs::path, bool>> visited_;
   std::set<fs::path> files_;
+  std::set<fs::path> doubtful_;  // only mentioned by a script
+  std::string vocabulary_;       // the keys and program names of the target
   std::map<fs::path, const char*> left_out_;
   std::map<std::string, fs::path> bases_;  // by local root: the deepest directory that contains all of its files
 };

@@ -17,6 +17,8 @@ TEST(PortableTarget, BringsWhatTheTargetAndItsScriptsReferToExceptSecrets) {
     folder.write(name, "x");
   folder.write("adapter.py", "import os, wire\nprint('unused')\n");
   folder.write("wire.py", "from lib.a import b\nopen(here / 'schema.sql')\n");
+  folder.write("start.sh", "echo see prod.env\n");
+  folder.write("prod.env", "DB_PASSWORD=hunter2\n");
   folder.write("key.pem", "-----BEGIN PRIVATE KEY-----\n" + std::string(64, 'A'));
   const struct {
     std::string yaml, rewritten, files;
@@ -31,6 +33,8 @@ TEST(PortableTarget, BringsWhatTheTargetAndItsScriptsReferToExceptSecrets) {
       {"binary: other", ": server", ""},
       {"tls: {key: ~/key.pem}", "${here}/files/1/key.pem", "", 1},
       {"setup: [{command: [cat, ~/token], capture: {a: b}}]", "${here}/files/1/token", "", 1},
+      {"command: [~/start.sh]", "${here}/files/1/start.sh", "start.sh ", 1},
+      {"auth: {password: password}", "password", "", 1},
       {"command: [~/gone]", "${here}/files/1/gone", "", 1},
   };
   for (const auto& row : table) {
@@ -43,6 +47,13 @@ TEST(PortableTarget, BringsWhatTheTargetAndItsScriptsReferToExceptSecrets) {
     EXPECT_TRUE(contains(target.yaml, row.rewritten)) << target.yaml;
     EXPECT_EQ(target.notes.size(), row.notes) << row.yaml;
   }
+}
+
+TEST(PortableTarget, FindsCredentialsInFlagsAndInTheEnvironment) {
+  LocalPaths paths;
+  const char* yaml =
+      "{command: [--password=in-flag, --auth-token=simple], environment: {API_TOKEN: in-env, MODE: usual}}";
+  EXPECT_EQ(portable_target(yaml, "", {}, paths).credentials, (std::set<std::string>{"in-env", "in-flag"}));
 }
 
 TEST(LocalPaths, AreRemovedWhileSystemPathsAndUrlsStay) {

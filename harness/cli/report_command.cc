@@ -90,9 +90,11 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
   };
   std::map<fs::path, std::vector<fs::path>> by_directory;
   for (const fs::path& file : bundle.target_files) by_directory[file.parent_path()].push_back(file);
-  for (const auto& [directory, files] : by_directory)
-    print("includes",
-          files.size() == 1 ? as_typed(files.front()) : counted(files.size(), "file") + " from " + as_typed(directory));
+  for (const auto& [directory, files] : by_directory) {
+    std::string names;
+    for (const fs::path& file : files) names += " " + file.filename().string();
+    print("includes", as_typed(directory) + ":" + names);
+  }
   for (const std::string& note : bundle.notes) print("note", note);
   for (const std::string& hint : bundle.hints) print("hint", hint);
   print("bundle",

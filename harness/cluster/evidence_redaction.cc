@@ -10,15 +10,17 @@
 
 namespace ordeal::harness {
 
-std::string without_credentials(std::string_view text) {
-  static const re2::RE2 named(
-      R"((?i)((?:password|passwd|passphrase|requirepass|masterauth|secret|token|cookie|authorization|)"
-      R"((?:api|access|secret|private)[-_]?key)["']?(?:[ \t]*[=:][ \t]*|[ \t]+)(?:bearer |basic )?))"
-      R"((?:"[^"\n]*"|'[^'\n]*'|[^\s"'&)-][^\s"'&)]*))");
+std::string without_credentials(std::string_view text, bool is_prose) {
+  const auto pattern = [](const std::string& separator) {
+    return R"((?i)((?:password|passwd|passphrase|requirepass|masterauth|secret|token|cookie|authorization|)"
+           R"((?:api|access|secret|private)[-_]?key)["']?(?:)" +
+           separator + R"()(?:bearer |basic )?)(?:"[^"\n]*"|'[^'\n]*'|[^\s"'&)-][^\s"'&)]*))";
+  };
+  static const re2::RE2 assigned(pattern(R"([ \t]*[=:][ \t]*)")), named(pattern(R"([ \t]*[=:][ \t]*|[ \t]+)"));
   static const re2::RE2 in_url(R"((://[^\s/:@,]*:)[^\s/@,]+@)");
   static const re2::RE2 private_key(R"((-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*)");
   std::string result = redacted(text);
-  re2::RE2::GlobalReplace(&result, named, R"(\1******)");
+  re2::RE2::GlobalReplace(&result, is_prose ? assigned : named, R"(\1******)");
   re2::RE2::GlobalReplace(&result, in_url, R"(\1******@)");
   re2::RE2::GlobalReplace(&result, private_key, R"(\1******)");
   return result;

@@ -10,7 +10,8 @@ namespace ordeal::harness {
 
 // Redacts the known secrets (secrets.h), and also what looks like one: PEM private keys, passwords in URLs, and the
 // value after a name such as `password` or `token`. A target file may contain those without declaring them.
-std::string without_credentials(std::string_view text);
+// In prose, such as "token expired", only a value after `=` or `:` counts.
+std::string without_credentials(std::string_view text, bool is_prose = false);
 bool names_credential(const std::string& name);  // "DB_PASSWORD"
 
 // Replaces the middle of a text of more than `limit` bytes with a note. The end is kept, because a padded value has its

@@ -18,6 +18,7 @@ TEST(EvidenceRedaction, HidesUndeclaredCredentialsAndKeepsOtherSettings) {
       {"-----BEGIN EC PRIVATE KEY-----\nabc\n-----END", "-----BEGIN EC PRIVATE KEY-----******-----END"},
       {"--no-password --token-ttl=5 http://n1:80", "--no-password --token-ttl=5 http://n1:80"}};
   for (const auto& [text, expected] : table) EXPECT_EQ(without_credentials(text), expected);
+  EXPECT_EQ(without_credentials("token expired; token=abc", /*is_prose=*/true), "token expired; token=******");
 }
 
 TEST(EvidenceRedaction, LeavesNoPartOfASecretAtACut) {

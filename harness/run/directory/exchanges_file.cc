@@ -54,7 +54,7 @@ void save_exchanges(const std::filesystem::path& run, const Results& results, Ex
     for (Exchange& exchange : operation.exchanges) {
       exchange.request = printable_lines(without_credentials(exchange.request));
       exchange.trace = printable_lines(without_credentials(exchange.trace));
-      exchange.response = printable_lines(exchange.response);  // an error such as "token expired" must stay readable
+      exchange.response = printable_lines(without_credentials(exchange.response, /*is_prose=*/true));
     }
     lines += to_json_line(operation);
   }
