@@ -54,7 +54,11 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   const Judgement judged = judge(input);
   const checker::Verdict verdict = judged.results.verdict;
   if (coverage_request() != nullptr) save_behaviors(input.folder.path(), judged.history.faults());
-  if (reporting.save_evidence && verdict != checker::Verdict::valid) reporting.save_evidence(judged);
+  try {
+    if (reporting.save_evidence && verdict != checker::Verdict::valid) reporting.save_evidence(judged);
+  } catch (const std::system_error& error) {  // the verdict matters more
+    fmt::print(stderr, "ordeal: warning: some evidence was not saved: {}\n", error.what());
+  }
   if (reporting.compact) make_small(input.folder, verdict);
   write_reports(judged.results, judged.history, input.folder);
   if (reporting.tell) reporting.tell(judged);

@@ -51,6 +51,7 @@ void leave_results(const RunFolder& folder) {
                                 folder.path() / "scenario.yaml",
                                 folder.results(),
                                 folder.experiments(),
+                                folder.path() / "replays.json",
                                 folder.shrunk_plan(),
                                 folder.shrunk_scenario(),
                                 folder.path() / coverage_directory};
