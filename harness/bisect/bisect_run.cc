@@ -116,7 +116,7 @@ class Bisector {
                      .directory = options_.directory / build.name,
                      .times = times,
                      .vary_seed = !test_.shrunk.empty(),
-                     .like = anomaly_of_symptom(symptom_of(*run.results)),
+                     .like = symptom_of(*run.results),
                      .is_enough = [&](const ReplayTally& tally) { return is_enough(commit_replays(tally)); }}));
   }
 

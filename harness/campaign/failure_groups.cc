@@ -29,6 +29,7 @@ std::string group_name(const RunRow& run, const std::vector<RunRow>& explained) 
   if (anomaly != inconsistency_anomaly && anomaly != outage_symptom) return run.symptom;
   for (const RunRow& example : explained) {
     const std::set<std::string>& needed = example.cause.needed_faults;
+    if (!run.cause.needed_faults.empty() && !std::ranges::includes(run.cause.needed_faults, needed)) continue;
     // A transfer that a step requests is not recorded as a fault, not even in the example.
     const auto is_missing = [&](const std::string& kind) { return had_fault(example, kind) && !had_fault(run, kind); };
     if (example.build == run.build && anomaly_of_symptom(example.symptom) == anomaly &&

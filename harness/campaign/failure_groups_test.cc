@@ -40,10 +40,10 @@ TEST(FailureGroups, JoinAnExplainedFailureOnlyWithItsAnomalyItsBuildAndTheFaults
       (Sizes{{"inconsistency, needs kill", 2}, {"set/lost", 1}, {"crash/a", 1}, {"outage", 1}, {"queue/lost", 1}}));
 }
 
-TEST(FailureGroups, PreferTheExplanationWithTheFewestFaults) {
-  EXPECT_EQ(group_sizes(
-                {failure_with("set/lost", {"kill"}, {"kill"}), failure_with("set/lost", {"pause"}, {no_fault_needed})}),
-            (Sizes{{"inconsistency, needs no fault", 2}}));
+TEST(FailureGroups, PreferTheExplanationWithTheFewestFaultsUnlessARunsOwnExperimentsDiffer) {
+  EXPECT_EQ(group_sizes({failure_with("set/lost", {"kill"}, {"kill"}), failure_with("set/lost", {"kill"}),
+                         failure_with("set/lost", {"pause"}, {no_fault_needed})}),
+            (Sizes{{"inconsistency, needs kill", 1}, {"inconsistency, needs no fault", 2}}));
 }
 
 TEST(FailureGroups, NeverMixKnownAndNewFailures) {

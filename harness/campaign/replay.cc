@@ -16,9 +16,9 @@ void ReplayTally::add(const RunOutcome& outcome, const std::string& like) {
   ++rate.runs;
   if (outcome.status == RunStatus::passed) return;
   ++fingerprints[outcome.results->fingerprint];
-  const std::string symptom = symptom_of(*outcome.results), anomaly = anomaly_of_symptom(symptom);
-  ++anomalies[anomaly];
-  if (like.empty() || like == symptom || like == anomaly) ++rate.failed;
+  const std::string symptom = symptom_of(*outcome.results);
+  ++symptoms[symptom];
+  if (like.empty() || like == symptom) ++rate.failed;
 }
 
 ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options) {

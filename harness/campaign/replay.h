@@ -18,10 +18,10 @@ struct ReplayTally {
   int inconclusive = 0;                     // all other runs
   int harness_failures = 0;                 // included in `inconclusive`
   std::map<std::string, int> fingerprints;  // how often each occurred
-  std::map<std::string, int> anomalies;     // likewise
+  std::map<std::string, int> symptoms;      // likewise
   std::string last_reason;                  // of an inconclusive run
 
-  // If `like` is a symptom or an anomaly (symptom.h), only failures that have it count.
+  // If `like` is a symptom (symptom.h), only failures that have it count.
   void add(const RunOutcome& outcome, const std::string& like = "");
 };
 

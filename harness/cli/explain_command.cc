@@ -64,7 +64,7 @@ Action declare_explain(CLI::App& app) {
       ->check(CLI::Range(4, 1000))
       ->capture_default_str();
   add_jobs(app, flags->jobs);
-  app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
+  app.add_option("--binary", flags->binary, "Where the recorded binary is now, if it has moved")->type_name("FILE");
   add_store(app, flags->store, "the temporary runs");
   app.footer(
       "Repeats the run with one change at a time: without a fault, with kills instead of power failures,\n"

@@ -74,8 +74,8 @@ RunFolder open_run_or_bundle(const ReplayFlags& flags) {
 // For the issue text of a bundle, in which only the recorded failure counts.
 void save_rate(const RunFolder& folder, const RecordedRun& run, bool retargeted, const ReplayTally& tally) {
   if (!run.results || run.results->fingerprint.empty() || tally.rate.runs == 0 || interrupted()) return;
-  const auto same = tally.anomalies.find(anomaly_of_symptom(symptom_of(*run.results)));
-  const Rate rate{.failed = same == tally.anomalies.end() ? 0 : same->second, .runs = tally.rate.runs};
+  const auto same = tally.symptoms.find(symptom_of(*run.results));
+  const Rate rate{.failed = same == tally.symptoms.end() ? 0 : same->second, .runs = tally.rate.runs};
   try {
     add_replays(folder, retargeted, rate);
   } catch (const std::system_error& error) {  // the run may belong to another user

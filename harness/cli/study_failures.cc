@@ -100,7 +100,14 @@ void study_failures(const Campaign& campaign, const std::function<Night()>& read
     if (runs.empty()) break;
     const Clock::duration left = end - Clock::now();
     const Clock::duration share = runs.size() > 1 && left > std::chrono::minutes(2) ? left / 2 : left;
-    explain_campaign_run(campaign, runs.front(), RunFolder(store / runs.front().folder), share, index);
+    RunRow run = runs.front();
+    try {
+      explain_campaign_run(campaign, run, RunFolder(store / run.folder), share, index);
+    } catch (const std::runtime_error& error) {  // the failure stands without its explanation
+      fmt::print(stderr, "ordeal: warning: cannot explain run {}: {}\n", run.number, error.what());
+      run.cause.was_tested = true;
+      index.record_cause(run.id, run.cause);
+    }
   }
   std::vector<RunRow> runs;
   for (const FailureGroup& group : night.failures) {

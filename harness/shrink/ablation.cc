@@ -130,6 +130,7 @@ class Ablation {
       experiment.with = rate_;
       if (experiment.is_needed() || experiment.is_unneeded()) break;
     }
+    if (!experiment.is_unneeded() && rate_.runs == 0) return;  // the time has ended
     options_.report(experiment);
     found_.all.push_back(experiment);
     // A script that fails rarely would leave all further experiments undecided.

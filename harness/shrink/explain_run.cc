@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/campaign/replay.h"
+#include "harness/cluster/version.h"
 #include "harness/config/config_error.h"
 #include "harness/config/pace.h"
 #include "harness/report/diagnosis/symptom.h"
@@ -34,7 +35,7 @@ Script tolerating_changes(Script script, bool is_outage, const Target& target) {
     const auto* leader = script::awaited<script::Leader>(step);
     const bool awaits_state = script::awaited<script::Conditions>(step) || script::awaited<script::Progress>(step);
     const bool awaits_election = leader != nullptr && (!leader->except.empty() || leader->newly_elected);
-    if (is_outage || !(awaits_election || (awaits_state && !moves_data))) continue;
+    if (!awaits_election && (!awaits_state || moves_data || is_outage)) continue;
     await->within = std::min(await->within.value_or(limit), limit);
     await->may_not_happen = true;
   }
@@ -109,21 +110,19 @@ class Experimenter {
     if (!staged) return {};
     Rate rate;
     const auto count = [&](const RunSpec&, const RunOutcome& outcome) {
-      const bool failed =
-          outcome.status == RunStatus::failed && anomaly_of_symptom(symptom_of(*outcome.results)) == anomaly_;
+      const bool failed = outcome.status == RunStatus::failed && is_same_failure(*outcome.results, *run_.results);
       if (time_is_up() || !(failed || outcome.status == RunStatus::passed)) return;
       rate = {.failed = rate.failed + (failed ? 1 : 0), .runs = rate.runs + 1};
     };
     BatchOptions batch = options_.batch;
     batch.interrupted = [this] { return time_is_up(); };
     batch.interruption_grace = {};
-    const ReplayTally tally =
-        replay(*staged, {.batch = batch,
-                         .binary = options_.binary.empty() ? run_.build.program : options_.binary.string(),
-                         .directory = options_.directory,
-                         .times = runs,
-                         .is_enough = [&](const ReplayTally&) { return rate.failed >= failures; },
-                         .finished = count});
+    const ReplayTally tally = replay(*staged, {.batch = batch,
+                                               .binary = run_.build.program,
+                                               .directory = options_.directory,
+                                               .times = runs,
+                                               .is_enough = [&](const ReplayTally&) { return rate.failed >= failures; },
+                                               .finished = count});
     std::filesystem::remove_all(options_.directory);
     if (tally.rate.runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
@@ -146,8 +145,18 @@ Experiments explain_run(const RunFolder& folder, const ExplainOptions& options) 
   if (!run.results || run.results->fingerprint.empty())
     throw ConfigError(
         "nothing to explain: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict");
+  if (!options.binary.empty()) run.build.program = options.binary;
+  const bool is_missing = !std::filesystem::exists(run.build.program);
+  if (!run.build.sha256.empty() &&
+      (is_missing ||
+       build_of(parse_target(run.target_yaml, "target.yaml"), run.build.program).sha256 != run.build.sha256)) {
+    throw ConfigError(fmt::format(
+        "{} is {}; pass that build with --binary, or run `ordeal replay` and explain a failed replay",
+        run.build.program, is_missing ? "the build that failed, but it is missing" : "not the build that failed"));
+  }
   Experiments experiments = Experimenter(run, options).run(folder);
-  if (experiments.baseline.runs == 0) return experiments;
+  if (experiments.baseline.runs == 0 || (options.batch.interrupted() && exists(folder.experiments())))
+    return experiments;
   write_file(folder.experiments(), to_json(experiments));
   if (!std::filesystem::exists(folder.history())) return experiments;
   HistoryDigest digest;

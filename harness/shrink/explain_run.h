@@ -24,7 +24,7 @@ struct ExplainOptions {
 };
 
 // Starts from the shrunk scenario if there is one. Stores nothing if no replay was conclusive. Throws ConfigError if
-// the run did not fail.
+// the run did not fail, or if the binary has changed.
 Experiments explain_run(const RunFolder& folder, const ExplainOptions& options);
 
 }  // namespace ordeal::harness

@@ -76,7 +76,7 @@ std::vector<std::string> experiment_sentences(const Experiments& experiments) {
   if (const std::string needs = needs_text(experiments); !needs.empty())
     sentences.push_back(fmt::format("The failure needs: {}.", needs));
   for (const Experiment& one : experiments.all) {
-    if (one.is_needed() || one.factor == Factor::fault || one.factor == Factor::any_fault) continue;
+    if (one.is_needed() || one.factor == Factor::fault) continue;
     if (!one.is_unneeded()) undecided.push_back(with_rates(one));
     if (one.is_unneeded())
       unneeded.push_back(fmt::format("{} ({} of {})", one.description, one.without.failed, one.without.runs));

@@ -92,5 +92,16 @@ TEST(Symptoms, BlameACrashForAnOutageButNotForAnInconsistency) {
   EXPECT_EQ(anomaly_of_symptom("linearizable/stale"), anomaly_of_symptom("status/states-differ"));
 }
 
+TEST(Symptoms, OfInconsistenciesAreTheSameFailureOnlyIfACheckFailedInBoth) {
+  Results stale, diverged;
+  stale.fingerprint = "linearizable/stale/links";
+  stale.findings = {{"linearizable", checker::Verdict::invalid}};
+  diverged.fingerprint = "status/states-differ/nodes";
+  diverged.findings = {{"status", checker::Verdict::invalid}, {"linearizable", checker::Verdict::valid}};
+  EXPECT_FALSE(is_same_failure(stale, diverged));
+  diverged.findings.back().verdict = checker::Verdict::invalid;
+  EXPECT_TRUE(is_same_failure(stale, diverged));
+}
+
 }  // namespace
 }  // namespace ordeal::harness

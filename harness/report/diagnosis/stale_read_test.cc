@@ -18,7 +18,7 @@ Clues::Around says(int before, int after, int at = 20, int again = 21) {
 }
 
 const Clues::Nodes nobody_led{{"n1", says(0, 0)}, {"n3", says(0, 0)}};
-const Clues::Nodes n3_led{{"n1", says(0, 0)}, {"n3", says(5, 5)}};
+const Clues::Nodes n3_was_leader{{"n1", says(0, 0)}, {"n3", says(5, 5)}};
 
 Clues clues(Clues::Nodes at_read, bool shown_before = true, Clues::Nodes at_acknowledgement = nobody_led) {
   return {
@@ -42,8 +42,8 @@ TEST(StaleRead, PointsToACauseByTheRoleOfItsNode) {
       {"a follower long before its election", says(4, 0), says(0, 5, 20, 25), nobody_led, Cause::follower_read},
       {"a new leader", says(4, 0), says(5, 5), nobody_led, Cause::early_read},
       {"a new leader that reported so later", says(4, 0), says(0, 5), nobody_led, Cause::early_read},
-      {"an old leader", says(6, 6), says(5, 5), n3_led, Cause::deposed_leader},
-      {"an old leader whose successor reported so later", says(0, 6), says(5, 5), n3_led, Cause::deposed_leader},
+      {"an old leader", says(6, 6), says(5, 5), n3_was_leader, Cause::deposed_leader},
+      {"an old leader whose successor reported so later", says(0, 6), says(5, 5), n3_was_leader, Cause::deposed_leader},
   };
   for (const auto& one : cases)
     EXPECT_EQ(cause_of_read(clues({{"n1", one.n1}, {"n3", one.n3}}, true, one.at_acknowledgement)), one.expected)
@@ -58,8 +58,8 @@ TEST(StaleRead, AtANewLeaderThatHadAppliedItsWholeLogWasNotTooEarly) {
 }
 
 TEST(StaleRead, AtASteadyLeaderIsEarlyOnlyIfThatNodeAcknowledgedTheNewerValue) {
-  EXPECT_EQ(cause_of_read(clues(n3_led, false, n3_led), {"n3", seconds(20), "n3"}), Cause::early_read);
-  EXPECT_FALSE(cause_of_read(clues(n3_led, false, n3_led)));
+  EXPECT_EQ(cause_of_read(clues(n3_was_leader, false, n3_was_leader), {"n3", seconds(20), "n3"}), Cause::early_read);
+  EXPECT_FALSE(cause_of_read(clues(n3_was_leader, false, n3_was_leader)));
 }
 
 TEST(StaleRead, WithoutTermsBlamesTheLeaderThatDidNotAcknowledgeTheNewerValue) {

@@ -35,4 +35,14 @@ std::string anomaly_of_symptom(const std::string& symptom) {
   return kind == operations || kind == status ? inconsistency_anomaly : symptom;
 }
 
+bool is_same_failure(const Results& one, const Results& other) {
+  const std::string anomaly = anomaly_of_symptom(symptom_of(one));
+  if (anomaly != anomaly_of_symptom(symptom_of(other))) return false;
+  const auto both_fail = [](const checker::Finding& a, const checker::Finding& b) {
+    return a.check == b.check && a.verdict == checker::Verdict::invalid && b.verdict == a.verdict;
+  };
+  return anomaly != inconsistency_anomaly ||
+         std::ranges::find_first_of(one.findings, other.findings, both_fail) != one.findings.end();
+}
+
 }  // namespace ordeal::harness

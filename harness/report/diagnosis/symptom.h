@@ -25,4 +25,7 @@ std::string symptom_of(const Results& results);  // empty: the run did not fail
 // anomaly. Any other symptom is an anomaly of its own.
 std::string anomaly_of_symptom(const std::string& symptom);
 
+// Whether a repetition counts as the same failure: the anomalies are equal, and inconsistencies share a failed check.
+bool is_same_failure(const Results& one, const Results& other);
+
 }  // namespace ordeal::harness

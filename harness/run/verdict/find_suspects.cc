@@ -10,6 +10,7 @@
 #include "harness/report/diagnosis/suspects.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/run/record/run_events.h"
+#include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/history_source.h"
 
 namespace ordeal::harness {
@@ -19,6 +20,7 @@ class Diagnosis {
  public:
   Diagnosis(const Results& results, const HistoryDigest& digest, const nemesis::Nodes& voters)
       : results_(results),
+        digest_(digest),
         around_{.faults = digest.faults(),
                 .leaders = digest.leaders(),
                 .exits = results.exits,
@@ -29,9 +31,10 @@ class Diagnosis {
     if (found != results.findings.end()) witness_ = &*found->witness;
   }
 
-  std::vector<std::string> sentences(const std::filesystem::path& history, const Experiments& experiments) && {
+  std::vector<std::string> sentences(const RunFolder& folder, const Experiments& experiments) && {
+    const std::filesystem::path history = folder.history();
     for_each_event(history, [this](const checker::Event& event) { observe(event); });
-    const Inquiry inquiry = choose_inquiry();
+    const Inquiry inquiry = choose_inquiry(folder);
     std::vector<std::string> lines;
     for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
     const FailureFacts facts = gather_facts(history, inquiry);
@@ -53,7 +56,12 @@ class Diagnosis {
       failed_step_ = event.time;
   }
 
-  Inquiry choose_inquiry() const {
+  Inquiry choose_inquiry(const RunFolder& folder) const {
+    if (symptom_.starts_with("assertions/")) return {};  // the SDK records no time
+    if (symptom_.starts_with("log-alarms/")) {
+      const std::vector<FailureMoment> moments = locate_failure(results_, digest_, folder).moments;
+      return moments.empty() ? Inquiry() : Inquiry{.time = {.to = moments.front().time}};
+    }
     if (symptom_.starts_with("crash/")) return inquiry_into(unexpected_exits(results_).front(), around_);
     // What a node reports about itself is nearer to the cause than what clients saw of it afterwards.
     const auto conflict = status_.conflict();
@@ -90,6 +98,7 @@ class Diagnosis {
   }
 
   const Results& results_;
+  const HistoryDigest& digest_;
   const std::string symptom_ = symptom_of(results_);
   const Surroundings around_;
   const checker::Witness* witness_ = nullptr;
@@ -108,7 +117,7 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
   const std::filesystem::path file = folder.experiments();
   const Experiments experiments = exists(file) ? experiments_from_json(read_file(file), file.string()) : Experiments();
   const std::vector<std::string> voters = node_names(nodes);
-  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder.history(), experiments);
+  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
 }
 
 }  // namespace ordeal::harness
