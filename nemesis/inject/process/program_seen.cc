@@ -39,6 +39,8 @@ std::optional<ProgramSeen> program_of(pid_t process) {
   const std::filesystem::path executable = std::filesystem::read_symlink(folder / "exe", error);
   if (error) return std::nullopt;
   std::vector<std::string> environment = os::read_strings(folder / "environ");
+  // This differs at every start, even of the same version.
+  std::erase_if(environment, [](const std::string& one) { return one.starts_with("ANTITHESIS_SDK_LOCAL_OUTPUT="); });
   std::ranges::sort(environment);
   if (arguments.empty() || arguments != os::read_strings(folder / "cmdline")) return std::nullopt;
   return ProgramSeen{executable, arguments, environment};
