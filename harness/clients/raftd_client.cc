@@ -205,6 +205,7 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
                                                       bool loses_first_answer) {
   const Deadline deadline(timeout);
   bool may_have_happened = false;  // because of an earlier attempt
+  bool was_acknowledged = false;
   at_ = 0;
   while (true) {
     HttpAnswer answer = co_await connections_[at_]->exchange(request_, deadline.of_one_request());
@@ -212,10 +213,8 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
     // Whether a compare-and-set matches is decided only once, when it is applied. So a mismatch is a final answer, too.
     const bool is_applied = outcome.type == EventType::ok || outcome.error == "mismatch";
     const bool is_lost = is_applied && std::exchange(loses_first_answer, false) && connections_.size() > 1;
-    if (is_applied && !is_lost) {
-      if (at_ > 0) acknowledged_by_ = connections_[at_]->node();
-      co_return outcome;
-    }
+    if (is_applied && !std::exchange(was_acknowledged, true) && at_ > 0) acknowledged_by_ = connections_[at_]->node();
+    if (is_applied && !is_lost) co_return outcome;
     if (outcome.type == EventType::fail && !may_have_happened && !is_lost) co_return outcome;
     may_have_happened = true;
     outcome.type = EventType::info;
