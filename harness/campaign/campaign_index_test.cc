@@ -72,6 +72,9 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
           "ALTER TABLE run DROP COLUMN shrunk_to; ALTER TABLE coverage RENAME COLUMN kind TO is_fault; "
           "ALTER TABLE campaign DROP COLUMN shards; ALTER TABLE campaign DROP COLUMN shard_count; "
           "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; DROP TABLE git_build; "
+          "ALTER TABLE run DROP COLUMN symptom; ALTER TABLE run DROP COLUMN faults; ALTER TABLE run DROP COLUMN guess; "
+          "ALTER TABLE run DROP COLUMN was_tested; ALTER TABLE run DROP COLUMN needs; "
+          "ALTER TABLE run DROP COLUMN needed_faults; "
           "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");

@@ -187,7 +187,7 @@ TEST(RandomScript, HealsEveryFaultAndRequiresALeaderOnlyAmongNodesThatNoFaultAff
 // A server that is configured not to check its quorum may remain the leader of one follower forever.
 TEST(RandomScript, RequiresProgressOverABridgeOnlyWithDefaultElections) {
   int bridges = 0;
-  for (const Script& script : scripts_for("raftd", 200)) {
+  for (const Script& script : scripts_for("raftd", 400)) {
     walk(script, [&](const Step& step, const std::vector<Inject>& active) {
       const auto* leader = awaited<Leader>(step);
       if (leader == nullptr || std::get<Await>(step.action).may_not_happen) return;
