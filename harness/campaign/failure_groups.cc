@@ -13,10 +13,12 @@
 namespace ordeal::harness {
 namespace {
 
-bool had_fault(const RunRow& run, const std::string& kind) {
+// By its own experiments, or else by its recorded faults. A transfer that a step requests is not among those.
+bool may_need(const RunRow& run, const std::string& kind) {
+  if (!run.cause.needed_faults.empty()) return run.cause.needed_faults.contains(kind);
   const bool restarted =
       run.faults.contains("power-failure") || run.faults.contains("stop") || run.faults.contains("crash-loop");
-  return run.faults.contains(kind) || (kind == "kill" && restarted);
+  return kind == no_fault_needed || run.faults.contains(kind) || (kind == "kill" && restarted);
 }
 
 std::size_t faults_needed_by(const RunRow& run) {
@@ -29,9 +31,7 @@ std::string group_name(const RunRow& run, const std::vector<RunRow>& explained) 
   if (anomaly != inconsistency_anomaly && anomaly != outage_symptom) return run.symptom;
   for (const RunRow& example : explained) {
     const std::set<std::string>& needed = example.cause.needed_faults;
-    if (!run.cause.needed_faults.empty() && !std::ranges::includes(run.cause.needed_faults, needed)) continue;
-    // A transfer that a step requests is not recorded as a fault, not even in the example.
-    const auto is_missing = [&](const std::string& kind) { return had_fault(example, kind) && !had_fault(run, kind); };
+    const auto is_missing = [&](const std::string& kind) { return !may_need(run, kind); };
     if (example.build == run.build && anomaly_of_symptom(example.symptom) == anomaly &&
         std::ranges::none_of(needed, is_missing))
       return fmt::format("{}, needs {}", anomaly,

@@ -46,6 +46,11 @@ TEST(FailureGroups, PreferTheExplanationWithTheFewestFaultsUnlessARunsOwnExperim
             (Sizes{{"inconsistency, needs kill", 1}, {"inconsistency, needs no fault", 2}}));
 }
 
+TEST(FailureGroups, AssumeNoFaultThatWasNotRecorded) {
+  EXPECT_EQ(group_sizes({failure_with("set/lost", {"kill"}, {"transfer"}), failure_with("set/lost", {"kill"})}),
+            (Sizes{{"inconsistency, needs transfer", 1}, {"set/lost", 1}}));
+}
+
 TEST(FailureGroups, NeverMixKnownAndNewFailures) {
   EXPECT_EQ(group_sizes({failure_with("set/lost", {"kill"}, {no_fault_needed}), failure_with("set/lost", {"pause"})},
                         "set/lost/kill"),
