@@ -200,6 +200,19 @@ TEST(RandomScript, RequiresProgressOverABridgeOnlyWithDefaultElections) {
   EXPECT_GT(bridges, 10);
 }
 
+TEST(RandomScript, CorruptsAFileBeforeItKillsTheLeaderWhoMustPermitThat) {
+  int corruptions = 0;
+  for (const Script& script : scripts_for("raftd", 100)) {
+    for (std::size_t at = 1; at < script.steps.size(); ++at) {
+      const auto* inject = std::get_if<Inject>(&script.steps[at].action);
+      if (inject == nullptr || !std::holds_alternative<nemesis::CorruptFile>(inject->fault)) continue;
+      ++corruptions;
+      EXPECT_FALSE(std::holds_alternative<Inject>(script.steps[at - 1].action)) << script.description;
+    }
+  }
+  EXPECT_GT(corruptions, 5);
+}
+
 // raftd has no leases without CheckQuorum, which half of the choices of that knob disable.
 TEST(RandomScript, JumpsClocksWhereLeasesAreEnabledAndRead) {
   const auto tests_leases = [](const Script& script) {

@@ -109,11 +109,7 @@ void Generator::heal_everything() {
 void Generator::corrupt_bare_majority() {
   const bool is_offered =
       !target_.corruptible.empty() && why_excluded(nemesis::FaultSpec{nemesis::CorruptFileSpec{}}, target_).empty();
-  if (!is_offered || largest_minority() == 0) return;
-  // Most scripts with disk faults compact their log at once, so some others have to corrupt a long log.
-  const bool keeps_log =
-      !profile_.settings.knobs.contains("snapshots") && profile_.transfer_time == 0ms && profile_.has(Failure::kill);
-  if (profile_.has_disk_faults ? one_in(3) : !keeps_log || !one_in(4)) return;
+  if (!is_offered || !profile_.has_disk_faults || largest_minority() == 0 || one_in(3)) return;
   const auto [behind, loyal] = split(shuffled(followers()), largest_minority());
   const auto [survivor, others] = split(joined(loyal, {leader_}), 1);
   const Heal partition = fail(behind, Failure::partition).fault;
@@ -121,7 +117,8 @@ void Generator::corrupt_bare_majority() {
   // Damage at the end of a file would look like a torn write.
   add(script::Bulk{.at = leader_, .count = 3, .first_key = 2'000'000, .bytes = max_value_bytes(target_)});
   invoke(leader_, Op::write, fresh_key());
-  const Heal crash = kill(others), corruption = inject(nemesis::CorruptFile{}, survivor);
+  // In this order, because no file is corrupted unless a leader confirms who the voters are.
+  const Heal corruption = inject(nemesis::CorruptFile{}, survivor), crash = kill(others);
   heal({partition, corruption});
   invoke(await_election(others, 500ms + timeouts(400)), Op::write);
   heal(crash);
