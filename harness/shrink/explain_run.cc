@@ -42,15 +42,22 @@ Script tolerating_changes(Script script, bool is_outage, const Target& target) {
   return script;
 }
 
+// A change that speeds up the steps must not shorten the load, or the failure would seem to need what was changed.
+script::Step wait_until(script::Duration time) {
+  const auto end = std::chrono::ceil<std::chrono::milliseconds>(time + std::chrono::seconds(1));
+  const auto condition = parse_condition(fmt::format("{} > {}", now_note, end.count()));
+  return {script::Await{script::Conditions{{std::get<Condition>(condition)}}, 2 * end, /*may_not_happen=*/true}};
+}
+
 class Experimenter {
  public:
   Experimenter(const RecordedRun& run, const ExplainOptions& options) : run_(run), options_(options) {}
 
   Experiments run(const RunFolder& folder) && {
     if (std::filesystem::exists(folder.shrunk_scenario()))
-      try_scenario(read_file(folder.shrunk_scenario()), "shrunk-scenario", "the shrunk scenario");
+      try_scenario(read_file(folder.shrunk_scenario()), "shrunk-scenario", {}, "the shrunk scenario");
     if (run_.scenario) {
-      try_scenario(*run_.scenario, run_.plan.name, "the recorded scenario");
+      try_scenario(*run_.scenario, run_.plan.name, run_.results->load_ended, "the recorded scenario");
     } else {
       const std::size_t faults = faults_before_failure(run_);
       const Script once = last_faults(run_, faults, FaultTargets::chosen_again);
@@ -89,9 +96,15 @@ class Experimenter {
     options_.report(fmt::format("{:>2} of {:>2} runs failed {}", rate.failed, rate.runs, what));
   }
 
-  void try_scenario(const std::string& yaml, const std::string& name, const std::string& what) {
-    const Script script = compile(script::parse_scenario(yaml, name + ".yaml", target_.name), target_).script;
-    try_script({asserts_invariant() ? script : tolerating_changes(script, anomaly_ == outage_symptom, target_)}, what);
+  void try_scenario(const std::string& yaml, const std::string& name, script::Duration min_duration,
+                    const std::string& what) {
+    Script script = compile(script::parse_scenario(yaml, name + ".yaml", target_.name), target_).script;
+    if (!anomaly_.starts_with("growth/"))
+      std::erase_if(script.steps,
+                    [](const auto& step) { return std::holds_alternative<script::Resources>(step.action); });
+    if (!asserts_invariant()) script = tolerating_changes(script, anomaly_ == outage_symptom, target_);
+    if (script.has_load && anomaly_ != outage_symptom) script.steps.push_back(wait_until(min_duration));
+    try_script({script}, what);
   }
 
   // Keeps the script that fails most often, and is content with half of the runs.

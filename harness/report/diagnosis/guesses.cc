@@ -8,10 +8,10 @@
 namespace ordeal::harness {
 namespace {
 
-bool is_refuted(Cause cause, const Experiments& experiments) {
+bool is_refuted(Cause cause, const FailureFacts& facts, const Experiments& experiments) {
   switch (cause) {
-    case Cause::missing_sync:
-      return experiments.needs_no_fault() || experiments.rules_out(Factor::unsynced_loss);
+    case Cause::missing_sync:  // a kill also loses the writes that wait for a slow disk
+      return experiments.needs_no_fault() || (experiments.rules_out(Factor::unsynced_loss) && !facts.has_slow_disk);
     case Cause::forgotten_vote:
     case Cause::recovery:
       return experiments.needs_no_fault() || experiments.rules_out(Factor::restart);
@@ -36,7 +36,7 @@ bool is_refuted(Cause cause, const Experiments& experiments) {
 std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& experiments) {
   std::vector<Guess> guesses;
   const auto add = [&](const std::optional<Guess>& guess) {
-    if (!guess || is_refuted(guess->cause, experiments)) return;
+    if (!guess || is_refuted(guess->cause, facts, experiments)) return;
     if (std::ranges::count(guesses, guess->cause, &Guess::cause) == 0) guesses.push_back(*guess);
   };
   const auto add_if = [&](bool is_supported, Cause cause) {

@@ -26,6 +26,7 @@ struct FailureFacts {
   NearbyEvents nearby{};
   bool members_differ = false;
   bool has_earlier_fault = false, has_earlier_loss = false;  // at any time; the latter of unsynced writes
+  bool has_slow_disk = false;
 };
 
 std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& experiments);  // the best first

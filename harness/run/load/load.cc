@@ -171,11 +171,14 @@ asio::awaitable<void> Load::State::run_client(std::size_t slot, ClientProcess pr
   bool has_abandoned = false;
   asio::steady_timer& timer = timers[slot];
   const std::chrono::nanoseconds patience = patience_of(slot, options);
+  const auto is_used = [&] {
+    return !options.is_used || options.is_used(options.endpoints[slot % options.endpoints.size()].node);
+  };
   while (true) {
     co_await await_burst(slot);
-    if (!is_needed(slot)) co_await take_slot(slot, has_abandoned);
+    if (!is_needed(slot) && is_used()) co_await take_slot(slot, has_abandoned);
     if (stopping) co_return;
-    if (options.is_used && !options.is_used(options.endpoints[slot % options.endpoints.size()].node)) {
+    if (!is_used()) {
       timer.expires_after(hurried_pause);
       co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
       continue;

@@ -92,6 +92,7 @@ class Diagnosis {
     facts.members_differ = results_.fingerprint.starts_with("steps/await-same-members");
     for (const FaultSpan& fault : around_.faults) {
       facts.has_earlier_fault |= fault.began <= time.to;
+      facts.has_slow_disk |= fault.began <= time.to && fault.kind == "slow-disk";
       facts.has_earlier_loss |= fault.began <= time.to && !fault.losses.empty();
     }
     return facts;
