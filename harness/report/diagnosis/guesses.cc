@@ -71,11 +71,10 @@ std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& ex
          Cause::duplicate);
   if (facts.symptom == outage_symptom) add(facts.outage);
 
-  // Factors that also change much else.
+  // Factors that also change much else. A restart changes too much: unlike a pause, it drops queued messages.
   add_if(experiments.needs(Factor::knob, "snapshots"), Cause::snapshot);
   add_if(is_inconsistent && !shows("status/") && experiments.needs(Factor::follower_reads), Cause::follower_read);
   add(facts.stale_read);
-  add_if(experiments.needs(Factor::restart), Cause::recovery);
   add_if(needs_fault("transfer"), Cause::transfer);
   add_if(is_inconsistent && (experiments.needs_no_fault() || !facts.has_earlier_fault), Cause::state_machine);
 

@@ -51,7 +51,7 @@ TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
       {lost, {}, std::nullopt},
       {lost, {needed_factor(Factor::unsynced_loss)}, missing_sync},
       {lost, {needed_factor(Factor::unsynced_loss), needed_factor(Factor::torn_writes)}, recovery},
-      {lost, {needed_factor(Factor::restart)}, recovery},
+      {lost, {needed_factor(Factor::restart)}, std::nullopt},
       {lost, {needed_factor(Factor::knob, "snapshots")}, snapshot},
       {lost, {needed_factor(Factor::knob, "elections")}, std::nullopt},
       {lost, {needed_factor(Factor::fault_kind, "io-error")}, disk_error},

@@ -1,7 +1,6 @@
 #include "harness/report/diagnosis/replica_facts.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -14,11 +13,7 @@ namespace ordeal::harness {
 void ReplicaFacts::observe(const checker::Event& event) {
   now_ = event.time;
   if (event.process != checker::nemesis_process) return observe_operation(event);
-  if (event.f == "voters" || event.f == "membership") voters_ = 0;
-  if (event.f == "exit") {
-    last_.erase(event.value.text_at("node"));
-    exited_[event.value.text_at("node")] = event.time;
-  }
+  if (event.f == "exit") last_.erase(event.value.text_at("node"));
   const auto claim = checker::leader_claim_of(event);
   if (!claim) return;
   observe_report({.node = claim->node,
@@ -57,7 +52,6 @@ void ReplicaFacts::observe_report(Report report) {
                                           "from every majority since term {}.",
                                           report.node, moment_text(report.time), report.term, earlier.term));
   }
-  compare_with_leader(report);
   const std::int64_t end = std::max(report.log_end, report.commit);
   if (report.leads && report.log_end > 0 && report.term > highest_commit_.term && end < highest_commit_.commit) {
     add(Cause::incomplete_leader,
@@ -74,33 +68,6 @@ void ReplicaFacts::observe_report(Report report) {
   report.commit_since = !is_first && last.commit == report.commit ? last.commit_since : report.time;
   if (report.commit > highest_commit_.commit) highest_commit_ = report;
   last = std::move(report);
-}
-
-// Terms and committed entries only grow while a node runs. So what it lacks now, it lacked when the leader reported.
-void ReplicaFacts::compare_with_leader(const Report& report) {
-  for (const Report& leader : std::exchange(leaders_before_[report.node], {})) {
-    if (voters_ == 0 || report.term == 0 || report.term > leader.term || exited_[report.node] > leader.role_since)
-      continue;
-    const auto denies_majority = [&](Cause cause, std::int64_t index) {
-      nemesis::Nodes& behind = behind_[{cause, leader.term, index}];
-      behind.insert(report.node);
-      return 2 * behind.size() < voters_ ? "" : fmt::to_string(fmt::join(behind, ", "));
-    };
-    if (report.term < leader.term) {
-      if (const std::string nodes = denies_majority(Cause::vote_counting, 0); !nodes.empty())
-        add(Cause::vote_counting,
-            fmt::format("{} led in term {} at {}, but {} still reported an earlier term afterwards.", leader.node,
-                        leader.term, moment_text(leader.time), nodes));
-    }
-    if (report.log_end == 0 || std::max(report.log_end, report.commit) >= leader.commit) continue;
-    if (const std::string nodes = denies_majority(Cause::early_commit, leader.commit); !nodes.empty())
-      add(Cause::early_commit,
-          fmt::format("{} had committed index {} at {}, but {} still reported a shorter log afterwards.", leader.node,
-                      leader.commit, moment_text(leader.time), nodes));
-  }
-  for (const auto& [node, other] : last_) {
-    if (other.leads) leaders_before_[report.node].push_back(other);
-  }
 }
 
 void ReplicaFacts::add(Cause cause, std::string observation) {

@@ -8,7 +8,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "checker/event.h"
@@ -20,8 +19,7 @@ namespace ordeal::harness {
 
 class ReplicaFacts {
  public:
-  // `isolations` must outlive this. The cluster begins with so many voters.
-  ReplicaFacts(const Isolations& isolations, std::size_t voters) : isolations_(isolations), voters_(voters) {}
+  explicit ReplicaFacts(const Isolations& isolations) : isolations_(isolations) {}  // which must outlive this
 
   void observe(const checker::Event& event);  // the events up to the failure, in order
   // One for each cause. The earliest comes first, because it may have led to the others.
@@ -39,21 +37,14 @@ class ReplicaFacts {
 
   void observe_operation(const checker::Event& event);
   void observe_report(Report report);
-  void compare_with_leader(const Report& report);
   void add(Cause cause, std::string observation);
 
   const Isolations& isolations_;
-  std::size_t voters_;  // 0 after a membership change
   KeptEntriesFinder kept_entries_;
   std::chrono::nanoseconds now_{0};
   std::map<checker::Process, std::chrono::nanoseconds> invoked_;
   std::map<std::string, Report> last_, before_term_;  // by node; the latter is its last report of an earlier term
   Report highest_commit_;
-  // By node: the reports of leaders that its next report is compared with. That one is certainly requested later.
-  std::map<std::string, std::vector<Report>> leaders_before_;
-  // The nodes that lagged behind the election or the commit index of a leader, by cause, term and index.
-  std::map<std::tuple<Cause, std::int64_t, std::int64_t>, nemesis::Nodes> behind_;
-  std::map<std::string, std::chrono::nanoseconds> exited_;
   std::vector<Guess> violations_;
 };
 

@@ -33,7 +33,7 @@ std::optional<Cause> first_cause(std::vector<Event> events, bool is_outage = fal
   std::ranges::stable_sort(events, {}, &Event::time);
   Isolations isolations({"n1", "n2", "n3"});
   for (const Event& event : events) isolations.observe(event);
-  ReplicaFacts facts(isolations, 3);
+  ReplicaFacts facts(isolations);
   for (const Event& event : events) facts.observe(event);
   if (const auto guess = facts.outage(); guess && is_outage) return guess->cause;
   return facts.violations().empty() ? std::nullopt : std::optional(facts.violations().front().cause);
@@ -65,18 +65,10 @@ TEST(ReplicaFacts, IncludeALeaderWithoutAMajorityOrWithoutCommittedEntries) {
   EXPECT_FALSE(first_cause({status_at(5, "n2", "leader", 3, 9), leads})) << "a deposed leader may be behind";
 }
 
-TEST(ReplicaFacts, IncludeALeaderWhoseMajorityLaterReportsLess) {
-  const auto followers_report = [](int term, int log_end, int times) {
-    std::vector events{status_at(1, "n1", "leader", 2, 9)};
-    for (int second = 2; second < 2 + times; ++second) {
-      for (const char* node : {"n2", "n3"}) events.push_back(status_at(second, node, "follower", term, log_end));
-    }
-    return first_cause(events);
-  };
-  EXPECT_EQ(followers_report(1, 9, 2), Cause::vote_counting);
-  EXPECT_EQ(followers_report(2, 8, 2), Cause::early_commit);
-  EXPECT_FALSE(followers_report(2, 9, 2));
-  EXPECT_FALSE(followers_report(1, 8, 1)) << "these responses may be older than the leader's";
+TEST(ReplicaFacts, IncludeAFollowerThatDropsCommittedEntriesWithinATerm) {
+  EXPECT_EQ(first_cause({status_at(1, "n1", "follower", 2, 9), status_at(2, "n1", "follower", 2, 8)}),
+            Cause::log_conflict);
+  EXPECT_FALSE(first_cause({status_at(1, "n1", "follower", 2, 9), status_at(2, "n1", "follower", 3, 8)}));
 }
 
 TEST(ReplicaFacts, NameWhatIsStuckInAnOutage) {

@@ -25,7 +25,7 @@ class Diagnosis {
                 .leaders = digest.leaders(),
                 .exits = results.exits,
                 .snapshots = digest.snapshots()},
-        voters_(voters.size()),
+
         isolations_(voters) {
     const auto found = std::ranges::find_if(results.findings, [](const auto& one) { return one.witness.has_value(); });
     if (found != results.findings.end()) witness_ = &*found->witness;
@@ -74,7 +74,7 @@ class Diagnosis {
 
   FailureFacts gather_facts(const std::filesystem::path& history, const Inquiry& inquiry) const {
     const TimeInQuestion& time = inquiry.time;
-    ReplicaFacts replicas(isolations_, voters_);
+    ReplicaFacts replicas(isolations_);
     std::optional<ClueFinder> clues;
     if (witness_ != nullptr && witness_->call.f == "read") clues.emplace(*witness_);
     for_each_event(history, [&](const checker::Event& event) {
@@ -104,7 +104,6 @@ class Diagnosis {
   const Surroundings around_;
   const checker::Witness* witness_ = nullptr;
   checker::StatusCheck status_;  // even if the plan does not enable it
-  std::size_t voters_;
   Isolations isolations_;
   std::optional<std::chrono::nanoseconds> failed_step_;
   std::chrono::nanoseconds recovery_end_{0};
