@@ -13,6 +13,7 @@ import subprocess
 import sys
 import threading
 import unittest
+from operator import itemgetter
 from pathlib import Path
 from typing import Any, Callable, Iterator
 
@@ -90,7 +91,7 @@ class Redis(unittest.TestCase):
                     connection.recv(65536)
                 with connection:
                     connection.sendall(b"$1\r\n1\r\n-READONLY\r\n$1\r\n3\r\n")
-                answers = sorted((json.loads(process.stdout.readline()) for _ in range(5)), key=lambda one: one["id"])
+                answers = sorted((json.loads(process.stdout.readline()) for _ in range(5)), key=itemgetter("id"))
                 self.assertEqual([summary(one) for one in answers],
                                  ["ok 1", "fail READONLY", "ok 3", "info closed", "info closed"])
                 self.assertTrue(answers[2]["trace"].endswith(r": $1\r\n3\r\n"), answers[2])
