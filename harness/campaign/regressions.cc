@@ -13,7 +13,9 @@ namespace {
 const GitBuild* last_good_build(const RunRow& run, const GitBuild& bad, const std::vector<TestedCommit>& tested) {
   std::set<std::string> failing{bad.commit};
   for (const TestedCommit& one : tested) {
-    const auto is_same = [&](const std::string& fingerprint) { return same_failure(fingerprint, run.fingerprint); };
+    const auto is_same = [&](const std::string& fingerprint) {
+      return equal_except_for_fault(fingerprint, run.fingerprint);
+    };
     if (std::ranges::any_of(one.fingerprints, is_same)) failing.insert(one.build.commit);
   }
   const GitBuild* other_build = nullptr;

@@ -161,7 +161,7 @@ std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>&
   return text.append("/").append(fault_at(moment, faults));
 }
 
-bool same_failure(std::string_view one, std::string_view other) {
+bool equal_except_for_fault(std::string_view one, std::string_view other) {
   return one.substr(0, one.rfind('/')) == other.substr(0, other.rfind('/'));
 }
 

@@ -25,7 +25,7 @@ using Anomalies = std::map<std::string, std::string>;
 // Empty: the run did not fail, that is, its verdict is neither invalid nor unavailable.
 std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>& faults, const Anomalies& anomalies);
 
-// Did both fail in the same way, whatever faults were active? A plan that was made smaller has fewer of them.
-bool same_failure(std::string_view one, std::string_view other);
+// Compares two fingerprints without their last part.
+bool equal_except_for_fault(std::string_view one, std::string_view other);
 
 }  // namespace ordeal::harness

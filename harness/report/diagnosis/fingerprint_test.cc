@@ -156,8 +156,8 @@ TEST(Fingerprint, OfARunThatDidNotFailThereIsNone) {
 }
 
 TEST(Fingerprint, AFailureIsTheSameWithFewerFaults) {
-  EXPECT_TRUE(same_failure("linearizable/stale/nodes", "linearizable/stale/links"));
-  EXPECT_FALSE(same_failure("linearizable/stale/links", "linearizable/unknown-value/links"));
+  EXPECT_TRUE(equal_except_for_fault("linearizable/stale/nodes", "linearizable/stale/links"));
+  EXPECT_FALSE(equal_except_for_fault("linearizable/stale/links", "linearizable/unknown-value/links"));
 }
 
 }  // namespace
