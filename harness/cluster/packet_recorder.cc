@@ -1,19 +1,13 @@
 #include "harness/cluster/packet_recorder.h"
 
 #include <arpa/inet.h>
-#include <linux/if_ether.h>
-#include <linux/if_packet.h>
-#include <linux/sockios.h>
-#include <net/if_arp.h>
 #include <poll.h>
-#include <sys/ioctl.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <cstring>
 
 #include "harness/cluster/secrets.h"
-#include "harness/cluster/traffic_capture.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 namespace {
@@ -27,48 +21,37 @@ void put_pcap_fields(std::string& file, auto... numbers) {
     file.append(reinterpret_cast<const char*>(&field), sizeof field);
 }
 
-// Of the last packet that was received. The first call turns timestamps on.
-std::chrono::nanoseconds kernel_timestamp(int socket) {
-  timespec time{};
-  ioctl(socket, SIOCGSTAMPNS, &time);
-  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
-}
-
 }  // namespace
 
 PacketRecorder::PacketRecorder(const std::vector<SandboxNode>& nodes, std::size_t most_bytes)
-    : most_bytes_(most_bytes), buffer_(pcap_snapshot_length, '\0') {
-  for (const SandboxNode& node : nodes) {
-    sockets_.push_back(
-        open_packet_socket(node.network_namespace, node.name, /*on_host=*/false, /*with_outgoing=*/true));
-    kernel_timestamp(sockets_.back().get());
-  }
-  thread_ = std::thread([this] { run(); });
+    : most_bytes_(most_bytes) {
+  for (const SandboxNode& node : nodes)
+    taps_.push_back(nemesis::open_packet_tap(node.network_namespace, node.name, {.with_outgoing = true}));
+  // The simulator keeps the latest packets by itself. One more thread would change the run that is being replayed.
+  if (!simulator::guest::is_active) thread_ = std::thread([this] { run(); });
 }
 
 void PacketRecorder::run() {
   std::vector<pollfd> polled{{.fd = stopping_.descriptor(), .events = POLLIN, .revents = 0}};
-  for (const os::Descriptor& socket : sockets_) polled.push_back({.fd = socket.get(), .events = POLLIN, .revents = 0});
+  for (const auto& tap : taps_) polled.push_back({.fd = tap->descriptor(), .events = POLLIN, .revents = 0});
   while (polled.front().revents == 0) {
     poll(polled.data(), polled.size(), -1);
-    for (const os::Descriptor& socket : sockets_) {
-      for (int left = 10'000; left > 0 && receive(socket.get());) --left;  // a busy node must not hide the others
+    for (const auto& tap : taps_) {
+      for (int left = 10'000; left > 0 && receive(*tap);) --left;  // a busy node must not hide the others
     }
   }
 }
 
-bool PacketRecorder::receive(int socket) {
+bool PacketRecorder::receive(nemesis::PacketTap& tap) {
+  using enum nemesis::TappedPacket::Path;
   constexpr std::size_t source_offset = 12;
   static const in_addr_t clients = inet_addr(Network::harness_address().c_str());
-  sockaddr_ll link{};
-  socklen_t size = sizeof link;
-  const ssize_t length = recvfrom(socket, buffer_.data(), buffer_.size(), 0, reinterpret_cast<sockaddr*>(&link), &size);
-  if (length < 0) return false;
-  if (link.sll_protocol != htons(ETH_P_IP) || link.sll_hatype == ARPHRD_LOOPBACK) return true;
+  const auto packet = tap.receive();
+  if (!packet) return false;
   const bool from_clients =
-      link.sll_pkttype == PACKET_HOST && std::memcmp(&buffer_[source_offset], &clients, sizeof clients) == 0;
-  if (link.sll_pkttype != PACKET_OUTGOING && !from_clients) return true;
-  packets_.push_back({kernel_timestamp(socket), buffer_.substr(0, static_cast<std::size_t>(length))});
+      packet->path == incoming && std::memcmp(packet->bytes.data() + source_offset, &clients, sizeof clients) == 0;
+  if (packet->path != outgoing && !from_clients) return true;
+  packets_.push_back({packet->time, {packet->bytes.begin(), packet->bytes.end()}});
   for (bytes_ += sizeof(Packet) + packets_.back().bytes.size(); bytes_ > most_bytes_; packets_.pop_front()) {
     bytes_ -= sizeof(Packet) + packets_.front().bytes.size();
     discarded_until_ = std::max(discarded_until_, packets_.front().time);
@@ -85,13 +68,12 @@ PacketRecorder::Capture PacketRecorder::finish(std::chrono::nanoseconds from, st
   constexpr std::uint32_t nanosecond_magic = 0xa1b23c4d, raw_ip = 101;
   constexpr std::chrono::seconds second{1};
   stop();
-  Capture capture{.pcap = {}, .complete = discarded_until_ < from};
-  for (const os::Descriptor& socket : sockets_) {
-    tpacket_stats counts{};
-    socklen_t size = sizeof counts;
-    getsockopt(socket.get(), SOL_PACKET, PACKET_STATISTICS, &counts, &size);
-    if (counts.tp_drops > 0) capture.complete = false;
+  for (const auto& tap : taps_) {
+    while (simulator::guest::is_active && receive(*tap)) continue;
   }
+  Capture capture{
+      .pcap = {},
+      .complete = discarded_until_ < from && std::ranges::none_of(taps_, &nemesis::PacketTap::has_overflowed)};
   put_pcap_fields<std::uint32_t>(capture.pcap, nanosecond_magic);
   put_pcap_fields<std::uint16_t>(capture.pcap, 2, 4);  // the version
   put_pcap_fields<std::uint32_t>(capture.pcap, 0, 0, pcap_snapshot_length, raw_ip);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/sandbox/sandbox.h"
+#include "nemesis/inject/network/packet_tap.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -38,12 +39,11 @@ class PacketRecorder {
     std::string bytes;
   };
   void run();
-  bool receive(int socket);
+  bool receive(nemesis::PacketTap& tap);
   void stop();
 
   std::size_t most_bytes_, bytes_ = 0;
-  std::vector<os::Descriptor> sockets_;
-  std::string buffer_;
+  std::vector<std::unique_ptr<nemesis::PacketTap>> taps_;
   std::deque<Packet> packets_;
   std::chrono::nanoseconds discarded_until_{-1};
   os::Wakeup stopping_;

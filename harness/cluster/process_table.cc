@@ -7,6 +7,8 @@
 #include <set>
 #include <string>
 
+#include "simulator/guest/guest.h"
+
 namespace ordeal::harness {
 
 std::vector<os::TaskStat> read_process_table() {
@@ -18,9 +20,10 @@ std::vector<os::TaskStat> read_process_table() {
 
 std::vector<pid_t> daemons_of(const std::filesystem::path& folder, const std::vector<os::TaskStat>& table) {
   const std::string variable = fmt::format("{}={}", node_mark, folder.native());
+  const pid_t reaper = simulator::guest::is_active ? ::getppid() : 1;
   std::vector<pid_t> daemons;
   for (const os::TaskStat& entry : table) {
-    if (entry.parent != 1 || entry.pid == ::getpid() || entry.is_zombie()) continue;
+    if (entry.parent != reaper || entry.pid == ::getpid() || entry.is_zombie()) continue;
     if (std::ranges::count(os::read_strings(fmt::format("/proc/{}/environ", entry.pid)), variable) > 0)
       daemons.push_back(entry.pid);
   }

@@ -1,31 +1,20 @@
 #include "harness/cluster/traffic_capture.h"
 
-#include <arpa/inet.h>
-#include <fmt/format.h>
-#include <linux/if_ether.h>
-#include <linux/if_packet.h>
 #include <poll.h>
 #include <sys/eventfd.h>
-#include <sys/socket.h>
 
-#include <cerrno>
-#include <cstring>
 #include <mutex>
 #include <span>
-#include <stdexcept>
 #include <thread>
 
 #include "harness/config/reserved_keys.h"
 #include "nemesis/inject/network/ipv4_packet.h"
-#include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/packet_tap.h"
 #include "nemesis/plan/links.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
-
-constexpr std::size_t longest_packet = 65536;
-constexpr int room_for_packets = 8 << 20;  // bytes in the kernel, for when this thread has to wait for a processor
 
 class LocalCapture final : public TrafficCapture {
  public:
@@ -34,7 +23,8 @@ class LocalCapture final : public TrafficCapture {
       : clock_(std::move(now)) {
     for (const nemesis::Node& node : senders) senders_[nemesis::ipv4_number(cluster.address(node).c_str())] = node;
     for (const nemesis::Node& node : receivers)
-      listeners_.push_back({node, open_packet_socket(cluster.network_namespace(node), node, cluster.on_host())});
+      listeners_.push_back(
+          {node, nemesis::open_packet_tap(cluster.network_namespace(node), node, {.on_host = cluster.on_host()})});
     thread_ = std::jthread([this] { run(); });
   }
   ~LocalCapture() override { eventfd_write(wake_.get(), 1); }
@@ -47,29 +37,20 @@ class LocalCapture final : public TrafficCapture {
  private:
   struct Listener {
     nemesis::Node node;
-    os::Descriptor socket;
+    std::unique_ptr<nemesis::PacketTap> tap;
   };
 
   void run() {
     std::vector<pollfd> polled{{.fd = wake_.get(), .events = POLLIN, .revents = 0}};
     for (const Listener& listener : listeners_)
-      polled.push_back({.fd = listener.socket.get(), .events = POLLIN, .revents = 0});
+      polled.push_back({.fd = listener.tap->descriptor(), .events = POLLIN, .revents = 0});
     for (;;) {
       poll(polled.data(), polled.size(), -1);
       if (polled.front().revents != 0) return;
-      for (const Listener& listener : listeners_) receive(listener);
-    }
-  }
-
-  void receive(const Listener& listener) {
-    for (;;) {
-      sockaddr_ll from{};
-      socklen_t length = sizeof from;
-      const ssize_t received = recvfrom(listener.socket.get(), buffer_.data(), buffer_.size(), 0,
-                                        reinterpret_cast<sockaddr*>(&from), &length);
-      if (received <= 0) return;
-      if (from.sll_pkttype == PACKET_OUTGOING) continue;
-      take(listener.node, std::span(buffer_).first(static_cast<std::size_t>(received)));
+      for (std::size_t at = 0; at < listeners_.size(); ++at) {
+        if (polled[at + 1].revents == 0) continue;
+        while (const auto packet = listeners_[at].tap->receive()) take(listeners_[at].node, packet->bytes);
+      }
     }
   }
 
@@ -93,7 +74,6 @@ class LocalCapture final : public TrafficCapture {
   std::map<std::uint32_t, nemesis::Node> senders_;  // by their addresses
   std::function<std::chrono::nanoseconds()> clock_;
   std::vector<Listener> listeners_;
-  std::vector<std::uint8_t> buffer_ = std::vector<std::uint8_t>(longest_packet);
   const os::Descriptor wake_{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   bool peers_use_tcp_ = false;
   std::mutex mutex_;
@@ -102,21 +82,6 @@ class LocalCapture final : public TrafficCapture {
 };
 
 }  // namespace
-
-os::Descriptor open_packet_socket(int network_namespace, const nemesis::Node& node, bool on_host, bool with_outgoing) {
-  const nemesis::NamespaceVisit visit(network_namespace, node);
-  const int opened =
-      socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(with_outgoing ? ETH_P_ALL : ETH_P_IP));
-  if (opened < 0) {
-    throw std::runtime_error(
-        fmt::format("cannot capture the packets of {}: {}; {}", node, std::strerror(errno),
-                    on_host ? "log in as root@HOST" : "run `ordeal doctor` to check this machine"));
-  }
-  if (setsockopt(opened, SOL_SOCKET, SO_RCVBUFFORCE, &room_for_packets, sizeof room_for_packets) != 0) {
-    setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &room_for_packets, sizeof room_for_packets);
-  }
-  return os::Descriptor(opened);
-}
 
 bool has_marked_key(std::string_view data) {
   // Base64 turns three bytes into four letters, and the marker has a multiple of three bytes.

@@ -25,10 +25,6 @@ using Traffic = std::map<std::pair<nemesis::Node, nemesis::Node>, LinkSeen>;  //
 // Whether a packet's payload contains key_marker (reserved_keys.h), as it is or in base64.
 bool has_marked_key(std::string_view data);
 
-// A non-blocking socket that receives a copy of the node's packets. Throws std::runtime_error, naming the node.
-os::Descriptor open_packet_socket(int network_namespace, const nemesis::Node& node, bool on_host,
-                                  bool with_outgoing = false);
-
 class TrafficCapture {
  public:
   virtual ~TrafficCapture() = default;

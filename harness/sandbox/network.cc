@@ -25,6 +25,7 @@
 #include "harness/sandbox/shared_loopback.h"
 #include "nemesis/inject/network/namespace_visit.h"
 #include "os/netlink.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 namespace {
@@ -66,6 +67,9 @@ nlmsghdr* bring_link_up(os::Netlink& netlink, int index) {
 void add_link(os::Netlink& netlink, const char* name, int index, const std::string& address, const auto& describe) {
   nlmsghdr* request = netlink.add(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, link_header(index));
   mnl_attr_put_strz(request, IFLA_IFNAME, name);
+  // Programs derive identifiers from the MAC address, so a random one would keep a run from repeating.
+  const std::uint8_t mac[] = {0x02, 0, 10, 77, 0, static_cast<std::uint8_t>(ntohl(inet_addr(address.c_str())))};
+  mnl_attr_put(request, IFLA_ADDRESS, sizeof mac, mac);
   os::nest(request, IFLA_LINKINFO, [&] { describe(request); });
   request = netlink.add(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL,
                         ifaddrmsg{AF_INET, prefix, 0, RT_SCOPE_UNIVERSE, static_cast<unsigned>(index)});
@@ -126,6 +130,7 @@ Network::Network(int node_count) {
       node.network_namespace =
           namespaces_.emplace_back(make_node_namespace(node, first_port + number, home.get())).get();
       nodes_.push_back(node);
+      ask(simulator::guest::AddHost{node.network_namespace, ntohl(inet_addr(node.address.c_str()))});
       // The other end is up already, so the port forwards packets at once.
       mnl_attr_put_u32(bring_link_up(here, first_port + number), IFLA_MASTER, bridge);
       here.commit(fmt::format("cannot attach {} to the bridge", node.name));
@@ -145,6 +150,10 @@ Network::Network(int node_count, const std::map<std::string, std::map<std::strin
   std::map<std::uint16_t, std::string> owners;
   for (const SandboxNode& node : nodes_)
     for (const auto& [name, port] : loopback_ports.at(node.name)) owners[port] = node.address;
+  if (simulator::guest::is_active) {
+    for (const auto& [port, owner] : owners) ask(simulator::guest::SharePort{port, ntohl(inet_addr(owner.c_str()))});
+    return;
+  }
   const auto configure = [&](const std::string& address) {
     // Both ends size their packets for the loopback device, but the packets must fit through a veth pair.
     constexpr std::uint32_t ethernet_mtu = 1500;

@@ -1,18 +1,12 @@
 #include "harness/cluster/leader/peer_capture.h"
 
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <array>
-#include <cstring>
-#include <ctime>
 #include <map>
 #include <memory>
-#include <span>
 #include <utility>
 
-#include "harness/cluster/traffic_capture.h"
 #include "nemesis/inject/network/ipv4_packet.h"
+#include "nemesis/inject/network/packet_tap.h"
 
 namespace ordeal::harness {
 namespace {
@@ -20,52 +14,37 @@ namespace {
 using std::chrono::nanoseconds;
 
 struct PeerCapture {
-  static constexpr std::size_t header_bytes = 128;  // the payload is not copied
-  static constexpr int batch_size = 2000;           // per node, so that a busy one does not hide the others
+  static constexpr int batch_size = 2000;  // per node, so that a busy one does not hide the others
 
   std::vector<PeerPacket> collect(nanoseconds now) {
     const nanoseconds offset = now - std::chrono::system_clock::now().time_since_epoch();
     for (const auto& [node, network_namespace] : std::exchange(unopened, {})) {
-      sockets.emplace(node, open_packet_socket(network_namespace, node, on_host, /*with_outgoing=*/true));
-      const int on = 1;
-      setsockopt(sockets.at(node).get(), SOL_SOCKET, SO_TIMESTAMPNS, &on, sizeof on);
+      taps.emplace(node, nemesis::open_packet_tap(network_namespace, node,
+                                                  {.with_outgoing = true, .headers_only = true, .on_host = on_host}));
     }
     std::vector<PeerPacket> packets;
-    for (const auto& [node, socket] : sockets) receive(node, socket.get(), packets);
+    for (const auto& [node, tap] : taps) receive(node, *tap, packets);
     for (PeerPacket& packet : packets) packet.time += offset;
     return packets;
   }
 
-  void receive(const nemesis::Node& node, int socket, std::vector<PeerPacket>& packets) {
+  void receive(const nemesis::Node& node, nemesis::PacketTap& tap, std::vector<PeerPacket>& packets) {
     for (int left = batch_size; left > 0; --left) {
-      iovec headers{buffer.data(), header_bytes};
-      alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(timespec))> control{};
-      msghdr message{};
-      message.msg_iov = &headers;
-      message.msg_iovlen = 1;
-      message.msg_control = control.data();
-      message.msg_controllen = control.size();
-      const ssize_t length = recvmsg(socket, &message, MSG_TRUNC);
-      if (length < 0) return;
-      const auto view =
-          nemesis::view_of(std::span(buffer).first(std::min(static_cast<std::size_t>(length), buffer.size())));
-      const cmsghdr* stamp = CMSG_FIRSTHDR(&message);
-      if (!view || !view->has_payload() || stamp == nullptr) continue;
+      const auto packet = tap.receive();
+      if (!packet) return;
+      const auto view = nemesis::view_of(packet->bytes);
+      if (!view || !view->has_payload()) continue;
       const auto from = names.find(view->source), to = names.find(view->destination);
       if (from == names.end() || to == names.end() || from == to || std::min(from->second, to->second) != node)
         continue;
-      timespec time{};
-      std::memcpy(&time, CMSG_DATA(stamp), sizeof time);
-      packets.push_back({std::chrono::seconds(time.tv_sec) + nanoseconds(time.tv_nsec), from->second, to->second,
-                         view->end - view->payload});
+      packets.push_back({packet->time, from->second, to->second, view->end - view->payload});
     }
   }
 
   bool on_host = false;
   std::map<std::uint32_t, nemesis::Node> names;  // by address
   std::map<nemesis::Node, int> unopened;         // with their network namespaces
-  std::map<nemesis::Node, os::Descriptor> sockets;
-  std::array<std::uint8_t, 65536> buffer{};  // view_of() wants the whole length
+  std::map<nemesis::Node, std::unique_ptr<nemesis::PacketTap>> taps;
 };
 
 }  // namespace

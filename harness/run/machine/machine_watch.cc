@@ -12,6 +12,7 @@
 #include "harness/run/machine/disk_probe.h"
 #include "harness/run/record/run_events.h"
 #include "os/procfs.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 namespace {
@@ -55,6 +56,7 @@ MachineWatch::MachineWatch(Recorder& recorder, const std::optional<fs::path>& di
       }) {}
 
 void MachineWatch::watch(Recorder& recorder, const std::optional<fs::path>& disk, const std::stop_token& stopping) {
+  if (simulator::guest::is_active) return;  // no load can delay virtual time
   std::optional<DiskProbe> probe;
   if (disk) probe.emplace(*disk);
   std::condition_variable_any stopped;

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "os/descriptor.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::nemesis {
 
@@ -17,7 +18,7 @@ class CallListener {
  public:
   // Only the calls that have a handler are intercepted.
   struct Handlers {
-    std::function<void(const seccomp_notif&)> disk_call{};  // must respond through descriptor(), now or later
+    std::function<void(const seccomp_notif&)> disk_call{};  // must call respond(), now or later
     std::function<void(pid_t thread)> before_exec{};        // execve continues when this returns
   };
 
@@ -26,16 +27,19 @@ class CallListener {
 
   // The socket for install_disk_filter(). The caller closes it once the child runs.
   int release_socket() { return child_socket_.release(); }
-  int descriptor() const { return listener_.get(); }  // valid once a handler was called, also after stop()
+  // Any thread, also after stop(). False: errno has the reason; ENOENT if the caller was killed or interrupted.
+  bool respond(std::uint64_t call, int error, bool let_through) const;
   void stop();
 
  private:
-  bool await_input(const os::Descriptor& descriptor) const;
+  bool await_input(int descriptor) const;
   void receive();
+  void receive_simulated();
   void handle(const seccomp_notif& call) const;
 
   const Handlers handlers_;
   os::Descriptor socket_, child_socket_, listener_;
+  std::optional<simulator::guest::Channel> channel_;  // replaces listener_ in a simulation
   os::Wakeup stop_;
   std::thread thread_;
 };

@@ -16,6 +16,7 @@
 
 #include "nemesis/inject/disk/watched_calls.h"
 #include "os/process.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -121,6 +122,14 @@ int install_disk_filter(int socket) noexcept {
   Program filter = make_program(scope);
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno;
   const sock_fprog program{.len = filter.length, .filter = filter.code.data()};
+  if (simulator::guest::is_active) {  // the simulator must know when a thread waits, so it relays the calls
+    for (sock_filter& instruction : filter.code) {
+      if (instruction.code == (BPF_RET | BPF_K) && instruction.k == SECCOMP_RET_USER_NOTIF)
+        instruction.k = SECCOMP_RET_TRACE;
+    }
+    ask(simulator::guest::ForwardDiskCalls{scope.channel});
+    return syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER, 0, &program) == 0 ? 0 : errno;
+  }
   // Once the listener has received a call, only a fatal signal interrupts its wait (Linux 5.19). Otherwise the signals
   // by which Go's threads preempt each other would restart it again and again.
   long listener = syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER,

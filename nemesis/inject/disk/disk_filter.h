@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 namespace ordeal::nemesis {
@@ -12,6 +13,7 @@ namespace ordeal::nemesis {
 struct FilterScope {
   bool disk = true;
   bool exec = false;  // without `disk`, a failure to install the filter is ignored: clock faults report what they miss
+  std::int64_t channel = 0;  // in a simulation, where the calls go
 };
 
 // Must be called in a child between fork and exec; async-signal-safe. Sends the listener's descriptor through `socket`.

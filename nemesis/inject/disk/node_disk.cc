@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/ioctl.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -79,12 +78,7 @@ void NodeDisk::State::handle(const std::shared_ptr<NodeLife>& of, const seccomp_
 // The mutex must be held, since no call may be answered after the power was cut.
 void NodeDisk::State::answer(const NodeLife& of, std::uint64_t id, int error, bool let_through) {
   if (of.cut) return;
-  seccomp_notif_resp response{};
-  response.id = id;
-  response.error = -error;
-  response.flags = let_through ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
-  // ENOENT: the caller has died, or a signal has interrupted the call.
-  if (ioctl(of.listener->descriptor(), SECCOMP_IOCTL_NOTIF_SEND, &response) != 0 && errno != ENOENT)
+  if (!of.listener->respond(id, error, let_through) && errno != ENOENT)
     note_trouble(fmt::format("cannot respond to an intercepted system call: {}", std::strerror(errno)));
 }
 

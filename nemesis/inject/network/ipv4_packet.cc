@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t least_ip_header = 20, least_tcp_header = 20, udp_header = 8;
 constexpr std::size_t tcp_checksum_at = 16, udp_checksum_at = 6;
+constexpr std::uint8_t reset_flags = 0x14;  // RST and ACK
 
 std::uint16_t word(std::span<const std::uint8_t> bytes, std::size_t at) {
   return static_cast<std::uint16_t>((bytes[at] << 8) | bytes[at + 1]);
@@ -35,38 +36,51 @@ std::uint16_t checksum_of(std::uint32_t sum) {
   return static_cast<std::uint16_t>(~sum);
 }
 
-struct Reset {
-  std::uint32_t from, to;
-  std::uint16_t from_port, to_port;
-  std::uint32_t sequence, acknowledges;
-  std::uint8_t service;
-};
-
-// 40 bytes: an IP and a TCP header, both without options and with correct checksums.
-std::vector<std::uint8_t> reset_packet(const Reset& reset) {
-  std::vector<std::uint8_t> packet(least_ip_header + least_tcp_header);
+// Fills in the IP header and the ports.
+std::vector<std::uint8_t> ip_packet(const TcpHeader& header, std::uint8_t protocol, std::string_view payload) {
+  std::vector<std::uint8_t> packet(least_ip_header + (protocol == IPPROTO_TCP ? least_tcp_header : udp_header));
+  packet.insert(packet.end(), payload.begin(), payload.end());
   packet[0] = 0x45;
-  packet[1] = reset.service;
+  packet[1] = header.service;
   set_word(packet, 2, static_cast<std::uint16_t>(packet.size()));
   packet[6] = 0x40;  // do not fragment
   packet[8] = 64;    // time to live
-  packet[9] = IPPROTO_TCP;
-  set_number(packet, 12, reset.from);
-  set_number(packet, 16, reset.to);
+  packet[9] = protocol;
+  set_number(packet, 12, header.from);
+  set_number(packet, 16, header.to);
   std::uint32_t sum = 0;
   for (std::size_t at = 0; at < least_ip_header; at += 2) sum += word(packet, at);
   set_word(packet, 10, checksum_of(sum));
-  set_word(packet, 20, reset.from_port);
-  set_word(packet, 22, reset.to_port);
-  set_number(packet, 24, reset.sequence);
-  set_number(packet, 28, reset.acknowledges);
-  packet[32] = 5 << 4;  // length of the header in words
-  packet[33] = 0x14;    // the flags RST and ACK
-  set_word(packet, 36, transport_checksum(packet, *view_of(packet)));
+  set_word(packet, 20, header.from_port);
+  set_word(packet, 22, header.to_port);
   return packet;
 }
 
 }  // namespace
+
+std::vector<std::uint8_t> udp_packet(const TcpHeader& header, std::string_view payload) {
+  std::vector<std::uint8_t> packet = ip_packet(header, IPPROTO_UDP, payload);
+  set_word(packet, 24, static_cast<std::uint16_t>(udp_header + payload.size()));
+  set_word(packet, 26, transport_checksum(packet, *view_of(packet)));
+  return packet;
+}
+
+std::vector<std::uint8_t> tcp_packet(const TcpHeader& header, std::string_view payload) {
+  std::vector<std::uint8_t> packet = ip_packet(header, IPPROTO_TCP, payload);
+  set_number(packet, 24, header.sequence);
+  set_number(packet, 28, header.acknowledges);
+  packet[32] = 5 << 4;  // length of the header in words
+  packet[33] = header.flags;
+  set_word(packet, 34, 0xFFFF);  // the window
+  set_word(packet, 36, transport_checksum(packet, *view_of(packet)));
+  return packet;
+}
+
+TcpHeader tcp_header_of(std::span<const std::uint8_t> packet, const PacketView& view) {
+  const auto at = packet.subspan(view.transport);
+  return {view.source,   view.destination, view.source_port, view.destination_port,
+          number(at, 4), number(at, 8),    view.service,     at[13]};
+}
 
 std::optional<PacketView> view_of(std::span<const std::uint8_t> packet) {
   if (packet.size() < least_ip_header || packet[0] >> 4 != 4) return std::nullopt;
@@ -137,17 +151,17 @@ std::vector<std::uint8_t> with_destination(std::span<const std::uint8_t> packet,
 }
 
 std::vector<std::uint8_t> reset_for_receiver(std::span<const std::uint8_t> packet, const PacketView& view) {
-  const auto at = packet.subspan(view.transport);
-  return reset_packet({view.source, view.destination, view.source_port, view.destination_port, number(at, 4),
-                       number(at, 8), view.service});
+  TcpHeader header = tcp_header_of(packet, view);
+  header.flags = reset_flags;
+  return tcp_packet(header);
 }
 
 // The acknowledgement number of the packet is the sequence number that its sender expects next.
 std::vector<std::uint8_t> reset_for_sender(std::span<const std::uint8_t> packet, const PacketView& view) {
   const auto at = packet.subspan(view.transport);
   const auto sent = static_cast<std::uint32_t>(view.end - view.payload);
-  return reset_packet({view.destination, view.source, view.destination_port, view.source_port, number(at, 8),
-                       number(at, 4) + sent, service_of_resets});
+  return tcp_packet({view.destination, view.source, view.destination_port, view.source_port, number(at, 8),
+                     number(at, 4) + sent, service_of_resets, reset_flags});
 }
 
 }  // namespace ordeal::nemesis

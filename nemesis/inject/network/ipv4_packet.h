@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 namespace ordeal::nemesis {
@@ -37,6 +38,17 @@ void flip_payload_bit(Bytes packet, const PacketView& view, std::uint64_t bit, b
 // A copy of a TCP or UDP packet with another destination. Its checksums are correct if those of the packet were.
 std::vector<std::uint8_t> with_destination(std::span<const std::uint8_t> packet, const PacketView& view,
                                            std::uint32_t destination);
+
+struct TcpHeader {
+  std::uint32_t from, to;
+  std::uint16_t from_port, to_port;
+  std::uint32_t sequence, acknowledges;
+  std::uint8_t service, flags;
+};
+// Without options, and with correct checksums.
+std::vector<std::uint8_t> tcp_packet(const TcpHeader& header, std::string_view payload = {});
+std::vector<std::uint8_t> udp_packet(const TcpHeader& header, std::string_view payload);  // ignores the fields of TCP
+TcpHeader tcp_header_of(std::span<const std::uint8_t> packet, const PacketView& view);
 
 // Packets that reset the connection of a TCP packet, for its receiver and for its sender. The first one takes the
 // packet's place in the stream. Checksums are correct.

@@ -25,6 +25,7 @@
 #include "nemesis/inject/network/firewall.h"
 #include "nemesis/inject/network/link_counters.h"
 #include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/simulated_network.h"
 #include "os/netlink.h"
 
 namespace ordeal::nemesis {
@@ -305,11 +306,13 @@ class CountingTable : NftTable {
 }  // namespace
 
 LinkCounters count_packets(int network_namespace, const std::vector<std::string>& sources) {
+  if (simulator::guest::is_active) return simulated_counters(network_namespace, sources);
   const NamespaceVisit visit(network_namespace, "the node");
   return [table = std::make_shared<CountingTable>(sources)] { return table->read(); };
 }
 
 std::unique_ptr<Firewall> sandbox_firewall(int network_namespace) {
+  if (simulator::guest::is_active) return simulated_firewall(network_namespace);
   try {
     return in_namespace(network_namespace, "the node", [] { return std::make_unique<Nftables>(); });
   } catch (const std::system_error&) {

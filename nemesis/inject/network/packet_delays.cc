@@ -42,22 +42,24 @@ std::uint16_t queue_of(const Node& receiver) {
 
 struct Receiver {
   Receiver(const Node& name, const std::string& ip, int network_namespace)
-      : node(name), address(ipv4_number(ip.c_str())), queue(network_namespace, name, queue_of(name)) {}
+      : node(name),
+        address(ipv4_number(ip.c_str())),
+        queue(open_packet_queue(network_namespace, name, queue_of(name))) {}
 
   // If the nodes share the loopback address, NAT has already replaced the destination of a queued packet.
   bool duplicate(PacketQueue::Packet packet) {
     const PacketView view = *view_of(packet);
-    return view.destination == INADDR_LOOPBACK ? queue.deliver(with_destination(packet, view, address))
-                                               : queue.send(packet);
+    return view.destination == INADDR_LOOPBACK ? queue->deliver(with_destination(packet, view, address))
+                                               : queue->send(packet);
   }
   void reset_sender(PacketQueue::Packet packet, PacketView view) {
     if (view.destination == INADDR_LOOPBACK) view.destination = address;
-    queue.send(reset_for_sender(packet, view));
+    queue->send(reset_for_sender(packet, view));
   }
 
   Node node;
   std::uint32_t address;
-  PacketQueue queue;
+  std::unique_ptr<PacketQueue> queue;
   std::vector<Strike> strikes{};
   // By source address: the number of the last packet that overtook none.
   std::map<std::uint32_t, std::uint64_t> latest{};
@@ -132,7 +134,7 @@ struct PacketDelays::State {
   void take(Receiver& receiver, std::uint32_t number, PacketQueue::Packet packet) {
     Held one = judge(receiver, number, packet);
     if (one.fate.lost) {
-      receiver.queue.drop(number);
+      receiver.queue->drop(number);
     } else if (one.release > one.came) {
       held.push(std::move(one));
     } else {
@@ -142,8 +144,8 @@ struct PacketDelays::State {
 
   void let_go(const Held& one, Clock::time_point now) {
     Receiver& receiver = *one.receiver;
-    receiver.queue.accept(one.number, one.fate.broken || one.fate.ends_connection ? PacketQueue::Packet(one.bytes)
-                                                                                  : PacketQueue::Packet());
+    receiver.queue->accept(one.number, one.fate.broken || one.fate.ends_connection ? PacketQueue::Packet(one.bytes)
+                                                                                   : PacketQueue::Packet());
     std::uint64_t& latest = receiver.latest[one.source];
     const bool overtaken = one.order < latest, copied = one.fate.twice && receiver.duplicate(one.bytes);
     latest = std::max(latest, one.order);
@@ -171,7 +173,7 @@ struct PacketDelays::State {
     {
       const std::lock_guard lock(mutex);
       for (const auto& [node, receiver] : receivers) {
-        polled.push_back({.fd = receiver->queue.descriptor(), .events = POLLIN, .revents = 0});
+        polled.push_back({.fd = receiver->queue->descriptor(), .events = POLLIN, .revents = 0});
       }
       if (!held.empty()) {
         const nanoseconds left = std::max(nanoseconds(0), nanoseconds(held.top().release - Clock::now()));
@@ -189,8 +191,8 @@ struct PacketDelays::State {
       const std::vector<pollfd> readable = await();
       const std::lock_guard lock(mutex);
       for (const auto& [node, receiver] : receivers) {
-        if (!stopping && std::ranges::count(readable, receiver->queue.descriptor(), &pollfd::fd) == 0) continue;
-        receiver->queue.receive([&, to = receiver.get()](std::uint32_t number, PacketQueue::Packet packet) {
+        if (!stopping && std::ranges::count(readable, receiver->queue->descriptor(), &pollfd::fd) == 0) continue;
+        receiver->queue->receive([&, to = receiver.get()](std::uint32_t number, PacketQueue::Packet packet) {
           take(*to, number, packet);
           release(false);
         });

@@ -15,6 +15,8 @@
 
 #include <system_error>
 #include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/simulated_network.h"
+#include "os/netlink.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -25,9 +27,28 @@ constexpr int whole_packet = 0xFFFF;        // copies the complete packet to use
 constexpr std::uint32_t sent_by_us = 0x6f;  // the firewall mark of packets from send()
 constexpr int receive_bytes = 8 << 20;
 
-}  // namespace
+class KernelQueue final : public PacketQueue {
+ public:
+  KernelQueue(int network_namespace, const std::string& node, std::uint16_t queue);
 
-PacketQueue::PacketQueue(int network_namespace, const std::string& node, std::uint16_t queue) try
+  int descriptor() const override { return socket_.descriptor(); }
+  void receive(const std::function<void(std::uint32_t, Packet)>& take) override;
+  void accept(std::uint32_t number, Packet changed) override;
+  void drop(std::uint32_t number) override;
+  bool send(Packet packet) override;
+  bool deliver(Packet packet) override;
+
+ private:
+  nlmsghdr* add_request(int type, std::size_t payload_bytes = 0);
+  void send_verdict(std::uint32_t number, unsigned verdict, Packet changed);
+
+  std::uint16_t queue_;
+  os::Netlink socket_;
+  os::Descriptor raw_;   // a raw socket for send()
+  os::Descriptor link_;  // a packet socket for deliver()
+};
+
+KernelQueue::KernelQueue(int network_namespace, const std::string& node, std::uint16_t queue) try
     : queue_(queue),
       socket_(in_namespace(network_namespace, node, [] { return os::Netlink(NETLINK_NETFILTER); })),
       raw_(in_namespace(network_namespace, node, [] { return socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW); })),
@@ -52,32 +73,33 @@ PacketQueue::PacketQueue(int network_namespace, const std::string& node, std::ui
       fmt::format("{}: {}; load the kernel modules: sudo modprobe -a nfnetlink_queue xt_NFQUEUE", node, error.what()));
 }
 
-nlmsghdr* PacketQueue::add_request(int type, std::size_t payload_bytes) {
+nlmsghdr* KernelQueue::add_request(int type, std::size_t payload_bytes) {
   return socket_.add(NFNL_SUBSYS_QUEUE << 8 | type, 0, nfgenmsg{AF_UNSPEC, NFNETLINK_V0, htons(queue_)},
                      128 + payload_bytes);
 }
 
-void PacketQueue::receive(const std::function<void(std::uint32_t, Packet)>& take) {
+void KernelQueue::receive(const std::function<void(std::uint32_t, Packet)>& take) {
   socket_.receive([&](const nlmsghdr* message) {
     const auto attribute = [&](int type) { return os::find_attribute(message, sizeof(nfgenmsg), type); };
     const nlattr *header = attribute(NFQA_PACKET_HDR), *payload = attribute(NFQA_PAYLOAD), *mark = attribute(NFQA_MARK);
     if (header == nullptr) return;
     const std::uint32_t number =
         ntohl(static_cast<const nfqnl_msg_packet_hdr*>(mnl_attr_get_payload(header))->packet_id);
-    if (payload == nullptr || (mark != nullptr && ntohl(mnl_attr_get_u32(mark)) == sent_by_us)) return accept(number);
+    if (payload == nullptr || (mark != nullptr && ntohl(mnl_attr_get_u32(mark)) == sent_by_us))
+      return accept(number, {});
     take(number, {static_cast<const std::uint8_t*>(mnl_attr_get_payload(payload)), mnl_attr_get_payload_len(payload)});
   });
 }
 
-void PacketQueue::accept(std::uint32_t number, Packet changed) {
+void KernelQueue::accept(std::uint32_t number, Packet changed) {
   send_verdict(number, NF_ACCEPT, changed);
 }
 
-void PacketQueue::drop(std::uint32_t number) {
+void KernelQueue::drop(std::uint32_t number) {
   send_verdict(number, NF_DROP, {});
 }
 
-void PacketQueue::send_verdict(std::uint32_t number, unsigned verdict, Packet changed) {
+void KernelQueue::send_verdict(std::uint32_t number, unsigned verdict, Packet changed) {
   const nfqnl_msg_verdict_hdr header{htonl(verdict), htonl(number)};
   nlmsghdr* request = add_request(NFQNL_MSG_VERDICT, changed.size());
   mnl_attr_put(request, NFQA_VERDICT_HDR, sizeof header, &header);
@@ -86,7 +108,7 @@ void PacketQueue::send_verdict(std::uint32_t number, unsigned verdict, Packet ch
 }
 
 // The kernel writes the checksum of the IP header.
-bool PacketQueue::send(Packet packet) {
+bool KernelQueue::send(Packet packet) {
   sockaddr_in to{};
   to.sin_family = AF_INET;
   std::memcpy(&to.sin_addr, packet.data() + 16, sizeof to.sin_addr);
@@ -95,13 +117,20 @@ bool PacketQueue::send(Packet packet) {
   return sent == static_cast<ssize_t>(packet.size());
 }
 
-bool PacketQueue::deliver(Packet packet) {
+bool KernelQueue::deliver(Packet packet) {
   sockaddr_ll to{};
   to.sll_family = AF_PACKET;
   to.sll_protocol = htons(ETH_P_IP);
   to.sll_ifindex = 1;  // the loopback device, which the queues ignore
   return sendto(link_.get(), packet.data(), packet.size(), MSG_DONTWAIT, reinterpret_cast<const sockaddr*>(&to),
                 sizeof to) > 0;
+}
+
+}  // namespace
+
+std::unique_ptr<PacketQueue> open_packet_queue(int network_namespace, const std::string& node, std::uint16_t queue) {
+  if (simulator::guest::is_active) return simulated_queue(network_namespace, queue);
+  return std::make_unique<KernelQueue>(network_namespace, node, queue);
 }
 
 }  // namespace ordeal::nemesis

@@ -8,9 +8,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <span>
 #include <string>
-#include "os/netlink.h"
 
 namespace ordeal::nemesis {
 
@@ -21,28 +21,21 @@ class PacketQueue {
  public:
   using Packet = std::span<const std::uint8_t>;
 
-  // Throws std::runtime_error, naming the node and the cure, if the kernel does not support such queues.
-  PacketQueue(int network_namespace, const std::string& node, std::uint16_t queue);
+  virtual ~PacketQueue() = default;
 
-  int descriptor() const { return socket_.descriptor(); }  // becomes readable when packets wait
+  virtual int descriptor() const = 0;  // becomes readable when packets wait
 
   // Calls `take` with the number and the bytes of each waiting packet, except those from send().
-  void receive(const std::function<void(std::uint32_t number, Packet packet)>& take);
+  virtual void receive(const std::function<void(std::uint32_t number, Packet packet)>& take) = 0;
 
-  void accept(std::uint32_t number, Packet changed = {});  // sends `changed` instead, unless that is empty
-  void drop(std::uint32_t number);
-  bool send(Packet packet);  // from this namespace, with any source address; false: the kernel refused
+  virtual void accept(std::uint32_t number, Packet changed) = 0;  // sends `changed` instead, unless that is empty
+  virtual void drop(std::uint32_t number) = 0;
+  virtual bool send(Packet packet) = 0;  // from this namespace, with any source address; false: the kernel refused
   // Makes a packet arrive in this namespace. With send(), NAT would replace its source before a partition sees it.
-  bool deliver(Packet packet);
-
- private:
-  nlmsghdr* add_request(int type, std::size_t payload_bytes = 0);
-  void send_verdict(std::uint32_t number, unsigned verdict, Packet changed);
-
-  std::uint16_t queue_;
-  os::Netlink socket_;
-  os::Descriptor raw_;   // a raw socket for send()
-  os::Descriptor link_;  // a packet socket for deliver()
+  virtual bool deliver(Packet packet) = 0;
 };
+
+// Throws std::runtime_error, with the node and a hint, if the kernel does not support such queues.
+std::unique_ptr<PacketQueue> open_packet_queue(int network_namespace, const std::string& node, std::uint16_t queue);
 
 }  // namespace ordeal::nemesis

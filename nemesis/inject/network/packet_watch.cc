@@ -90,7 +90,8 @@ class PacketWatchHere final : public PacketWatch {
     for (const auto& [receiver, senders] : awaited.links) {
       if (awaited.kind == EventKind::append || cluster_.peer_port(receiver)) scope_ = Scope::peers;
       ports_[receiver] = rules_.port_of(receiver, scope_);
-      queues_.try_emplace(receiver, cluster_.network_namespace(receiver), receiver, watch_queue);
+      if (!queues_.contains(receiver))
+        queues_.emplace(receiver, open_packet_queue(cluster_.network_namespace(receiver), receiver, watch_queue));
       for (const Node& sender : senders) senders_[ipv4_number(cluster_.address(sender).c_str())] = sender;
     }
     watches_[id].await(awaited, std::move(seen));
@@ -138,7 +139,7 @@ class PacketWatchHere final : public PacketWatch {
         for (auto& [id, counter] : watches_) counter.count(packet);
       }
       if (std::ranges::any_of(watches_, holds)) return false;
-      queues_.at(packet.receiver).accept(packet.number);
+      queues_.at(packet.receiver)->accept(packet.number, {});
       return true;
     });
   }
@@ -157,8 +158,8 @@ class PacketWatchHere final : public PacketWatch {
       std::vector<pollfd> polled{{.fd = wake_.descriptor(), .events = POLLIN, .revents = 0}};
       std::unique_lock lock(mutex_);
       for (auto& [receiver, queue] : queues_) {
-        receive(receiver, queue);
-        polled.push_back({.fd = queue.descriptor(), .events = POLLIN, .revents = 0});
+        receive(receiver, *queue);
+        polled.push_back({.fd = queue->descriptor(), .events = POLLIN, .revents = 0});
       }
       forward_waiting();
       const int timeout_ms = waiting_.empty() ? -1 : hold_check_ms;
@@ -175,7 +176,7 @@ class PacketWatchHere final : public PacketWatch {
   std::uint64_t generation_ = 0;  // identifies the installed rules
 
   std::mutex mutex_;  // guards the next five
-  std::map<Node, PacketQueue> queues_;
+  std::map<Node, std::unique_ptr<PacketQueue>> queues_;
   std::map<Node, std::optional<std::uint16_t>> ports_;
   std::map<std::uint32_t, Node> senders_;  // by address
   std::map<std::uint64_t, PacketCounter> watches_;

@@ -4,6 +4,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "os/procfs.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -15,6 +16,7 @@ std::chrono::nanoseconds in_nanoseconds(const timespec& time) {
 }  // namespace
 
 ProcessState state_of(pid_t process) {
+  if (ask(simulator::guest::IsStopped{process}) != 0) return ProcessState::stopped;
   bool any_stopped = false;
   for (const pid_t thread : os::ids_in(fmt::format("/proc/{}/task", process))) {
     const char letter =
@@ -28,6 +30,7 @@ ProcessState state_of(pid_t process) {
 }
 
 std::optional<std::chrono::nanoseconds> cpu_time_of(pid_t process) {
+  if (simulator::guest::is_active) return std::nullopt;  // computation takes no virtual time
   clockid_t clock{};
   timespec used{};
   if (::clock_getcpuclockid(process, &clock) != 0 || ::clock_gettime(clock, &used) != 0) return std::nullopt;
@@ -36,7 +39,7 @@ std::optional<std::chrono::nanoseconds> cpu_time_of(pid_t process) {
 
 std::optional<std::chrono::nanoseconds> age_of(pid_t process) {
   const auto task = os::read_stat(fmt::format("/proc/{}/stat", process));
-  if (!task) return std::nullopt;
+  if (!task || simulator::guest::is_active) return std::nullopt;
   timespec now{};
   ::clock_gettime(CLOCK_BOOTTIME, &now);
   return in_nanoseconds(now) -
