@@ -83,6 +83,7 @@ add_subdirectory(workloads)
 add_subdirectory(nemesis/plan)
 add_subdirectory(os)
 add_subdirectory(nemesis/inject)
+add_subdirectory(simulator)
 add_subdirectory(target-raftd)
 add_subdirectory(harness)  # last, since its last groups take equally long, so that no processor waits for the other
 form_groups()

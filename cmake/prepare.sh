@@ -5,7 +5,7 @@ boost=  # the distribution's default, except on Debian 12, where that is too old
 grep -qs bookworm /etc/os-release && boost=1.81
 build_packages=(g++ cmake ninja-build ccache python3 "libboost$boost-dev" "libboost-json$boost-dev"
   "libboost-url$boost-dev" libkainjow-mustache-dev libarchive-dev zlib1g-dev libzstd-dev libsqlite3-dev
-  libyaml-cpp-dev libre2-dev libspdlog-dev libfmt-dev libcli11-dev libssl-dev libmnl-dev iptables)
+  libyaml-cpp-dev libre2-dev libspdlog-dev libfmt-dev libcli11-dev libssl-dev libmnl-dev libzydis-dev iptables)
 fedora_packages=(gcc-c++ cmake ninja-build python3 boost-devel zlib-devel libzstd-devel sqlite-devel yaml-cpp-devel
   mustache-devel libarchive-devel
   re2-devel spdlog-devel fmt-devel cli11-devel openssl-devel libmnl-devel iptables-nft help2man)

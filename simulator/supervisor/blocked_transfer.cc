@@ -1,0 +1,88 @@
+// If the kernel had transferred nothing when the call was interrupted, the call is repeated once its descriptor is
+// ready. Otherwise the supervisor transfers the rest, because programs expect a blocking write to be complete.
+
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/uio.h>
+
+#include "simulator/supervisor/calls.h"
+
+namespace ordeal::simulator {
+namespace {
+
+constexpr long receiving_calls[] = {SYS_read, SYS_readv, SYS_recvfrom, SYS_recvmsg, SYS_accept, SYS_accept4};
+constexpr long sending_calls[] = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendfile};
+
+std::vector<iovec> buffers_of(const Thread& thread) {
+  switch (thread.number()) {
+    case SYS_readv:
+    case SYS_writev:
+      return thread.read_array<iovec>(thread.argument(1), static_cast<unsigned>(thread.argument(2)));
+    case SYS_recvmsg:
+    case SYS_sendmsg: {
+      const auto message = thread.read<msghdr>(thread.argument(1));
+      return thread.read_array<iovec>(reinterpret_cast<Word>(message.msg_iov), message.msg_iovlen);
+    }
+    case SYS_sendfile:  // its callers expect short counts
+      return {};
+    default:
+      return {{reinterpret_cast<void*>(thread.argument(1)), thread.argument(2)}};
+  }
+}
+
+// Returns the number of bytes, or -errno. The program shares the flags of the file, but does not run meanwhile.
+long transfer_without_blocking(const Thread& thread, int file, bool sends, Word address, std::size_t size) {
+  std::string bytes(std::min<std::size_t>(size, 256 << 10), '\0');
+  if (sends) thread.read(address, bytes.data(), bytes.size());
+  const int flags = ::fcntl(file, F_GETFL);
+  ::fcntl(file, F_SETFL, flags | O_NONBLOCK);
+  long count = sends ? ::write(file, bytes.data(), bytes.size()) : ::read(file, bytes.data(), bytes.size());
+  if (count < 0) count = -errno;
+  ::fcntl(file, F_SETFL, flags);
+  if (!sends && count > 0) thread.write(address, bytes.data(), static_cast<std::size_t>(count));
+  return count;
+}
+
+// Counts in the register of the result. False: it would block.
+bool transfer_rest(Thread& thread, int file, bool sends) {
+  auto& done = thread.registers.rax;
+  std::size_t start = 0;
+  for (const auto& [base, size] : buffers_of(thread)) {
+    while (done < start + size) {
+      const long count = transfer_without_blocking(thread, file, sends, reinterpret_cast<Word>(base) + done - start,
+                                                   start + size - done);
+      if (count <= 0) return count != -EAGAIN;
+      done += static_cast<Word>(count);
+    }
+    start += size;
+  }
+  return true;
+}
+
+}  // namespace
+
+bool is_transfer(long number) {
+  return std::ranges::count(receiving_calls, number) + std::ranges::count(sending_calls, number) > 0;
+}
+
+Outcome continue_transfer(Machine& machine, Thread& thread) {
+  OpenCall& call = *thread.call;
+  const bool sends = std::ranges::count(sending_calls, thread.number()) > 0;
+  const short events = sends ? POLLOUT : POLLIN;
+  if (!call.has_waited) {
+    os::Descriptor file = thread.process.duplicate(thread.int_argument(0));
+    call.deadline = machine.sockets.deadline(file, sends ? SO_SNDTIMEO : SO_RCVTIMEO, machine.now());
+    call.watches.emplace_back(machine.poller, std::move(file), events, [&](std::uint32_t) { machine.wake(thread); });
+  }
+  pollfd file{call.watches.front().descriptor(), events, 0};
+  if (static_cast<long>(thread.registers.rax) > 0) {
+    const bool is_over = transfer_rest(thread, file.fd, sends) || has_timed_out(machine, thread) ||
+                         (thread.may_have_signal && has_signal(thread));
+    return is_over ? static_cast<long>(thread.registers.rax) : Outcome::wait(call.deadline);
+  }
+  if (call.has_waited && TEMP_FAILURE_RETRY(::poll(&file, 1, 0)) > 0) return Outcome::pass();
+  if (has_timed_out(machine, thread)) return -EAGAIN;
+  return Outcome::wait(call.deadline, call.deadline == never ? Outcome::OnSignal::restart : Outcome::OnSignal::fail);
+}
+
+}  // namespace ordeal::simulator

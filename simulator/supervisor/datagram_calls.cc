@@ -1,0 +1,131 @@
+// UDP has no timers, so programs keep their real sockets. The supervisor takes each datagram for another host from the
+// call that sends it, carries it through the simulated network, and hands it to the receiver's kernel on a raw socket.
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <climits>
+#include <system_error>
+
+#include "nemesis/inject/network/namespace_visit.h"
+#include "simulator/supervisor/calls.h"
+#include "simulator/supervisor/packets.h"
+
+namespace ordeal::simulator {
+namespace {
+
+// nullopt: it is no UDP socket. The port is 0 until it is bound.
+std::optional<Address> udp_address(const os::Descriptor& socket) {
+  int protocol = 0;
+  socklen_t size = sizeof protocol;
+  if (::getsockopt(socket.get(), SOL_SOCKET, SO_PROTOCOL, &protocol, &size) != 0 || protocol != IPPROTO_UDP)
+    return std::nullopt;
+  sockaddr_in name{};
+  size = sizeof name;
+  ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&name), &size);
+  return Address{ntohl(name.sin_addr.s_addr), ntohs(name.sin_port)};
+}
+
+// The kernel would choose a random port. Returns the port, or -errno.
+int bind_next_port(Machine& machine, const Thread& thread, const os::Descriptor& socket, Ip ip) {
+  for (int attempts = 1000; attempts > 0; --attempts) {
+    const sockaddr_in name = socket_name({ip, machine.tcp.unused_port(thread.process.host->address)});
+    if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0) return ntohs(name.sin_port);
+    if (errno != EADDRINUSE) break;
+  }
+  return -errno;
+}
+
+// Also binds the socket. nullopt: the kernel can do the rest.
+std::optional<Segment> header_for_other_host(Machine& machine, const Thread& thread, Word name) {
+  const std::optional<Address> to = name == 0 ? std::nullopt : read_address(thread, name);
+  if (!to) return std::nullopt;
+  const os::Descriptor socket = thread.process.duplicate(thread.int_argument(0));
+  const std::optional<Address> bound = udp_address(socket);
+  if (!bound) return std::nullopt;
+  const int port = bound->port != 0 ? bound->port : bind_next_port(machine, thread, socket, INADDR_ANY);
+  const Ip own = thread.process.host->address;
+  if (IN_MULTICAST(to->ip) || to->ip == INADDR_BROADCAST || to->ip == (own | 0xff))
+    machine.unsupported(thread, "called " + call_name(thread.number()) + " for a broadcast or multicast address");
+  const std::optional<Ip> host = route(machine, own, *to);
+  if (port < 0 || !host || host == own) return std::nullopt;
+  return Segment{
+      .from = {own, static_cast<std::uint16_t>(port)}, .to = {*host, to->port}, .dialed = to->ip, .is_datagram = true};
+}
+
+Outcome send_datagram(Machine& machine, const Thread& thread, Segment datagram, const std::vector<iovec>& buffers) {
+  constexpr std::size_t max_bytes = 65507;
+  std::string bytes;
+  for (const auto& [base, size] : buffers) {
+    if (size > max_bytes - bytes.size()) return -EMSGSIZE;
+    bytes.resize(bytes.size() + size);
+    thread.read(reinterpret_cast<Word>(base), &bytes[bytes.size() - size], size);
+  }
+  machine.record(*thread.process.host, datagram.to.port, TraceEvent::message, std::hash<std::string>()(bytes));
+  datagram.payload = std::make_shared<const std::string>(bytes);
+  machine.network.send(datagram);
+  return std::ssize(bytes);
+}
+
+Outcome sendto_call(Machine& machine, Thread& thread) {
+  const std::optional<Segment> header = header_for_other_host(machine, thread, thread.argument(4));
+  if (!header) return Outcome::pass();
+  return send_datagram(machine, thread, *header, {{reinterpret_cast<void*>(thread.argument(1)), thread.argument(2)}});
+}
+
+// sendmmsg() may send fewer messages than it was given.
+Outcome sendmsg_call(Machine& machine, Thread& thread) {
+  const bool has_many = thread.number() == SYS_sendmmsg;
+  if (has_many && thread.int_argument(2) == 0) return 0;
+  const auto message = thread.read<msghdr>(thread.argument(1));
+  const auto header = header_for_other_host(machine, thread, reinterpret_cast<Word>(message.msg_name));
+  if (!header || message.msg_iovlen > IOV_MAX) return Outcome::pass();
+  const Outcome sent = send_datagram(
+      machine, thread, *header, thread.read_array<iovec>(reinterpret_cast<Word>(message.msg_iov), message.msg_iovlen));
+  if (!has_many || sent.result < 0) return sent;
+  thread.write(thread.argument(1) + offsetof(mmsghdr, msg_len), static_cast<unsigned>(sent.result));
+  return 1;
+}
+
+}  // namespace
+
+Outcome bind_datagram_socket(Machine& machine, Thread& thread) {
+  const os::Descriptor socket = thread.process.duplicate(thread.int_argument(0));
+  const std::optional<Address> wanted = read_address(thread, thread.argument(1));
+  if (!wanted || wanted->port != 0 || !udp_address(socket)) return Outcome::pass();
+  return std::min(0, bind_next_port(machine, thread, socket, wanted->ip));
+}
+
+// Its writes would be native, and no fault would reach them. Resolvers connect only to learn a route.
+Outcome connect_datagram_socket(Machine& machine, Thread& thread) {
+  constexpr std::uint16_t dns_port = 53;
+  const std::optional<Segment> header = header_for_other_host(machine, thread, thread.argument(1));
+  if (header && header->to.port > dns_port) machine.unsupported(thread, "called connect on a UDP socket");
+  return Outcome::pass();
+}
+
+void deliver_datagram(Machine& machine, Segment datagram) {
+  Host& host = *std::ranges::find(machine.hosts, datagram.to.ip, &Host::address);
+  if (!host.raw_socket.is_open()) {
+    const auto open = [] { return ::socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW); };
+    const os::Descriptor space = machine.processes.at(machine.harness)->duplicate(host.handle);
+    host.raw_socket =
+        os::Descriptor(space.is_open() ? nemesis::in_namespace(space.get(), host_name(host.number), open) : open());
+    if (!host.raw_socket.is_open())
+      throw std::system_error(errno, std::generic_category(), "the simulator cannot deliver UDP");
+  }
+  if (datagram.dialed != host.address) datagram.from.ip = datagram.to.ip = datagram.dialed;  // a shared loopback
+  const std::vector<std::uint8_t> packet = packet_of(datagram);
+  const sockaddr_in name = socket_name(datagram.to);
+  ::sendto(host.raw_socket.get(), packet.data(), packet.size(), MSG_DONTWAIT, reinterpret_cast<const sockaddr*>(&name),
+           sizeof name);
+}
+
+CallRules datagram_calls() {
+  using enum CallRule::Kind;
+  return {{SYS_sendto, sendto_call, silent_for_targets, {5, ~0U}},
+          {SYS_sendmsg, sendmsg_call, silent_for_targets},
+          {SYS_sendmmsg, sendmsg_call, silent_for_targets}};
+}
+
+}  // namespace ordeal::simulator

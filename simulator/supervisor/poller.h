@@ -1,0 +1,47 @@
+// Reports which descriptors the last step has made ready. The kernel lists them in the order in which that happened,
+// which is deterministic because only one thread runs at a time. Only the supervisor's thread.
+
+#pragma once
+
+#include <sys/epoll.h>
+
+#include <functional>
+#include <unordered_map>
+
+#include "os/descriptor.h"
+
+namespace ordeal::simulator {
+
+class Poller {
+ public:
+  using Handler = std::function<void(std::uint32_t events)>;
+
+  // Owns a descriptor, and reports its events, edge-triggered. The handler may destroy the watch.
+  class Watch {
+   public:
+    Watch(Poller& poller, os::Descriptor file, std::uint32_t events, Handler handler);
+    ~Watch();
+    Watch(const Watch&) = delete;
+    Watch& operator=(const Watch&) = delete;
+
+    int descriptor() const { return file_.get(); }
+    void select(std::uint32_t events);
+
+   private:
+    void update(int operation) const;
+
+    Poller& poller_;
+    const os::Descriptor file_;
+    const std::uint64_t id_ = ++poller_.watches_;
+    std::uint32_t events_;
+  };
+
+  void dispatch();  // until no event is left; never blocks
+
+ private:
+  const os::Descriptor epoll_{::epoll_create1(EPOLL_CLOEXEC)};
+  std::uint64_t watches_ = 0;
+  std::unordered_map<std::uint64_t, Handler> handlers_;
+};
+
+}  // namespace ordeal::simulator

@@ -1,0 +1,187 @@
+#include "simulator/supervisor/socket.h"
+
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/un.h>
+
+#include <system_error>
+
+#include "simulator/supervisor/machine.h"
+
+namespace ordeal::simulator {
+namespace {
+
+// A path, because abstract names do not cross network namespaces.
+constexpr sockaddr_un relay_address{AF_UNIX, "/run/ordeal-simulator"};
+constexpr std::uint32_t output_events = EPOLLIN | EPOLLRDHUP;
+
+ino_t inode_of_socket(const os::Descriptor& file) {
+  struct stat status {};
+  return ::fstat(file.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
+}
+
+ssize_t send_now(int socket, std::string_view bytes) {
+  return ::send(socket, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+void require_socket(bool succeeded) {
+  if (!succeeded) throw std::system_error(errno, std::generic_category(), "the simulator cannot create a socket");
+}
+
+}  // namespace
+
+Socket::Socket(Machine& machine, const Process& creator, int descriptor, ino_t inode, os::Descriptor our_end)
+    : host(*creator.host), machine_(machine), creator_(creator.id), descriptor_(descriptor), inode_(inode) {
+  end_.emplace(machine.poller, std::move(our_end), output_events, [this](std::uint32_t events) { on_event(events); });
+}
+
+Socket::~Socket() {
+  detach();
+  machine_.sockets.all_.erase(inode_);
+  for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) machine_.sockets.timeouts_.erase({inode_, option});
+}
+
+void Socket::listen() {
+  if (!end_) return;
+  is_listening_ = true;
+  machine_.tcp.listen(host.address, local, [this](std::shared_ptr<Connection> connection) {
+    backlog_.push_back(std::move(connection));
+    if (backlog_.size() == 1) send_now(end_->descriptor(), "c");
+  });
+}
+
+void Socket::pop_accepted(const os::Descriptor& their_end) {
+  char byte = 0;
+  ::recv(their_end.get(), &byte, 1, MSG_DONTWAIT);
+  backlog_.pop_front();
+  if (!backlog_.empty()) send_now(end_->descriptor(), "c");
+}
+
+// A Unix socket is writable until a quarter of its send buffer is in use.
+void Socket::connect(std::shared_ptr<Connection> connection, const os::Descriptor& their_end, bool is_blocking) {
+  unsigned capacity = 0;
+  socklen_t size = sizeof capacity;
+  ::getsockopt(their_end.get(), SOL_SOCKET, SO_SNDBUF, &capacity, &size);
+  stuffing_ = static_cast<std::size_t>(std::max(0L, send_now(their_end.get(), std::string(capacity / 4, '\0'))));
+  is_blocking_ = is_blocking;
+  attach(std::move(connection));
+}
+
+void Socket::attach(std::shared_ptr<Connection> connection) {
+  connection_ = std::move(connection);
+  connection_->on_change = [this] { shared_from_this()->pump(); };
+  pump();
+}
+
+void Socket::detach() {
+  if (connection_) std::exchange(connection_, nullptr)->on_change = nullptr;
+}
+
+void Socket::serve_random_bytes(RandomStream random) {
+  random_ = random;
+  end_->select(EPOLLOUT);
+  add_random_bytes();
+}
+
+void Socket::add_random_bytes() {
+  send_now(end_->descriptor(), random_->bytes(64 << 10));
+}
+
+void Socket::on_event(std::uint32_t events) {
+  const std::shared_ptr<Socket> alive = shared_from_this();
+  const bool is_open = connection_ && connection_->state() == Connection::State::open;
+  if ((events & EPOLLHUP) != 0 && !is_open) return close(/*as_reset=*/false);
+  if (random_) return add_random_bytes();
+  has_output_ |= (events & output_events) != 0;
+  has_shut_down_ |= (events & EPOLLRDHUP) != 0;
+  pump();
+}
+
+void Socket::pump() {
+  using enum Connection::State;
+  if (!end_ || !connection_ || connection_->state() == connecting) return;
+  std::vector<char>& buffer = machine_.sockets.buffer_;
+  while (stuffing_ > 0) {
+    const ssize_t count = ::read(end_->descriptor(), buffer.data(), std::min(stuffing_, buffer.size()));
+    stuffing_ = count > 0 ? stuffing_ - static_cast<std::size_t>(count) : 0;
+  }
+  if (is_blocking_ && connection_->error() == ECONNREFUSED) return;
+  take_from_program();
+  deliver_to_program();
+  if (connection_->state() == closed) close(/*as_reset=*/connection_->error() != 0);
+}
+
+void Socket::deliver_to_program() {
+  for (std::string_view bytes; !(bytes = connection_->readable()).empty();) {
+    const ssize_t count = send_now(end_->descriptor(), bytes);
+    if (count < 0) return errno == EAGAIN ? end_->select(output_events | EPOLLOUT) : connection_->abort();
+    connection_->consume(static_cast<std::size_t>(count));
+  }
+  end_->select(output_events);
+  if (connection_->at_end() && !std::exchange(has_sent_end_, true)) ::shutdown(end_->descriptor(), SHUT_WR);
+}
+
+// Like TCP, a Unix socket that is closed with unread data resets its peer.
+void Socket::take_from_program() {
+  std::vector<char>& buffer = machine_.sockets.buffer_;
+  while (has_output_ && connection_->has_room()) {
+    const ssize_t count = ::read(end_->descriptor(), buffer.data(), buffer.size());
+    has_output_ = count == std::ssize(buffer) || (count > 0 && has_shut_down_);
+    if (count < 0 && errno == EAGAIN) return;
+    if (count <= 0) return count < 0 || resets_on_close ? connection_->abort() : connection_->shut_down();
+    const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
+    machine_.record(host, peer.port, TraceEvent::message, std::hash<std::string_view>()(bytes));
+    connection_->write(bytes);
+  }
+}
+
+void Socket::close(bool as_reset) {
+  // If the program has moved the descriptor, it sees the end of the stream instead.
+  if (as_reset && machine_.processes.contains(creator_)) {
+    const os::Descriptor their_end = machine_.processes.at(creator_)->duplicate(descriptor_);
+    if (inode_of_socket(their_end) == inode_) send_now(their_end.get(), "r");
+  }
+  end_.reset();
+  if (connection_) connection_->abort();
+  if (std::exchange(is_listening_, false)) machine_.tcp.stop_listening(host.address, local);
+  for (const auto& waiting : std::exchange(backlog_, {})) waiting->abort();
+  machine_.sockets.open_.erase(inode_);
+}
+
+Sockets::Sockets() : listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  require_socket(::bind(listener_.get(), reinterpret_cast<const sockaddr*>(&relay_address), sizeof relay_address) ==
+                     0 &&
+                 ::listen(listener_.get(), 1) == 0);
+}
+
+std::pair<int, std::shared_ptr<Socket>> Sockets::create(Machine& machine, Thread& thread, Word flags) {
+  const auto descriptor = static_cast<int>(thread.execute(SYS_socket, {AF_UNIX, SOCK_STREAM | flags}));
+  if (descriptor < 0) return {descriptor, nullptr};
+  const os::Descriptor their_end = thread.process.duplicate(descriptor);
+  require_socket(::connect(their_end.get(), reinterpret_cast<const sockaddr*>(&relay_address), sizeof relay_address) ==
+                 0);
+  os::Descriptor our_end(::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+  require_socket(our_end.is_open());
+  const ino_t inode = inode_of_socket(their_end);
+  const auto socket = std::make_shared<Socket>(machine, thread.process, descriptor, inode, std::move(our_end));
+  all_[inode] = open_[inode] = socket;
+  thread.process.files[descriptor] = {.socket = socket};
+  return {descriptor, socket};
+}
+
+std::shared_ptr<Socket> Sockets::find(const os::Descriptor& their_end) const {
+  const auto found = all_.find(inode_of_socket(their_end));
+  return found == all_.end() ? nullptr : found->second.lock();
+}
+
+void Sockets::set_timeout(const os::Descriptor& socket, int option, Time timeout) {
+  if (const ino_t inode = inode_of_socket(socket)) timeouts_[{inode, option}] = timeout;
+}
+
+Time Sockets::deadline(const os::Descriptor& socket, int option, Time now) const {
+  const auto found = timeouts_.find({inode_of_socket(socket), option});
+  return found == timeouts_.end() || found->second == Time(0) ? never : now + found->second;
+}
+
+}  // namespace ordeal::simulator
