@@ -72,7 +72,11 @@ class BatchLoop {
     if (jobs_.empty()) return true;
     if (!repeats_.empty() || (jobs_.back().is_repeat && !jobs_.back().spec.limits.is_long)) return false;
     if (options_.jobs == 0 && jobs_.back().spec.limits.uses_hosts) return false;
-    return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs : throttle_.limit()) &&
+    // A simulation never waits, so one for each CPU is enough.
+    const bool simulates = jobs_.back().spec.deterministic;
+    return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs
+                                : simulates       ? usable_cpus()
+                                                  : throttle_.limit()) &&
            free_memory() >= min_free_memory;
   }
 
@@ -92,10 +96,11 @@ class BatchLoop {
                               .environment = spec.environment,
                               .errors = errors.get(),
                               .dies_with_thread = true};
+    constexpr int slowest_simulation = 5;  // relative to real time, whose timeouts are generous already
     jobs_.push_back({.spec = spec,
                      .log = log,
                      .began = throttle_.now(),
-                     .deadline = Clock::now() + spec.limits.timeout,
+                     .deadline = Clock::now() + spec.limits.timeout * (spec.deterministic ? slowest_simulation : 1),
                      .process = os::Process(command)});
     const bool any_heavy = std::ranges::any_of(jobs_, [](const Job& job) { return job.spec.limits.is_heavy; });
     for (Job& job : jobs_) {

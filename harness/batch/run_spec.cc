@@ -70,6 +70,8 @@ std::vector<std::string> command_line(const std::filesystem::path& program, cons
   for (const std::string& name : run.without) add("--without", name);
   if (run.time_limit) add("--time-limit", std::to_string(run.time_limit->count()) + "s");
   if (run.print_steps) arguments.emplace_back("--steps");
+  add("--simulation", run.simulation);
+  if (run.deterministic) arguments.emplace_back("--deterministic");
   if (run.compact) arguments.emplace_back("--compact");
   return arguments;
 }

@@ -44,6 +44,8 @@ struct RunSpec {
   bool print_steps = false;                          // scenarios only
   std::optional<std::chrono::seconds> time_limit{};  // scenarios only: no step starts later
   bool compact = false;
+  bool deterministic = false;
+  std::filesystem::path simulation{};                // as in RunRequest
   std::string calibration{};                         // the value of --calibration
   std::map<std::string, std::string> environment{};  // added to that of this process
   RunLimits limits{};

@@ -186,7 +186,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
            "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
   }
   const Section section({root, ""}, {"name", "plans", "builds", "targets", "seeds", "seed", "budget", "jobs", "replays",
-                                     "explain", "shrink", "keep", "known"});
+                                     "explain", "shrink", "keep", "known", "deterministic"});
   Campaign campaign;
   const Setting name = section.require("name", "add a name for the campaign, such as name: nightly");
   campaign.name = text_of(name);
@@ -213,6 +213,7 @@ Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs
   if (const auto explain = section.find("explain"))
     campaign.explain = is_the_word(*explain, "no") ? std::chrono::seconds(0) : duration_of(*explain);
   if (const auto shrink = section.find("shrink")) campaign.shrink = duration_of(*shrink);
+  if (const auto deterministic = section.find("deterministic")) campaign.deterministic = truth_of(*deterministic);
   if (const auto keep = section.find("keep")) campaign.keep = keep_rules(*keep);
   if (const auto known = section.find("known")) campaign.known = file_path_of(*known);
   return campaign;

@@ -70,6 +70,7 @@ struct Campaign {
   std::optional<std::chrono::nanoseconds> explain{};  // for experiments on all new failures; see explain_budget()
   int replays = 0;                                    // for each new failure, at the end
   std::chrono::nanoseconds shrink{0};                 // for all new failures together, after that
+  bool deterministic = false;
   KeepRules keep{};
   std::string known{};  // a file with known failures; empty: there is none
 };

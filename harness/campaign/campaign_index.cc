@@ -66,6 +66,7 @@ constexpr const char* migrations[] = {
        ALTER TABLE run ADD COLUMN needs TEXT NOT NULL DEFAULT '';
        ALTER TABLE run ADD COLUMN needed_faults TEXT NOT NULL DEFAULT '';
        ALTER TABLE run ADD COLUMN guess TEXT NOT NULL DEFAULT '';)",
+    "ALTER TABLE run ADD COLUMN repeatability TEXT NOT NULL DEFAULT '';",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -75,7 +76,8 @@ constexpr std::string_view any_failure = "failed";  // in place of a verdict
 constexpr const char* run_columns =
     "run.id, number, plan, workload, build, build_text, target, run.seed, run.started, outcome, verdict, fingerprint, "
     "why, run.folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
-    "replays, replays_failed, shrunk, shrunk_to, symptom, faults, was_tested, needs, needed_faults, guess";
+    "replays, replays_failed, shrunk, shrunk_to, symptom, faults, was_tested, needs, needed_faults, guess, "
+    "repeatability";
 
 std::string kinds_column(const std::set<std::string>& kinds) {
   return fmt::to_string(fmt::join(kinds, " "));
@@ -94,7 +96,7 @@ std::vector<RunRow> runs_of(Statement rows) {
                    run.started, run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes,
                    run.load_s, run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.replays.runs,
                    run.replays.failed, run.shrunk, run.shrunk_to, run.symptom, faults, run.cause.was_tested,
-                   run.cause.needs, needed, run.cause.guess)) {
+                   run.cause.needs, needed, run.cause.guess, run.cause.repeatability)) {
     run.faults = kinds_in_column(faults);
     run.cause.needed_faults = kinds_in_column(needed);
     runs.push_back(run);
@@ -313,7 +315,7 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
   constexpr const char* same =
       "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
       "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to, "
-      "symptom, faults, was_tested, needs, needed_faults, guess";
+      "symptom, faults, was_tested, needs, needed_faults, guess, repeatability";
   database_.run(fmt::format("INSERT INTO main.run (campaign, folder, {0}) "
                             "SELECT ?, ? || substr(folder, length(?) + 1), {0} FROM other.run WHERE campaign = ? "
                             "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
@@ -344,8 +346,9 @@ void CampaignIndex::record_replays(std::int64_t run, const Rate& rate) {
 }
 
 void CampaignIndex::record_cause(std::int64_t run, const RunCause& cause) {
-  database_.run("UPDATE run SET was_tested = ?, needs = ?, needed_faults = ?, guess = ? WHERE id = ?", cause.was_tested,
-                cause.needs, kinds_column(cause.needed_faults), cause.guess, run);
+  database_.run(
+      "UPDATE run SET was_tested = ?, needs = ?, needed_faults = ?, guess = ?, repeatability = ? WHERE id = ?",
+      cause.was_tested, cause.needs, kinds_column(cause.needed_faults), cause.guess, cause.repeatability, run);
 }
 
 void CampaignIndex::record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to) {

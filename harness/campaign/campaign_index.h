@@ -51,6 +51,7 @@ struct RunCause {
   std::string needs{};                    // needs_text() of them
   std::set<std::string> needed_faults{};  // kinds, or no_fault_needed; empty: unknown
   std::string guess{};                    // the first one in its report
+  std::string repeatability{};            // repeatability_text() of a deterministic run
 };
 
 struct RunRow {

@@ -74,7 +74,7 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
           "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; DROP TABLE git_build; "
           "ALTER TABLE run DROP COLUMN symptom; ALTER TABLE run DROP COLUMN faults; ALTER TABLE run DROP COLUMN guess; "
           "ALTER TABLE run DROP COLUMN was_tested; ALTER TABLE run DROP COLUMN needs; "
-          "ALTER TABLE run DROP COLUMN needed_faults; "
+          "ALTER TABLE run DROP COLUMN needed_faults; ALTER TABLE run DROP COLUMN repeatability; "
           "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");

@@ -98,6 +98,7 @@ RunSpec spec_of(const Campaign& campaign, const DrawnRun& run) {
           .overrides = plan.set,
           .without = plan.file == varied_scenario ? campaign.left_out : std::vector<std::string>(),
           .compact = true,
+          .deterministic = campaign.deterministic,
           .calibration = plan.fits.contains(run.build) ? plan.fits.at(run.build).calibration : "",
           .limits = plan.limits};
 }
@@ -108,7 +109,7 @@ std::string definition_of(const Campaign& campaign) {
   for (const CampaignPlan& plan : campaign.plans) {
     text += fmt::format("; {} {:.6g} {}", plan.name, plan.weight, plan.times);
   }
-  return text;
+  return campaign.deterministic ? text + deterministic_mark : text;
 }
 
 }  // namespace ordeal::harness

@@ -37,6 +37,7 @@ RunSpec spec_of(const Campaign& campaign, const DrawnRun& run);
 
 // Describes what, apart from the campaign's seed, determines its runs. All shards of a campaign have the same text.
 std::string definition_of(const Campaign& campaign);
+inline constexpr const char* deterministic_mark = "; deterministic";  // ends such a definition
 
 // This is machine k of n; k begins at 1.
 struct Shard {

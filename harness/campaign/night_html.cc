@@ -56,6 +56,7 @@ Markup failure_part(const FailureGroup& group, const char* run_page) {
                                           {"plan", best.plan},
                                           {"fingerprints", fingerprint_items(group, run_page)},
                                           {"needs", best.cause.needs},
+                                          {"repeatability", best.cause.repeatability},
                                           {"guess", best.cause.guess},
                                           {"tracker", web ? hyperlink(group.link, group.link) : group.link},
                                           {"replays", best.replays.runs > 0 ? to_string(best.replays) : ""},

@@ -78,6 +78,7 @@ json::value json_of(const RunRow& run) {
           {"needs", valid_utf8(run.cause.needs)},
           {"guess", run.cause.guess},
           {"folder", run.kept == Kept::nothing ? "" : valid_utf8(run.folder)},
+          {"repeatability", valid_utf8(run.cause.repeatability)},
           {"replays", run.replays.runs},
           {"replays_failed", run.replays.failed},
           {"shrunk", is_shrunk(run) ? valid_utf8(run.folder + "/" + run.shrunk) : ""},
@@ -203,6 +204,8 @@ std::string to_markdown(const Night& night, const std::string& folder) {
     for (const FailureGroup& part : split_by_fingerprint(group))
       fingerprints.push_back(fmt::format("{} ({})", code(part.fingerprint), part.runs.size()));
     if (group.name != group.fingerprint) text += fmt::format("  - fingerprints: {}\n", fmt::join(fingerprints, ", "));
+    if (!best.cause.repeatability.empty())
+      text += fmt::format("  - {}\n", plain_or_code(best.cause.repeatability, " ,.:"));
     if (best.replays.runs > 0) text += fmt::format("  - failed replays: {}\n", to_string(best.replays));
     if (is_shrunk(best)) {
       text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),

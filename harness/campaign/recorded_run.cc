@@ -116,6 +116,8 @@ RunSpec stage_run(const RecordedRun& run, const fs::path& directory) {
   } else if (run.schedule) {
     spec.schedule = write("schedule.jsonl", nemesis::to_json_lines(*run.schedule));
   }
+  spec.deterministic = run.simulation.has_value();
+  if (run.simulation) spec.simulation = write(simulation_file, to_json(SimulationRecord{*run.simulation}));
   return spec;
 }
 

@@ -10,6 +10,7 @@
 #include "harness/config/plan.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/directory/simulation_file.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -19,9 +20,10 @@ struct RecordedRun {
   std::string target_yaml{};
   // As the faults really struck (struck_schedule.h); nullopt: it must be drawn from the plan.
   std::optional<nemesis::Schedule> schedule{};
-  std::optional<std::string> scenario{};  // the text of a scenario, which has no schedule
-  Build build{};                          // the build that was tested
-  std::optional<Results> results{};       // nullopt: the run was never judged
+  std::optional<std::string> scenario{};        // the text of a scenario, which has no schedule
+  Build build{};                                // the build that was tested
+  std::optional<Results> results{};             // nullopt: the run was never judged
+  std::optional<SimulationInput> simulation{};  // nullopt: it is repeated in real time
 };
 
 // Marks a run directory as an unpacked bundle (bundle/write_bundle.h), which comes from another machine.

@@ -84,6 +84,11 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
           fmt::format("--resume: this campaign was started with --shard {}/{}; resume it with the same flag",
                       fmt::join(last->shards, ","), last->shard_count));
     }
+    if (last->definition.ends_with(deterministic_mark) != campaign.deterministic) {
+      throw ConfigError(
+          fmt::format("--resume: this campaign was started {} --deterministic; resume it in the same mode",
+                      campaign.deterministic ? "without" : "with"));
+    }
     return *last;
   }
   if (flags.resume && flags.shard.empty()) {
@@ -278,6 +283,7 @@ Action declare_campaign(CLI::App& app) {
     flags->target = target;
     flags->binaries = {binary};
   });
+  add_deterministic(app, flags->deterministic);
   app.add_flag("--stop-on-failure", flags->stop_on_failure, "Stop at the first new failure");
   app.add_option(flag_names("campaign", "--jobs"), flags->jobs,
                  "Number of runs in parallel (overrides the campaign file)")

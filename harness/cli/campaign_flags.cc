@@ -78,6 +78,7 @@ Campaign load_campaign(const CampaignFlags& flags) {
     campaign.explain =
         flags.explain == "no" ? std::chrono::seconds(0) : duration_of_flag("--explain", flags.explain, "10m or no");
   if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink, "30m or 8h");
+  campaign.deterministic |= flags.deterministic;
   if (flags.seed) campaign.seed = flags.seed;
   if (flags.jobs > 0) campaign.jobs = flags.jobs;
   if (!flags.known.empty()) campaign.known = flags.known;
@@ -150,6 +151,7 @@ std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Camp
     if (build.command.empty() && build.revision.empty()) continue;
     add("--built", build.name + "=" + options.binaries[at].string());
   }
+  if (flags.deterministic) words.emplace_back("--deterministic");
   if (flags.stop_on_failure) words.emplace_back("--stop-on-failure");
   return words;
 }

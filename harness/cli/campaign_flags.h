@@ -29,6 +29,7 @@ struct CampaignFlags {
   std::optional<std::uint64_t> seed;
   int jobs = 0;
   bool stop_on_failure = false;
+  bool deterministic = false;
   bool resume = false;
   bool json = false;
 };

@@ -13,6 +13,7 @@
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/run/verdict/find_suspects.h"
 #include "harness/shrink/explain_run.h"
 
 namespace ordeal::harness {
@@ -41,7 +42,8 @@ int explain_failure(const ExplainFlags& flags) {
        .budget = budget,
        .runs = flags.runs,
        .report = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", for_terminal(line)); }});
-  if (experiments.baseline.runs == 0) {
+  const Causality causality = causality_in(folder);
+  if (experiments.baseline.runs == 0 && repeatability_text(causality).empty()) {
     fmt::print(stderr, "ordeal: no replay passed or showed this failure; try `ordeal replay`, or a larger --budget\n");
     return static_cast<int>(ExitCode::inconclusive);
   }
@@ -49,7 +51,8 @@ int explain_failure(const ExplainFlags& flags) {
   for (const std::string& line : has_report ? results_in(folder).suspects : experiment_sentences(experiments))
     fmt::print("{}\n", for_terminal(line));
   if (has_report) fmt::print("\nreport       {}\n", as_typed(folder.report()));
-  return static_cast<int>(needs_text(experiments).empty() ? ExitCode::inconclusive : ExitCode::valid);
+  return static_cast<int>(needs_text(experiments).empty() && causality.curve.size() < 2 ? ExitCode::inconclusive
+                                                                                        : ExitCode::valid);
 }
 
 }  // namespace
@@ -68,7 +71,9 @@ Action declare_explain(CLI::App& app) {
   add_store(app, flags->store, "the temporary runs");
   app.footer(
       "Repeats the run with one change at a time: without a fault, with kills instead of power failures,\n"
-      "with requests only to the leader, and so on. Adds the results to the report of the run.\n\n"
+      "with requests only to the leader, and so on. Adds the results to the report of the run.\n"
+      "For a deterministic run, first measures the causality curve, which shows when the failure became\n"
+      "inevitable.\n\n"
       "Example: ordeal explain store/latest --budget 2m\n\n"
       "Exit codes:\n"
       "  0    The experiments showed what the failure needs\n"

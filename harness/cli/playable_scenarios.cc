@@ -109,6 +109,11 @@ std::string table_of_playable_scenarios(const std::vector<std::string>& targets)
 }
 
 void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print) {
+  const auto is_growth = [](const CampaignPlan& plan) { return plan.is_scenario && plan.file == growth_scenario; };
+  if (campaign.deterministic && std::erase_if(campaign.plans, is_growth) > 0) {
+    if (campaign.plans.empty()) throw ConfigError("the scenario growth needs real time; remove --deterministic");
+    print("skipping the scenario growth, which needs real time");
+  }
   std::set<std::string> targets;
   for (const CampaignBuild& build : campaign.builds) targets.insert(build.target);
   if (targets.contains("")) return;  // the scenarios then run on raftd, and each plan on its own target

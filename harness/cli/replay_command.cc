@@ -9,8 +9,10 @@
 
 #include "harness/bundle/open_bundle.h"
 #include "harness/bundle/repeat_rates.h"
+#include "harness/campaign/exact_replay.h"
 #include "harness/campaign/replay.h"
 #include "harness/campaign/reproducer.h"
+#include "harness/cli/debug_replay.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -18,6 +20,7 @@
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/version.h"
 #include "harness/config/aliases.h"
+#include "harness/config/config_error.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
@@ -33,10 +36,12 @@ namespace fs = std::filesystem;
 
 struct ReplayFlags {
   std::string run;
-  int times = 10;
+  std::optional<int> times;
   int jobs = 0;
   std::string binary;  // empty: the program of the recorded run
-  bool retarget = false, recorded = false;
+  bool retarget = false, recorded = false, real_time = false;
+  std::string until = "0s", debug;
+  std::vector<std::string> gdb_commands;
   std::string store = "store";
 };
 
@@ -99,8 +104,45 @@ void print_tally(const ReplayTally& tally, const RecordedRun& run) {
   if (tally.inconclusive > 0) fmt::print("not counted  {} (last reason: {})\n", tally.inconclusive, tally.last_reason);
 }
 
+int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
+  const RecordedRun run = read_simulated_run(source);
+  const ProbeCache probe_cache;
+  const auto [binary, is_recorded] = binary_for(flags, run);
+  if (!flags.debug.empty())
+    return debug_replay(source,
+                        {binary, flags.debug, duration_of_flag("--until", flags.until, "4.2s"), flags.gdb_commands});
+  const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), ::getpid());
+  fmt::print(stderr, "ordeal: replaying {} on {}, seed {}, deterministically\n", run.plan.name, as_typed(binary),
+             *run.plan.seed);
+  remember_interruptions();
+  outlive_readers();
+  const int times = flags.times.value_or(1);
+  const ExactTally tally =
+      replay_exactly(source, {.batch = {.jobs = flags.jobs}, .binary = binary, .directory = folder, .times = times});
+  if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
+  fmt::print("identical    {} of {} (digest {})\nfailed       {} of {}\n", tally.identical, tally.runs,
+             read_simulation(source.path() / simulation_file).digest(), tally.failed, tally.runs);
+  if (!tally.divergence.empty()) fmt::print("divergence   {}\n", for_terminal(tally.divergence));
+  if (tally.runs > 0) fmt::print("run          {}\n", as_typed(folder / "1"));
+  const bool had_failed = run.results && !run.results->fingerprint.empty();
+  if (!is_recorded && had_failed && tally.failed == 0)
+    fmt::print(stderr,
+               "ordeal: note: another build takes another course, so this does not prove a fix; try more seeds\n");
+  if (is_recorded && had_failed && ::access(source.path().c_str(), W_OK) == 0)
+    update_causality(source, [&](Causality& known) { add_to_causality(tally, known); });
+  if (is_recorded && !tally.divergence.empty()) return static_cast<int>(ExitCode::harness_failure);
+  return static_cast<int>(tally.failed > 0       ? ExitCode::violated
+                          : tally.passed < times ? ExitCode::inconclusive
+                                                 : ExitCode::valid);
+}
+
 int replay_run(const ReplayFlags& flags) {
   const RunFolder source = open_run_or_bundle(flags);
+  if (is_simulated(source) && !is_bundle(source) && !flags.real_time && !flags.retarget)
+    return replay_simulation(source, flags);
+  if (!flags.debug.empty())
+    throw ConfigError("--debug needs the directory of a run that was started with --deterministic");
+  const int times = flags.times.value_or(10);
   auto [run, shrunk] = reproducer_of(source, is_bundle(source) && !flags.recorded);
   if (flags.retarget) retarget(run);
   const ProbeCache probe_cache;
@@ -114,14 +156,14 @@ int replay_run(const ReplayFlags& flags) {
   const ReplayTally tally = replay(run, {.batch = {.jobs = flags.jobs},
                                          .binary = binary,
                                          .directory = folder,
-                                         .times = flags.times,
+                                         .times = times,
                                          .vary_seed = !shrunk.empty(),
                                          .finished = print_replay});
   print_tally(tally, run);
   if (is_recorded) save_rate(source, run, flags.retarget && run.schedule, tally);
   if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
-  return static_cast<int>(tally.rate.runs < flags.times ? ExitCode::inconclusive : ExitCode::valid);
+  return static_cast<int>(tally.rate.runs < times ? ExitCode::inconclusive : ExitCode::valid);
 }
 
 }  // namespace
@@ -130,7 +172,9 @@ Action declare_replay(CLI::App& app) {
   auto flags = std::make_shared<ReplayFlags>();
   app.add_option("RUN", flags->run, "Run directory of a plan or scenario, or a bundle from `ordeal report --bundle`")
       ->required();
-  app.add_option("--times", flags->times, "Number of replays")->check(CLI::Range(1, 100'000))->capture_default_str();
+  app.add_option("--times", flags->times, "Number of replays")
+      ->check(CLI::Range(1, 100'000))
+      ->default_str("10, or 1 for a deterministic run");
   add_jobs(app, flags->jobs);
   app.add_option("--binary", flags->binary,
                  "Test this binary instead of the recorded binary, for example to verify a fix")
@@ -139,19 +183,34 @@ Action declare_replay(CLI::App& app) {
                "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
   add_pcap(app);
   app.add_flag("--recorded", flags->recorded, "Replay the recorded run of a bundle instead of its shrunk test");
+  app.add_flag("--real-time", flags->real_time, "Replay a deterministic run in real time, as --retarget also does");
+  CLI::Option* debug = app.add_option("--debug", flags->debug, "Attach gdb to this node of a deterministic run")
+                           ->type_name("NODE")
+                           ->excludes("--real-time", "--retarget", "--times");
+  app.add_option("--until", flags->until, "With --debug, stop at this time of the history")
+      ->type_name("TIME")
+      ->capture_default_str()
+      ->needs(debug);
+  app.add_option("--ex", flags->gdb_commands, "With --debug, execute this gdb command (repeatable)")
+      ->type_name("COMMAND")
+      ->allow_extra_args(false)
+      ->needs(debug);
   add_store(app, flags->store, "the failed replays");
   app.footer(
       "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"
       "triggered by an event waits for that event again. If the failure depends on which node is the\n"
       "leader, --retarget reproduces it more often.\n\n"
+      "A deterministic run is repeated exactly. The replay must have the same digest of its history, logs,\n"
+      "system calls and messages. Otherwise the first divergence is printed.\n\n"
       "A bundle contains commands, which run with your permissions. Replay only bundles that you trust.\n\n"
-      "Example: ordeal replay store/latest --times 20 --jobs 4\n\n"
+      "Example: ordeal replay store/latest --times 20 --jobs 4\n"
+      "         ordeal replay store/latest --until 4.2s --debug n2\n\n"
       "Exit codes:\n"
       "  0    Every replay passed\n"
       "  1    At least one replay failed\n"
       "  2    No replay failed, but some were inconclusive or did not finish\n"
       "  254  Usage error\n"
-      "  255  Harness failure");
+      "  255  Harness failure, or a deterministic replay of the same binary diverged");
   return [flags] { return replay_run(*flags); };
 }
 

@@ -36,6 +36,8 @@ struct RunOptions {
   bool keep_going = false;
   bool compact = false;
   bool json = false;
+  bool deterministic = false;
+  std::string simulation;
 };
 
 std::string repeat_command(const RunOptions& flags, std::uint64_t seed, const std::string& calibration) {
@@ -70,7 +72,9 @@ int run_plan(const RunOptions& flags) {
                            .repeat_command = repeat_command(flags, *plan.seed, calibration),
                            .keep_going = flags.keep_going,
                            .compact = flags.compact,
-                           .output = flags.json ? RunRequest::Output::json : RunRequest::Output::summary};
+                           .output = flags.json ? RunRequest::Output::json : RunRequest::Output::summary,
+                           .deterministic = flags.deterministic,
+                           .simulation = flags.simulation};
   return run_script(request).exit_code;
 }
 
@@ -100,6 +104,7 @@ Action declare_run(CLI::App& app) {
     flags->binary = binary;
   });
   app.add_flag("--keep-going", flags->keep_going, "Continue the workload after the first violation");
+  add_deterministic(app, flags->deterministic, &flags->simulation);
   add_pcap(app);
   app.add_flag("--compact", flags->compact,
                "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "

@@ -60,6 +60,13 @@ void add_pcap(CLI::App& app) {
       "If a run fails, write the packets around the failure to failure.pcap in its directory");
 }
 
+void add_deterministic(CLI::App& app, bool& deterministic, std::string* simulation) {
+  app.add_flag("--deterministic", deterministic,
+               "Simulate time, the network and the order of threads, so that a seed repeats a run exactly");
+  if (simulation != nullptr)
+    app.add_option("--simulation", *simulation, "Repeat the run of this simulation.json")->group("");
+}
+
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default) {
   app.add_option("--jobs", jobs, "Number of runs in parallel")->check(CLI::Range(1, 1000))->default_str(by_default);
 }

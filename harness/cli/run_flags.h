@@ -23,6 +23,9 @@ void add_calibration(CLI::App& app, std::string& calibration);
 // --pcap, for this process and every run that it starts.
 void add_pcap(CLI::App& app);
 
+// --deterministic, and with `simulation` the hidden flag --simulation FILE, through which ordeal repeats a run.
+void add_deterministic(CLI::App& app, bool& deterministic, std::string* simulation = nullptr);
+
 // --jobs N, for BatchOptions. `by_default` describes the initial value of `jobs`.
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default = "as many as the machine sustains");
 

@@ -50,6 +50,8 @@ struct ScenarioFlags {
   std::string calibration;
   std::optional<std::chrono::seconds> time_limit;
   bool compact = false;
+  bool deterministic = false;
+  std::string simulation;
   bool matrix = false;
   std::vector<std::string> mutants;  // for the matrix; empty: the mutants that each scenario names
   bool steps = false;
@@ -159,7 +161,9 @@ RunOutcome execute_scenario(const Loaded& loaded, const TestedTarget& target, co
                   .repeat_command = command,
                   .time_limit = flags.time_limit ? script::Duration(*flags.time_limit) : script::Duration::max(),
                   .compact = flags.compact,
-                  .output = flags.steps ? RunRequest::Output::log : RunRequest::Output::none});
+                  .output = flags.steps ? RunRequest::Output::log : RunRequest::Output::none,
+                  .deterministic = flags.deterministic,
+                  .simulation = flags.simulation});
   directory = run.directory;
   return classify_run(directory, W_EXITCODE(run.exit_code, 0), /*log=*/"");
 }
@@ -234,7 +238,7 @@ void run_single_scenario(const Loaded& loaded, const TestedTarget& target, const
                          ScenarioTable& table) {
   fs::path directory;
   RunOutcome outcome = execute_scenario(loaded, target, flags, directory);
-  if (!loaded.scenario.script.exploratory && only_missed_a_state(outcome) && !interrupted()) {
+  if (!flags.deterministic && !loaded.scenario.script.exploratory && only_missed_a_state(outcome) && !interrupted()) {
     fmt::print(stderr, "ordeal: repeating {}; the first attempt was inconclusive: {}\n", loaded.name(), outcome.reason);
     if (!flags.folder.empty()) fs::remove_all(flags.folder);
     outcome = execute_scenario(loaded, target, flags, directory);
@@ -276,6 +280,7 @@ int run_scenarios(const ScenarioFlags& flags) {
                       .print_steps = flags.steps,
                       .time_limit = flags.time_limit,
                       .compact = flags.compact,
+                      .deterministic = flags.deterministic,
                       .calibration = target.calibration,
                       .limits = limits_of(compiled.script),
                       .series = fs::path(flags.store) / loaded.name()});
@@ -322,6 +327,7 @@ Action declare_scenario(CLI::App& app) {
       app.add_option(flag_names("scenario", "--run-dir"), flags->folder,
                      "Write the run to this directory, which must be new or empty (single scenario only)")
           ->type_name("DIR");
+  add_deterministic(app, flags->deterministic, &flags->simulation);
   add_pcap(app);
   app.add_flag("--compact", flags->compact,
                "Save space: keep only the results of passing runs, and compress other runs");

@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "harness/campaign/exact_replay.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
@@ -26,6 +27,7 @@ struct ShrinkFlags {
   std::string run;
   std::string budget = "10m";
   int jobs = 0;
+  bool real_time = false;
   std::string binary;  // empty: the program of the recorded run
   std::string to;      // empty: shrunk.yaml in the run folder
   std::string store = "store";
@@ -35,7 +37,8 @@ int shrink(const ShrinkFlags& flags) {
   const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "10m");
   must_exist(flags.run);
   const RunFolder folder(flags.run);
-  const RecordedRun run = read_recorded_run(folder);
+  const RecordedRun run =
+      !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   const fs::path binary = flags.binary.empty() ? fs::path(run.build.program) : fs::absolute(flags.binary);
   const fs::path file = flags.to.empty() ? folder.shrunk_plan() : fs::path(flags.to);
   remember_interruptions();
@@ -61,8 +64,11 @@ int shrink(const ShrinkFlags& flags) {
     fmt::print(
         "steps        {0} (originally {1})\nfails        {2}\nscenario     {3}\n"
         "repeat       {4} scenario {3} --target {5}{6}\n",
-        small.scenario->size, small.scenario->size_before, to_string(small.scenario->rate), as_typed(steps),
-        program_as_typed(), as_typed(fs::absolute(folder.target())), program);
+        small.scenario->size, small.scenario->size_before,
+        run.simulation && small.scenario->rate.failed == 2 ? "every time (two runs had the same digest)"
+                                                           : to_string(small.scenario->rate),
+        as_typed(steps), program_as_typed(), as_typed(fs::absolute(folder.target())),
+        program + (run.simulation ? " --deterministic" : ""));
   }
   return static_cast<int>(small.plan || small.scenario ? ExitCode::valid : ExitCode::inconclusive);
 }
@@ -82,10 +88,12 @@ Action declare_shrink(CLI::App& app) {
                  "Write the shrunk plan to this file and the shrunk scenario next to it (default: shrunk.yaml in the "
                  "run directory)")
       ->type_name("FILE");
+  app.add_flag("--real-time", flags->real_time, "Shrink a deterministic run in real time");
   add_store(app, flags->store, "the temporary runs");
   app.footer(
       "Removes steps and faults, shortens them, and reduces nodes, clients and keys, as long as most runs\n"
-      "still fail in the same way. A shrunk plan is also written as a scenario.\n\n"
+      "still fail in the same way. A shrunk plan is also written as a scenario. A deterministic run needs\n"
+      "one run per candidate, and becomes a scenario from which no single step can be removed.\n\n"
       "Example: ordeal shrink store/latest --budget 20m --jobs 2\n\n"
       "Exit codes:\n"
       "  0    A shrunk plan or scenario was written\n"

@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <tuple>
 
+#include "harness/campaign/exact_replay.h"
 #include "harness/campaign/replay.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/process/interruption.h"
+#include "harness/shrink/causality_run.h"
 #include "harness/shrink/explain_run.h"
 #include "harness/shrink/shrink_run.h"
 
@@ -21,7 +23,26 @@ std::filesystem::path scratch_beside(const RunFolder& run) {
   return run.path().string() + "-replays";
 }
 
+// The simulated network is a model, so a failure is also tried on the real one, whatever the budgets are.
+void confirm_failure(const Campaign& campaign, RunRow run, const RunFolder& folder, CampaignIndex& index) try {
+  if (!run.cause.repeatability.empty() || interrupted() || !can_replay_exactly(folder)) return;
+  const auto say = [&](const std::string& line) { fmt::print(stderr, "ordeal: run {}: {}\n", run.number, line); };
+  say("replaying it exactly and in real time");
+  const Causality causality =
+      test_repeatability(folder, {.batch = {.jobs = campaign.jobs},
+                                  .directory = scratch_beside(folder),
+                                  .budget = {},
+                                  .runs = campaign.replays > 0 ? campaign.replays : real_time_replays,
+                                  .report = say});
+  if (interrupted()) return;
+  say(run.cause.repeatability = repeatability_text(causality));
+  index.record_cause(run.id, run.cause);
+} catch (const std::runtime_error& error) {
+  fmt::print(stderr, "ordeal: warning: cannot replay run {}: {}\n", run.number, error.what());
+}
+
 void replay_failure(const Campaign& campaign, const RunRow& run, const RunFolder& folder, CampaignIndex& index) {
+  if (is_simulated(folder)) return confirm_failure(campaign, run, folder, index);
   if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
   fmt::print(stderr, "ordeal: replaying run {} ({})\n", run.number,
              counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
@@ -39,7 +60,7 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
                     std::ptrdiff_t waiting, CampaignIndex& index) {
   const auto is_over = [&] { return interrupted() || Clock::now() >= end; };
   if (is_over() || !run.shrunk.empty()) return;
-  const RecordedRun recorded = read_recorded_run(folder);
+  const RecordedRun recorded = can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!why_not_shrunk(recorded).empty()) return;
   const auto say = [&](const std::string& line) {
     fmt::print(stderr, "ordeal: shrinking run {}: {}\n", run.number, line);
@@ -53,7 +74,8 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
   const auto keep = [&](const Shrunk& result, const char* unit, const std::filesystem::path& file) {
     write_file(file, result.text);
     index.record_shrunk(run.id, file.filename(),
-                        fmt::format("{}, failing {}", counted(result.size, unit), to_string(result.rate)));
+                        fmt::format("{}, failing {}", counted(result.size, unit),
+                                    recorded.simulation ? "with --deterministic" : to_string(result.rate)));
   };
   // The index names one file: the plan if there are both, because its rate rests on more runs.
   const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);

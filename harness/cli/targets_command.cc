@@ -50,6 +50,7 @@ int check_target(const TargetsFlags& flags) {
   if (const std::string why = why_unsupported_size(request.nodes, 0, request.target); !why.empty()) {
     throw ConfigError("--nodes: " + why);
   }
+  request.file = std::filesystem::absolute(find_target(flags.target, config_folder()));
   request.faults = !flags.without_faults;
   fmt::print("{} ({})\n{}", request.target.name, find_target(flags.target, config_folder()).string(),
              explain(request.target));
@@ -77,7 +78,8 @@ Action declare_targets(CLI::App& app) {
     flags->binary = binary;
   });
   command->add_flag("--explain", flags->only_explain, "Only explain the target file; do not start a cluster");
-  command->add_flag("--without-faults", flags->without_faults, "Test probes and operations, but inject no faults");
+  command->add_flag("--without-faults", flags->without_faults,
+                    "Test probes and operations, but neither faults nor deterministic mode");
   const std::string footer =
       "Example: ordeal targets check configs/targets/raftd.yaml\n"
       "\nExit codes:\n"

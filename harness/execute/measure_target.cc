@@ -157,7 +157,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
                    .target = target,
                    .binary = binary,
                    .folder = folder,
-                   .repeat_command = {},
+                   .origin = origin_of(target, binary, /*command=*/""),
                    .mechanisms = setup.mechanisms,
                    .print = [](const std::string&) {},
                    .hosts = connected.empty() ? nullptr : &connected})

@@ -12,7 +12,9 @@
 #include "harness/config/pace.h"
 #include "harness/execute/cluster_clients.h"
 #include "harness/execute/executor.h"
+#include "harness/execute/fault_cutoff.h"
 #include "harness/execute/freeze_cluster.h"
+#include "harness/execute/simulated_run.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
 #include "harness/run/directory/exchanges_file.h"
@@ -27,25 +29,47 @@ namespace {
 
 using namespace std::chrono_literals;
 
+// What is decided before the sandbox is entered.
+struct PreparedRun {
+  const RunRequest& request;
+  const NodeSetup& setup;
+  const RunFolder& folder;
+  const Hosts& hosts;
+  const RunOrigin& origin;
+  std::optional<SimulationInput::Branch> branch;
+  RunDisplay& display;
+};
+
 // Everything that happens inside the sandbox.
 class SandboxedRun {
  public:
-  SandboxedRun(const RunRequest& request, const NodeSetup& setup, const RunFolder& folder, const Hosts& hosts)
-      : request_(request),
-        folder_(folder),
-        target_(with_setup(request.target, plan_, setup)),
+  // The nodes see the run directory as `working`.
+  SandboxedRun(const PreparedRun& run, const RunFolder& working)
+      : request_(run.request),
+        folder_(run.folder),
+        working_(working),
+        branch_(run.branch),
+        target_(with_setup(request_.target, plan_, run.setup)),
+        display_(run.display),
         session_({.plan = plan_,
                   .target = target_,
-                  .binary = request.binary,
-                  .folder = folder,
-                  .repeat_command = request.repeat_command,
-                  .mechanisms = setup.mechanisms,
+                  .binary = request_.binary,
+                  .folder = working,
+                  .origin = run.origin,
+                  .mechanisms = run.setup.mechanisms,
                   .print = [this](const std::string& line) { print(line); },
-                  .hosts = hosts.empty() ? nullptr : &hosts}) {}
+                  .hosts = run.hosts.empty() ? nullptr : &run.hosts}) {}
 
-  int run() {
+  int run(const std::function<void()>& before_verdict) {
+    test_cluster();
+    before_verdict();
+    return conclude();
+  }
+
+ private:
+  void test_cluster() {
     enter("starting");
-    if (!session_.start()) return conclude();
+    if (!session_.start()) return;
     await_first_election();
     const bool has_failed = !execute();
     enter("recovery");
@@ -59,10 +83,8 @@ class SandboxedRun {
     session_.read_at_the_end(reads, [&](std::size_t done) { show(done, reads.size()); });
     enter("stopping");
     session_.stop();
-    return conclude();
   }
 
- private:
   // A node may be ready long before the first election. The first faults would then hit a cluster without any data.
   void await_first_election() {
     if (load_ == nullptr) return;
@@ -141,6 +163,7 @@ class SandboxedRun {
     const bool ends_at_crash =
         load_ == nullptr ? script_.is_search() : is_scenario_ && script_.exploratory && script_.strict;
     if (violated_ || (ends_at_crash && session_.lost_a_node())) return RunState::decided;
+    if (branch_ && session_.recorder().now().count() > branch_->load_until_ns) return RunState::decided;
     if (!session_.interrupted()) return RunState::running;
     if (load_ != nullptr) load_->begin_stop();
     return RunState::interrupted;
@@ -157,7 +180,7 @@ class SandboxedRun {
     if (!violated_) return;  // pausing all nodes for a copy would be a fault of its own
     if (load_ != nullptr) load_->begin_stop();
     enter("copying node data");
-    freeze_cluster(session_, *faults_, folder_);
+    freeze_cluster(session_, *faults_, working_);
   }
 
   int conclude() {
@@ -177,7 +200,7 @@ class SandboxedRun {
     const auto save = [this](const Judgement& judged) {
       save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
       if (judged.results.verdict >= checker::Verdict::unavailable)
-        session_.save_observations(judged.results, judged.history);
+        session_.save_observations(folder_, judged.results, judged.history);
     };
     return judge_and_report(input, {.compact = request_.compact, .save_evidence = save, .tell = print_verdict});
   }
@@ -223,18 +246,20 @@ class SandboxedRun {
   const script::Script& script_ = request_.script;
   const Plan& plan_ = script_.settings;
   const bool is_scenario_ = std::ranges::any_of(script_.steps, &script::Step::line);
-  const RunFolder& folder_;
+  const RunFolder &folder_, &working_;
+  const std::optional<SimulationInput::Branch> branch_;
   const Target target_;
   Scheduler& scheduler_ = real_time();
-  RunDisplay display_;
+  RunDisplay& display_;
   ClusterSession session_;
   ClusterClients clients_{script_, session_};
   Load* const load_ = clients_.load();
-  const std::unique_ptr<nemesis::Injector> injector_ = session_.make_injector();
+  FaultCutoff injector_{session_.make_injector(),
+                        [this] { return branch_ && session_.recorder().now().count() > branch_->faults_until_ns; }};
   const Environment environment_{
       .scheduler = scheduler_,
       .cluster = session_.cluster(),
-      .injector = *injector_,
+      .injector = injector_,
       .control = session_.control(),
       .status = session_.observer(),
       .recorder = session_.recorder(),
@@ -249,12 +274,35 @@ class SandboxedRun {
   bool violated_ = false;  // so the run ends early
 };
 
+// Makes the request and its origin agree with the result.
+SimulationInput simulation_input(RunRequest& request, RunOrigin& origin) {
+  if (request.simulation.empty())
+    return {origin.command += " --deterministic", origin.started, request.keep_going, request.time_limit.count()};
+  SimulationInput input = read_simulation(request.simulation).input;
+  origin.command = input.command;
+  origin.started = input.started;
+  request.keep_going = input.keep_going;
+  request.time_limit = script::Duration(input.time_limit_ns);
+  return input;
+}
+
+// A simulation is not prepared for the faults of other seeds, so that a plan runs exactly like its scenario.
+script::Script without_unscheduled_faults(script::Script script) {
+  script.settings.nemesis.faults.clear();
+  return script;
+}
+
 }  // namespace
 
-ScriptRun run_script(const RunRequest& request) {
+ScriptRun run_script(RunRequest request) {
   const Plan& plan = request.script.settings;
-  const NodeSetup setup = setup_for(request.script, request.target, request.binary);
-  if (plan.hosts.empty()) require_mechanisms(setup.mechanisms);  // otherwise each host checks its own
+  const bool simulates = request.deterministic || !request.simulation.empty();
+  if (simulates) require_simulation_of(request.script);
+  const NodeSetup setup = setup_for(simulates ? without_unscheduled_faults(request.script) : request.script,
+                                    request.target, request.binary);
+  if (plan.hosts.empty() && !simulates) require_mechanisms(setup.mechanisms);  // each host checks its own
+  RunOrigin origin = origin_of(with_setup(request.target, plan, setup), request.binary, request.repeat_command);
+  const SimulationInput input = simulates ? simulation_input(request, origin) : SimulationInput();
   const Hosts hosts = connect_hosts(plan, request.target_yaml, setup);
   const RunFolder folder = new_run_folder(request.directory, request.store, plan, request.target_yaml);
   for (const auto& [name, text] : request.sources) write_file(folder.path() / name, text);
@@ -268,7 +316,12 @@ ScriptRun run_script(const RunRequest& request) {
   }
   const auto inside = [&] {
     spdlog::info("{}: seed {}, target {}", plan.name, *plan.seed, request.target.name);
-    return SandboxedRun(request, setup, folder, hosts).run();
+    RunDisplay display;
+    const PreparedRun prepared{request, setup, folder, hosts, origin, input.branch, display};
+    const SimulatedCluster cluster = [&](const RunFolder& working, const std::function<void()>& finish) {
+      return SandboxedRun(prepared, working).run(finish);
+    };
+    return simulates ? run_simulated(folder, *plan.seed, input, cluster) : cluster(folder, [] {});
   };
   return {folder.path(),
           run_in_sandbox_with_log(folder, inside, hosts.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine)};

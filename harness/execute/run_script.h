@@ -32,6 +32,8 @@ struct RunRequest {
   bool keep_going = false;                                // after a violation
   bool compact = false;                                   // harness/run/directory/small_folder.h
   Output output = Output::none;
+  bool deterministic = false;
+  std::filesystem::path simulation{};  // a simulation.json whose input overrides this request; implies `deterministic`
 };
 
 struct ScriptRun {
@@ -40,6 +42,6 @@ struct ScriptRun {
 };
 
 // Throws if the outside world fails before the sandbox is entered. The exit code reports later failures.
-ScriptRun run_script(const RunRequest& request);
+ScriptRun run_script(RunRequest request);
 
 }  // namespace ordeal::harness

@@ -30,6 +30,8 @@ ordeal_library(harness_report PART_OF harness_waiting
     model/history_digest.cc
     junit.cc
     diagnosis/kept_entries.cc
+    diagnosis/causality.cc
+    html/causality_plot.cc
     diagnosis/cause.cc
     diagnosis/experiments.cc
     diagnosis/guesses.cc

@@ -31,6 +31,7 @@
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/failure_evidence.h"
 #include "nemesis/plan/schedule.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 namespace {
@@ -57,6 +58,11 @@ std::unique_ptr<Network> make_network(const SessionOptions& options) {
 }
 
 }  // namespace
+
+RunOrigin origin_of(const Target& target, const std::filesystem::path& binary, const std::string& command) {
+  const char* pcap = std::getenv(pcap_variable);
+  return {command, utc_now(), build_of(target, binary), pcap != nullptr && std::string_view(pcap) == "1"};
+}
 
 ClusterSession::ClusterSession(SessionOptions options)
     : options_(std::move(options)),
@@ -97,15 +103,14 @@ std::unique_ptr<nemesis::Injector> ClusterSession::make_injector() {
 
 bool ClusterSession::start() {
   const Plan& plan = options_.plan;
-  build_ = build_of(options_.target, options_.binary);
+  const auto& [command, started, build, wants_pcap] = options_.origin;
+  ask(simulator::guest::StartClock{recorder_.now().count()});
   recorder_.record(
       run_began_event({.seed = plan.seed.value(),
-                       .started = utc_now(),
-                       .command = options_.repeat_command,
-                       .build = build_,
+                       .started = started,
+                       .command = command,
+                       .build = build,
                        .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now()}));
-  const char* pcap = std::getenv(pcap_variable);
-  const bool wants_pcap = pcap != nullptr && std::string_view(pcap) == "1";
   if (network_) {
     sampler_ =
         std::make_unique<RunSampler>(network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); });
@@ -142,7 +147,9 @@ bool ClusterSession::start() {
 // If the disk is full or the machine is overloaded, nodes fail to start through no fault of their own.
 bool ClusterSession::start_nodes() {
   try {
-    if (options_.mechanisms.contains(nemesis::Mechanism::clocks)) cluster_.control_clocks();
+    // The simulator always controls the clocks.
+    if (options_.mechanisms.contains(nemesis::Mechanism::clocks) && !simulator::guest::is_active)
+      cluster_.control_clocks();
     bring_up(cluster_, target_);
     return true;
   } catch (const ClusterError& error) {
@@ -217,13 +224,12 @@ void ClusterSession::stop() {
   }
   for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
   if (sampler_) sampler_->finish();
-  add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, build_.version);
+  add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, options_.origin.build.version);
   rethrow_failures();
 }
 
 // The verdict matters more than these files, so a full disk only costs the files.
-void ClusterSession::save_observations(const Results& results, const HistoryDigest& history) {
-  const RunFolder& folder = options_.folder;
+void ClusterSession::save_observations(const RunFolder& folder, const Results& results, const HistoryDigest& history) {
   try {
     if (sampler_) write_file(folder.path() / samples_file, sampler_->finish().to_csv());
     if (!packets_) return;

@@ -39,12 +39,21 @@ class HistoryDigest;
 class PacketRecorder;
 class RunSampler;
 
+// What a run takes from the world outside. A deterministic run must know it before the simulation starts.
+struct RunOrigin {
+  std::string command;  // that repeats the run
+  std::string started;  // UTC
+  Build build;
+  bool records_packets;
+};
+RunOrigin origin_of(const Target& target, const std::filesystem::path& binary, const std::string& command);
+
 struct SessionOptions {
   const Plan& plan;  // including its seed; all references must outlive the session
   const Target& target;
   const std::filesystem::path& binary;  // the target's program
   const RunFolder& folder;
-  std::string repeat_command;
+  RunOrigin origin;
   Mechanisms mechanisms;  // the nodes are prepared for these
   // Prints a line for the terminal, with its time; called from any thread.
   std::function<void(const std::string&)> print;
@@ -72,7 +81,7 @@ class ClusterSession {
                        const std::function<void(std::size_t done)>& progress = {});
   void stop();
   // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
-  void save_observations(const Results& results, const HistoryDigest& history);
+  void save_observations(const RunFolder& folder, const Results& results, const HistoryDigest& history);
 
   // Writes a line to ordeal.log and to the terminal.
   void say(const std::string& line);
@@ -114,7 +123,6 @@ class ClusterSession {
   TargetControl control_;
   std::unique_ptr<RunSampler> sampler_;      // nullptr: the nodes run on hosts
   std::unique_ptr<PacketRecorder> packets_;  // nullptr: likewise, or not requested
-  Build build_;
   bool interruption_recorded_ = false;
   checker::Process next_process_ = 0;
   std::vector<Endpoint> recovered_;  // the nodes that served again after healing

@@ -6,6 +6,13 @@
 
 namespace ordeal::harness {
 
+script::Script as_shrunk_scenario(script::Script script) {
+  script.settings.name = "shrunk-scenario";
+  script.description = "The steps that reproduce a recorded failure";
+  script.strict = false;
+  return script;
+}
+
 std::string file_text(const script::Script& script, ScriptForm form) {
   return form == ScriptForm::plan ? to_yaml(to_plan(script)) : to_yaml(script);
 }

@@ -20,4 +20,7 @@ std::string file_text(const script::Script& script, ScriptForm form);
 std::optional<RecordedRun> candidate_run(const script::Script& script, ScriptForm form, const RecordedRun& original,
                                          const Target& target);
 
+// A step's expectation holds only after all earlier steps. So a shrunk scenario is not strict.
+script::Script as_shrunk_scenario(script::Script script);
+
 }  // namespace ordeal::harness

@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
+#include "harness/campaign/exact_replay.h"
 #include "harness/campaign/replay.h"
 #include "harness/cluster/version.h"
 #include "harness/config/config_error.h"
 #include "harness/config/pace.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/run/verdict/find_suspects.h"
-#include "harness/run/verdict/history_source.h"
-#include "harness/run/verdict/judge.h"
 #include "harness/script/scenario.h"
 #include "harness/shrink/ablation.h"
 #include "harness/shrink/candidate.h"
+#include "harness/shrink/causality_run.h"
 #include "harness/shrink/fault_script.h"
 
 namespace ordeal::harness {
@@ -167,15 +167,19 @@ Experiments explain_run(const RunFolder& folder, const ExplainOptions& options) 
         "{} is {}; pass that build with --binary, or run `ordeal replay` and explain a failed replay",
         run.build.program, is_missing ? "the build that failed, but it is missing" : "not the build that failed"));
   }
-  Experiments experiments = Experimenter(run, options).run(folder);
+  Experimenter experimenter(run, options);  // its budget runs from now
+  if (can_replay_exactly(folder)) {
+    ExplainOptions few = options;
+    few.runs = real_time_replays;
+    const Causality causality = test_repeatability(folder, few);
+    if (causality.identical_replays > 0 && causality.divergence.empty()) measure_causality(folder, options);
+    if (causality.real_time.failed == 0) return {};  // the other experiments run in real time
+  }
+  Experiments experiments = std::move(experimenter).run(folder);
   if (experiments.baseline.runs == 0 || (options.batch.interrupted() && exists(folder.experiments())))
     return experiments;
   write_file(folder.experiments(), to_json(experiments));
-  if (!std::filesystem::exists(folder.history())) return experiments;
-  HistoryDigest digest;
-  for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
-  run.results->suspects = find_suspects(*run.results, digest, folder, run.plan.nodes);
-  write_reports(*run.results, digest, folder);
+  refresh_suspects(folder);
   return experiments;
 }
 

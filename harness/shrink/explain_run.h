@@ -23,6 +23,7 @@ struct ExplainOptions {
   std::function<void(const std::string& line)> report;
 };
 
+// For a deterministic run, first measures the causality curve (causality_run.h).
 // Starts from the shrunk scenario if there is one. Stores nothing if no replay was conclusive. Throws ConfigError if
 // the run did not fail, or if the binary has changed.
 Experiments explain_run(const RunFolder& folder, const ExplainOptions& options);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -88,6 +89,29 @@ void remove_lines(Script& script, int first, int end) {
   }
 }
 
+// nullptr: the script is not a list of scheduled faults that ends with a wait, as that of a plan is.
+script::Duration* scheduled_duration(Script& script) {
+  const auto is_scheduled = [](const Step& step) {
+    const auto* inject = std::get_if<Inject>(&step.action);
+    return inject != nullptr && inject->at;
+  };
+  if (script.steps.empty() || !script::awaited<script::Elapsed>(script.steps.back())) return nullptr;
+  if (!std::all_of(script.steps.begin(), script.steps.end() - 1, is_scheduled)) return nullptr;
+  return &std::get<script::Elapsed>(std::get<script::Await>(script.steps.back().action).what).duration;
+}
+
+void keep_last_faults(Script& script, std::ptrdiff_t count) {
+  constexpr script::Duration warm_up = std::chrono::milliseconds(500);
+  if (scheduled_duration(script) == nullptr || std::ssize(script.steps) <= count || count == 0) return;
+  script.steps.erase(script.steps.begin(), script.steps.end() - 1 - count);
+  script::Duration shift = *scheduled_duration(script);
+  const std::span faults(script.steps.data(), script.steps.size() - 1);
+  for (const Step& step : faults) shift = std::min(shift, *std::get<Inject>(step.action).at);
+  shift -= std::min(shift, warm_up);
+  for (Step& step : faults) *std::get<Inject>(step.action).at -= shift;
+  *scheduled_duration(script) -= shift;
+}
+
 class Search {
  public:
   Search(Script failing, const StillFails& still_fails) : best_(std::move(failing)), still_fails_(still_fails) {}
@@ -98,6 +122,28 @@ class Search {
     for (std::size_t index = 0; index < best_.steps.size() && !stopped_; ++index) reduce_parameters(index);
     reduce_settings();
     if (best_ != before) remove_steps();  // some may have become unnecessary
+    return best_;
+  }
+
+  Script make_cheaper() {
+    const auto lower_rate = [&](double rate) {
+      if (!best_.has_load || (best_.settings.rate > 0 && best_.settings.rate <= rate)) return;
+      try_edit(fmt::format("{} operations per second", rate), [&](Script& script) { script.settings.rate = rate; });
+    };
+    lower_rate(50);
+    for (std::ptrdiff_t count = 1; count < std::ssize(best_.steps); count += 1 + count / 3) {
+      try_edit("the last " + counted(static_cast<std::uint64_t>(count), "fault"),
+               [&](Script& script) { keep_last_faults(script, count); });
+    }
+    for (const double rate : {50, 100, 200, 400}) lower_rate(rate);
+    return best_;
+  }
+
+  Script remove_single_steps() {
+    for (std::size_t before = 0; before != best_.steps.size() && !stopped_;) {
+      before = best_.steps.size();
+      remove_blocks(1);
+    }
     return best_;
   }
 
@@ -119,12 +165,14 @@ class Search {
   // Under load, the last faults are the likeliest cause, so blocks are removed from the start. Otherwise they are
   // removed from the end, which frees the names that earlier steps bind.
   void remove_steps() {
-    for (int size = std::max(1, static_cast<int>(best_.steps.size() / 2)); size > 0; size /= 2) {
-      int count = 0;
-      for (Step& step : best_.steps) step.line = count++;  // identifies the step while others are removed
-      for (int done = 0; done < count && !stopped_; done += size) {
-        remove_block(best_.has_load ? done : count - done - size, size);
-      }
+    for (int size = std::max(1, static_cast<int>(best_.steps.size() / 2)); size > 0; size /= 2) remove_blocks(size);
+  }
+
+  void remove_blocks(int size) {
+    int count = 0;
+    for (Step& step : best_.steps) step.line = count++;  // identifies the step while others are removed
+    for (int done = 0; done < count && !stopped_; done += size) {
+      remove_block(best_.has_load ? done : count - done - size, size);
     }
   }
 
@@ -201,6 +249,30 @@ class Search {
 
 Script minimize(Script failing, const StillFails& still_fails) {
   return Search(std::move(failing), still_fails).run();
+}
+
+Script make_cheaper(Script failing, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).make_cheaper();
+}
+
+Script remove_single_steps(Script failing, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).remove_single_steps();
+}
+
+Script up_to_line(Script script, std::uint64_t last_ended) {
+  const auto running =
+      std::ranges::find_if(script.steps, [&](const Step& step) { return std::cmp_greater(step.line, last_ended); });
+  if (running != script.steps.end()) remove_lines(script, running->line + 1, std::numeric_limits<int>::max());
+  return script;
+}
+
+Script up_to_time(Script of_plan, script::Duration end) {
+  if (script::Duration* duration = scheduled_duration(of_plan)) *duration = std::min(*duration, end);
+  std::erase_if(of_plan.steps, [&](const Step& step) {
+    const auto* inject = std::get_if<Inject>(&step.action);
+    return inject != nullptr && inject->at > end;
+  });
+  return of_plan;
 }
 
 std::optional<bool> is_failing(const Rate& rate) {

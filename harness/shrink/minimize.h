@@ -26,6 +26,14 @@ using StillFails = std::function<std::optional<bool>(const script::Script& candi
 
 script::Script minimize(script::Script failing, const StillFails& still_fails);
 
+// For exact tests. The first lowers the cost of every later candidate: it tries only the last scheduled faults, moved
+// to the start, and a lower rate. The second ends when no single step can be removed.
+script::Script make_cheaper(script::Script failing, const StillFails& still_fails);
+script::Script remove_single_steps(script::Script failing, const StillFails& still_fails);
+
+script::Script up_to_line(script::Script script, std::uint64_t last_ended);  // and the step that was running then
+script::Script up_to_time(script::Script of_plan, script::Duration end);
+
 // A script that fails once may pass the next time. This sequential test (Wald's) decides whether it fails in most runs
 // or in hardly any; nullopt: it needs more runs. It distinguishes 3 of 5 from 1 of 5, and may be wrong once in ten
 // times. Two failures in a row mean yes, and four passes in a row mean no.

@@ -12,6 +12,7 @@
 #include "harness/report/text/quantities.h"
 #include "harness/script/scenario.h"
 #include "harness/shrink/candidate.h"
+#include "harness/shrink/exact_shrink.h"
 #include "harness/shrink/fault_script.h"
 #include "harness/shrink/minimize.h"
 
@@ -23,14 +24,6 @@ using Clock = std::chrono::steady_clock;
 
 constexpr int max_runs_per_test = 12;  // if the test is still undecided then, the majority decides
 constexpr int runs_per_measurement = 10;
-
-// A step's expectation holds only after all earlier steps. So a shrunk scenario is not strict.
-Script as_shrunk_scenario(Script script) {
-  script.settings.name = "shrunk-scenario";
-  script.description = "The steps that reproduce a recorded failure";
-  script.strict = false;
-  return script;
-}
 
 class Shrinker {
  public:
@@ -222,6 +215,7 @@ std::string why_not_shrunk(const RecordedRun& run) {
 
 ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options) {
   if (const std::string why = why_not_shrunk(run); !why.empty()) throw ConfigError(why);
+  if (run.simulation) return {.scenario = shrink_exactly(run, options)};
   Shrinker shrinker(run, options);
   return run.scenario ? shrinker.shrink_scenario() : shrinker.shrink_plan();
 }

@@ -15,10 +15,12 @@
 #include "harness/config/loopback_section.h"
 #include "harness/config/plan.h"
 #include "harness/report/model/exit_code.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/guarded_sandbox.h"
+#include "harness/targets/check_determinism.h"
 #include "harness/targets/check_faults.h"
 #include "harness/targets/check_operations.h"
 #include "harness/targets/check_probes.h"
@@ -144,18 +146,24 @@ int check_target(const TargetCheck& check) {
              checker::quantity(static_cast<std::uint64_t>(check.nodes), "node"), as_typed(check.folder / "nodes"));
   std::fflush(stdout);
   const UnavailableMechanisms unavailable = unavailable_mechanisms();
-  return run_in_guarded_sandbox([&] {
+  const int code = run_in_guarded_sandbox([&] {
     bool failed = false;
     check_cluster(check, unavailable, [&](const TargetTestResult& result) {
       failed = failed || result.status == TestStatus::failed;
       fmt::print("{}", to_text(result));
       std::fflush(stdout);
     });
-    fmt::print("\n{}\n", failed ? "Some tests failed. Fix the target file or the server; see the FAIL lines above.\n"
-                                  "If only a fault failed, plans without that fault can already run."
-                                : "The target passed all tests.");
+    if (failed) {
+      fmt::print(
+          "\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n"
+          "If only a fault failed, plans without that fault can already run.\n");
+    }
     return static_cast<int>(failed ? ExitCode::harness_failure : ExitCode::valid);
   });
+  if (code != 0) return code;
+  if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check)));
+  fmt::print("\nThe target passed all tests.\n");
+  return code;
 }
 
 }  // namespace ordeal::harness

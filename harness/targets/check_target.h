@@ -11,6 +11,7 @@ namespace ordeal::harness {
 
 struct TargetCheck {
   Target target;
+  std::filesystem::path file;  // of the target
   std::filesystem::path binary;
   std::filesystem::path folder;  // for the nodes' logs and data
   int nodes = 3;

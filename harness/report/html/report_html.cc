@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/http/url.h"
+#include "harness/report/html/causality_plot.h"
 #include "harness/report/html/evidence_html.h"
 #include "harness/report/html/log_tables.h"
 #include "harness/report/html/operation_explorer.h"
@@ -288,6 +289,7 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
                               {"figures", figures(results)},
                               {"findings", findings},
                               {"causes", cause_list(results.suspects)},
+                              {"causality", causality_section(links.causality, history)},
                               {"sequence", sequence_diagram(sequence, history)},
                               {"pcap", links.pcap},
                               {"zero_utc", utc_of_time_zero(results)},

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/diagnosis/causality.h"
 #include "harness/report/model/exchange.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/log_line.h"
@@ -37,6 +38,7 @@ struct ReportLinks {
   checker::History operations = {};  // to be looked at one by one: operation_window.h
   std::vector<OperationExchanges> exchanges{};
   std::vector<NodeStart> starts{};
+  CausalityCurve causality{};
 };
 
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links);

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <boost/describe/class.hpp>
 #include <string>
 
 namespace ordeal::harness {
@@ -11,6 +12,8 @@ struct Rate {
   int runs = 0;
   bool operator==(const Rate&) const = default;
 };
+
+BOOST_DESCRIBE_STRUCT(Rate, (), (failed, runs))
 
 struct Interval {
   double least = 0, most = 1;

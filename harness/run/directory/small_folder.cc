@@ -9,6 +9,8 @@
 
 #include "harness/cluster/coverage_environment.h"
 #include "harness/history/open_sink.h"
+#include "harness/report/diagnosis/causality.h"
+#include "harness/run/directory/simulation_file.h"
 #include "harness/run/directory/sparse_file.h"
 
 namespace ordeal::harness {
@@ -51,6 +53,8 @@ void leave_results(const RunFolder& folder) {
                                 folder.path() / "scenario.yaml",
                                 folder.results(),
                                 folder.experiments(),
+                                folder.path() / simulation_file,
+                                folder.path() / causality_file,
                                 folder.path() / "replays.json",
                                 folder.shrunk_plan(),
                                 folder.shrunk_scenario(),

@@ -9,9 +9,11 @@
 #include "harness/report/diagnosis/stale_read.h"
 #include "harness/report/diagnosis/suspects.h"
 #include "harness/report/diagnosis/symptom.h"
+#include "harness/run/directory/simulation_file.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/history_source.h"
+#include "harness/run/verdict/judge.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,6 +38,11 @@ class Diagnosis {
     for_each_event(history, [this](const checker::Event& event) { observe(event); });
     const Inquiry inquiry = choose_inquiry(folder);
     std::vector<std::string> lines;
+    const Causality causality = causality_in(folder);
+    for (const std::string& sentence :
+         {repeatability_text(causality), curve_text(causality.curve, notable_events(digest_))}) {
+      if (!sentence.empty()) lines.push_back("Experiment: " + sentence);
+    }
     for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
     const FailureFacts facts = gather_facts(history, inquiry);
     const std::vector<Guess> guesses = guess_causes(facts, experiments);
@@ -44,6 +51,10 @@ class Diagnosis {
       if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
     }
     for (const std::string& event : suspects(inquiry, around_)) lines.push_back("Observed: " + event);
+    if (is_simulated(folder) && repeatability_text(causality).empty())
+      lines.emplace_back(
+          "Observed: Time and the network were simulated. `ordeal replay RUN` verifies that the failure repeats "
+          "exactly.");
     return lines;
   }
 
@@ -118,6 +129,20 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
   const Experiments experiments = exists(file) ? experiments_from_json(read_file(file), file.string()) : Experiments();
   const std::vector<std::string> voters = node_names(nodes);
   return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
+}
+
+void refresh_suspects(const RunFolder& folder) {
+  if (!exists(folder.history())) return;
+  Results results = results_in(folder);
+  HistoryDigest digest;
+  for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
+  results.suspects = find_suspects(results, digest, folder, load_plan(folder.plan(), {}).nodes);
+  write_reports(results, digest, folder);
+}
+
+Causality causality_in(const RunFolder& folder) {
+  const std::filesystem::path file = folder.path() / causality_file;
+  return exists(file) ? causality_from_json(read_file(file)) : Causality();
 }
 
 }  // namespace ordeal::harness

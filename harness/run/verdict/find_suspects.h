@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/diagnosis/causality.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
@@ -16,5 +17,10 @@ namespace ordeal::harness {
 // experiments.json is invalid.
 std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
                                        int nodes);
+
+// Writes the reports of a run again after experiments, unless its history is gone.
+void refresh_suspects(const RunFolder& folder);
+
+Causality causality_in(const RunFolder& folder);  // empty if the run has no such file
 
 }  // namespace ordeal::harness

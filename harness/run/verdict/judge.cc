@@ -264,6 +264,7 @@ void write_reports(const Results& results, const HistoryDigest& history, const R
   ReportLinks links;
   links.exchanges = load_exchanges(folder.path());
   links.starts = load_starts(folder.path());
+  links.causality = causality_in(folder).curve;
   links.plan_yaml = read_file(folder.plan());
   links.history = folder.history().filename().string();
   for (std::string* link : {&links.schedule, &links.history, &links.log, &links.nodes}) {

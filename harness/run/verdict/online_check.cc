@@ -13,6 +13,7 @@
 #include "checker/pipeline/online_checks.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/run_checks.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 
@@ -30,6 +31,7 @@ struct OnlineCheck::State {
   std::thread thread;
 
   // Only the thread changes these.
+  std::int64_t clock_readings = 0;
   RunHistory history;
   checker::OnlineChecks checks;
   std::uint64_t read = 0;  // events
@@ -46,6 +48,9 @@ struct OnlineCheck::State {
 
   checker::LinearizableOptions with_clock(checker::LinearizableOptions options) {
     options.elapsed = [began = std::chrono::steady_clock::now()] { return std::chrono::steady_clock::now() - began; };
+    // Computation takes no virtual time, so there the limit counts how often the search looks at the clock.
+    if (simulator::guest::is_active)
+      options.elapsed = [this] { return ++clock_readings * std::chrono::microseconds(200); };
     options.cancelled = [this] { return stopping.load(); };
     return options;
   }

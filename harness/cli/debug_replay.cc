@@ -1,0 +1,75 @@
+#include "harness/cli/debug_replay.h"
+
+#include <fmt/format.h>
+
+#include <csignal>
+
+#include "harness/campaign/exact_replay.h"
+#include "harness/cli/program.h"
+#include "harness/cluster/find_binary.h"
+#include "harness/config/config_error.h"
+#include "harness/config/nemesis_section.h"
+#include "harness/report/text/quantities.h"
+#include "harness/run/directory/scratch_directory.h"
+#include "os/process.h"
+
+namespace ordeal::harness {
+namespace {
+
+int debugged_node_number(const RecordedRun& run, const DebugOptions& options) {
+  const std::vector<std::string> nodes = node_names(run.plan.nodes + run.plan.spares);
+  const auto found = std::ranges::find(nodes, options.node);
+  if (found == nodes.end())
+    throw ConfigError(fmt::format("--debug {}: the run has the nodes n1 to {}", options.node, nodes.back()));
+  if (run.results && options.until > run.results->ended) {
+    throw ConfigError(
+        fmt::format("--until {}: the run ended at {}", duration_text(options.until), moment_text(run.results->ended)));
+  }
+  return static_cast<int>(found - nodes.begin()) + 1;
+}
+
+// The files are local. The simulator allows no changes to the process, and has no hardware watchpoints.
+os::Command gdb_command(const std::string& gdb, const std::string& socket, const std::vector<std::string>& more) {
+  os::Command command{.arguments = {gdb, "-q"}, .input = 0, .output = 1, .errors = 2, .own_session = false};
+  for (const std::string setting :
+       {"sysroot /", "displaced-stepping off", "can-use-hw-watchpoints 0", "may-call-functions off", "confirm off"})
+    command.arguments.insert(command.arguments.end(), {"-ex", "set " + setting});
+  command.arguments.insert(command.arguments.end(), {"-ex", "target remote " + socket});
+  for (const std::string& line : more) command.arguments.insert(command.arguments.end(), {"-ex", line});
+  return command;
+}
+
+}  // namespace
+
+int debug_replay(const RunFolder& folder, const DebugOptions& options) {
+  RecordedRun run = read_simulated_run(folder);
+  const int node = debugged_node_number(run, options);
+  const auto gdb = find_binary("gdb", program_file().parent_path());
+  if (!gdb) throw ConfigError("--debug: gdb was not found on PATH; install it (Debian: apt install gdb)");
+  const ScratchDirectory scratch("/tmp/ordeal-debug-");  // the path of a socket must be short
+  const std::string socket = scratch.path() / "gdb";
+  run.simulation->debug = {options.until.count(), node, socket};
+  RunSpec spec = stage_run(run, scratch.path());
+  spec.binary = options.binary;
+  spec.directory = scratch.path() / "run";
+  fmt::print(stderr, "ordeal: replaying until {}\n", moment_text(options.until));
+  remember_interruptions();
+  const os::Descriptor log = os::memory_file();
+  os::Process replay({.arguments = command_line(program_file(), spec), .errors = log.get(), .dies_with_thread = true});
+  while (!std::filesystem::exists(socket)) {
+    if (interrupted()) return static_cast<int>(ExitCode::inconclusive);
+    if (!replay.await_exit(std::chrono::milliseconds(20))) continue;
+    if (!exists(RunFolder(spec.directory).results())) throw std::runtime_error(last_error(log.read_at(0, log.size())));
+    throw ConfigError(fmt::format("--debug {0}: {0} does not run at or after {1}; choose an earlier --until",
+                                  options.node, duration_text(options.until)));
+  }
+  fmt::print(
+      stderr,
+      "ordeal: the cluster and its time stand still whenever gdb has control of {}; `monitor time` prints the time\n",
+      options.node);
+  std::signal(SIGINT, SIG_IGN);  // Ctrl-C is for gdb
+  const int status = os::Process(gdb_command(*gdb, socket, options.gdb_commands)).wait();
+  return static_cast<int>(status == 0 ? ExitCode::valid : ExitCode::inconclusive);
+}
+
+}  // namespace ordeal::harness

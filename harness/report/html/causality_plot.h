@@ -1,0 +1,12 @@
+// The causality curve of a deterministic run, as a section of its report. Pure; any thread.
+
+#pragma once
+
+#include "harness/report/diagnosis/causality.h"
+#include "harness/report/html/markup.h"
+
+namespace ordeal::harness {
+
+Markup causality_section(const CausalityCurve& curve, const HistoryDigest& history);  // empty without points
+
+}  // namespace ordeal::harness

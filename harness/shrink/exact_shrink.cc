@@ -1,0 +1,120 @@
+#include "harness/shrink/exact_shrink.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "harness/generate/from_plan.h"
+#include "harness/report/diagnosis/symptom.h"
+#include "harness/report/text/quantities.h"
+#include "harness/run/directory/scratch_directory.h"
+#include "harness/script/scenario.h"
+#include "harness/shrink/candidate.h"
+#include "harness/shrink/minimize.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+using script::Script;
+
+class ExactShrinker {
+ public:
+  ExactShrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
+
+  std::optional<Shrunk> shrink() {
+    const Script all = as_shrunk_scenario(
+        run_.scenario
+            ? compile(script::parse_scenario(*run_.scenario, run_.plan.name + ".yaml", target_.name), target_).script
+            : from_plan(run_.plan, *run_.schedule));
+    std::optional<Script> best = reproduce(all);
+    if (!best) {
+      options_.report("no scenario with these steps failed; `ordeal replay` still repeats the whole run");
+      return std::nullopt;
+    }
+    const StillFails test = std::bind_front(&ExactShrinker::fails, this);
+    best = remove_single_steps(minimize(make_cheaper(*best, test), test), test);
+    if (is_cut_short_) options_.report("the search ended early, so the result may not be minimal");
+    const std::string text = to_yaml(*best);
+    const std::string digest = digests_.at(text);
+    const bool repeats = execute(*best, options_.batch) == digest;
+    if (!repeats && !options_.batch.interrupted())
+      options_.report("warning: a second run of the result was not identical");
+    const Rate rate = repeats ? Rate{2, 2} : Rate{1, options_.batch.interrupted() ? 1 : 2};
+    return Shrunk{best->steps.size(), all.steps.size(), rate,
+                  fmt::format("# Fails with --deterministic: {}\n{}", run_.results->fingerprint, text)};
+  }
+
+ private:
+  // A scenario that is not strict can take another course than the recorded run. Other seeds are tried then.
+  std::optional<Script> reproduce(Script all) {
+    constexpr std::uint64_t max_seeds = 30;
+    const Results& results = *run_.results;
+    for (std::uint64_t attempt = 0; attempt < max_seeds && !is_cut_short_; ++attempt) {
+      all.settings.seed = *run_.plan.seed + attempt;
+      const Script prefix =
+          run_.scenario
+              ? up_to_line(all, results.last_step_line)
+              : up_to_time(all, std::chrono::ceil<std::chrono::seconds>(results.load_ended - results.load_began));
+      for (const Script& script : {prefix, all}) {
+        if (fails(script, fmt::format("{} and seed {}", counted(script.steps.size(), "step"), *all.settings.seed)) ==
+            true)
+          return script;
+      }
+    }
+    return std::nullopt;
+  }
+
+  std::optional<bool> fails(const Script& candidate, const std::string& change) {
+    const std::string text = to_yaml(candidate);
+    if (digests_.contains(text)) return !digests_.at(text).empty();
+    BatchOptions batch = options_.batch;
+    batch.interruption_grace = {};
+    batch.interrupted = [this] {
+      return options_.batch.interrupted() || std::chrono::steady_clock::now() - start_ > options_.budget;
+    };
+    const std::string digest = execute(candidate, batch);
+    is_cut_short_ = batch.interrupted();
+    if (is_cut_short_) return std::nullopt;
+    digests_[text] = digest;
+    options_.report(fmt::format("{:<7}with {}", digest.empty() ? "passes" : "fails", change));
+    return !digest.empty();
+  }
+
+  // Returns the digest of a run that fails as the recorded one did; otherwise an empty string.
+  std::string execute(const Script& candidate, const BatchOptions& batch) const {
+    const std::optional<RecordedRun> staged = candidate_run(candidate, ScriptForm::scenario, run_, target_);
+    if (!staged) return "";
+    RunSpec spec = stage_run(*staged, scratch_.path());
+    spec.seed = candidate.settings.seed;
+    spec.binary = options_.binary;
+    spec.directory = scratch_.path() / "run";
+    spec.deterministic = true;
+    std::string digest;
+    const auto note = [&](const RunSpec&, const RunOutcome& outcome) {
+      if (outcome.status == RunStatus::harness_failure)
+        options_.report("a candidate ended with an error: " + outcome.reason);
+      if (outcome.status == RunStatus::failed && is_same_failure(*outcome.results, *run_.results))
+        digest = read_simulation(spec.directory / simulation_file).digest();
+    };
+    run_in_order({spec}, note, batch);
+    return digest;
+  }
+
+  const RecordedRun& run_;
+  const ShrinkOptions& options_;
+  const Target target_ = parse_target(run_.target_yaml, "target.yaml");
+  const ScratchDirectory scratch_{options_.directory};
+  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  std::map<std::string, std::string> digests_;  // by the text of the candidate
+  bool is_cut_short_ = false;
+};
+
+}  // namespace
+
+std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const ShrinkOptions& options) {
+  return ExactShrinker(run, options).shrink();
+}
+
+}  // namespace ordeal::harness
