@@ -21,7 +21,6 @@ ordeal_library(simulator SOURCES model/network.cc model/tcp.cc ${supervisor} LIN
 target_include_directories(simulator SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated
   $<TARGET_PROPERTY:Zydis::Zydis,INTERFACE_INCLUDE_DIRECTORIES>)
 target_compile_definitions(simulator PRIVATE ZYDIS_LIBRARY="$<TARGET_SONAME_FILE_NAME:Zydis::Zydis>")
-target_compile_options(simulator PRIVATE ${quick_to_compile})  # its time goes to system calls
 
 # The tests with real programs need a sandbox: harness/sandbox/simulator_test.cc.
 ordeal_test(simulator_test SOURCES model/tcp_test.cc supervisor/instructions_test.cc LINK simulator)

@@ -73,6 +73,7 @@ class SimulationRecorder {
     for (const fs::path& node : fs::directory_iterator(fixed_nodes_directory)) {
       if (node != fixed_temporary_directory) copy_sparse(node, folder_.path() / "nodes" / node.filename());
     }
+    ::umount2(fixed_nodes_directory, MNT_DETACH);  // or the real directory could not be removed
     trace->write(unwritten_);
     trace->finish();
     record_.is_complete = is_complete;

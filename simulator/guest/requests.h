@@ -51,12 +51,11 @@ struct CountDropped {  // returns the number
   std::uint32_t source;
 };
 struct PacketCount {
-  std::uint64_t source = 0, sent = 0, delivered = 0;
+  std::uint64_t sent = 0, delivered = 0;
 };
-struct CountPackets {  // completes the entries, whose sources are set
+struct CountPackets {  // returns the address of a PacketCount that stays current, since it is read many times a second
   HostHandle host;
-  PacketCount* counts;
-  std::size_t size;
+  std::uint32_t source;
 };
 
 struct OpenChannel {  // returns its ID

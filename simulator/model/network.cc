@@ -23,14 +23,14 @@ void Network::arrive(const Segment& segment) {
 }
 
 void Network::resume(const Segment& segment, Stage passed) {
-  Counts& counts = interface(segment.to.ip).counts[segment.from.ip];
-  const unsigned counted = segment.is_datagram || segment.has(Segment::syn | Segment::push) ? 1 : 0;
+  const bool is_counted = segment.is_datagram || segment.has(Segment::syn | Segment::push);
+  Counts* const counts = is_counted ? interface(segment.to.ip).counts[segment.from.ip] : nullptr;
   if (passed == watch) {
-    counts.sent += counted;
+    if (counts != nullptr) ++counts->sent;
     if (is_queued(segment, impair)) return;
   }
   if (matches(segment, drop)) return;
-  counts.delivered += counted;
+  if (counts != nullptr) ++counts->delivered;
   deliver_(segment);
 }
 

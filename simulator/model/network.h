@@ -60,7 +60,7 @@ class Network {
     // By stage. True: it has taken the segment, which continues only through resume().
     std::array<std::function<bool(const Segment&)>, 2> queues;
     std::vector<std::function<void(const Segment&, bool is_outgoing)>> taps;
-    std::map<Ip, Counts> counts;  // by sender
+    std::map<Ip, Counts*> counts;  // by sender, if they are wanted
   };
 
   Network(Agenda& agenda, RandomStream random, std::function<void(const Segment&)> deliver)

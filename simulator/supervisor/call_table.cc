@@ -45,8 +45,9 @@ constexpr long native_calls[] = {
     SYS_move_mount, SYS_pivot_root, SYS_chroot, SYS_sethostname, SYS_seccomp};
 
 // Programs expect that a kernel may lack these, and use older calls instead.
-constexpr long absent_calls[] = {
-    SYS_rseq, SYS_statx, SYS_openat2, SYS_epoll_pwait2, SYS_io_uring_setup, SYS_pidfd_send_signal, SYS_futex_waitv};
+constexpr long absent_calls[] = {SYS_rseq,         SYS_statx,          SYS_openat2,
+                                 SYS_epoll_pwait2, SYS_io_uring_setup, SYS_pidfd_send_signal,
+                                 SYS_futex_waitv,  SYS_perf_event_open};
 
 const std::map<long, CallRule>& all_rules() {
   static const auto rules = [] {

@@ -12,6 +12,7 @@
 #include <cerrno>
 
 #include "simulator/supervisor/machine.h"
+#include "simulator/supervisor/shared_page.h"
 
 namespace ordeal::simulator {
 
@@ -88,6 +89,9 @@ Outcome wait_with_mask(Thread& thread, Word mask_address);
 // time_calls.cc. For a null pointer, both return `never`.
 Time deadline_after(const Machine& machine, const Thread& thread, Word timespec_address);
 Time deadline_at(const Machine& machine, const Thread& thread, clockid_t clock, Word timespec_address);
+// Before and after a thread runs: lets it set its timer through the shared page.
+void lend_timer(const Thread& thread, PageClock& page);
+void take_back_timer(const Thread& thread, const PageClock& page);
 timespec to_timespec(Time time);
 timeval to_timeval(Time time);
 Time to_time(const timeval& time);

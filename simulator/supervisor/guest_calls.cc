@@ -55,12 +55,8 @@ struct GuestServer {
   }
 
   void operator()(const guest::CountPackets& request) {
-    auto counts = thread.read_array<guest::PacketCount>(address_of(request.counts), request.size);
-    for (guest::PacketCount& count : counts) {
-      const auto [sent, delivered] = interface(request.host).counts[static_cast<Ip>(count.source)];
-      count = {count.source, sent, delivered};
-    }
-    thread.write(address_of(request.counts), counts.data(), counts.size());
+    static_assert(sizeof(guest::PacketCount) == sizeof(Network::Counts));
+    result = reinterpret_cast<long>(interface(request.host).counts[request.source] = &new_shared_counts());
   }
 
   void operator()(const guest::OpenChannel& request) {

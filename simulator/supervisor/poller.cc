@@ -30,7 +30,9 @@ void Poller::Watch::update(int operation) const {
 
 void Poller::dispatch() {
   std::array<epoll_event, 64> events;
-  for (int count = 0; (count = ::epoll_wait(epoll_.get(), events.data(), events.size(), 0)) > 0;) {
+  for (must_look_ = true; must_look_;) {
+    const int count = std::max(0, ::epoll_wait(epoll_.get(), events.data(), events.size(), 0));
+    must_look_ = count == std::ssize(events);
     for (const epoll_event& event : std::span(events).first(static_cast<std::size_t>(count))) {
       const auto found = handlers_.find(std::uint64_t{event.data.u64});
       if (found != handlers_.end()) Handler{found->second}(event.events);

@@ -37,9 +37,12 @@ class Poller {
   };
 
   void dispatch();  // until no event is left; never blocks
+  // A handler that reads, writes or closes a descriptor must call this, since it may have caused more events.
+  void look_again() { must_look_ = true; }
 
  private:
   const os::Descriptor epoll_{::epoll_create1(EPOLL_CLOEXEC)};
+  bool must_look_ = false;
   std::uint64_t watches_ = 0;
   std::unordered_map<std::uint64_t, Handler> handlers_;
 };

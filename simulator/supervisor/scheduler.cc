@@ -59,10 +59,12 @@ Watchdog::Report Scheduler::run_until_stop(Thread& thread, int signal) {
   clock.step = thread.process.is_harness ? 0 : clock_read_time.count();
   clock.monotonic = {host.monotonic_offset(machine_.now()).count(), 0};
   clock.wall = {host.wall_offset(machine_.now()).count(), 0};
+  lend_timer(thread, clock);
   thread.may_have_signal = false;
   thread.resume(signal, machine_.debugger && machine_.debugger->is_stepping(thread));
   const Watchdog::Report report = await_stop(thread);
   machine_.agenda.advance_to(Time(clock.now));
+  take_back_timer(thread, clock);
   host.latest_monotonic = Time(clock.now + clock.monotonic.offset);
   note_reads(host.monotonic_reads, clock.monotonic.reads, clock.monotonic.offset);
   note_reads(host.wall_reads, clock.wall.reads, clock.wall.offset - wall_clock_offset.count());
@@ -177,6 +179,7 @@ void Scheduler::on_exec(Thread& thread) {
   process.random = process.host->random.child(++process.host->programs);
   thread.random = process.random.child(process.children = 0);
   thread.blocks_in_kernel = false;
+  thread.last_timer = -1;
   process.files.clear();
   thread.leave_call();
   thread.load_registers();

@@ -87,6 +87,53 @@ page_time:
 1:
   ret
 
+page_timerfd_settime:
+  mov $0x70001000, %ecx
+  cmp 56(%rcx), %edi
+  jne 5f
+  mov %esi, %eax  # no flags, no interval, and a time that cannot overflow
+  or (%rdx), %rax
+  or 8(%rdx), %rax
+  jnz 5f
+  cmpq $1000000, 16(%rdx)
+  ja 5f
+  imul $1000000000, 16(%rdx), %r8
+  add 24(%rdx), %r8
+  jz 1f
+  add (%rcx), %r8
+1:
+  xchg %r8, 64(%rcx)
+  test %r10, %r10  # the old value
+  jz 3f
+  mov %rax, (%r10)
+  mov %rax, 8(%r10)
+  sub (%rcx), %r8
+  cmovg %r8, %rax
+  xor %edx, %edx
+  mov $1000000000, %esi
+  div %rsi
+  mov %rax, 16(%r10)
+  mov %rdx, 24(%r10)
+3:
+  btrq $0, 72(%rcx)
+  jnc 4f
+  lea -8(%rsp), %rax  # preadv2(descriptor, {8 bytes}, 1, -1, 0, RWF_NOWAIT) clears the counter
+  lea -24(%rsp), %rsi
+  mov %rax, (%rsi)
+  movq $8, 8(%rsi)
+  mov $1, %edx
+  mov $-1, %r10
+  mov $8, %r9d
+  mov $327, %eax
+  syscall
+4:
+  xor %eax, %eax
+  ret
+5:
+  mov $286, %eax  # timerfd_settime
+  syscall
+  ret
+
 page_getcpu:
   mov $309, %eax  # getcpu
   syscall
@@ -99,7 +146,7 @@ page_code_end:
   .popsection
 )");
 extern "C" [[gnu::visibility("hidden")]] const char page_clock_gettime[], page_gettimeofday[], page_time[],
-    page_getcpu[], page_getrandom[], page_code_end[];
+    page_timerfd_settime[], page_getcpu[], page_getrandom[], page_code_end[];
 
 namespace ordeal::simulator {
 namespace {
@@ -111,6 +158,8 @@ struct PageLayout {
   PageClock clock;
   sock_fprog program;
   std::array<sock_filter, 512> filter;
+  std::size_t links;
+  std::array<Network::Counts, 256> counts;
 };
 
 PageLayout& layout() {
@@ -185,6 +234,21 @@ void SharedPage::redirect_vdso(const Tracee& process) const {
   for (const auto& [offset, code] : vdso_patches_) {
     if (!process.patch(vdso + offset, code)) require_page(-errno, "the simulator cannot patch the vDSO of a program");
   }
+}
+
+Network::Counts& new_shared_counts() {
+  return layout().counts.at(layout().links++);
+}
+
+void redirect_timer_call(const Tracee& thread) {
+  using namespace std::string_view_literals;
+  // mov %rcx, %r10; mov $286, %eax; syscall; cmp $-4096, %rax; ja ...; ret
+  constexpr auto wrapper = "\x49\x89\xca\xb8\x1e\x01\x00\x00\x0f\x05\x48\x3d\x00\xf0\xff\xff\x77"sv;
+  const auto code = thread.read_array<char>(thread.registers.rip - 10, wrapper.size() + 2);
+  if (std::string_view(code.data(), wrapper.size()) != wrapper || code.back() != '\xc3') return;
+  std::string call = jump_to(page_timerfd_settime);
+  call.back() = '\xd0';  // call *%rax
+  thread.patch(thread.registers.rip - call.size(), call);
 }
 
 Word auxiliary_value(const Tracee& process, Word type) {

@@ -8,6 +8,7 @@
 
 #include <span>
 
+#include "simulator/model/network.h"
 #include "simulator/supervisor/tracee.h"
 
 namespace ordeal::simulator {
@@ -21,6 +22,13 @@ struct PageClock {
     std::int64_t offset;
     std::uint64_t reads;
   } monotonic, wall;
+
+  // The one-shot timerfd that the running thread has set last. Event loops set theirs in every round.
+  struct {
+    std::int64_t descriptor;  // -1: none
+    std::int64_t due;         // 0: it is disarmed
+    std::int64_t has_expired;
+  } timer;
 };
 
 class SharedPage {
@@ -36,6 +44,11 @@ class SharedPage {
   int segment_;
   std::vector<std::pair<Word, std::string>> vdso_patches_;  // by offset
 };
+
+Network::Counts& new_shared_counts();  // in the page, which has room for the links between 16 hosts
+
+// For a thread that stands in timerfd_settime(). If that is the function of glibc, it uses the page from now on.
+void redirect_timer_call(const Tracee& thread);
 
 Word auxiliary_value(const Tracee& process, Word type);  // like getauxval()
 

@@ -93,6 +93,9 @@ int simulate(const Options& options, const std::function<int()>& main) {
   const pid_t harness = start_traced(main);
   set_soft_limit(RLIMIT_NOFILE, RLIM_INFINITY);
   std::signal(SIGPIPE, SIG_IGN);
+  struct sigaction without_stops {};
+  without_stops.sa_flags = SA_NOCLDSTOP;
+  ::sigaction(SIGCHLD, &without_stops, nullptr);
   const WithoutTimestamps for_speed;
   return Scheduler(options, page, harness).run();
 }

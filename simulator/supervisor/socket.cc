@@ -90,6 +90,7 @@ void Socket::add_random_bytes() {
 
 void Socket::on_event(std::uint32_t events) {
   const std::shared_ptr<Socket> alive = shared_from_this();
+  machine_.poller.look_again();
   const bool is_open = connection_ && connection_->state() == Connection::State::open;
   if ((events & EPOLLHUP) != 0 && !is_open) return close(/*as_reset=*/false);
   if (random_) return add_random_bytes();

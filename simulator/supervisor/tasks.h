@@ -135,6 +135,7 @@ struct Thread : Tracee {
   Timer turn;
   std::optional<OpenCall> call;  // nullopt: it is ready to run
   bool is_in_vfork = false, is_exiting = false, has_ended = false;
+  int last_timer = -1;  // its descriptor
   bool may_have_signal = false;
   bool blocks_in_kernel = false;        // it has done so before (watchdog.h)
   std::optional<long> call_to_restart;  // after the signal that comes next

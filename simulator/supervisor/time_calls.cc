@@ -37,7 +37,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Time timer_slack = 50us;  // Linux's default
+// By how much a sleep is longer than requested. Runtimes poll with sleeps of a few microseconds, and each is a stop.
+constexpr Latency oversleep{50us, 2ms, 2ms, 1};
 
 Time from_timespec(const timespec& time) {
   constexpr long farthest = 5'000'000'000;  // so that sums do not overflow
@@ -84,7 +85,7 @@ Outcome sleep_call(Machine& machine, Thread& thread) {
   if (has_timed_out(machine, thread)) return 0;
   if (thread.may_have_signal && !is_absolute && has_signal(thread))
     thread.write(thread.argument(request + 1), to_timespec(deadline - machine.now()));
-  return Outcome::wait(deadline + timer_slack);
+  return Outcome::wait(deadline + (thread.process.is_harness ? oversleep.least : thread.random.duration(oversleep)));
 }
 
 Outcome timerfd_create_call(Machine& machine, Thread& thread) {
@@ -106,6 +107,7 @@ Outcome timerfd_time_call(Machine& machine, Thread& thread) {
   const itimerspec before{to_timespec(timer->interval), to_timespec(timer->left(machine.now()))};
   const bool sets = thread.number() == SYS_timerfd_settime;
   if (sets) {
+    if (std::exchange(thread.last_timer, thread.int_argument(0)) < 0) redirect_timer_call(thread);
     const auto wanted = thread.read<itimerspec>(thread.argument(2));
     const Time value = from_timespec(wanted.it_value);
     const Time base =
@@ -158,6 +160,22 @@ Time deadline_at(const Machine& machine, const Thread& thread, clockid_t clock, 
   if (timespec_address == 0) return never;
   return std::max(machine.now(),
                   from_timespec(thread.read<timespec>(timespec_address)) - clock_offset(machine, thread, clock));
+}
+
+void lend_timer(const Thread& thread, PageClock& page) {
+  const auto file = thread.process.files.find(thread.last_timer);
+  const IntervalTimer* const timer = file == thread.process.files.end() ? nullptr : file->second.timer.get();
+  page.timer.descriptor = -1;
+  if (timer == nullptr || timer->interval > 0ns) return;
+  page.timer = {thread.last_timer, timer->due == never ? 0 : timer->due.count(), timer->has_expired};
+}
+
+void take_back_timer(const Thread& thread, const PageClock& page) {
+  if (page.timer.descriptor < 0) return;
+  IntervalTimer& timer = *thread.process.files.at(thread.last_timer).timer;
+  const Time due = page.timer.due == 0 ? never : Time(page.timer.due);
+  if (due != timer.due) timer.set(due, 0ns);
+  timer.has_expired = page.timer.has_expired != 0;
 }
 
 timespec to_timespec(Time time) {

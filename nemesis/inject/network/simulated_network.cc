@@ -85,12 +85,14 @@ std::unique_ptr<Firewall> simulated_firewall(int network_namespace) {
 }
 
 LinkCounters simulated_counters(int network_namespace, const std::vector<std::string>& sources) {
-  std::vector<guest::PacketCount> counts;
-  for (const std::string& source : sources) counts.push_back({.source = ipv4_number(source.c_str())});
-  return [=]() mutable {
-    ask(guest::CountPackets{network_namespace, counts.data(), counts.size()});
+  std::vector<const guest::PacketCount*> counts;
+  for (const std::string& source : sources) {
+    const auto address = ask(guest::CountPackets{network_namespace, ipv4_number(source.c_str())});
+    counts.push_back(reinterpret_cast<const guest::PacketCount*>(address));
+  }
+  return [counts] {
     std::vector<LinkCount> links;
-    for (const guest::PacketCount& count : counts) links.push_back({count.sent, count.delivered});
+    for (const guest::PacketCount* count : counts) links.push_back({count->sent, count->delivered});
     return links;
   };
 }

@@ -90,6 +90,13 @@ def waits_end_at_their_timeouts():
     timer = libc.timerfd_create(time.CLOCK_MONOTONIC, 0)
     libc.timerfd_settime(timer, 0, struct.pack("4l", 0, 0, 0, 20_000_000), None)
     assert struct.unpack("l", os.read(timer, 8)) == (1,)
+    old = ctypes.create_string_buffer(32)
+    libc.timerfd_settime(timer, 0, struct.pack("4l", 0, 0, 0, 1000), None)
+    select.select([timer], [], [])
+    libc.timerfd_settime(timer, 0, struct.pack("4l", 0, 0, 1000, 0), old)
+    assert old.raw == bytes(32) and select.select([timer], [], [], 0.001)[0] == []
+    libc.timerfd_settime(timer, 0, bytes(32), old)
+    assert 900 < struct.unpack("4l", old)[2] < 1000
     assert time.monotonic() - start > 0.13
 
 
