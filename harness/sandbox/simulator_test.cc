@@ -51,9 +51,9 @@ SimulatedProgram simulate_program(const std::string& name, simulator::Options op
 TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
   for (const std::string name :
        {"blocking_transfers_are_complete", "a_stream_can_be_half_closed", "closing_with_unread_data_resets",
-        "a_closed_port_refuses", "waits_end_at_their_timeouts", "a_signal_interrupts_or_restarts_a_call",
-        "children_are_stopped_killed_and_awaited", "exec_ends_the_other_threads",
-        "a_loop_around_the_clock_lets_others_run"}) {
+        "a_closed_port_refuses", "a_shutdown_ends_a_blocked_accept", "waits_end_at_their_timeouts",
+        "a_signal_interrupts_or_restarts_a_call", "children_are_stopped_killed_and_awaited",
+        "exec_ends_the_other_threads", "a_loop_around_the_clock_lets_others_run"}) {
     SCOPED_TRACE(name);
     const os::Descriptor real = os::memory_file();
     in_own_sandbox([&] { run_program(name, real); });
@@ -62,6 +62,11 @@ TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
     EXPECT_EQ(simulated.output, "exit status 0");
     EXPECT_TRUE(simulated == simulate_program(name));
   }
+}
+
+// Only virtual time guarantees that the read has blocked by then.
+TEST_F(Simulator, LetsABlockedReadKeepItsFileWhenTheDescriptorIsReused) {
+  EXPECT_EQ(simulate_program("a_blocked_read_keeps_its_file").output, "exit status 0");
 }
 
 TEST_F(Simulator, LetsTheSeedAloneDecideWhatAProgramObserves) {

@@ -95,12 +95,11 @@ void Connection::receive_acknowledgment(const Segment& segment) {
     const Segment& oldest = unacknowledged_.front();
     if (sequence_distance(oldest.sequence + oldest.length(), segment.acknowledged) < 0) break;
   }
-  if (segment.reports_gap && !unacknowledged_.empty()) resend_if_lost(unacknowledged_.front());
-  if (unacknowledged_.size() == before) return;
-  if (std::exchange(timeouts_, 0) > 0) {
+  const bool has_progress = unacknowledged_.size() < before;
+  if ((has_progress && std::exchange(timeouts_, 0) > 0) || segment.reports_gap) {
     for (const Segment& waiting : unacknowledged_) resend_if_lost(waiting);
   }
-  arm_timer();
+  if (has_progress) arm_timer();
 }
 
 void Connection::receive_data(const Segment& segment) {
@@ -125,7 +124,7 @@ void Connection::enqueue(int flags, std::string_view bytes) {
                              .flags = static_cast<std::uint8_t>(flags),
                              .payload = std::make_shared<const std::string>(bytes)});
   next_sequence_ += unacknowledged_.back().length();
-  if (timeouts_ == 0) transmit(unacknowledged_.back());
+  if (timeouts_ < 2) transmit(unacknowledged_.back());  // the first timeout is Linux's tail loss probe
   if (unacknowledged_.size() == 1) arm_timer();
 }
 
@@ -158,7 +157,7 @@ void Connection::time_out() {
 }
 
 void Connection::arm_timer() {
-  const Time timeout = state_ == State::open ? first_timeout * (1 << std::min(timeouts_, 3)) : connect_timeout;
+  const Time timeout = state_ == State::open ? first_timeout * (1 << std::clamp(timeouts_ - 1, 0, 3)) : connect_timeout;
   retransmission_.set(tcp_.agenda_.now() + (unacknowledged_.empty() ? keepalive_interval : timeout));
 }
 

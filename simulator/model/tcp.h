@@ -4,8 +4,8 @@
 // pressure, and stalls that outlast their cause. With the link from B to A cut for one second:
 //
 //   0.0 s  A sends x. B receives it, but the acknowledgment is lost.
-//   0.2 s  A sends x again, and holds back new data. Likewise at 0.6 s.
-//   1.4 s  A sends x again. The acknowledgment arrives, and the stream continues.
+//   0.2 s  A sends x again. So it does at 0.4 s and 0.8 s, and from 0.4 s on it holds back new data.
+//   1.6 s  A sends x again. The acknowledgment arrives, and the stream continues.
 //
 // Where it differs from Linux it is milder, so that it causes no outage of its own. There is no congestion control, the
 // retransmission timeout stops growing at 1.6 s, and a sender knows whether a copy of a segment is still under way.

@@ -71,6 +71,18 @@ TEST(SimulatedTcp, StallsWhileAcknowledgmentsAreLost) {
   EXPECT_EQ(drain(*hosts.server), "y");
 }
 
+TEST(SimulatedTcp, RepairsABurstOfLossesInOneRound) {
+  TwoHosts hosts;
+  const auto client = hosts.dial();
+  hosts.cut_to(hosts.far);
+  for (int segment = 0; segment < 250; ++segment) client->write("x");
+  hosts.pass(50ms);
+  hosts.heal(hosts.far);
+  client->write("y");
+  hosts.pass(50ms);
+  EXPECT_EQ(drain(*hosts.server).size(), 251U);
+}
+
 TEST(SimulatedTcp, HoldsBackASenderUntilTheReceiverReads) {
   TwoHosts hosts;
   const auto client = hosts.dial();

@@ -3,6 +3,7 @@
 
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 
 #include "simulator/supervisor/calls.h"
@@ -59,6 +60,12 @@ bool transfer_rest(Thread& thread, int file, bool sends) {
   return true;
 }
 
+bool is_same_file(int one, int other) {
+  std::array<struct stat, 2> files{};
+  return ::fstat(one, &files[0]) == 0 && ::fstat(other, &files[1]) == 0 && files[0].st_dev == files[1].st_dev &&
+         files[0].st_ino == files[1].st_ino;
+}
+
 }  // namespace
 
 bool is_transfer(long number) {
@@ -80,7 +87,14 @@ Outcome continue_transfer(Machine& machine, Thread& thread) {
                          (thread.may_have_signal && has_signal(thread));
     return is_over ? static_cast<long>(thread.registers.rax) : Outcome::wait(call.deadline);
   }
-  if (call.has_waited && TEMP_FAILURE_RETRY(::poll(&file, 1, 0)) > 0) return Outcome::pass();
+  if (call.has_waited && TEMP_FAILURE_RETRY(::poll(&file, 1, 0)) > 0) {
+    if (is_same_file(file.fd, thread.process.duplicate(thread.int_argument(0)).get())) return Outcome::pass();
+    // Another thread has closed the descriptor, and its number may have been reused. The call keeps the old file.
+    if (thread.number() == SYS_accept || thread.number() == SYS_accept4) return -EINVAL;
+    thread.registers.rax = 0;
+    transfer_rest(thread, file.fd, sends);
+    return sends && thread.registers.rax == 0 ? -EPIPE : static_cast<long>(thread.registers.rax);
+  }
   if (has_timed_out(machine, thread)) return -EAGAIN;
   return Outcome::wait(call.deadline, call.deadline == never ? Outcome::OnSignal::restart : Outcome::OnSignal::fail);
 }

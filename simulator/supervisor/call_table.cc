@@ -19,9 +19,9 @@ constexpr long native_calls[] = {
     SYS_read, SYS_readv, SYS_pread64, SYS_preadv, SYS_preadv2, SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev,
     SYS_pwritev2, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_sendfile, SYS_copy_file_range,
     // Descriptors
-    SYS_dup, SYS_fcntl, SYS_ioctl, SYS_flock, SYS_lseek, SYS_pipe, SYS_pipe2, SYS_socketpair, SYS_shutdown, SYS_eventfd,
-    SYS_eventfd2, SYS_epoll_ctl, SYS_close_range, SYS_inotify_init, SYS_inotify_init1, SYS_inotify_add_watch,
-    SYS_inotify_rm_watch, SYS_pidfd_open,
+    SYS_dup, SYS_fcntl, SYS_ioctl, SYS_flock, SYS_lseek, SYS_pipe, SYS_pipe2, SYS_socketpair, SYS_eventfd, SYS_eventfd2,
+    SYS_epoll_ctl, SYS_close_range, SYS_inotify_init, SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch,
+    SYS_pidfd_open,
     // Files
     SYS_access, SYS_faccessat, SYS_faccessat2, SYS_creat, SYS_truncate, SYS_ftruncate, SYS_fadvise64, SYS_readahead,
     SYS_sync_file_range, SYS_getdents, SYS_getdents64, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_rename, SYS_renameat,

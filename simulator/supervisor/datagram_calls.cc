@@ -2,6 +2,7 @@
 // call that sends it, carries it through the simulated network, and hands it to the receiver's kernel on a raw socket.
 
 #include <netinet/in.h>
+#include <netinet/ip.h>
 #include <sys/socket.h>
 
 #include <climits>
@@ -13,6 +14,8 @@
 
 namespace ordeal::simulator {
 namespace {
+
+constexpr int marker_protocol = 253;  // reserved for experiments
 
 // nullopt: it is no UDP socket. The port is 0 until it is bound.
 std::optional<Address> udp_address(const os::Descriptor& socket) {
@@ -107,18 +110,25 @@ Outcome connect_datagram_socket(Machine& machine, Thread& thread) {
 void deliver_datagram(Machine& machine, Segment datagram) {
   Host& host = *std::ranges::find(machine.hosts, datagram.to.ip, &Host::address);
   if (!host.raw_socket.is_open()) {
-    const auto open = [] { return ::socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW); };
+    const auto open = [] { return ::socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, marker_protocol); };
     const os::Descriptor space = machine.processes.at(machine.harness)->duplicate(host.handle);
     host.raw_socket =
         os::Descriptor(space.is_open() ? nemesis::in_namespace(space.get(), host_name(host.number), open) : open());
-    if (!host.raw_socket.is_open())
+    if (const int on = 1; ::setsockopt(host.raw_socket.get(), IPPROTO_IP, IP_HDRINCL, &on, sizeof on) != 0)
       throw std::system_error(errno, std::generic_category(), "the simulator cannot deliver UDP");
   }
   if (datagram.dialed != host.address) datagram.from.ip = datagram.to.ip = datagram.dialed;  // a shared loopback
-  const std::vector<std::uint8_t> packet = packet_of(datagram);
-  const sockaddr_in name = socket_name(datagram.to);
-  ::sendto(host.raw_socket.get(), packet.data(), packet.size(), MSG_DONTWAIT, reinterpret_cast<const sockaddr*>(&name),
-           sizeof name);
+  std::vector<std::uint8_t> packet = packet_of(datagram);
+  const auto send = [&, name = socket_name(datagram.to)] {
+    return ::sendto(host.raw_socket.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&name),
+                    sizeof name) > 0;
+  };
+  send();
+  // A busy kernel may defer the delivery. It is complete when a marker has come back that was sent after it.
+  packet.resize(sizeof(iphdr));
+  packet[offsetof(iphdr, protocol)] = marker_protocol;
+  if (!send()) return;
+  for (int ticks = 0; ticks < 1000 && ::recv(host.raw_socket.get(), packet.data(), packet.size(), 0) < 0;) ++ticks;
 }
 
 CallRules datagram_calls() {

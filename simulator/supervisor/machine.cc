@@ -7,6 +7,7 @@
 
 #include <system_error>
 
+#include "os/procfs.h"
 #include "simulator/supervisor/calls.h"
 
 namespace ordeal::simulator {
@@ -156,6 +157,11 @@ void Machine::end_process(Thread& reported, int wait_status) {
   if (process.id == harness) exit_status = wait_status;
   release_vfork_parent(process);
   ended.push_back(std::move(processes.extract(process.id).mapped()));
+  for (const auto& [id, other] : processes) {
+    if (other->host == process.host) wake_changed_futexes(*this, *other);  // the kernel has released robust mutexes
+    if (other->parent == process.id)
+      other->parent = os::parse_stat(other->threads.front()->proc_file("stat")).value().parent;
+  }
   if (!processes.contains(process.parent)) return;
   Process& parent = *processes.at(process.parent);
   for (Thread* thread : parent.threads) {

@@ -32,7 +32,7 @@ void require_socket(bool succeeded) {
 }  // namespace
 
 Socket::Socket(Machine& machine, const Process& creator, int descriptor, ino_t inode, os::Descriptor our_end)
-    : host(*creator.host), machine_(machine), creator_(creator.id), descriptor_(descriptor), inode_(inode) {
+    : host(*creator.host), machine_(machine), descriptor_(descriptor), inode_(inode) {
   end_.emplace(machine.poller, std::move(our_end), output_events, [this](std::uint32_t events) { on_event(events); });
 }
 
@@ -78,6 +78,28 @@ void Socket::detach() {
   if (connection_) std::exchange(connection_, nullptr)->on_change = nullptr;
 }
 
+// A Unix socket that is shut down for writing could no longer be reset, so only the model learns of that.
+bool Socket::shut_down(int how) {
+  if (is_listening_ && how != SHUT_WR) close(/*as_reset=*/false);
+  discards_input_ |= how == SHUT_RD;
+  if (how != SHUT_RD) {
+    has_output_ = ends_after_output_ = true;
+    resets_on_close = false;
+    pump();
+  }
+  return how != SHUT_WR;
+}
+
+void Socket::inherit_options(const Socket& listener) {
+  options = listener.options;
+  resets_on_close = listener.resets_on_close;
+  auto& timeouts = machine_.sockets.timeouts_;
+  for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) {
+    if (timeouts.contains({listener.inode_, option}))
+      timeouts[{inode_, option}] = timeouts.at({listener.inode_, option});
+  }
+}
+
 void Socket::serve_random_bytes(RandomStream random) {
   random_ = random;
   end_->select(EPOLLOUT);
@@ -115,7 +137,7 @@ void Socket::pump() {
 
 void Socket::deliver_to_program() {
   for (std::string_view bytes; !(bytes = connection_->readable()).empty();) {
-    const ssize_t count = send_now(end_->descriptor(), bytes);
+    const ssize_t count = discards_input_ && !has_shut_down_ ? std::ssize(bytes) : send_now(end_->descriptor(), bytes);
     if (count < 0) return errno == EAGAIN ? end_->select(output_events | EPOLLOUT) : connection_->abort();
     connection_->consume(static_cast<std::size_t>(count));
   }
@@ -128,8 +150,8 @@ void Socket::take_from_program() {
   std::vector<char>& buffer = machine_.sockets.buffer_;
   while (has_output_ && connection_->has_room()) {
     const ssize_t count = ::read(end_->descriptor(), buffer.data(), buffer.size());
-    has_output_ = count == std::ssize(buffer) || (count > 0 && has_shut_down_);
-    if (count < 0 && errno == EAGAIN) return;
+    has_output_ = count == std::ssize(buffer) || (count > 0 && (has_shut_down_ || ends_after_output_));
+    if (count < 0 && errno == EAGAIN) return ends_after_output_ ? connection_->shut_down() : void();
     if (count <= 0) return count < 0 || resets_on_close ? connection_->abort() : connection_->shut_down();
     const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
     machine_.record(host, peer.port, TraceEvent::message, std::hash<std::string_view>()(bytes));
@@ -139,8 +161,9 @@ void Socket::take_from_program() {
 
 void Socket::close(bool as_reset) {
   // If the program has moved the descriptor, it sees the end of the stream instead.
-  if (as_reset && machine_.processes.contains(creator_)) {
-    const os::Descriptor their_end = machine_.processes.at(creator_)->duplicate(descriptor_);
+  for (const auto& [id, process] : machine_.processes) {
+    if (!as_reset || process->host != &host) continue;
+    const os::Descriptor their_end = process->duplicate(descriptor_);
     if (inode_of_socket(their_end) == inode_) send_now(their_end.get(), "r");
   }
   end_.reset();

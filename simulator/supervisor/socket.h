@@ -36,7 +36,9 @@ class Socket : public std::enable_shared_from_this<Socket> {
   void pop_accepted(const os::Descriptor& their_end);
   void connect(std::shared_ptr<Connection> connection, const os::Descriptor& their_end, bool is_blocking);
   void attach(std::shared_ptr<Connection> connection);
-  void detach();  // after a blocking connect() was refused, the program may try again
+  void detach();            // after a blocking connect() was refused, the program may try again
+  bool shut_down(int how);  // true: the kernel must do the rest
+  void inherit_options(const Socket& listener);
   void serve_random_bytes(RandomStream random);
 
  private:
@@ -48,7 +50,6 @@ class Socket : public std::enable_shared_from_this<Socket> {
   void close(bool as_reset);
 
   Machine& machine_;
-  const pid_t creator_;
   const int descriptor_;  // in the creator
   const ino_t inode_;
   std::optional<Poller::Watch> end_;  // nullopt: closed
@@ -58,6 +59,7 @@ class Socket : public std::enable_shared_from_this<Socket> {
   std::size_t stuffing_ = 0;  // bytes to discard
   bool is_listening_ = false, is_blocking_ = false;
   bool has_output_ = false, has_shut_down_ = false, has_sent_end_ = false;
+  bool ends_after_output_ = false, discards_input_ = false;
 };
 
 class Sockets {

@@ -97,7 +97,7 @@ Outcome accept_call(SocketCall& call, Socket& listener) {
   listener.pop_accepted(call.file);
   socket->local = {connection->dialed, connection->local.port};
   socket->peer = {is_loopback(connection->dialed) ? INADDR_LOOPBACK : connection->remote.ip, connection->remote.port};
-  socket->options = listener.options;
+  socket->inherit_options(listener);
   socket->has_reported_connect = true;
   socket->attach(connection);
   call.report_address(socket->peer);
@@ -131,6 +131,12 @@ Outcome connect_call(SocketCall& call, Socket& socket) {
     return std::exchange(socket.has_reported_connect, true) ? -EISCONN : 0;
   if (call.thread.call->has_waited) socket.detach();
   return -ECONNREFUSED;
+}
+
+Outcome shutdown_call(SocketCall& call, Socket& socket) {
+  if (socket.connection() == nullptr && !socket.is_listening()) return -ENOTCONN;
+  if (static_cast<unsigned>(call.thread.argument(1)) > SHUT_RDWR) return -EINVAL;
+  return socket.shut_down(call.thread.int_argument(1)) ? Outcome::pass() : 0;
 }
 
 Outcome getsockname_call(SocketCall& call, Socket& socket) {
@@ -221,6 +227,7 @@ CallRules socket_calls() {
           {SYS_accept, on_tcp_socket<accept_call>},
           {SYS_accept4, on_tcp_socket<accept_call>},
           {SYS_connect, on_tcp_socket<connect_call, connect_datagram_socket>},
+          {SYS_shutdown, on_tcp_socket<shutdown_call>},
           {SYS_getsockname, on_tcp_socket<getsockname_call>},
           {SYS_getpeername, on_tcp_socket<getpeername_call>},
           {SYS_setsockopt, setsockopt_call},

@@ -1,6 +1,6 @@
 """Small programs for the simulator's tests: programs.py NAME
 
-Those that assert must pass on the real kernel, which is the reference, and in the simulator.
+Those that assert describe what the real kernel does, which is the reference for the simulator.
 """
 # mypy: ignore-errors
 
@@ -57,9 +57,23 @@ def a_stream_can_be_half_closed():
     assert client.makefile().read() == "response"
 
 
+def a_shutdown_ends_a_blocked_accept():
+    server = socket.create_server(("", 0))
+    later(server.shutdown, socket.SHUT_RD)
+    assert error_of(server.accept) == errno.EINVAL
+
+
+def a_blocked_read_keeps_its_file():
+    (old, old_writer), (new, new_writer) = os.pipe(), os.pipe()
+    os.write(new_writer, b"new")
+    later(lambda: (os.dup2(new, old), os.write(old_writer, b"old")))
+    assert os.read(old, 9) == b"old"
+
+
 def closing_with_unread_data_resets():
     client, server = connected_pair()
     client.send(b"unread")
+    client.shutdown(socket.SHUT_WR)
     select.select([server], [], [])
     server.close()
     assert error_of(client.recv, 1) == errno.ECONNRESET
