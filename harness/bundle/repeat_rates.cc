@@ -48,6 +48,7 @@ std::vector<RepeatRate> repeat_rates(const RunFolder& folder) {
   add("Replays that chose the faulty nodes by role (--retarget)",
       stored_rate(folder.path() / replays_file, "retargeted"));
   add("Baseline runs of the experiments", stored_rate(folder.path() / "experiments.json", "baseline"));
+  add("Replays of the simulated run in real time", stored_rate(folder.path() / "causality.json", "real_time"));
   return rates;
 }
 

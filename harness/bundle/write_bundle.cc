@@ -158,10 +158,12 @@ void restage_reports(const RunFolder& staged, const std::string& archive, Bundle
   stage.write("report.html", read_file(staged.report()));
 }
 
-std::vector<std::string> hints_for(const Issue& issue) {
+std::vector<std::string> hints_for(const Issue& issue, const RunFolder& folder) {
   std::vector<std::string> hints;
   if (issue.rates.empty())
-    hints.emplace_back("To state a repeat rate, run `ordeal replay RUN` and write the bundle again.");
+    hints.push_back(fmt::format("To state a repeat rate, run `ordeal replay RUN{}` and write the bundle again.",
+                                is_simulated(folder) ? " --real-time" : ""));
+  if (is_simulated(folder)) hints.emplace_back("The run was deterministic, but the bundle replays it in real time.");
   if (issue.shrunk.empty())
     hints.emplace_back("To minimize the steps, run `ordeal shrink RUN` and write the bundle again.");
   if (issue.results.build.version.empty())
@@ -216,7 +218,7 @@ WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
   issue.notes = written.notes;
   issue.bundle = archive;
   written.issue = stage.cleaned(issue_text(issue));
-  written.hints = hints_for(issue);
+  written.hints = hints_for(issue, run);
   stage.write("ISSUE.md", written.issue);
   pack_directory(staged.path(), options.archive);
   return written;

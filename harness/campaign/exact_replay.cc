@@ -16,9 +16,10 @@ RecordedRun read_simulated_run(const RunFolder& folder) {
   RecordedRun run = read_recorded_run(folder);
   const SimulationRecord record = read_simulation(folder.path() / simulation_file);
   if (!record.is_complete) {
-    throw ConfigError(fmt::format(
-        "{}: the run was interrupted or ended with an error, so it cannot be repeated exactly; run it again: {}",
-        as_typed(folder.path()), record.input.command));
+    throw ConfigError(
+        fmt::format("{}: the run was interrupted or ended with an error, so it cannot be repeated exactly; use "
+                    "--real-time, or run it again: {}",
+                    as_typed(folder.path()), record.input.command));
   }
   if (run.scenario) run.scenario = read_file(folder.path() / "scenario.yaml");
   if (run.schedule) run.schedule = schedule_from_json_lines(read_file(folder.schedule()), folder.schedule().string());
@@ -48,7 +49,10 @@ ExactTally replay_exactly(const RunFolder& original, const ReplayOptions& option
     tally.identical += divergence.empty() ? 1 : 0;
     if (!divergence.empty() && tally.divergence.empty()) {
       tally.divergence = divergence;
-    } else if (run.id > 0) {
+      tally.kept = run.directory;
+    } else if (tally.kept.empty()) {
+      tally.kept = run.directory;
+    } else {
       std::filesystem::remove_all(run.directory);
     }
   };
@@ -65,7 +69,7 @@ void update_causality(const RunFolder& folder, const std::function<void(Causalit
 
 void add_to_causality(const ExactTally& tally, Causality& causality) {
   causality.identical_replays += tally.identical;
-  if (tally.runs > 0) causality.divergence = tally.divergence;
+  if (causality.divergence.empty()) causality.divergence = tally.divergence;
 }
 
 }  // namespace ordeal::harness

@@ -15,8 +15,9 @@ RecordedRun read_simulated_run(const RunFolder& folder);
 
 struct ExactTally {
   int runs = 0, passed = 0, failed = 0, identical = 0;
-  std::string divergence{};  // the first one
-  std::string error{};       // of the last replay that did not reach its end
+  std::string divergence{};      // the first one
+  std::filesystem::path kept{};  // the replay that diverged, or else the first
+  std::string error{};           // of the last replay that did not reach its end
 };
 
 // Keeps the directory of the first replay, and of the first that diverges. Ignores the options that select runs.

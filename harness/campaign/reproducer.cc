@@ -7,6 +7,7 @@ Reproducer reproducer_of(const RunFolder& folder, bool use_shrunk) {
   const bool is_plan = std::filesystem::exists(folder.shrunk_plan());
   const std::filesystem::path file = is_plan ? folder.shrunk_plan() : folder.shrunk_scenario();
   if (!use_shrunk || !std::filesystem::exists(file)) return {run};
+  if (read_file(file).starts_with(exactly_shrunk_mark)) return {run};
   run.schedule.reset();
   run.scenario.reset();
   if (is_plan) {

@@ -8,6 +8,9 @@
 
 namespace ordeal::harness {
 
+// Begins a shrunk scenario that was made for one simulated seed, and says little about real time.
+inline constexpr const char* exactly_shrunk_mark = "# Fails with --deterministic";
+
 struct Reproducer {
   RecordedRun run{};     // its results and build are always those of the recorded run
   std::string shrunk{};  // the name of the file that `run` executes; empty: it is the recorded run

@@ -51,8 +51,8 @@ int explain_failure(const ExplainFlags& flags) {
   for (const std::string& line : has_report ? results_in(folder).suspects : experiment_sentences(experiments))
     fmt::print("{}\n", for_terminal(line));
   if (has_report) fmt::print("\nreport       {}\n", as_typed(folder.report()));
-  return static_cast<int>(needs_text(experiments).empty() && causality.curve.size() < 2 ? ExitCode::inconclusive
-                                                                                        : ExitCode::valid);
+  return static_cast<int>(needs_text(experiments).empty() && !is_conclusive(causality.curve) ? ExitCode::inconclusive
+                                                                                             : ExitCode::valid);
 }
 
 }  // namespace

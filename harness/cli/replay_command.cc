@@ -17,6 +17,7 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/target_binary.h"
+#include "harness/cli/version_text.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/version.h"
 #include "harness/config/aliases.h"
@@ -107,7 +108,13 @@ void print_tally(const ReplayTally& tally, const RecordedRun& run) {
 int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
   const RecordedRun run = read_simulated_run(source);
   const ProbeCache probe_cache;
-  const auto [binary, is_recorded] = binary_for(flags, run);
+  const auto [binary, is_same_binary] = binary_for(flags, run);
+  const SimulationRecord record = read_simulation(source.path() / simulation_file);
+  const bool is_recorded = is_same_binary && record.ordeal_version == version_text();
+  if (!is_recorded) {
+    fmt::print(stderr, "ordeal: note: an exact replay needs the recorded build of {}, and {}\n",
+               for_terminal(run.build.program), for_terminal(record.ordeal_version));
+  }
   if (!flags.debug.empty())
     return debug_replay(source,
                         {binary, flags.debug, duration_of_flag("--until", flags.until, "4.2s"), flags.gdb_commands});
@@ -119,15 +126,14 @@ int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
   const int times = flags.times.value_or(1);
   const ExactTally tally =
       replay_exactly(source, {.batch = {.jobs = flags.jobs}, .binary = binary, .directory = folder, .times = times});
-  if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
-  fmt::print("identical    {} of {} (digest {})\nfailed       {} of {}\n", tally.identical, tally.runs,
-             read_simulation(source.path() / simulation_file).digest(), tally.failed, tally.runs);
+  fmt::print("identical    {} of {} (digest {})\nfailed       {} of {}\n", tally.identical, tally.runs, record.digest(),
+             tally.failed, tally.runs);
   if (!tally.divergence.empty()) fmt::print("divergence   {}\n", for_terminal(tally.divergence));
-  if (tally.runs > 0) fmt::print("run          {}\n", as_typed(folder / "1"));
+  if (tally.runs > 0) fmt::print("run          {}\n", as_typed(tally.kept));
+  if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
   const bool had_failed = run.results && !run.results->fingerprint.empty();
   if (!is_recorded && had_failed && tally.failed == 0)
-    fmt::print(stderr,
-               "ordeal: note: another build takes another course, so this does not prove a fix; try more seeds\n");
+    fmt::print(stderr, "ordeal: note: the replay took another course, so it does not prove a fix; try more seeds\n");
   if (is_recorded && had_failed && ::access(source.path().c_str(), W_OK) == 0)
     update_causality(source, [&](Causality& known) { add_to_causality(tally, known); });
   if (is_recorded && !tally.divergence.empty()) return static_cast<int>(ExitCode::harness_failure);

@@ -10,6 +10,7 @@
 #include "harness/cli/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
+#include "harness/cli/version_text.h"
 #include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
 #include "harness/config/schedule_file.h"
@@ -74,7 +75,8 @@ int run_plan(const RunOptions& flags) {
                            .compact = flags.compact,
                            .output = flags.json ? RunRequest::Output::json : RunRequest::Output::summary,
                            .deterministic = flags.deterministic,
-                           .simulation = flags.simulation};
+                           .simulation = flags.simulation,
+                           .ordeal_version = version_text()};
   return run_script(request).exit_code;
 }
 

@@ -18,6 +18,7 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/target_binary.h"
+#include "harness/cli/version_text.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
@@ -163,7 +164,8 @@ RunOutcome execute_scenario(const Loaded& loaded, const TestedTarget& target, co
                   .compact = flags.compact,
                   .output = flags.steps ? RunRequest::Output::log : RunRequest::Output::none,
                   .deterministic = flags.deterministic,
-                  .simulation = flags.simulation});
+                  .simulation = flags.simulation,
+                  .ordeal_version = version_text()});
   directory = run.directory;
   return classify_run(directory, W_EXITCODE(run.exit_code, 0), /*log=*/"");
 }

@@ -68,7 +68,7 @@ int shrink(const ShrinkFlags& flags) {
         run.simulation && small.scenario->rate.failed == 2 ? "every time (two runs had the same digest)"
                                                            : to_string(small.scenario->rate),
         as_typed(steps), program_as_typed(), as_typed(fs::absolute(folder.target())),
-        program + (run.simulation ? " --deterministic" : ""));
+        program + (run.simulation ? " --deterministic --calibration off" : ""));
   }
   return static_cast<int>(small.plan || small.scenario ? ExitCode::valid : ExitCode::inconclusive);
 }
@@ -82,7 +82,7 @@ Action declare_shrink(CLI::App& app) {
                  "Stop trying smaller candidates after this time; measuring the result takes additional time")
       ->type_name("DURATION")
       ->capture_default_str();
-  add_jobs(app, flags->jobs);
+  add_jobs(app, flags->jobs, "as many as the machine sustains; a deterministic run uses one");
   app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
   app.add_option("--to", flags->to,
                  "Write the shrunk plan to this file and the shrunk scenario next to it (default: shrunk.yaml in the "

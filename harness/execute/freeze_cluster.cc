@@ -53,8 +53,8 @@ void freeze_cluster(ClusterSession& session, FaultDriver& faults, const RunFolde
     for (const std::string& skipped : node.skipped)
       session.say(fmt::format("not copied from {}: {}", node.node, skipped));
   }
-  session.say(fmt::format("paused all nodes and copied {} of data and logs to {}", bytes_text(bytes),
-                          as_typed(folder.path() / "nodes" / "*" / "frozen")));
+  session.say(fmt::format("paused all nodes and copied {} of data and logs to nodes/*/frozen in the run directory",
+                          bytes_text(bytes)));
 }
 
 }  // namespace ordeal::harness

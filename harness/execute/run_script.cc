@@ -276,8 +276,13 @@ class SandboxedRun {
 
 // Makes the request and its origin agree with the result.
 SimulationInput simulation_input(RunRequest& request, RunOrigin& origin) {
-  if (request.simulation.empty())
-    return {origin.command += " --deterministic", origin.started, request.keep_going, request.time_limit.count()};
+  if (request.simulation.empty()) {
+    origin.command += " --deterministic";
+    // Otherwise a measurement that is stored later would change the run.
+    if (!request.target.calibration && origin.command.find(" --calibration ") == std::string::npos)
+      origin.command += " --calibration off";
+    return {origin.command, origin.started, request.keep_going, request.time_limit.count(), simulated_environment()};
+  }
   SimulationInput input = read_simulation(request.simulation).input;
   origin.command = input.command;
   origin.started = input.started;
@@ -321,7 +326,8 @@ ScriptRun run_script(RunRequest request) {
     const SimulatedCluster cluster = [&](const RunFolder& working, const std::function<void()>& finish) {
       return SandboxedRun(prepared, working).run(finish);
     };
-    return simulates ? run_simulated(folder, *plan.seed, input, cluster) : cluster(folder, [] {});
+    return simulates ? run_simulated(folder, *plan.seed, {input, std::string(request.ordeal_version)}, cluster)
+                     : cluster(folder, [] {});
   };
   return {folder.path(),
           run_in_sandbox_with_log(folder, inside, hosts.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine)};

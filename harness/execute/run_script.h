@@ -34,6 +34,7 @@ struct RunRequest {
   Output output = Output::none;
   bool deterministic = false;
   std::filesystem::path simulation{};  // a simulation.json whose input overrides this request; implies `deterministic`
+  std::string_view ordeal_version{};   // for simulation.json
 };
 
 struct ScriptRun {

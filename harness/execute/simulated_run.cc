@@ -38,27 +38,12 @@ void mount_fixed_directories(const RunFolder& folder) {
   fs::create_directory(fixed_temporary_directory);
 }
 
-// Only what is needed to find programs and libraries is inherited. Python would leave compiled modules for the next
-// run, and LeakSanitizer needs ptrace.
-void fix_environment() {
-  std::map<std::string, std::string> variables{{"LANG", "C.UTF-8"},
-                                               {"TMPDIR", fixed_temporary_directory},
-                                               {"PYTHONDONTWRITEBYTECODE", "1"},
-                                               {"LSAN_OPTIONS", "detect_leaks=0"},
-                                               {"TZ", "UTC"}};
-  for (const char* name : {"PATH", "HOME", "XDG_CACHE_HOME", "LD_LIBRARY_PATH", "PYTHONPATH", "JAVA_HOME", "CLASSPATH",
-                           coverage_variable}) {
-    if (const char* value = std::getenv(name)) variables[name] = value;
-  }
-  ::clearenv();
-  for (const auto& [name, value] : variables) ::setenv(name.c_str(), value.c_str(), 1);
-}
-
 // Runs in the supervisor's process.
 class SimulationRecorder {
  public:
-  SimulationRecorder(const RunFolder& folder, const SimulationInput& input)
-      : folder_(folder), record_{.input = input} {}
+  SimulationRecorder(const RunFolder& folder, SimulationRecord record) : folder_(folder), record_(std::move(record)) {
+    write_file(folder_.path() / simulation_file, to_json(record_));  // in case the run is killed
+  }
 
   void add(const simulator::TraceEvent& event) {
     const std::string_view bytes(reinterpret_cast<const char*>(&event), sizeof event);
@@ -71,7 +56,14 @@ class SimulationRecorder {
     const std::unique_ptr<checker::ByteSink> trace = std::move(trace_);
     if (!trace) return;
     for (const fs::path& node : fs::directory_iterator(fixed_nodes_directory)) {
-      if (node != fixed_temporary_directory) copy_sparse(node, folder_.path() / "nodes" / node.filename());
+      try {
+        if (node != fixed_temporary_directory) copy_sparse(node, folder_.path() / "nodes" / node.filename());
+      } catch (const std::system_error& error) {  // the verdict matters more than the data
+        fmt::print(stderr, "ordeal: warning: the data of {} was not saved: {}\n", node.filename().string(),
+                   error.what());
+        fs::remove_all(folder_.path() / "nodes" / node.filename());
+        fs::copy(node, folder_.path() / "nodes" / node.filename());  // without subdirectories
+      }
     }
     ::umount2(fixed_nodes_directory, MNT_DETACH);  // or the real directory could not be removed
     trace->write(unwritten_);
@@ -90,10 +82,11 @@ class SimulationRecorder {
   std::uint64_t digest_ = 0;
 };
 
-int run_as_guest(const RunFolder& folder, const SimulatedCluster& cluster) try {
+int run_as_guest(const RunFolder& folder, const SimulationInput& input, const SimulatedCluster& cluster) try {
   std::vector<char*> original;
   for (char** variable = ::environ; *variable != nullptr; ++variable) original.push_back(*variable);
-  fix_environment();
+  ::clearenv();
+  for (const auto& [name, value] : input.environment) ::setenv(name.c_str(), value.c_str(), 1);
   return cluster(RunFolder(fixed_run_directory), [&] {
     ask(simulator::guest::Finish{.was_disturbed = interrupted()});
     for (char* variable : original) ::putenv(variable);
@@ -103,6 +96,21 @@ int run_as_guest(const RunFolder& folder, const SimulatedCluster& cluster) try {
 }
 
 }  // namespace
+
+// Only what is needed to find programs and libraries is inherited. Python would leave compiled modules for the next
+// run, and LeakSanitizer needs ptrace.
+std::map<std::string, std::string> simulated_environment() {
+  std::map<std::string, std::string> variables{{"LANG", "C.UTF-8"},
+                                               {"TMPDIR", fixed_temporary_directory},
+                                               {"PYTHONDONTWRITEBYTECODE", "1"},
+                                               {"LSAN_OPTIONS", "detect_leaks=0"},
+                                               {"TZ", "UTC"}};
+  for (const char* name : {"PATH", "HOME", "XDG_CACHE_HOME", "LD_LIBRARY_PATH", "PYTHONPATH", "JAVA_HOME", "CLASSPATH",
+                           coverage_variable}) {
+    if (const char* value = std::getenv(name); value != nullptr && *value != '\0') variables[name] = value;
+  }
+  return variables;
+}
 
 void require_simulation_of(const script::Script& script) {
   if (!script.settings.hosts.empty())
@@ -117,11 +125,12 @@ void require_simulation_of(const script::Script& script) {
     throw std::runtime_error("deterministic mode is unavailable: " + why);
 }
 
-int run_simulated(const RunFolder& folder, std::uint64_t seed, const SimulationInput& input,
+int run_simulated(const RunFolder& folder, std::uint64_t seed, const SimulationRecord& start,
                   const SimulatedCluster& cluster) {
   using std::chrono::nanoseconds;
   mount_fixed_directories(folder);
-  SimulationRecorder recorder(folder, input);
+  const SimulationInput& input = start.input;
+  SimulationRecorder recorder(folder, start);
   simulator::Options options{.seed = seed,
                              .data_directory = fixed_nodes_directory,
                              .trace = [&](const simulator::TraceEvent& event) { recorder.add(event); },
@@ -129,7 +138,7 @@ int run_simulated(const RunFolder& folder, std::uint64_t seed, const SimulationI
   if (input.branch) options.reseeds[nanoseconds(input.branch->at_ns)] = input.branch->seed;
   if (const auto& debug = input.debug)
     options.debug = {nanoseconds(debug->at_ns), static_cast<std::uint16_t>(debug->node), debug->socket};
-  const auto guest = [&] { return report_failure([&] { return run_as_guest(folder, cluster); }); };
+  const auto guest = [&] { return report_failure([&] { return run_as_guest(folder, input, cluster); }); };
   const int code = report_failure([&] {
     const int status = simulator::simulate(options, guest);
     return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);  // as the sandbox reports a crash

@@ -11,6 +11,7 @@ void RunDisplay::show(Status status) {
   const std::lock_guard lock(mutex_);
   const std::uint64_t returned = status.counts.ok + status.counts.fail + status.counts.info;
   const auto now = std::chrono::steady_clock::now();
+  if (returned == 0) measured_at_ = now;  // the display may be older than the clock of a simulation
   const double passed = std::chrono::duration<double>(now - measured_at_).count();
   if (passed > 0.1) {
     ops_per_second_ = static_cast<double>(returned - returned_) / passed;

@@ -49,15 +49,15 @@ Causality test_repeatability(const RunFolder& folder, const ExplainOptions& opti
                         .binary = options.binary.empty() ? run.build.program : options.binary.string(),
                         .directory = scratch.path()};
   update_causality(folder, [&](Causality& known) {
-    if (known.identical_replays == 0 || !known.divergence.empty()) {
+    if (known.identical_replays == 0 && known.divergence.empty()) {
       const ExactTally tally = replay_exactly(folder, replays);
       if (!tally.error.empty()) options.report("the exact replay ended with an error: " + tally.error);
       add_to_causality(tally, known);
     }
-    if (known.real_time.runs > 0) return;
-    replays.times = options.runs;
+    if (known.real_time.runs >= options.runs) return;
+    replays.times = options.runs - known.real_time.runs;
     replays.finished = [&](const RunSpec&, const RunOutcome& outcome) {
-      if (!outcome.results || options.batch.interrupted()) return;
+      if (!is_conclusive(outcome.status) || options.batch.interrupted()) return;
       ++known.real_time.runs;
       known.real_time.failed += fails_like(outcome, run) ? 1 : 0;
     };
@@ -68,6 +68,8 @@ Causality test_repeatability(const RunFolder& folder, const ExplainOptions& opti
 
 void measure_causality(const RunFolder& folder, const ExplainOptions& options) {
   const RecordedRun run = read_simulated_run(folder);
+  if (symptom_of(*run.results).starts_with("steps/"))
+    return options.report("no causality curve: without the later faults, a correct system could fail this step, too");
   HistoryDigest history;
   if (exists(folder.history()))
     for_each_event(folder.history(), [&](const checker::Event& event) { history.observe(event); });
@@ -89,7 +91,7 @@ void measure_causality(const RunFolder& folder, const ExplainOptions& options) {
   };
   const std::vector<RunEvent> events = notable_events(history);
   const std::int64_t before_first_fault = std::max<std::int64_t>(0, run.results->load_began.count() - 1'000);
-  if (measure(before_first_fault) && measure(run.results->ended.count()) && curve.front().share() < 0.5) {
+  if (measure(before_first_fault) && measure(run.results->ended.count()) && !needs_no_fault(curve)) {
     for (auto next = next_moment(curve, events); next && measure(*next);) next = next_moment(curve, events);
   }
   update_causality(folder, [&](Causality& known) { known.curve = curve; });

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/campaign/reproducer.h"
 #include "harness/generate/from_plan.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
@@ -43,7 +44,7 @@ class ExactShrinker {
       options_.report("warning: a second run of the result was not identical");
     const Rate rate = repeats ? Rate{2, 2} : Rate{1, options_.batch.interrupted() ? 1 : 2};
     return Shrunk{best->steps.size(), all.steps.size(), rate,
-                  fmt::format("# Fails with --deterministic: {}\n{}", run_.results->fingerprint, text)};
+                  fmt::format("{}: {}\n{}", exactly_shrunk_mark, run_.results->fingerprint, text)};
   }
 
  private:
@@ -90,6 +91,7 @@ class ExactShrinker {
     spec.seed = candidate.settings.seed;
     spec.binary = options_.binary;
     spec.directory = scratch_.path() / "run";
+    spec.calibration = "off";
     spec.deterministic = true;
     std::string digest;
     const auto note = [&](const RunSpec&, const RunOutcome& outcome) {

@@ -58,7 +58,7 @@ std::string check_determinism(const TargetCheck& check) {
   };
   if (run_batch({.next = next, .finished = note, .should_stop = is_late}, {}) != BatchEnd::complete)
     problem = fmt::format("was not tested: two short runs did not end within {} s", timeout.count());
-  if (!problem.empty()) return fmt::format("Deterministic mode {}.", problem);
+  if (!problem.empty()) return fmt::format("Deterministic mode {}. Runs in real time are not affected.", problem);
   if (const std::string divergence = first_divergence(first, second); !divergence.empty())
     return fmt::format("Deterministic mode does not repeat this target exactly. First divergence: {}.", divergence);
   return fmt::format("Deterministic mode works: two runs had the same history, logs, and {} system calls and messages.",

@@ -67,6 +67,14 @@ std::optional<std::int64_t> next_moment(const CausalityCurve& curve, const std::
   return is_one_event || to - from <= resolution ? std::nullopt : std::optional(from + (to - from) / 2);
 }
 
+bool needs_no_fault(const CausalityCurve& curve) {
+  return !curve.empty() && curve.front().share() >= 0.5;
+}
+
+bool is_conclusive(const CausalityCurve& curve) {
+  return needs_no_fault(curve) || (curve.size() > 2 && steepest_rise(curve));
+}
+
 std::string repeatability_text(const Causality& causality) {
   std::vector<std::string> sentences;
   if (!causality.divergence.empty()) {
@@ -88,7 +96,7 @@ std::string curve_text(const CausalityCurve& curve, const std::vector<RunEvent>&
   if (curve.empty()) return "";
   const std::string lead = "Branches with another seed and no new faults failed: ";
   const std::optional<std::size_t> top = steepest_rise(curve);
-  if (curve.front().share() >= 0.5)
+  if (needs_no_fault(curve))
     return lead + point_text(curve.front()) + ", the start of the test. The failure needs no fault.";
   if (!top)
     return fmt::format("{}{}, and {}. No single moment stands out.", lead, point_text(curve.front()),

@@ -48,6 +48,9 @@ std::optional<std::size_t> steepest_rise(const CausalityCurve& curve);
 // nullopt: the rise is located to one event, or to a millisecond.
 std::optional<std::int64_t> next_moment(const CausalityCurve& curve, const std::vector<RunEvent>& events);
 
+bool needs_no_fault(const CausalityCurve& curve);  // most branches fail from the start
+bool is_conclusive(const CausalityCurve& curve);   // that, or a rise was narrowed down
+
 std::string repeatability_text(const Causality& causality);                                // empty: not tested
 std::string curve_text(const CausalityCurve& curve, const std::vector<RunEvent>& events);  // empty: no points
 

@@ -21,6 +21,7 @@ struct SimulationInput {
   std::string command{}, started{};  // for the first event of the history
   bool keep_going = false;
   std::int64_t time_limit_ns = INT64_MAX;
+  std::map<std::string, std::string> environment{};  // of the harness and the nodes
 
   // Follows the recorded run up to a moment, and continues with another seed.
   struct Branch {
@@ -40,6 +41,7 @@ struct SimulationInput {
 
 struct SimulationRecord {
   SimulationInput input{};
+  std::string ordeal_version{};
   bool is_complete = false;  // false: the run was interrupted, or ended with an error
   std::uint64_t events = 0;
   std::string trace_digest{};

@@ -43,6 +43,7 @@
 #include "nemesis/inject/process/process_state.h"
 #include "nemesis/inject/process/signal_processes.h"
 #include "nemesis/inject/process/starver.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -284,14 +285,18 @@ std::optional<std::string> ProcessInjector::settle(milliseconds within) {
 void ProcessInjector::end_starvation(std::uint64_t id, const Node& node, Findings& findings) {
   const CpuUse use = starver_.end(id, node);
   findings.count("stops", use.stops);
-  findings.count("cpu_permille_before", std::lround(use.processors_before * 1000));
-  findings.count("cpu_permille", std::lround(use.processors * 1000));
+  const bool knows_cpu_use = !simulator::guest::is_active;
+  if (knows_cpu_use) {
+    findings.count("cpu_permille_before", std::lround(use.processors_before * 1000));
+    findings.count("cpu_permille", std::lround(use.processors * 1000));
+  }
   if (use.stops == 0) {
     findings.note(node + " was never observed to be paused");
   } else {
     findings.saw_effect();
-    findings.note(fmt::format("{} used {:.1f}% of a CPU ({:.1f}% before the fault)", node, use.processors * 100,
-                              use.processors_before * 100));
+    if (knows_cpu_use)
+      findings.note(fmt::format("{} used {:.1f}% of a CPU ({:.1f}% before the fault)", node, use.processors * 100,
+                                use.processors_before * 100));
   }
   if (!starver_.starves(node) && !pauses_.any(node)) pauses_.resume(node);
 }
