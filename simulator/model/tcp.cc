@@ -150,8 +150,9 @@ void Connection::time_out() {
   if (unacknowledged_.empty()) {
     transmit({});  // a peer that has forgotten the connection responds with a reset
   } else if (unacknowledged_.front().payload.use_count() == 1) {
-    ++timeouts_;
-    transmit(unacknowledged_.front());
+    // Linux merges small segments when it retransmits, so they get through even if no acknowledgment comes back.
+    const std::size_t resent = ++timeouts_ <= 2 ? std::min<std::size_t>(unacknowledged_.size(), 8) : 1;
+    for (std::size_t at = 0; at < resent; ++at) resend_if_lost(unacknowledged_[at]);
   }
   arm_timer();
 }
