@@ -30,6 +30,7 @@ ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mu
   RUNS ordeal raftd)
 
 ordeal_test(upstream_test SOURCES upstream_test.cc LABELS cluster RUNS ordeal raftd)
+ordeal_test(deterministic_test SOURCES deterministic_test.cc LINK simulator LABELS cluster RUNS ordeal raftd)
 ordeal_test(evidence_test SOURCES evidence_test.cc LABELS cluster RUNS ordeal raftd)
 
 # What earlier versions wrote.

@@ -20,7 +20,8 @@ int debugged_node_number(const RecordedRun& run, const DebugOptions& options) {
   const std::vector<std::string> nodes = node_names(run.plan.nodes + run.plan.spares);
   const auto found = std::ranges::find(nodes, options.node);
   if (found == nodes.end())
-    throw ConfigError(fmt::format("--debug {}: the run has the nodes n1 to {}", options.node, nodes.back()));
+    throw ConfigError(
+        fmt::format("--debug {}: no such node; the last node of the run is {}", options.node, nodes.back()));
   if (run.results && options.until > run.results->ended) {
     throw ConfigError(
         fmt::format("--until {}: the run ended at {}", duration_text(options.until), moment_text(run.results->ended)));

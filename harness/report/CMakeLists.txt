@@ -84,6 +84,7 @@ endif()
 
 ordeal_test(harness_report_test
   SOURCES
+    diagnosis/causality_test.cc
     diagnosis/clues_test.cc
     model/rate_test.cc
     comparison_test.cc

@@ -21,7 +21,8 @@ bool fails_like(const RunOutcome& outcome, const RecordedRun& run) {
 Rate run_branches(RecordedRun run, std::int64_t moment, const ExplainOptions& options, const BatchOptions& batch) {
   const ScratchDirectory scratch(options.directory);
   // Time for the same failure to come a little later.
-  const auto end = run.results->load_ended + run.results->load_ended / 10 + std::chrono::seconds(2);
+  const auto load = run.results->load_ended - run.results->load_began;
+  const auto end = run.results->load_ended + std::min<std::chrono::nanoseconds>(load / 2, std::chrono::seconds(3));
   std::vector<RunSpec> branches;
   for (int number = 1; number <= options.runs; ++number) {
     const std::filesystem::path directory = scratch.path() / std::to_string(number);
@@ -36,7 +37,9 @@ Rate run_branches(RecordedRun run, std::int64_t moment, const ExplainOptions& op
     if (outcome.results) rate = {.failed = rate.failed + (fails_like(outcome, run) ? 1 : 0), .runs = rate.runs + 1};
     std::filesystem::remove_all(branch.directory);
   };
-  return run_in_order(std::move(branches), count, batch) == BatchEnd::complete ? rate : Rate();
+  // Most moments lie far from the rise, which half of the branches suffice to show.
+  const auto is_clear = [&] { return rate.runs >= std::max(4, options.runs / 2) && rate.failed % rate.runs == 0; };
+  return run_in_order(std::move(branches), count, batch, is_clear) == BatchEnd::interrupted ? Rate() : rate;
 }
 
 }  // namespace
@@ -94,6 +97,7 @@ void measure_causality(const RunFolder& folder, const ExplainOptions& options) {
   if (measure(before_first_fault) && measure(run.results->ended.count()) && !needs_no_fault(curve)) {
     for (auto next = next_moment(curve, events); next && measure(*next);) next = next_moment(curve, events);
   }
+  if (batch.interrupted()) options.report("the causality curve is incomplete; `ordeal explain RUN` continues it");
   update_causality(folder, [&](Causality& known) { known.curve = curve; });
 }
 

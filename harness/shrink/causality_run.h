@@ -13,7 +13,7 @@ inline constexpr int real_time_replays = 4;  // by default
 // Replays the run once exactly and `options.runs` times in real time, unless that was done before. Ignores the budget.
 Causality test_repeatability(const RunFolder& folder, const ExplainOptions& options);
 
-// Measures `options.runs` branches at each moment. The run must be exactly repeatable.
+// Measures up to `options.runs` branches at each moment. The run must be exactly repeatable.
 void measure_causality(const RunFolder& folder, const ExplainOptions& options);
 
 }  // namespace ordeal::harness

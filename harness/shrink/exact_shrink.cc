@@ -17,7 +17,6 @@
 namespace ordeal::harness {
 namespace {
 
-using namespace std::chrono_literals;
 using script::Script;
 
 class ExactShrinker {
@@ -57,7 +56,7 @@ class ExactShrinker {
       const Script prefix =
           run_.scenario
               ? up_to_line(all, results.last_step_line)
-              : up_to_time(all, std::chrono::ceil<std::chrono::seconds>(results.load_ended - results.load_began));
+              : up_to_time(all, std::chrono::ceil<std::chrono::milliseconds>(results.load_ended - results.load_began));
       for (const Script& script : {prefix, all}) {
         if (fails(script, fmt::format("{} and seed {}", counted(script.steps.size(), "step"), *all.settings.seed)) ==
             true)

@@ -48,6 +48,26 @@ TEST(Minimize, KeepsOnlyTheFaultsAndSettingsThatTheFailureNeeds) {
   EXPECT_LT(tests, 60);
 }
 
+TEST(Minimize, RemovesSingleStepsUntilNoneIsLeftThatCanGo) {
+  // A fault can go only when all later ones have gone, which takes one pass for each.
+  const Script small = remove_single_steps(twenty_faults(), [](const Script& script, const std::string&) {
+    return script.steps.size() >= 2 && fault_at(script, script.steps.size() - 1).at == std::ssize(script.steps) * 1s;
+  });
+  EXPECT_EQ(small.steps.size(), 2U);
+}
+
+TEST(Minimize, MovesTheLastFaultsBeforeTheFailureToTheStartAndLowersTheRate) {
+  Script plan = twenty_faults();
+  plan.steps.push_back({script::Await{script::Elapsed{60s}}});
+  const Script cheap = make_cheaper(up_to_time(plan, 15500ms), [](const Script& script, const std::string&) {
+    return script.steps.size() >= 3 && script.settings.rate != 50;
+  });
+  ASSERT_EQ(cheap.steps.size(), 3U);
+  EXPECT_EQ(fault_at(cheap, 1).at, 1500ms);
+  EXPECT_EQ(script::awaited<script::Elapsed>(cheap.steps[2])->duration, 2s);
+  EXPECT_EQ(cheap.settings.rate, 100);
+}
+
 TEST(Minimize, ReturnsTheSmallestScriptSoFarWhenTheTimeIsUp) {
   for (const std::size_t tests : {0U, 1U, 2U}) {
     std::size_t done = 0;

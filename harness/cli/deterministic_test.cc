@@ -1,0 +1,123 @@
+// Deterministic mode as a user runs it.
+
+#include "harness/cli/testing/ordeal_program.h"
+#include "simulator/supervisor/simulate.h"
+
+namespace ordeal::harness {
+namespace {
+
+class DeterministicMode : public OrdealRunsOnClusters {
+ protected:
+  void SetUp() override {
+    OrdealRunsOnClusters::SetUp();
+    ORDEAL_SKIP_UNLESS_POSSIBLE(simulator::why_unavailable());
+  }
+
+  // `before` is a shell command that runs at each start of raftd.
+  void write_target(const std::string& before) {
+    write_all(folder_ / "start.sh", before + "\nexec \"$@\"\n");
+    write_all(folder_ / "mine.yaml", R"(extends: raftd
+status: null
+calibration: {startup: 50ms, failover: 400ms, rate: 2000}
+command: [sh, "${here}/start.sh", "${binary}", "--id=${id}", "--cluster=${id}=${ip}:7100",
+          "--client-address=${ip}:8100", "--data=${data}"]
+)");
+    write_all(folder_ / "steps.yaml", R"(name: steps
+description: x
+nodes: 1
+steps:
+  - sleep: 1s
+  - invoke: {at: n1, write: 41}
+  - pause: {target: all, duration: 50ms}
+  - sleep: 100ms
+  - kill: {target: all, duration: 50ms}
+  - sleep: 1s
+  - invoke: {at: n1, read: linearizable}
+)");
+  }
+  Finished run_steps(const std::string& before) {
+    write_target(before);
+    return ordeal({"scenario", "./steps.yaml", "--target=./mine.yaml", "--deterministic", "--run-dir=run"});
+  }
+  std::string stored(const std::string& file) const { return read_all(folder_ / "run" / file); }
+};
+
+TEST_F(DeterministicMode, RepeatsEveryKindOfFaultByteForByteFromAnotherShell) {
+  const Finished run = ordeal({"run", "every-fault", "--deterministic", "--seed=1", "--rate=30", "--time-limit=20",
+                               "--set=nemesis.interval=500ms", "--set=nemesis.duration=200ms..500ms", "--run-dir=run"});
+  ASSERT_EQ(run.exit_code, 0) << run.out << run.err;
+  EXPECT_TRUE(has_parts(run.out, {"  clock", "  io-error", "  membership", "  packets", "  power-failure", "  transfer",
+                                  " --deterministic"}));
+  const Finished replay = ordeal({"replay", "run", "--pcap"}, [] { return ::setenv("HOME", "/elsewhere", 1) == 0; });
+  ASSERT_EQ(replay.exit_code, 0) << replay.out << replay.err;
+  EXPECT_TRUE(contains(replay.out, "identical    1 of 1"));
+  const fs::path again = fs::directory_iterator(folder_ / "store")->path() / "1";
+  for (const char* file : {"history.jsonl", "nodes/n1/stderr.log"})
+    EXPECT_TRUE(!stored(file).empty() && stored(file) == read_all(again / file)) << file;
+}
+
+TEST_F(DeterministicMode, NamesTheFirstDivergenceOfATargetThatKeepsStateOutside) {
+  const std::string outside = (folder_ / "outside").string();
+  for (const auto& [command, expected] :
+       {std::pair("cat " + outside, "nodes/n1/stdout.log:2: the first run has \"0.1\"; the second has \"0.2\""),
+        {"sleep $(cat " + outside + ")", "called clock_nanosleep"}}) {
+    fs::remove_all(folder_ / "run");
+    write_all(outside, "0.1\n");
+    run_steps(command);
+    write_all(outside, "0.2\n");
+    const Finished replay = ordeal({"replay", "run"});
+    EXPECT_EQ(replay.exit_code, 255);
+    EXPECT_TRUE(has_parts(replay.out, {"identical    0 of 1", expected}));
+  }
+}
+
+TEST_F(DeterministicMode, EndsWithoutAVerdictAtAnUnsupportedCallAndKeepsTheLogs) {
+  const Finished run = run_steps("echo before; ipcmk --queue");
+  EXPECT_EQ(run.exit_code, 255);
+  EXPECT_TRUE(has_parts(run.err, {"thread \"ipcmk\" of n", "unsupported system call msgget"}));
+  EXPECT_EQ(stored("results.json"), "");
+  EXPECT_TRUE(contains(stored("nodes/n1/stdout.log"), "before"));
+  EXPECT_TRUE(contains(ordeal({"replay", "run"}).err, "cannot be repeated exactly"));
+}
+
+TEST_F(DeterministicMode, FindsTheFaultThatCausedAFailureAndShrinksToIt) {
+  ASSERT_EQ(run_steps("rm -f data/*").exit_code, 1);
+  EXPECT_FALSE(contains(stored("report.html"), "is exactly repeatable"));
+  const Finished explained = ordeal({"explain", "run", "--runs=4"});
+  EXPECT_TRUE(has_parts(explained.out, {"is exactly repeatable", "In real time", "In between, fault #2 (kill"}));
+  EXPECT_TRUE(contains(stored("report.html"), "Causality curve"));
+  ASSERT_EQ(ordeal({"shrink", "run"}).exit_code, 0);
+  EXPECT_TRUE(contains(stored("shrunk-scenario.yaml"), "kill"));
+  EXPECT_FALSE(contains(stored("shrunk-scenario.yaml"), "pause"));
+  EXPECT_EQ(ordeal({"scenario", "run/shrunk-scenario.yaml", "--target=./mine.yaml", "--deterministic"}).exit_code, 1);
+}
+
+TEST_F(DeterministicMode, LetsACampaignReportAFailureInBothModes) {
+  write_target("rm -f data/*");
+  write_all(folder_ / "night.yaml", "name: night\nplans: [{scenario: ./steps.yaml}]\nseeds: [1]\nreplays: 2\n");
+  const Finished night = ordeal({"campaign", "./night.yaml", "--target=./mine.yaml", "--deterministic", "--json"});
+  EXPECT_EQ(night.exit_code, 1) << night.err;
+  EXPECT_TRUE(has_parts(night.out, {"The failure is exactly repeatable", "In real time, 2 of 2 replays failed"}));
+}
+
+TEST_F(DeterministicMode, RejectsWhatItCannotDoBeforeAnythingRuns) {
+  run_steps("");
+  const std::pair<Words, const char*> cases[] = {
+      {{"scenario", "growth", "--deterministic"}, "run it in real time"},
+      {{"run", "short.yaml", "--deterministic", "--set=hosts=[a.invalid, b.invalid, c.invalid]"}, "remove `hosts`"},
+      {{"replay", "run", "--debug=n9"}, "the last node of the run is n1"},
+      {{"replay", "run", "--debug=n1", "--until=1h"}, "the run ended at"},
+      {{"replay", "run", "--debug=n1", "--until=soon"}, "invalid duration"},
+      {{"replay", "run", "--until=1s"}, "--until requires --debug"}};
+  for (const auto& [arguments, message] : cases) {
+    const Finished rejected = ordeal(arguments);
+    EXPECT_EQ(rejected.exit_code, 254) << message;
+    EXPECT_TRUE(has_parts(rejected.err, {message}));
+  }
+  EXPECT_FALSE(exists(folder_ / "store"));
+  write_all(folder_ / "run/simulation.json", "{");
+  EXPECT_TRUE(contains(ordeal({"replay", "run"}).err, "simulation.json: the file is damaged"));
+}
+
+}  // namespace
+}  // namespace ordeal::harness
