@@ -131,11 +131,17 @@ class Search {
       try_edit(fmt::format("{} operations per second", rate), [&](Script& script) { script.settings.rate = rate; });
     };
     lower_rate(50);
-    for (std::ptrdiff_t count = 1; count < std::ssize(best_.steps); count += 1 + count / 3) {
+    end_earlier();
+    for (std::ptrdiff_t count = 1; count < std::ssize(best_.steps); count += 1 + count / 2) {
       try_edit("the last " + counted(static_cast<std::uint64_t>(count), "fault"),
                [&](Script& script) { keep_last_faults(script, count); });
     }
     for (const double rate : {50, 100, 200, 400}) lower_rate(rate);
+    for (int size = static_cast<int>(best_.steps.size() / 2); size > 1 && scheduled_duration(best_); size /= 2) {
+      remove_blocks(size);
+      try_edit("an earlier start", [](Script& script) { keep_last_faults(script, std::ssize(script.steps) - 1); });
+      end_earlier();
+    }
     return best_;
   }
 
@@ -148,6 +154,18 @@ class Search {
   }
 
  private:
+  // The cause may lie long before the failure is noticed. Up to its end, the shorter run is the same run.
+  void end_earlier() {
+    for (const int part : {2, 4, 8}) {
+      const auto shorten = [&](Script& script) {
+        const script::Duration* end = scheduled_duration(script);
+        if (end == nullptr || *end / part < std::chrono::milliseconds(500)) return;
+        script = up_to_time(script, std::chrono::ceil<std::chrono::milliseconds>(*end - *end / part));
+      };
+      while (try_edit("an earlier end", shorten)) continue;
+    }
+  }
+
   bool accept(Script candidate, const std::string& change) {
     if (stopped_ || candidate == best_ || !is_well_formed(candidate)) return false;
     const std::optional<bool> fails = still_fails_(candidate, change);

@@ -26,8 +26,8 @@ using StillFails = std::function<std::optional<bool>(const script::Script& candi
 
 script::Script minimize(script::Script failing, const StillFails& still_fails);
 
-// For exact tests. The first lowers the cost of every later candidate: it tries only the last scheduled faults, moved
-// to the start, and a lower rate. The second ends when no single step can be removed.
+// For exact tests. The first lowers the cost of every later candidate: it tries an earlier end, only the last scheduled
+// faults, moved to the start, and a lower rate. The second ends when no single step can be removed.
 script::Script make_cheaper(script::Script failing, const StillFails& still_fails);
 script::Script remove_single_steps(script::Script failing, const StillFails& still_fails);
 

@@ -58,9 +58,11 @@ TEST(Minimize, RemovesSingleStepsUntilNoneIsLeftThatCanGo) {
 
 TEST(Minimize, MovesTheLastFaultsBeforeTheFailureToTheStartAndLowersTheRate) {
   Script plan = twenty_faults();
+  plan.steps[13].text = plan.steps[14].text = "needed";
   plan.steps.push_back({script::Await{script::Elapsed{60s}}});
   const Script cheap = make_cheaper(up_to_time(plan, 15500ms), [](const Script& script, const std::string&) {
-    return script.steps.size() >= 3 && script.settings.rate != 50;
+    const auto is_needed = [](const script::Step& step) { return step.text == "needed"; };
+    return std::ranges::count_if(script.steps, is_needed) == 2 && script.settings.rate != 50;
   });
   ASSERT_EQ(cheap.steps.size(), 3U);
   EXPECT_EQ(fault_at(cheap, 1).at, 1500ms);
