@@ -24,6 +24,7 @@ struct ExplainFlags {
   std::string budget = "5m";
   std::string store = "store";
   int runs = 10, jobs = 0;
+  bool real_time = false;
 };
 
 int explain_failure(const ExplainFlags& flags) {
@@ -41,8 +42,9 @@ int explain_failure(const ExplainFlags& flags) {
        .directory = std::filesystem::absolute(flags.store) / fmt::format("explain-{}-{}", time_stamp(), ::getpid()),
        .budget = budget,
        .runs = flags.runs,
+       .real_time = flags.real_time,
        .report = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", for_terminal(line)); }});
-  const Causality causality = causality_in(folder);
+  const Causality causality = flags.real_time ? Causality() : causality_in(folder);
   if (experiments.baseline.runs == 0 && repeatability_text(causality).empty()) {
     fmt::print(stderr, "ordeal: no replay passed or showed this failure; try `ordeal replay`, or a larger --budget\n");
     return static_cast<int>(ExitCode::inconclusive);
@@ -68,11 +70,13 @@ Action declare_explain(CLI::App& app) {
       ->capture_default_str();
   add_jobs(app, flags->jobs);
   app.add_option("--binary", flags->binary, "Where the recorded binary is now, if it has moved")->type_name("FILE");
+  app.add_flag("--real-time", flags->real_time,
+               "For a deterministic run, do the experiments in real time instead of measuring the causality curve");
   add_store(app, flags->store, "the temporary runs");
   app.footer(
       "Repeats the run with one change at a time: without a fault, with kills instead of power failures,\n"
       "with requests only to the leader, and so on. Adds the results to the report of the run.\n"
-      "For a deterministic run, first measures the causality curve, which shows when the failure became\n"
+      "For a deterministic run, measures the causality curve instead, which shows when the failure became\n"
       "inevitable.\n\n"
       "Example: ordeal explain store/latest --budget 2m\n\n"
       "Exit codes:\n"

@@ -167,17 +167,14 @@ Experiments explain_run(const RunFolder& folder, const ExplainOptions& options) 
         "{} is {}; pass that build with --binary, or run `ordeal replay` and explain a failed replay",
         run.build.program, is_missing ? "the build that failed, but it is missing" : "not the build that failed"));
   }
-  ExplainOptions rest = options;
-  if (can_replay_exactly(folder)) {
+  if (!options.real_time && can_replay_exactly(folder)) {
     ExplainOptions few = options;
     few.runs = real_time_replays;
     const Causality causality = test_repeatability(folder, few);
-    const auto start = std::chrono::steady_clock::now();
     if (causality.identical_replays > 0 && causality.divergence.empty()) measure_causality(folder, options);
-    rest.budget -= std::chrono::steady_clock::now() - start;
-    if (causality.real_time.failed == 0) return {};  // the other experiments run in real time
+    return {};
   }
-  Experiments experiments = Experimenter(run, rest).run(folder);
+  Experiments experiments = Experimenter(run, options).run(folder);
   if (experiments.baseline.runs == 0 || (options.batch.interrupted() && exists(folder.experiments())))
     return experiments;
   write_file(folder.experiments(), to_json(experiments));

@@ -20,10 +20,11 @@ struct ExplainOptions {
   std::filesystem::path directory;  // for the runs; removed at the end
   std::chrono::nanoseconds budget;
   int runs = 10;  // see AblationOptions
+  bool real_time = false;
   std::function<void(const std::string& line)> report;
 };
 
-// For a deterministic run, first measures the causality curve (causality_run.h).
+// For a deterministic run, measures the causality curve instead (causality_run.h), unless `real_time` is set.
 // Starts from the shrunk scenario if there is one. Stores nothing if no replay was conclusive. Throws ConfigError if
 // the run did not fail, or if the binary has changed.
 Experiments explain_run(const RunFolder& folder, const ExplainOptions& options);
