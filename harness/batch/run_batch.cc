@@ -96,7 +96,6 @@ class BatchLoop {
                               .environment = spec.environment,
                               .errors = errors.get(),
                               .dies_with_thread = true};
-    constexpr int slowest_simulation = 5;  // relative to real time, whose timeouts are generous already
     jobs_.push_back({.spec = spec,
                      .log = log,
                      .began = throttle_.now(),

@@ -18,6 +18,8 @@ namespace script {
 struct Script;
 }
 
+inline constexpr int slowest_simulation = 5;  // times as long as in real time, under an unlimited load
+
 struct RunLimits {
   std::chrono::nanoseconds timeout = std::chrono::minutes(5);  // a run that takes longer has hung
   bool uses_hosts = false;                                     // two runs on the same hosts would disturb each other

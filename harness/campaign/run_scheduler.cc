@@ -147,6 +147,7 @@ RunSpec RunScheduler::start(std::chrono::nanoseconds left) {
   spec.limits.is_long = profile.is_long;
   spec.limits.is_heavy = profile.is_heavy;
   if (!is_generated_scenario(spec.file)) return spec;
+  if (spec.deterministic) left /= slowest_simulation;  // the time limit is virtual
   const bool fills_all_slots = options_.jobs > 0 && options_.jobs <= std::ssize(campaign_.builds);
   if (profile.is_long && fills_all_slots && !profile.features.empty())
     left = std::min(left, campaign_.budget / slots_per_large_run / std::ssize(campaign_.builds));
