@@ -16,7 +16,7 @@ RUN mkdir -p build && bash -ec 'source cmake/prepare.sh; \
 FROM debian:12-slim
 COPY --from=build /package/*.deb /tmp/
 RUN apt-get update && apt-get install --yes --no-install-recommends /tmp/*.deb skopeo umoci python3 \
-      python3-h2 python3-protobuf protobuf-compiler && \
+      python3-h2 python3-protobuf protobuf-compiler libzydis4.0 && \
     rm -r /tmp/*.deb /var/lib/apt/lists/*
 WORKDIR /work
 ENTRYPOINT ["ordeal"]

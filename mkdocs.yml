@@ -12,6 +12,7 @@ nav:
       - tutorial/3-find-the-bug.md
       - tutorial/4-read-the-report.md
       - tutorial/5-shrink-and-fix.md
+      - tutorial/6-debug-a-race.md
   - Guides:
       - guides/install.md
       - guides/test-your-system.md
@@ -21,6 +22,7 @@ nav:
       - guides/check-a-history.md
       - guides/find-the-cause.md
       - guides/replay-and-shrink.md
+      - guides/deterministic-mode.md
       - guides/report-a-bug.md
       - guides/nightly-and-ci.md
       - guides/coverage.md
@@ -53,6 +55,7 @@ nav:
       - results/other-systems.md
       - results/mutation-score.md
       - results/diagnosis.md
+      - results/deterministic-mode.md
       - results/checker-benchmarks.md
       - results/raftd-benchmarks.md
       - results/campaign-costs.md
@@ -61,5 +64,6 @@ nav:
       - internals/extending.md
       - internals/checker.md
       - internals/fault-injection.md
+      - internals/simulator.md
       - internals/raftd.md
       - internals/mutants.md

@@ -50,8 +50,8 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS iptables)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "python3, python3-h2, python3-protobuf, protobuf-compiler")  # for adapters and gRPC
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "openssh-client, skopeo, umoci, etcd-server, redis-sentinel, zookeeper, nats-server, openvswitch-common, patroni, postgresql-15, python3-pysyncobj, slurm-client")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "python3, python3-h2, python3-protobuf, protobuf-compiler, libzydis4.0 | libzydis-dev")  # adapters, gRPC, --deterministic
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "gdb, openssh-client, skopeo, umoci, etcd-server, redis-sentinel, zookeeper, nats-server, openvswitch-common, patroni, postgresql-15, python3-pysyncobj, slurm-client")
 include(CPack)
 
 if(ORDEAL_TESTS)
