@@ -12,10 +12,10 @@ bool can_replay_exactly(const RunFolder& folder) {
   return is_simulated(folder) && !is_bundle(folder) && read_simulation(folder.path() / simulation_file).is_complete;
 }
 
-RecordedRun read_simulated_run(const RunFolder& folder) {
+RecordedRun read_simulated_run(const RunFolder& folder, bool must_be_complete) {
   RecordedRun run = read_recorded_run(folder);
   const SimulationRecord record = read_simulation(folder.path() / simulation_file);
-  if (!record.is_complete) {
+  if (must_be_complete && !record.is_complete) {
     throw ConfigError(
         fmt::format("{}: the run was interrupted or ended with an error, so it cannot be repeated exactly; use "
                     "--real-time, or run it again: {}",

@@ -11,7 +11,7 @@ namespace ordeal::harness {
 bool can_replay_exactly(const RunFolder& folder);
 
 // Unlike read_recorded_run(), returns the inputs as they were. Throws ConfigError if the run did not reach its end.
-RecordedRun read_simulated_run(const RunFolder& folder);
+RecordedRun read_simulated_run(const RunFolder& folder, bool must_be_complete = true);
 
 struct ExactTally {
   int runs = 0, passed = 0, failed = 0, identical = 0;

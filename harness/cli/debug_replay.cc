@@ -11,6 +11,7 @@
 #include "harness/config/nemesis_section.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/scratch_directory.h"
+#include "harness/run/verdict/find_suspects.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -29,11 +30,10 @@ int debugged_node_number(const RecordedRun& run, const DebugOptions& options) {
   return static_cast<int>(found - nodes.begin()) + 1;
 }
 
-// The files are local. The simulator allows no changes to the process, and has no hardware watchpoints.
+// The files are local. The simulator allows no changes to the process.
 os::Command gdb_command(const std::string& gdb, const std::string& socket, const std::vector<std::string>& more) {
   os::Command command{.arguments = {gdb, "-q"}, .input = 0, .output = 1, .errors = 2, .own_session = false};
-  for (const std::string setting :
-       {"sysroot /", "displaced-stepping off", "can-use-hw-watchpoints 0", "may-call-functions off", "confirm off"})
+  for (const std::string setting : {"sysroot /", "displaced-stepping off", "may-call-functions off", "confirm off"})
     command.arguments.insert(command.arguments.end(), {"-ex", "set " + setting});
   command.arguments.insert(command.arguments.end(), {"-ex", "target remote " + socket});
   for (const std::string& line : more) command.arguments.insert(command.arguments.end(), {"-ex", line});
@@ -43,7 +43,7 @@ os::Command gdb_command(const std::string& gdb, const std::string& socket, const
 }  // namespace
 
 int debug_replay(const RunFolder& folder, const DebugOptions& options) {
-  RecordedRun run = read_simulated_run(folder);
+  RecordedRun run = read_simulated_run(folder, /*must_be_complete=*/false);
   const int node = debugged_node_number(run, options);
   const auto gdb = find_binary("gdb", program_file().parent_path());
   if (!gdb) throw ConfigError("--debug: gdb was not found on PATH; install it (Debian: apt install gdb)");
@@ -53,7 +53,9 @@ int debug_replay(const RunFolder& folder, const DebugOptions& options) {
   RunSpec spec = stage_run(run, scratch.path());
   spec.binary = options.binary;
   spec.directory = scratch.path() / "run";
-  fmt::print(stderr, "ordeal: replaying until {}\n", moment_text(options.until));
+  if (const Causality known = causality_in(folder); known.identical_replays == 0 || !known.divergence.empty())
+    fmt::print(stderr, "ordeal: note: only `ordeal replay` without --debug verifies that the run repeats exactly\n");
+  fmt::print(stderr, "ordeal: replaying until {}, or until {} runs again\n", moment_text(options.until), options.node);
   remember_interruptions();
   const os::Descriptor log = os::memory_file();
   os::Process replay({.arguments = command_line(program_file(), spec), .errors = log.get(), .dies_with_thread = true});

@@ -100,6 +100,21 @@ TEST_F(DeterministicMode, LetsACampaignReportAFailureInBothModes) {
   EXPECT_TRUE(has_parts(night.out, {"The failure is exactly repeatable", "In real time, 2 of 2 replays failed"}));
 }
 
+TEST_F(DeterministicMode, LetsGdbWatchAVariableInAThreadThatStartsLater) {
+  write_all(folder_ / "count.c", R"(#include <pthread.h>
+#include <unistd.h>
+long ticks;
+void* tick(void* unused) { ticks += 7; return unused; }
+int main(void) { sleep(1); pthread_t thread; pthread_create(&thread, 0, tick, 0); sleep(1); return 3; }
+)");
+  ASSERT_EQ(std::system(("cd " + folder_.string() + " && gcc -g -o count count.c").c_str()), 0);
+  run_steps("exec " + (folder_ / "count").string());
+  const Finished gdb = ordeal({"replay", "run", "--until=500ms", "--debug=n1", "--ex=watch ticks", "--ex=continue",
+                               "--ex=monitor time", "--ex=continue", "--ex=quit"});
+  EXPECT_TRUE(has_parts(gdb.out + gdb.err, {"New value = 7", "count.c:4", "virtual time: 1.0", "exited with code 03"}))
+      << gdb.out << gdb.err;
+}
+
 TEST_F(DeterministicMode, RejectsWhatItCannotDoBeforeAnythingRuns) {
   run_steps("");
   const std::pair<Words, const char*> cases[] = {

@@ -106,7 +106,7 @@ void print_tally(const ReplayTally& tally, const RecordedRun& run) {
 }
 
 int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
-  const RecordedRun run = read_simulated_run(source);
+  const RecordedRun run = read_simulated_run(source, /*must_be_complete=*/flags.debug.empty());
   const ProbeCache probe_cache;
   const auto [binary, is_same_binary] = binary_for(flags, run);
   const SimulationRecord record = read_simulation(source.path() / simulation_file);
@@ -128,6 +128,9 @@ int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
       replay_exactly(source, {.batch = {.jobs = flags.jobs}, .binary = binary, .directory = folder, .times = times});
   fmt::print("identical    {} of {} (digest {})\nfailed       {} of {}\n", tally.identical, tally.runs, record.digest(),
              tally.failed, tally.runs);
+  if (const int others = tally.runs - tally.passed - tally.failed)
+    fmt::print("inconclusive {} of {}\n", others, tally.runs);
+  if (interrupted()) fmt::print("interrupted  {} of {} replays were not run\n", times - tally.runs, times);
   if (!tally.divergence.empty()) fmt::print("divergence   {}\n", for_terminal(tally.divergence));
   if (tally.runs > 0) fmt::print("run          {}\n", as_typed(tally.kept));
   if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);

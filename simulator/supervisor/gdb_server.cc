@@ -6,6 +6,7 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
+#include <bit>
 #include <numeric>
 #include <system_error>
 
@@ -53,6 +54,12 @@ std::string requested_part(const std::string& request, std::string_view whole) {
     reply += is_special ? std::string{'}', static_cast<char>(byte ^ 0x20)} : std::string{byte};
   }
   return reply;
+}
+
+constexpr std::size_t address_registers = 4, status_register = 6, control_register = 7;
+
+std::size_t debug_register(std::size_t number) {
+  return offsetof(user, u_debugreg) + number * sizeof(Word);
 }
 
 int gdb_number_of(int signal) {
@@ -103,8 +110,9 @@ int GdbServer::on_signal(Thread& thread, int signal) {
     thread.load_registers();
     const bool at_breakpoint = cause.si_code == SI_KERNEL && breakpoints_.contains(--thread.registers.rip);
     if (at_breakpoint) thread.store_registers();
-    if (!at_breakpoint && !is_stepping(thread)) return signal;
-    stop(thread, SIGTRAP, at_breakpoint);
+    const std::optional<Word> watched = hit_watchpoint(thread);
+    if (!at_breakpoint && !watched && !is_stepping(thread)) return signal;
+    stop(thread, SIGTRAP, at_breakpoint ? "swbreak:;" : watched ? fmt::format("watch:{:x};", *watched) : "");
     return 0;
   }
   if (std::ranges::count(std::array{SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE}, signal) > 0)
@@ -126,10 +134,10 @@ void GdbServer::process_ended(const Process& process, int wait_status) {
   detach();
 }
 
-void GdbServer::stop(const Thread& thread, int gdb_signal, bool at_breakpoint) {
+void GdbServer::stop(const Thread& thread, int gdb_signal, const std::string& cause) {
   selected_ = thread.id;
   stepping_ = 0;
-  send(stop_reason_ = fmt::format("T{:02x}thread:{:x};{}", gdb_signal, thread.id, at_breakpoint ? "swbreak:;" : ""));
+  send(stop_reason_ = fmt::format("T{:02x}thread:{:x};{}", gdb_signal, thread.id, cause));
   serve();
 }
 
@@ -144,6 +152,7 @@ void GdbServer::serve() {
 
 void GdbServer::detach() {
   while (!breakpoints_.empty()) set_breakpoint(breakpoints_.begin()->first, false);
+  while (!watchpoints_.empty()) set_watchpoint(watchpoints_.front(), false);
   process_ = nullptr;
   stepping_ = 0;
   timer_.set(never);
@@ -162,6 +171,8 @@ std::optional<std::string> GdbServer::respond(const std::string& request) {
   }
   if (request.starts_with("Z0,") || request.starts_with("z0,"))
     return set_breakpoint(hex_numbers(request, 3).first, request[0] == 'Z');
+  if (request.starts_with("Z2,") || request.starts_with("z2,"))
+    return set_watchpoint(hex_numbers(request, 3), request[0] == 'Z');
   switch (request[0]) {
     case '?':
       return stop_reason_;
@@ -214,6 +225,38 @@ std::string GdbServer::set_breakpoint(Word address, bool is_set) {
   if (!nemesis::read_memory(thread.id, address, &original, 1) || !thread.patch(address, "\xcc")) return "E01";
   breakpoints_[address] = original;
   return "OK";
+}
+
+std::string GdbServer::set_watchpoint(std::pair<Word, Word> range, bool is_set) {
+  const auto [address, size] = range;
+  std::erase(watchpoints_, range);
+  const bool fits =
+      watchpoints_.size() < address_registers && size <= 8 && std::has_single_bit(size) && address % size == 0;
+  if (is_set && !fits) return "E01";
+  if (is_set) watchpoints_.push_back(range);
+  for (const Thread* thread : process_->threads) load_watchpoints(*thread);
+  return "OK";
+}
+
+void GdbServer::load_watchpoints(const Thread& thread) const {
+  if (&thread.process != process_) return;
+  constexpr Word enabled = 1, on_write = 1;
+  Word control = 0;
+  ::ptrace(PTRACE_POKEUSER, thread.id, debug_register(control_register), control);
+  for (std::size_t number = 0; number < watchpoints_.size(); ++number) {
+    const auto [address, size] = watchpoints_[number];
+    ::ptrace(PTRACE_POKEUSER, thread.id, debug_register(number), address);
+    const Word length = size == 8 ? 2 : size - 1;
+    control |= enabled << 2 * number | (length << 2 | on_write) << (16 + 4 * number);
+  }
+  ::ptrace(PTRACE_POKEUSER, thread.id, debug_register(control_register), control);
+}
+
+std::optional<Word> GdbServer::hit_watchpoint(const Thread& thread) const {
+  const auto hits = static_cast<Word>(::ptrace(PTRACE_PEEKUSER, thread.id, debug_register(status_register), 0L));
+  ::ptrace(PTRACE_POKEUSER, thread.id, debug_register(status_register), 0L);
+  const auto number = static_cast<std::size_t>(std::countr_zero(hits));
+  return number < watchpoints_.size() ? std::optional(watchpoints_[number].first) : std::nullopt;
 }
 
 std::string GdbServer::read_memory(Word address, Word size) const {

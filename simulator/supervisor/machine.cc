@@ -63,9 +63,10 @@ void Machine::record(const Host& host, int thread, long call, std::uint64_t deta
 void Machine::unsupported(const Thread& thread, const std::string& what) const {
   std::string name = thread.proc_file("comm");
   std::erase_if(name, [](char letter) { return letter < ' ' || letter > '~'; });
-  throw Unsupported(
-      fmt::format("deterministic mode cannot run this target: thread \"{}\" of {} {}; run it without --deterministic",
-                  name, host_name(thread.process.host->number), what));
+  const std::chrono::duration<double> time = std::max(now() - clock_start, 0ns);
+  throw Unsupported(fmt::format(
+      "deterministic mode cannot run this target: at {:.6f} s, thread \"{}\" of {} {}; run it without --deterministic",
+      time.count(), name, host_name(thread.process.host->number), what));
 }
 
 void Machine::add_host(guest::HostHandle handle, Ip address) {

@@ -167,6 +167,7 @@ bool Scheduler::on_new_task(Thread& creator, bool is_vfork) {
   const bool is_thread = ::syscall(SYS_tgkill, creator.process.id, id, 0) == 0;
   Thread& child = is_thread ? machine_.add_thread(id, creator.process) : machine_.add_process(id, &creator);
   child.blocks_in_kernel = creator.blocks_in_kernel && !creator.process.is_harness;
+  if (machine_.debugger) machine_.debugger->load_watchpoints(child);
   if (machine_.debugger && !is_thread && !is_vfork) machine_.debugger->process_forked(creator.process, child);
   if (is_vfork) creator.is_in_vfork = child.process.holds_parent = true;
   return !is_vfork;

@@ -51,10 +51,11 @@ class Diagnosis {
       if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
     }
     for (const std::string& event : suspects(inquiry, around_)) lines.push_back("Observed: " + event);
-    if (is_simulated(folder) && repeatability_text(causality).empty())
-      lines.emplace_back(
-          "Observed: Time and the network were simulated. `ordeal replay RUN` verifies that the failure repeats "
-          "exactly.");
+    if (is_simulated(folder)) {
+      lines.emplace_back("Observed: Time, the network and the order of threads were simulated.");
+      if (repeatability_text(causality).empty())
+        lines.back() += " `ordeal replay RUN` verifies that the failure repeats exactly.";
+    }
     return lines;
   }
 
