@@ -52,6 +52,9 @@ def follow(shell: "subprocess.Popen[str]", transcript: str, expected_code: int) 
         command, _, shown = entry.partition("\n")
         code, output = run(shell, command)
         print(f"$ {command}\n{output}", flush=True)
+        if "this build lacks the simulator" in output and os.environ.get("ORDEAL_REQUIRE_SANDBOX") != "1":
+            print("skipped: the last chapter, because this build lacks the simulator")
+            sys.exit(SKIPPED)
         if code != expected_code:
             sys.exit(f"expected exit code {expected_code}, got {code}")
         for part in shown.split("[...]"):

@@ -1,7 +1,8 @@
 # Deterministic mode. guest/ consists of headers only.
 find_package(zydis 4 CONFIG QUIET)
-if(NOT zydis_FOUND OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  message(STATUS "Deterministic mode is not built, because it needs x86-64 and Zydis 4")
+# ThreadSanitizer starts a thread of its own in the forked harness, before the supervisor can trace it.
+if(NOT zydis_FOUND OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR CMAKE_CXX_FLAGS MATCHES "-fsanitize=thread")
+  message(STATUS "Deterministic mode is not built, because it needs x86-64, Zydis 4 and no ThreadSanitizer")
   ordeal_library(simulator SOURCES supervisor/unavailable.cc)
   return()
 endif()
@@ -13,11 +14,15 @@ list(TRANSFORM calls REPLACE "#define __NR_([a-z0-9_]+) ([0-9]+)" "{\\2, \"\\1\"
 list(JOIN calls "" calls)
 file(CONFIGURE OUTPUT generated/call_names.inc CONTENT "${calls}")
 
-set(supervisor blocked_transfer.cc call_table.cc datagram_calls.cc file_calls.cc futex_calls.cc gdb_server.cc guest_calls.cc
-  instructions.cc machine.cc packets.cc poll_calls.cc poller.cc process_calls.cc scheduler.cc shared_page.cc signal_calls.cc
-  simulate.cc socket.cc socket_calls.cc system_files.cc time_calls.cc tracee.cc watchdog.cc)
-list(TRANSFORM supervisor PREPEND supervisor/)
-ordeal_library(simulator SOURCES model/network.cc model/tcp.cc ${supervisor} LINK nemesis_inject ${CMAKE_DL_LIBS})
+ordeal_library(simulator
+  SOURCES model/network.cc model/tcp.cc
+    supervisor/blocked_transfer.cc supervisor/call_table.cc supervisor/datagram_calls.cc supervisor/file_calls.cc
+    supervisor/futex_calls.cc supervisor/gdb_server.cc supervisor/guest_calls.cc supervisor/instructions.cc
+    supervisor/machine.cc supervisor/packets.cc supervisor/poll_calls.cc supervisor/poller.cc
+    supervisor/process_calls.cc supervisor/scheduler.cc supervisor/shared_page.cc supervisor/signal_calls.cc
+    supervisor/simulate.cc supervisor/socket.cc supervisor/socket_calls.cc supervisor/system_files.cc
+    supervisor/time_calls.cc supervisor/tracee.cc supervisor/watchdog.cc
+  LINK nemesis_inject ${CMAKE_DL_LIBS})
 target_include_directories(simulator SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated
   $<TARGET_PROPERTY:Zydis::Zydis,INTERFACE_INCLUDE_DIRECTORIES>)
 target_compile_definitions(simulator PRIVATE ZYDIS_LIBRARY="$<TARGET_SONAME_FILE_NAME:Zydis::Zydis>")

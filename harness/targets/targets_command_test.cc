@@ -8,6 +8,7 @@
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/report/testing/text_parts.h"
+#include "simulator/supervisor/simulate.h"
 
 namespace ordeal::harness {
 namespace {
@@ -54,13 +55,15 @@ class Compare : public OnTargets {
 TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
   const EndedProgram ended = check("raftd");
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_TRUE(has_parts(ended.output,
-                        {"ok     start        3 nodes ready after", "is the leader", "ok     status", "n3 (3)",
-                         "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read",
-                         "ok     counter      read: ok 1", "ok     delete", "ok     large value  wrote and read 1MiB",
-                         "ok     clock", "ok     stop         all nodes exited within", " clock, ",
-                         "Deterministic mode works", "The target passed all tests."}))
+  EXPECT_TRUE(has_parts(
+      ended.output,
+      {"ok     start        3 nodes ready after", "is the leader", "ok     status", "n3 (3)",
+       "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
+       "ok     delete", "ok     large value  wrote and read 1MiB", "ok     clock",
+       "ok     stop         all nodes exited within", " clock, ", "The target passed all tests."}))
       << ended.output;
+  const std::string why_not = simulator::why_unavailable();
+  EXPECT_TRUE(has_parts(ended.output, {why_not.empty() ? "Deterministic mode works" : why_not})) << ended.output;
 }
 
 TEST_F(TargetsCheck, WaitsForTheFirstElectionOfATargetWithoutALeaderProbe) {

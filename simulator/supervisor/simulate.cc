@@ -67,10 +67,10 @@ pid_t start_traced(const std::function<int()>& main) {
   return child;
 }
 
-// Switching between a process that may execute RDTSC and one that may not is slow in a virtual machine. The sanitizers
-// read the clock at any time.
+// Switching between a process that may execute RDTSC and one that may not is slow in a virtual machine.
+// AddressSanitizer reads the clock at any time.
 struct WithoutTimestamps {
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#if !defined(__SANITIZE_ADDRESS__)
   WithoutTimestamps() {
     ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
   }

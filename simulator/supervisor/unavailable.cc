@@ -1,4 +1,4 @@
-// Replaces the supervisor in builds for other architectures, or without Zydis.
+// Replaces the supervisor in builds for other architectures, without Zydis, or with ThreadSanitizer.
 
 #include "simulator/supervisor/simulate.h"
 
