@@ -181,9 +181,7 @@ Action declare_replay(CLI::App& app) {
   auto flags = std::make_shared<ReplayFlags>();
   app.add_option("RUN", flags->run, "Run directory of a plan or scenario, or a bundle from `ordeal report --bundle`")
       ->required();
-  app.add_option("--times", flags->times, "Number of replays")
-      ->check(CLI::Range(1, 100'000))
-      ->default_str("10, or 1 for a deterministic run");
+  app.add_option("--times", flags->times, "Number of replays")->check(CLI::Range(1, 100'000))->default_str("10");
   add_jobs(app, flags->jobs);
   app.add_option("--binary", flags->binary,
                  "Test this binary instead of the recorded binary, for example to verify a fix")
@@ -209,8 +207,8 @@ Action declare_replay(CLI::App& app) {
       "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"
       "triggered by an event waits for that event again. If the failure depends on which node is the\n"
       "leader, --retarget reproduces it more often.\n\n"
-      "A deterministic run is repeated exactly. The replay must have the same digest of its history, logs,\n"
-      "system calls and messages. Otherwise the first divergence is printed.\n\n"
+      "A deterministic run is repeated exactly, by default only once. If the digest of its history, logs,\n"
+      "system calls and messages differs, the first divergence is printed.\n\n"
       "A bundle contains commands, which run with your permissions. Replay only bundles that you trust.\n\n"
       "Example: ordeal replay store/latest --times 20 --jobs 4\n"
       "         ordeal replay store/latest --until 4.2s --debug n2\n\n"
