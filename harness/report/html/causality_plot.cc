@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
+
 #include "harness/report/html/chart_frame.h"
 #include "harness/report/table.h"
 #include "harness/report/text/quantities.h"
