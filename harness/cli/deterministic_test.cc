@@ -18,6 +18,7 @@ class DeterministicMode : public OrdealRunsOnClusters {
     write_all(folder_ / "start.sh", before + "\nexec \"$@\"\n");
     write_all(folder_ / "mine.yaml", R"(extends: raftd
 status: null
+tls: {generate: true}
 calibration: {startup: 50ms, failover: 400ms, rate: 2000}
 command: [sh, "${here}/start.sh", "${binary}", "--id=${id}", "--cluster=${id}=${ip}:7100",
           "--client-address=${ip}:8100", "--data=${data}"]
@@ -54,6 +55,12 @@ TEST_F(DeterministicMode, RepeatsEveryKindOfFaultByteForByteFromAnotherShell) {
   const fs::path again = fs::directory_iterator(folder_ / "store")->path() / "1";
   for (const char* file : {"history.jsonl", "nodes/n1/stderr.log"})
     EXPECT_TRUE(!stored(file).empty() && stored(file) == read_all(again / file)) << file;
+}
+
+TEST_F(DeterministicMode, GeneratesTheSameCertificatesInAReplay) {
+  run_steps("cat tls/*");
+  EXPECT_TRUE(contains(stored("nodes/n1/stdout.log"), "BEGIN CERTIFICATE"));
+  EXPECT_TRUE(has_parts(ordeal({"replay", "run"}).out, {"identical    1 of 1"}));
 }
 
 TEST_F(DeterministicMode, NamesTheFirstDivergenceOfATargetThatKeepsStateOutside) {

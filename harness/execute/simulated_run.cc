@@ -1,7 +1,9 @@
 #include "harness/execute/simulated_run.h"
 
 #include <fmt/format.h>
+#include <openssl/rand.h>
 #include <sys/mount.h>
+#include <sys/random.h>
 #include <sys/wait.h>
 
 #include <boost/algorithm/string/replace.hpp>
@@ -82,9 +84,22 @@ class SimulationRecorder {
   std::uint64_t digest_ = 0;
 };
 
+// OpenSSL's own generator mixes in addresses, which the harness inherits from a process with address randomization.
+void take_tls_randomness_from_seed() {
+  const auto fill = [](unsigned char* bytes, int size) -> int {
+    return ::getrandom(bytes, static_cast<std::size_t>(size), 0) == size;
+  };
+  static const RAND_METHOD method{nullptr, fill, nullptr, nullptr, fill, [] { return 1; }};
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"  // its successor is a whole provider
+  RAND_set_rand_method(&method);
+#pragma GCC diagnostic pop
+}
+
 int run_as_guest(const RunFolder& folder, const SimulationInput& input, const SimulatedCluster& cluster) try {
   std::vector<char*> original;
   for (char** variable = ::environ; *variable != nullptr; ++variable) original.push_back(*variable);
+  take_tls_randomness_from_seed();
   ::clearenv();
   for (const auto& [name, value] : input.environment) ::setenv(name.c_str(), value.c_str(), 1);
   return cluster(RunFolder(fixed_run_directory), [&] {
