@@ -43,7 +43,7 @@ steps:
   std::string stored(const std::string& file) const { return read_all(folder_ / "run" / file); }
 };
 
-TEST_F(DeterministicMode, RepeatsEveryKindOfFaultByteForByteFromAnotherShell) {
+TEST_F(DeterministicMode, RepeatsManyKindsOfFaultByteForByteFromAnotherShell) {
   const Finished run = ordeal({"run", "every-fault", "--deterministic", "--seed=1", "--rate=30", "--time-limit=20",
                                "--set=nemesis.interval=500ms", "--set=nemesis.duration=200ms..500ms", "--run-dir=run"});
   ASSERT_EQ(run.exit_code, 0) << run.out << run.err;

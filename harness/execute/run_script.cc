@@ -255,7 +255,7 @@ class SandboxedRun {
   ClusterClients clients_{script_, session_};
   Load* const load_ = clients_.load();
   FaultCutoff injector_{session_.make_injector(),
-                        [this] { return branch_ && session_.recorder().now().count() > branch_->faults_until_ns; }};
+                        [this] { return branch_ && session_.recorder().now().count() > branch_->at_ns; }};
   const Environment environment_{
       .scheduler = scheduler_,
       .cluster = session_.cluster(),

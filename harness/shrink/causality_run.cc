@@ -26,8 +26,7 @@ Rate run_branches(RecordedRun run, std::int64_t moment, const ExplainOptions& op
   std::vector<RunSpec> branches;
   for (int number = 1; number <= options.runs; ++number) {
     const std::filesystem::path directory = scratch.path() / std::to_string(number);
-    run.simulation->branch = {moment, *run.plan.seed + static_cast<std::uint64_t>(moment + number), moment,
-                              end.count()};
+    run.simulation->branch = {moment, *run.plan.seed + static_cast<std::uint64_t>(moment + number), end.count()};
     RunSpec& branch = branches.emplace_back(stage_run(run, directory));
     branch.binary = options.binary.empty() ? run.build.program : options.binary.string();
     branch.directory = directory / "run";

@@ -15,7 +15,7 @@
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(SimulationInput::Branch, (), (at_ns, seed, faults_until_ns, load_until_ns))
+BOOST_DESCRIBE_STRUCT(SimulationInput::Branch, (), (at_ns, seed, load_until_ns))
 BOOST_DESCRIBE_STRUCT(SimulationInput::Debug, (), (at_ns, node, socket))
 BOOST_DESCRIBE_STRUCT(SimulationInput, (), (command, started, keep_going, time_limit_ns, environment, branch, debug))
 BOOST_DESCRIBE_STRUCT(SimulationRecord, (), (input, ordeal_version, is_complete, events, trace_digest, files))

@@ -23,11 +23,11 @@ struct SimulationInput {
   std::int64_t time_limit_ns = INT64_MAX;
   std::map<std::string, std::string> environment{};  // of the harness and the nodes
 
-  // Follows the recorded run up to a moment, and continues with another seed.
+  // Follows the recorded run up to a moment, and continues with another seed and no new faults.
   struct Branch {
     std::int64_t at_ns;
     std::uint64_t seed;
-    std::int64_t faults_until_ns, load_until_ns;
+    std::int64_t load_until_ns;
   };
   std::optional<Branch> branch{};
 
