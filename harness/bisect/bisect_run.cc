@@ -100,7 +100,7 @@ class Bisector {
     const ScratchDirectory checkout(scratch_.path() / "checkout-");
     CampaignBuild build = options_.recipe;
     build.name = commit.substr(0, 12);
-    build.repository = git_.clone();
+    build.repository = git_.source();
     build.revision = commit;
     fs::path built;
     try {

@@ -47,6 +47,7 @@ GitBisect::GitBisect(const fs::path& repository, const std::string& good, const 
   const std::string source =
       git_output(repository, {"rev-parse", "--git-common-dir"},
                  fmt::format("cannot open the Git repository {}; specify it with --repository", repository.string()));
+  source_ = repository / source;
   const auto resolve = [&](const char* flag, const std::string& revision) {
     return git_output(repository, {"rev-parse", "--quiet", "--verify", "--end-of-options", revision + "^{commit}"},
                       fmt::format("{} {}: no such commit in {}", flag, revision, repository.string()));

@@ -20,17 +20,18 @@ class GitBisect {
   GitBisect(const std::filesystem::path& repository, const std::string& good, const std::string& bad,
             std::filesystem::path clone);
 
-  const std::filesystem::path& clone() const { return clone_; }
-  const std::string& good() const { return good_.front(); }  // the merge base of the two revisions
-  const std::string& bad() const { return bad_; }            // the oldest commit that is known to be bad
-  std::vector<std::string> candidates() const;               // for the first bad commit, the newest first
-  std::string describe(const std::string& commit) const;     // its short hash and subject
+  const std::filesystem::path& source() const { return source_; }  // the Git directory of `repository`
+  const std::string& good() const { return good_.front(); }        // the merge base of the two revisions
+  const std::string& bad() const { return bad_; }                  // the oldest commit that is known to be bad
+  std::vector<std::string> candidates() const;                     // for the first bad commit, the newest first
+  std::string describe(const std::string& commit) const;           // its short hash and subject
 
   // Narrows the candidates until one is left, all others were skipped, or `test` aborts.
   void run(const std::function<CommitVerdict(const std::string& commit)>& test);
 
  private:
   const std::filesystem::path clone_;
+  std::filesystem::path source_;
   std::vector<std::string> good_;
   std::string bad_;
 };

@@ -1,13 +1,16 @@
 #include "harness/campaign/make_build.h"
 
 #include <fmt/format.h>
+#include <sys/file.h>
 
 #include <algorithm>
-#include <stdexcept>
-
 #include <cerrno>
+#include <stdexcept>
 #include <system_error>
+#include <thread>
+
 #include "harness/batch/run_outcome.h"
+#include "harness/cluster/sha256.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "os/process.h"
@@ -39,22 +42,46 @@ std::string run_build_step(const CampaignBuild& build, const fs::path& builds, o
                                        os::describe_status(process.wait()), last_line, as_typed(log)));
 }
 
-// Each revision has its own clone, so that the next campaign need not build it again.
-// Also returns whether the clone is new.
-std::pair<fs::path, bool> checkout(const CampaignBuild& build, const fs::path& builds, const fs::path& clones) {
-  const auto git = [&](const auto&... arguments) {
-    return run_build_step(build, builds, {{"env", "git", arguments...}});
-  };
-  const std::string repository = fs::absolute(build.repository);
-  const std::string commit =
-      git("-C", repository, "rev-parse", "--verify", "--end-of-options", build.revision + "^{commit}");
-  const std::string clone = clones / commit, incomplete = clone + ".new";
-  if (fs::exists(clone)) return {clone, false};
-  fs::remove_all(incomplete);
-  git("clone", "--quiet", "--no-checkout", repository, incomplete);
-  git("-C", incomplete, "checkout", "--quiet", "--detach", commit);
-  fs::rename(incomplete, clone);
-  return {clone, true};
+// Runs a shell script without the variables that, inside a Git hook, would direct Git to the user's checkout.
+std::string run_git_script(const CampaignBuild& build, const fs::path& builds, const std::string& script,
+                           std::vector<std::string> arguments = {}, const fs::path& directory = {}) {
+  arguments.insert(arguments.begin(),
+                   {"/bin/sh", "-c", "unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_COMMON_DIR; " + script, "sh"});
+  return run_build_step(build, builds, {.arguments = arguments, .directory = directory});
+}
+
+// Git resolves a submodule's URL such as ../lib against the clone's origin, which is only a local copy of the project.
+// The clone therefore gets the URLs that the repository has resolved, or would resolve.
+constexpr const char* checkout_script = R"sh(set -e
+repository=${1%/.git} clone=$2 commit=$3
+shift 3
+git clone --quiet --no-checkout "$@" "$repository" "$clone"
+cd "$clone"
+git checkout --quiet --detach "$commit"
+test -f .gitmodules || exit 0
+git -C "$repository" config --name-only --get-regexp '^submodule\..*\.url$' | while read -r key; do
+  git config "$key" "$(git -C "$repository" config "$key")"
+done
+if origin=$(git -C "$repository" config remote.origin.url); then git config remote.origin.url "$origin"; fi
+)sh";
+
+// Campaigns with different names share the clones of a store.
+os::Descriptor lock_clone(const CampaignBuild& build, const fs::path& clone) {
+  os::Descriptor lock = os::open_file(clone.string() + ".lock", O_RDWR | O_CREAT);
+  while (!lock.is_open() || ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+    if (const int error = errno; error != EWOULDBLOCK)
+      throw std::system_error(error, std::generic_category(),
+                              fmt::format("build {}: cannot lock {}", build.name, as_typed(clone)));
+    if (interrupted()) throw std::runtime_error(fmt::format("build {}: interrupted", build.name));
+    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+  }
+  return lock;
+}
+
+fs::path built_binary(const CampaignBuild& build, const fs::path& directory) {
+  fs::path binary = directory / build.binary;
+  if (fs::exists(binary)) return binary;  // an image is not executable
+  throw std::runtime_error(fmt::format("build {}: {} is missing", build.name, as_typed(binary)));
 }
 
 }  // namespace
@@ -62,16 +89,29 @@ std::pair<fs::path, bool> checkout(const CampaignBuild& build, const fs::path& b
 MadeBuild make_build(const CampaignBuild& build, const fs::path& store, const fs::path& clones) {
   if (build.binary.empty()) return {};
   const fs::path builds = fs::absolute(store) / "builds";
-  const auto [directory, is_new] = build.revision.empty() ? std::pair(fs::current_path(), true)
-                                                          : checkout(build, builds, clones.empty() ? builds : clones);
-  const fs::path binary = directory / build.binary;
-  // In a new clone, an existing binary is a script that starts what the command builds.
-  if (!build.command.empty() && (is_new || !fs::exists(binary))) {
-    run_build_step(build, builds, {.arguments = {"/bin/sh", "-c", build.command}, .directory = directory});
+  if (build.revision.empty()) {
+    if (!build.command.empty()) run_build_step(build, builds, {.arguments = {"/bin/sh", "-c", build.command}});
+    return {built_binary(build, fs::current_path())};
   }
-  // An image is not executable.
-  if (fs::exists(binary)) return {binary, build.revision.empty() ? "" : directory.filename().string()};
-  throw std::runtime_error(fmt::format("build {}: {} is missing", build.name, as_typed(binary)));
+  const std::string repository = fs::weakly_canonical(fs::absolute(build.repository));
+  const std::string commit = run_git_script(
+      build, builds, R"(git -C "$1" rev-parse --verify --end-of-options "$2^{commit}")", {repository, build.revision});
+  const bool is_temporary = !clones.empty();
+  const fs::path clone =
+      (is_temporary ? fs::absolute(clones) : builds) / (commit + "-" + sha256_of_text(build.command).substr(0, 12));
+  const os::Descriptor lock = is_temporary ? os::Descriptor() : lock_clone(build, clone);
+  // The binary is no proof of success: it may be a script in the repository, or the result of half a build.
+  const fs::path success = clone / ".git/ordeal-built";
+  if (fs::exists(success) && fs::exists(clone / build.binary)) return {clone / build.binary, commit};
+  // A successful clone that lacks this binary stays, because another build may be using it.
+  if (!fs::remove(success)) {
+    fs::remove_all(clone);
+    run_git_script(build, builds, checkout_script,
+                   {repository, clone, commit, is_temporary ? "--shared" : "--no-shared"});
+  }
+  run_git_script(build, builds, build.command, {}, clone);
+  write_file(success, "");
+  return {built_binary(build, clone), commit};
 }
 
 }  // namespace ordeal::harness

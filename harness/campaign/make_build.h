@@ -13,9 +13,9 @@ struct MadeBuild {
   std::string commit{};            // the hash of the revision, if the build has one
 };
 
-// A revision is cloned once, below `clones` or else `store`/builds,
-// and its command runs in that clone; without a revision the command runs in the working directory. Throws
-// std::runtime_error, which says what failed and where its output is.
+// Each pair of commit and command has its own clone in `store`/builds, or in the temporary directory `clones`. A clone
+// is reused only if the command has succeeded in it. Without a revision, the command always runs, in the working
+// directory. Throws std::runtime_error, which reports what failed and where its output is.
 MadeBuild make_build(const CampaignBuild& build, const std::filesystem::path& store,
                      const std::filesystem::path& clones = {});
 

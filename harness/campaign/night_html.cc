@@ -23,7 +23,8 @@ std::string seconds_text(double seconds) {
 
 Markup run_link(const RunRow& run, const char* page) {
   const std::string name = fmt::format("run {}", run.number), directory = url_segment(folder_name(run));
-  if (run.outcome == RunStatus::harness_failure) return hyperlink(directory + ".log", name);
+  if (run.outcome == RunStatus::harness_failure || run.verdict == missing_verdict)
+    return hyperlink(directory + ".log", name);
   return run.kept == Kept::nothing ? name : hyperlink(directory + "/" + page, name);
 }
 

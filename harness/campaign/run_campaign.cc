@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "harness/campaign/coverage/coverage_collector.h"
+#include "harness/campaign/dead_links.h"
 #include "harness/campaign/kept_folders.h"
 #include "harness/campaign/moved_folder.h"
 #include "harness/campaign/run_scheduler.h"
@@ -118,7 +119,8 @@ class LocalCampaign {
     row.why = outcome.reason;
     const Behaviors behaviors = coverage_.collect(drawn_run(campaign_, row_.seed, run.id).value().build, run.directory);
     row.bytes = bytes_of(directory);
-    row.kept = !fs::exists(run.directory) ? Kept::nothing : passed ? Kept::results : Kept::all;
+    const bool is_reduced = passed || (outcome.results && !fs::exists(directory.history()));
+    row.kept = !fs::exists(run.directory) ? Kept::nothing : is_reduced ? Kept::results : Kept::all;
     if (outcome.results) {
       record_results(*outcome.results, row);
       ++checked_;
@@ -166,7 +168,9 @@ class LocalCampaign {
 
 // Writes the report again, since the old one has links to files that are removed.
 void leave_results_of(const RunFolder& folder) {
-  if (!fs::exists(folder.results()) || !fs::exists(folder.history())) return leave_results(folder);
+  if (!fs::exists(folder.path())) return;
+  if (!fs::exists(folder.results())) return leave_results(folder);
+  if (!fs::exists(folder.history())) return;  // only the results and reports are left already
   const Results results = results_in(folder);
   HistoryDigest digest;
   for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
@@ -186,6 +190,7 @@ void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex
   const auto oldest = std::chrono::system_clock::now() -
                       std::chrono::duration_cast<std::chrono::system_clock::duration>(campaign.keep.age);
   const std::vector<RunRow> runs = index.kept_runs(campaign.name);
+  std::set<fs::path> pages;
   for (const FolderChange& change : folders_to_shrink(runs, campaign.keep, utc_text(oldest))) {
     if (!is_of_a_run(change.run->folder)) {
       throw std::runtime_error(
@@ -200,6 +205,10 @@ void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex
       leave_results_of(folder);
     }
     index.keep(change.run->id, change.kept, bytes_of(folder));
+    pages.insert(folder.path().parent_path() / "campaign.html");
+  }
+  for (const fs::path& page : pages) {
+    if (fs::exists(page)) write_file(page, without_dead_links(read_file(page), page.parent_path()));
   }
 }
 

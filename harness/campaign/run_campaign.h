@@ -37,7 +37,7 @@ enum class CampaignEnd : std::uint8_t { done, enough, interrupted, disk_full, ho
 CampaignEnd run_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
                          CampaignIndex& index);
 
-// Removes what the campaign's rules do not allow to be kept.
+// Removes what the campaign's rules do not allow to be kept, and the links to it in the stored pages.
 void shrink_store(const Campaign& campaign, const std::filesystem::path& store, CampaignIndex& index);
 
 std::string utc_text(std::chrono::system_clock::time_point time);  // "2026-12-18T05:57:09Z"

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "harness/campaign/dead_links.h"
 #include "harness/campaign/night_reports.h"
 #include "harness/campaign/outcome.h"
 #include "harness/children/death_watch.h"
@@ -54,7 +55,7 @@ Night night_or_error(const CampaignFlags& flags, const std::function<Night()>& w
 // Returns the first error; empty: all files were written. A file that cannot be written is removed, so that no report
 // with another outcome remains.
 std::string write_campaign_files(const Night& night, const fs::path& folder) {
-  const std::pair<const char*, std::string> files[] = {{"campaign.html", to_html(night)},
+  const std::pair<const char*, std::string> files[] = {{"campaign.html", without_dead_links(to_html(night), folder)},
                                                        {"campaign.md", to_markdown(night, as_typed(folder))},
                                                        {"campaign.json", to_json(night)},
                                                        {"junit.xml", to_junit(night)}};
