@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "harness/bundle/bundle_commands.h"
 #include "harness/bundle/open_bundle.h"
 #include "harness/bundle/repeat_rates.h"
 #include "harness/campaign/exact_replay.h"
@@ -40,7 +41,7 @@ struct ReplayFlags {
   std::optional<int> times;
   int jobs = 0;
   std::string binary;  // empty: the program of the recorded run
-  bool retarget = false, recorded = false, real_time = false;
+  bool retarget = false, recorded = false, real_time = false, dry_run = false;
   std::string until = "0s", debug;
   std::vector<std::string> gdb_commands;
   std::string store = "store";
@@ -73,8 +74,11 @@ RunFolder open_run_or_bundle(const ReplayFlags& flags) {
   if (is_archive) unpack_bundle(flags.run, folder.path());
   if (!is_bundle(folder)) return folder;
   for (const std::string& note : bundle_notes(folder)) fmt::print(stderr, "ordeal: note: {}\n", for_terminal(note));
-  fmt::print(stderr, "ordeal: executing the commands of the bundle in {}\n", as_typed(folder.path()));
   return folder;
+}
+
+void print_commands(const RunFolder& folder, std::FILE* to) {
+  for (const std::string& line : bundle_commands(folder)) fmt::print(to, "  {}\n", for_terminal(line));
 }
 
 // For the issue text of a bundle, in which only the recorded failure counts.
@@ -147,6 +151,15 @@ int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
 
 int replay_run(const ReplayFlags& flags) {
   const RunFolder source = open_run_or_bundle(flags);
+  if (flags.dry_run) {
+    fmt::print("A replay of {} would execute:\n", as_typed(source.path()));
+    print_commands(source, stdout);
+    return 0;
+  }
+  if (is_bundle(source)) {
+    fmt::print(stderr, "ordeal: executing the commands of the bundle in {}\n", as_typed(source.path()));
+    print_commands(source, stderr);
+  }
   if (is_simulated(source) && !is_bundle(source) && !flags.real_time && !flags.retarget)
     return replay_simulation(source, flags);
   if (!flags.debug.empty())
@@ -190,6 +203,7 @@ Action declare_replay(CLI::App& app) {
                "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
   add_pcap(app);
   app.add_flag("--recorded", flags->recorded, "Replay the recorded run of a bundle instead of its shrunk test");
+  app.add_flag("--dry-run", flags->dry_run, "Unpack a bundle and print its commands without executing them");
   app.add_flag("--real-time", flags->real_time, "Replay a deterministic run in real time, as --retarget also does");
   CLI::Option* debug = app.add_option("--debug", flags->debug, "Attach gdb to this node of a deterministic run")
                            ->type_name("NODE")
