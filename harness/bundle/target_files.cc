@@ -6,8 +6,9 @@
 
 #include <algorithm>
 #include <cassert>
+#include <set>
 
-#include "harness/cluster/evidence_redaction.h"
+#include "harness/cluster/credentials.h"
 #include "harness/config/aliases.h"
 #include "harness/config/document_yaml.h"
 #include "os/descriptor.h"
@@ -30,11 +31,6 @@ bool is_within(const fs::path& path, const fs::path& directory) {
 bool is_script_file(const fs::path& file) {
   static const RE2 extension(R"(\.(py|sh|bash|[cm]?js|ts|rb|pl|pm|lua|php|exs|clj))");
   return RE2::FullMatch(file.extension().string(), extension) || head_of(file).starts_with("#!");
-}
-
-bool has_private_key(const std::string& text) {
-  static const RE2 pem(R"(PRIVATE KEY-----(\s|\\n)+([\w+/]{20}|Proc-Type))");
-  return RE2::PartialMatch(text, pem);
 }
 
 std::vector<std::string> all_matches(const std::string& text, const RE2& pattern) {
@@ -116,14 +112,10 @@ class TargetRelocation {
     result_.captures |= is_captured;
     for (YamlNode& item : node.items) collect(item, key, is_captured);
     for (Entry& entry : node.entries) {
-      if (key == "auth" || key == "headers") collect_credential(entry);
-      if (key == "environment" && names_credential(entry.key) && !entry.value.text.starts_with('/'))
-        collect_credential(entry);
-      vocabulary_ += entry.key + " " + (entry.key == "binary" || entry.key == "name" ? entry.value.text : "") + " ";
+      result_.vocabulary +=
+          entry.key + " " + (entry.key == "binary" || entry.key == "name" ? entry.value.text : "") + " ";
       collect(entry.value, entry.key, is_captured);
     }
-    static const RE2 password_flag(R"((?i)-(?:password|passwd|secret|api-key)=([^\s'"$/][^\s'"$]*))");
-    for (const std::string& value : all_matches(node.text, password_flag)) result_.credentials.insert(value);
     if (has_private_key(node.text)) {
       node.text = "removed";
       result_.notes.push_back(fmt::format("A private key was removed from target.yaml, at {}.", key));
@@ -160,7 +152,7 @@ class TargetRelocation {
     for (const fs::path& neighbor : neighbors_used_by(path)) {
       const std::string head = head_of(neighbor);
       const bool is_text_data = !is_script_file(neighbor) && head.find('\0') == std::string::npos;
-      if (is_text_data && without_credentials(head) != head) {
+      if (is_text_data && !credentials_of_file(neighbor, head).empty()) {
         doubtful_.insert(neighbor);
       } else {
         add(neighbor, is_captured);
@@ -173,16 +165,10 @@ class TargetRelocation {
       if (!files_.contains(file) && !paths_.root_of(file.string()).empty())
         leave_out(file, "it may contain a credential; add it with --include");
     }
-    // Overwriting such a value everywhere would also change keys, program names or the numbers of the history.
-    const auto is_ambiguous = [&](const std::string& value) {
-      return vocabulary_.find(value) != std::string::npos || value.find_first_not_of("0123456789") == std::string::npos;
-    };
-    if (std::erase_if(result_.credentials, is_ambiguous) > 0)
-      result_.notes.emplace_back(
-          "A credential in target.yaml was NOT overwritten, because it is a number or also a name in that file.");
     rewrite(root);
     result_.yaml = document_yaml(root);
     for (const fs::path& file : files_) {
+      result_.vocabulary += member_name(file) + " ";
       if (!left_out_.contains(file)) result_.files[member_name(file)] = file;
     }
     for (const auto& [path, reason] : left_out_)
@@ -212,14 +198,6 @@ class TargetRelocation {
     replace_paths(node, [&](const fs::path& path) { return "${here}/" + member_name(path.lexically_normal()); });
   }
 
-  void collect_credential(const Entry& entry) {
-    static const RE2 secret_name("(?i)password|bearer|authorization|token|key|secret|cookie");
-    std::string value = entry.value.text;
-    RE2::Replace(&value, "^(Bearer|Basic) ", "");
-    if (RE2::PartialMatch(entry.key, secret_name) && !value.empty() && value.find("${") == std::string::npos)
-      result_.credentials.insert(value);
-  }
-
   void leave_out(const fs::path& path, const char* reason) {
     left_out_[path] = reason;
     widen_base(path.parent_path(), path);
@@ -244,7 +222,6 @@ class TargetRelocation {
   std::set<std::pair<fs::path, bool>> visited_;
   std::set<fs::path> files_;
   std::set<fs::path> doubtful_;  // only mentioned by a script
-  std::string vocabulary_;       // the keys and program names of the target
   std::map<fs::path, const char*> left_out_;
   std::map<std::string, fs::path> bases_;  // by local root: the deepest directory that contains all of its files
 };

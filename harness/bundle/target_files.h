@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -19,9 +18,9 @@ inline constexpr std::uint64_t max_referenced_bytes = 256 << 20, max_referenced_
 struct PortableTarget {
   std::string yaml{};
   std::map<std::string, std::filesystem::path> files{};  // by their names in the bundle
-  std::set<std::string> credentials{};                   // that the YAML contains literally
-  bool captures = false;                                 // setup steps capture values
-  std::vector<std::string> notes{};                      // what was left out, for the recipient
+  std::string vocabulary{};          // its keys, and the names of its program and files, which a replay needs unchanged
+  bool captures = false;             // setup steps capture values
+  std::vector<std::string> notes{};  // what was left out, for the recipient
 };
 
 // `program` is the binary or image that was tested. Unless it is a script, the recipient has to install it. A script

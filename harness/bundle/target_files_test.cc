@@ -34,7 +34,6 @@ TEST(PortableTarget, BringsWhatTheTargetAndItsScriptsReferToExceptSecrets) {
       {"tls: {key: ~/key.pem}", "${here}/files/1/key.pem", "", 1},
       {"setup: [{command: [cat, ~/token], capture: {a: b}}]", "${here}/files/1/token", "", 1},
       {"command: [~/start.sh]", "${here}/files/1/start.sh", "start.sh ", 1},
-      {"auth: {password: password}", "password", "", 1},
       {"command: [~/gone]", "${here}/files/1/gone", "", 1},
   };
   for (const auto& row : table) {
@@ -47,13 +46,6 @@ TEST(PortableTarget, BringsWhatTheTargetAndItsScriptsReferToExceptSecrets) {
     EXPECT_TRUE(contains(target.yaml, row.rewritten)) << target.yaml;
     EXPECT_EQ(target.notes.size(), row.notes) << row.yaml;
   }
-}
-
-TEST(PortableTarget, FindsCredentialsInFlagsAndInTheEnvironment) {
-  LocalPaths paths;
-  const char* yaml =
-      "{command: [--password=in-flag, --auth-token=simple], environment: {API_TOKEN: in-env, MODE: usual}}";
-  EXPECT_EQ(portable_target(yaml, "", {}, paths).credentials, (std::set<std::string>{"in-env", "in-flag"}));
 }
 
 TEST(LocalPaths, AreRemovedWhileSystemPathsAndUrlsStay) {

@@ -1,16 +1,18 @@
 #include "harness/bundle/write_bundle.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
-#include <boost/algorithm/string/replace.hpp>
 #include <boost/json.hpp>
+#include <set>
 
 #include "harness/bundle/open_bundle.h"
 #include "harness/bundle/read_issue.h"
 #include "harness/bundle/target_files.h"
 #include "harness/campaign/indexed_run.h"
 #include "harness/campaign/recorded_run.h"
+#include "harness/cluster/secrets.h"
 #include "harness/config/config_error.h"
 #include "harness/config/shell_word.h"
 #include "harness/history/open_sink.h"
@@ -29,29 +31,20 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr char bundle_mask = 'x';
+
 // The directory that becomes the archive. Everything that enters it is cleaned.
 class BundleStage {
  public:
-  BundleStage(fs::path directory, const LocalPaths& paths, const std::set<std::string>& credentials)
-      : directory_(std::move(directory)), paths_(paths), credentials_(credentials) {}
+  BundleStage(fs::path directory, const LocalPaths& paths, Redactor redactor)
+      : directory_(std::move(directory)), paths_(paths), redactor_(std::move(redactor)) {}
 
-  // A credential has the same replacement everywhere, so that the server and its clients still agree.
-  std::string cleaned(std::string_view bytes, bool keep_size = false) const {
-    constexpr std::size_t shortest = 6;  // as in secrets.h
-    std::string text = paths_.scrubbed(bytes, keep_size);
-    for (const std::string& secret : credentials_) {
-      if (secret.size() < shortest) continue;
-      const std::string mask(secret.size(), 'x'), quoted = boost::json::serialize(boost::json::string_view(secret));
-      if (!keep_size) boost::replace_all(text, quoted.substr(1, quoted.size() - 2), mask);
-      boost::replace_all(text, secret, mask);
-    }
-    return text;
-  }
+  bool has_credentials() const { return redactor_.longest() > 0; }
+  const std::set<std::string>& files_with_ambiguous_secrets() const { return ambiguous_files_; }
 
   // Returns whether the content had to be changed.
   bool write(const fs::path& name, const std::string& content) {
-    const std::string clean = cleaned(content, content.find('\0') != std::string::npos);
-    count(clean);
+    const std::string clean = cleaned(name, content, content.find('\0') != std::string::npos);
     write_file(create(name), clean);
     return clean != content;
   }
@@ -65,8 +58,7 @@ class BundleStage {
       size = in->read(piece);
       pending.append(piece, 0, size);
       const std::size_t end = size == 0 ? pending.size() : pending.rfind('\n') + 1;
-      const std::string clean = cleaned(std::string_view(pending).substr(0, end), keep_size);
-      count(clean);
+      const std::string clean = cleaned(name, std::string_view(pending).substr(0, end), keep_size);
       out->write(clean);
       pending.erase(0, end);
     }
@@ -74,6 +66,19 @@ class BundleStage {
   }
 
  private:
+  std::string cleaned(const fs::path& name, std::string_view bytes, bool keep_size) {
+    const TextSyntax syntax = *name.begin() == "files" ? syntax_of_file(name, bytes) : TextSyntax::settings;
+    std::string clean = redactor_.redact(paths_.scrubbed(bytes, keep_size), syntax, keep_size);
+    if (syntax != TextSyntax::code && is_credential_file(name)) {  // in such a file, a word is not ambiguous
+      Redactor of_file(bundle_mask);
+      for (const std::string& value : credentials_of_file(name, clean)) of_file.add_secret(value);
+      clean = of_file.redact(clean);
+    }
+    if (redactor_.has_ambiguous_secret(clean)) ambiguous_files_.insert(name.string());
+    count(clean);
+    return clean;
+  }
+
   fs::path create(const fs::path& name) const {
     fs::create_directories((directory_ / name).parent_path());
     return directory_ / name;
@@ -89,13 +94,40 @@ class BundleStage {
 
   const fs::path directory_;
   const LocalPaths& paths_;
-  const std::set<std::string>& credentials_;
+  const Redactor redactor_;
+  std::set<std::string> ambiguous_files_;
   std::uint64_t bytes_ = 0;
 };
 
-// Logs are redacted at the end of a run, which a killed harness has not reached.
+// Does not rely on the run's own redaction, which spares the inputs and may be that of an older version.
+Redactor bundle_redactor(const RunFolder& run, const PortableTarget& target) {
+  Redactor redactor(bundle_mask);
+  const auto add = [&](const Credentials& values) { redactor.add_credentials(values, target.vocabulary); };
+  add(credentials_of_document(parse_document(target.yaml, "target.yaml")));
+  for (const fs::path& file : {run.plan(), run.path() / "scenario.yaml"}) {
+    if (fs::exists(file)) add(credentials_of_document(parse_document(read_file(file), file)));
+  }
+  for (const auto& [name, file] : target.files) add(credentials_of_file(file, read_file(file)));
+  return redactor;
+}
+
+std::string ambiguous_secret_note(const std::set<std::string>& files) {
+  constexpr std::size_t most_listed = 10;
+  std::vector<std::string> names(files.begin(), files.end());
+  if (names.size() > most_listed) {
+    names.resize(most_listed);
+    names.push_back(fmt::format("and {} more", files.size() - most_listed));
+  }
+  return fmt::format(
+      "A credential is a word, a name, a number or very short. It was NOT overwritten where it may mean something "
+      "else, in: {}.",
+      fmt::join(names, ", "));
+}
+
+// Logs are redacted at the end of a run in real time, which a killed harness has not reached.
 bool has_redacted_logs(const RunFolder& run) {
   if (!fs::exists(run.history())) return true;  // then there are none
+  if (is_simulated(run)) return false;
   bool has_ended = false;
   for_each_event(run.history(), [&](const checker::Event& event) {
     has_ended |= stage_of(event) == stage::ended || stage_of(event) == stage::setup_crashed;
@@ -110,13 +142,13 @@ void stage_evidence(const RunFolder& run, const PortableTarget& target, BundleSt
       R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv|csv)(\.zst)?|nodes/\w+/(std(out|err)\.log|(starts|antithesis-\d+)\.jsonl))");
   const bool has_safe_logs = !target.captures || has_redacted_logs(run);
   if (!has_safe_logs)
-    notes.emplace_back("The logs are not included, because the run ended before secrets were removed from them.");
+    notes.emplace_back("The logs are not included, because the run did not remove captured secrets from them.");
   for (fs::recursive_directory_iterator entry(run.path()), end; entry != end; ++entry) {
     if (entry.depth() == 2) entry.disable_recursion_pending();
     if (entry->is_symlink() || !entry->is_regular_file()) continue;
     const fs::path name = entry->path().lexically_relative(run.path());
     const bool is_capture = entry.depth() == 0 && name.extension().string().starts_with(".pcap");
-    if (is_capture && (target.captures || !target.credentials.empty())) {
+    if (is_capture && (target.captures || stage.has_credentials())) {
       notes.push_back(name.string() + " is not included, because packets may contain secrets.");
     } else if (is_capture) {
       stage.write(name, read_file(*entry));
@@ -135,7 +167,7 @@ void stage_evidence(const RunFolder& run, const PortableTarget& target, BundleSt
 
 void stage_target(const PortableTarget& target, const RunFolder& staged, BundleStage& stage, WrittenBundle& written) {
   if (stage.write("target.yaml", target.yaml))
-    written.notes.emplace_back("Credentials in target.yaml were overwritten with the letter x, in all files.");
+    written.notes.emplace_back("The credentials that ordeal recognized in target.yaml were overwritten.");
   for (const auto& [name, file] : target.files) {
     if (stage.write(name, read_file(file)))
       written.notes.push_back(
@@ -197,11 +229,13 @@ WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
   const PortableTarget target = portable_target(recorded.target_yaml, recorded.build.program, options.extra, paths);
   for (const fs::path& path : {fs::canonical(run.path()), fs::path(recorded.results->folder), staged.path()})
     paths.add_root(path, ".");
-  BundleStage stage(staged.path(), paths, target.credentials);
+  BundleStage stage(staged.path(), paths, bundle_redactor(run, target));
   WrittenBundle written{{}, {}, target.notes, {}};
   stage_evidence(run, target, stage, written.notes);
   stage_target(target, staged, stage, written);
   restage_reports(staged, archive, stage);
+  if (const auto& files = stage.files_with_ambiguous_secrets(); !files.empty())
+    written.notes.push_back(ambiguous_secret_note(files));
   boost::json::array notes;
   for (const std::string& note : written.notes) notes.emplace_back(valid_utf8(note));
   stage.write(bundle_manifest,
@@ -217,9 +251,9 @@ WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
   if (!options.tested_version.empty()) issue.results.build.version = options.tested_version;
   issue.notes = written.notes;
   issue.bundle = archive;
-  written.issue = stage.cleaned(issue_text(issue));
   written.hints = hints_for(issue, run);
-  stage.write("ISSUE.md", written.issue);
+  stage.write("ISSUE.md", issue_text(issue));
+  written.issue = read_file(staged.path() / "ISSUE.md");
   pack_directory(staged.path(), options.archive);
   return written;
 }

@@ -15,7 +15,8 @@ class ReportUpstream : public OrdealRunsOnClusters {
     write_all(
         folder_ / "project/t.yaml",
         "extends: raftd\nbinary: ${here}/server\nlog-alarms: [BUG]\nauth: {bearer: literal-secret}\n"
-        "files: {token.json: '${captured.token}'}\n"
+        "files: {token.json: '${captured.token}', a.conf: password = file-secret}\n"
+        "environment: {DB_PASS: env-secret, URL: 'pg://u:url-secret@db', DB_PASSWORD: dirname}\n"
         "setup: [{when: before-start, at: first, command: [printenv, TOKEN], capture: {token: {matches: '(.+)'}}}]\n"
         "calibration: {startup: 100ms, failover: 500ms, rate: 1000}\n");
     write_all(folder_ / "s.yaml",
@@ -31,20 +32,31 @@ class ReportUpstream : public OrdealRunsOnClusters {
 };
 
 TEST_F(ReportUpstream, ABundleReplaysWithoutItsOriginAndHasNoLocalPathOrSecret) {
-  shell("echo 'echo $TOKEN' >> project/code.sh");
+  write_all(folder_ / "project/code.sh", R"(echo BUG in the log; echo $TOKEN $DB_PASS $URL
+for argument; do shift; case $argument in --pass*) ;; *) set -- "$@" "$argument";; esac; done
+)");
+  shell("echo 'extra-args: [--passphrase=flag-secret, \"--passfile=${here}/password\"]' >> project/t.yaml");
+  write_all(folder_ / "project/password", "changeme\n");
   const Finished run = ordeal({"scenario", "./s.yaml", "--target", "project/t.yaml", "--run-dir", "run", "--compact"});
   ASSERT_EQ(run.exit_code, 1) << run.out << run.err;
+  EXPECT_FALSE(shell("grep -r -e -secret --include '*.log' --include '*.html' run"));
   ordeal({"replay", "run", "--times", "1"});
   const Finished report = ordeal({"report", "run", "--bundle", "--to", "bug.tar.gz"});
   ASSERT_EQ(report.exit_code, 0) << report.err;
   ASSERT_TRUE(
       shell("rm -r project run && tar xf bug.tar.gz && test -s bug/history.jsonl -a -s bug/nodes/n1/stdout.log"));
-  EXPECT_FALSE(shell("grep -r -e captured-secret -e literal-secret -e \"$PWD\" bug"));
+  EXPECT_FALSE(shell("grep -r -e -secret -e changeme -e \"$PWD\" bug"));
   const std::string issue = read_all(folder_ / "bug/ISSUE.md");
   for (const char* part :
        {"BUG in the log", "3. Send the write x = 1 to L. → ok", "failed 1 of 1", "ordeal replay bug.tar.gz"})
     EXPECT_TRUE(contains(issue, part)) << part << " in " << issue;
+  EXPECT_TRUE(contains(report.err, "NOT overwritten where it may mean something else, in: files/1/server."))
+      << report.err;
+  const Finished preview = ordeal({"replay", "bug.tar.gz", "--dry-run"});
+  EXPECT_EQ(preview.exit_code, 0);
   const Finished replay = ordeal({"replay", "bug.tar.gz", "--times", "1"});
+  for (const std::string& text : {preview.out, replay.err})
+    EXPECT_TRUE(contains(text, "setup.command: printenv TOKEN")) << text;
   EXPECT_TRUE(contains(replay.out, "(same as the recorded run)")) << replay.out << replay.err;
   EXPECT_EQ(ordeal({"check", "bug"}).exit_code, 1);
 }

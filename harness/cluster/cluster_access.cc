@@ -28,7 +28,8 @@ ClusterAccess::ClusterAccess(const Target& target, const std::vector<NodeDescrip
     }
   }
   if (tls_.files != TlsFiles()) tls_context();
-  encoded_headers(headers(""));  // a node's command line may contain the password, too
+  // A node's command line may contain these credentials, too.
+  for (const auto& [name, value] : encoded_headers(headers(""))) add_credentials(credentials_of_setting(name, value));
 }
 
 std::shared_ptr<const TlsContext> ClusterAccess::tls_context() const {

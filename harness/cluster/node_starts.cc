@@ -52,8 +52,11 @@ void NodeProcesses::launch_one(Node& node) {
   }
   prepare_node(node, target, variables, !prepared);
   for (std::string& argument : arguments_of(target, variables, joined)) arguments.push_back(std::move(argument));
-  const std::string mark = fmt::format("{}{} at {:.3f} s: {} {}", starting_mark, node.name(), in_seconds(clock_()),
-                                       executable.native(), fmt::join(arguments, " "));
+  arguments.insert(arguments.begin(), executable);
+  // This finds the credentials that the mark must not show.
+  node.start_log.add(describe_start(target, variables, arguments), clock_(), other);
+  const std::string mark =
+      fmt::format("{}{} at {:.3f} s: {}", starting_mark, node.name(), in_seconds(clock_()), fmt::join(arguments, " "));
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);
   const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_));
   os::Command program{.arguments = arguments,
@@ -61,8 +64,6 @@ void NodeProcesses::launch_one(Node& node) {
                       .directory = description.folder / substitute(target.directory, variables),
                       .output = logs[0].get(),
                       .errors = logs[1].get()};
-  program.arguments.insert(program.arguments.begin(), executable);
-  node.start_log.add(describe_start(target, variables, program.arguments), clock_(), other);
   program.environment.emplace(sdk_output_variable, sdk_output_file(description.folder, ++node.starts));
   program.environment[std::string(node_mark)] = description.folder.native();
   if (!description.sandbox.container) add_coverage_environment(description.folder, program.environment);

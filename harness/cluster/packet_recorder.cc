@@ -81,7 +81,7 @@ PacketRecorder::Capture PacketRecorder::finish(std::chrono::nanoseconds from, st
   std::ranges::stable_sort(packets_, {}, &Packet::time);
   for (const auto& [time, bytes] : packets_) {
     put_pcap_fields<std::uint32_t>(capture.pcap, time / second, (time % second).count(), bytes.size(), bytes.size());
-    capture.pcap += redacted(bytes);
+    capture.pcap += without_credentials(bytes, TextSyntax::prose);
   }
   return capture;
 }

@@ -35,8 +35,10 @@ TEST_F(PacketRecorderTest, RedactsSecrets) {
     PacketRecorder recorder(network.nodes());
     add_secret("hunter2");
     testing::listener_in(network.nodes()[1]);
-    os::Descriptor(testing::dial(network.nodes()[0], network.nodes()[1].address)).write_all("token=hunter2;");
-    EXPECT_NE(recorder.finish(0s, std::chrono::nanoseconds::max()).pcap.find("token=*******;"), std::string::npos);
+    os::Descriptor(testing::dial(network.nodes()[0], network.nodes()[1].address))
+        .write_all("hunter2\nX-Api-Key: abc\n");
+    EXPECT_NE(recorder.finish(0s, std::chrono::nanoseconds::max()).pcap.find("*******\nX-Api-Key: ***\n"),
+              std::string::npos);
   });
 }
 

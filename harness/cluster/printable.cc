@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iterator>
 
 #include "checker/formats/text/utf8.h"
@@ -41,6 +42,24 @@ std::string printable(std::string_view bytes, std::size_t at_most) {
 
 std::string printable_answer(std::string_view answer, std::size_t at_most) {
   return printable(answer.substr(0, answer.find_last_not_of("\r\n") + 1), at_most);
+}
+
+std::string without_middle(std::string text, std::size_t limit) {
+  if (text.size() <= limit) return text;
+  text = redacted(text);
+  return fmt::format("{}[... {} bytes omitted ...]{}", text.substr(0, limit / 2), text.size() - limit,
+                     text.substr(text.size() - limit / 2));
+}
+
+std::string printable_lines(std::string_view text) {
+  const std::string clean = redacted(text);  // a secret may span lines
+  std::string result;
+  for (std::string_view rest = clean; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    result += printable_answer(line, line.size()) + (rest.empty() ? "" : "\n");
+  }
+  return result;
 }
 
 }  // namespace ordeal::harness

@@ -15,4 +15,11 @@ std::string printable(std::string_view bytes, std::size_t at_most = 400);
 // The same without the line ends with which most answers of servers and programs close.
 std::string printable_answer(std::string_view answer, std::size_t at_most);
 
+// Replaces the middle of a text of more than `limit` bytes with a note. The end is kept, because a padded value has its
+// digits there. No part of a known secret survives the cut.
+std::string without_middle(std::string text, std::size_t limit);
+
+// Like printable(), but keeps line breaks and does not cut.
+std::string printable_lines(std::string_view text);
+
 }  // namespace ordeal::harness

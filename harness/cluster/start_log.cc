@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <fstream>
-#include <set>
 #include <utility>
 
-#include "harness/cluster/evidence_redaction.h"
 #include "harness/cluster/node_description.h"
+#include "harness/cluster/printable.h"
 #include "harness/cluster/secrets.h"
 #include "harness/cluster/version.h"
 #include "harness/config/shell_word.h"
@@ -26,8 +25,6 @@ std::string quoted_start_argument(const std::string& argument) {
 
 std::vector<fs::path> configuration_paths(const Target& target, const NodeVariables& variables,
                                           const std::vector<std::string>& command) {
-  static const std::set<fs::path> extensions{".cfg",  ".cnf",        ".conf", ".config", ".hcl",  ".ini",
-                                             ".json", ".properties", ".toml", ".xml",    ".yaml", ".yml"};
   const fs::path folder = fs::path(variables.data).parent_path();
   std::vector<fs::path> paths;
   for (const NodeFile& file : target.files) paths.push_back(folder / substitute(file.path, variables));
@@ -37,8 +34,7 @@ std::vector<fs::path> configuration_paths(const Target& target, const NodeVariab
   }
   for (const std::string& argument : command) {
     const fs::path path = folder / substitute(target.directory, variables) / argument.substr(argument.find('=') + 1);
-    if (extensions.contains(path.extension()) && !path.native().starts_with(variables.data + "/"))
-      paths.push_back(path);
+    if (has_configuration_extension(path) && !path.native().starts_with(variables.data + "/")) paths.push_back(path);
   }
   return paths;
 }
@@ -49,8 +45,9 @@ std::string configuration_text(const fs::path& path) {
   if (!file.is_open() || file.size() > read_bytes) return "[unreadable, or larger than 1 MiB]";
   const std::string text = file.read_at(0, file.size());
   if (text.find('\0') != std::string::npos) return "[binary data]";
+  add_credentials(credentials_of_file(path, text));
   // A file that is named like a credential may contain nothing but its value.
-  if (names_credential(path.stem().native()) || path.extension() == ".key") return "******";
+  if (is_credential_file(path)) return "******";
   return printable_lines(without_middle(without_credentials(text), kept_bytes));
 }
 
@@ -68,16 +65,19 @@ NodeStart describe_start(const Target& target, const NodeVariables& variables,
                          const std::vector<std::string>& command) {
   constexpr std::size_t max_files = 16;
   NodeStart start{.node = variables.node};
-  for (const std::string& argument : command)
-    start.command += (start.command.empty() ? "" : " ") + quoted_start_argument(redacted(argument));
-  start.command = without_credentials(start.command);
-  for (const auto& [name, value] : environment_of(target, variables))
-    start.environment[name] = names_credential(name) ? "******" : without_credentials(value);
+  const auto environment = environment_of(target, variables);
+  add_credentials(credentials_of_command(command));
+  for (const auto& [name, value] : environment) add_credentials(credentials_of_setting(name, value));
   for (const fs::path& path : configuration_paths(target, variables, command)) {
     std::error_code missing;
     if (start.files.size() < max_files && fs::is_regular_file(path, missing))
       start.files[path.lexically_normal()] = configuration_text(path);
   }
+  for (const std::string& argument : command)
+    start.command += (start.command.empty() ? "" : " ") + quoted_start_argument(redacted(argument));
+  start.command = without_credentials(start.command);
+  for (const auto& [name, value] : environment)
+    start.environment[name] = without_credentials(name + "=" + value).substr(name.size() + 1);
   return start;
 }
 

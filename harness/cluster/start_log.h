@@ -15,7 +15,8 @@ namespace ordeal::harness {
 inline constexpr const char* starts_file = "starts.jsonl";
 
 // Reads the configuration files as they are now: those that the target writes or mounts, and those that `command` names
-// and that have a typical extension. Sets neither time nor version. Any thread.
+// and that have a typical extension. Adds the credentials that it finds to the secrets of the process. Sets neither
+// time nor version. Any thread.
 NodeStart describe_start(const Target& target, const NodeVariables& variables, const std::vector<std::string>& command);
 
 // One thread at a time.

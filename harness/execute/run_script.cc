@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/cluster/secrets.h"
 #include "harness/config/pace.h"
 #include "harness/execute/cluster_clients.h"
 #include "harness/execute/executor.h"
@@ -308,6 +309,7 @@ ScriptRun run_script(RunRequest request) {
   if (plan.hosts.empty() && !simulates) require_mechanisms(setup.mechanisms);  // each host checks its own
   RunOrigin origin = origin_of(with_setup(request.target, plan, setup), request.binary, request.repeat_command);
   const SimulationInput input = simulates ? simulation_input(request, origin) : SimulationInput();
+  add_credentials(credentials_of_document(parse_document(request.target_yaml, "target.yaml")));
   const Hosts hosts = connect_hosts(plan, request.target_yaml, setup);
   const RunFolder folder = new_run_folder(request.directory, request.store, plan, request.target_yaml);
   for (const auto& [name, text] : request.sources) write_file(folder.path() / name, text);

@@ -5,7 +5,8 @@
 #include <algorithm>
 #include <fstream>
 
-#include "harness/cluster/evidence_redaction.h"
+#include "harness/cluster/printable.h"
+#include "harness/cluster/secrets.h"
 #include "harness/report/model/evidence_json.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
@@ -54,7 +55,7 @@ void save_exchanges(const std::filesystem::path& run, const Results& results, Ex
     for (Exchange& exchange : operation.exchanges) {
       exchange.request = printable_lines(without_credentials(exchange.request));
       exchange.trace = printable_lines(without_credentials(exchange.trace));
-      exchange.response = printable_lines(without_credentials(exchange.response, /*is_prose=*/true));
+      exchange.response = printable_lines(without_credentials(exchange.response, TextSyntax::prose));
     }
     lines += to_json_line(operation);
   }

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/cluster/evidence_redaction.h"
+#include "harness/cluster/printable.h"
 
 namespace ordeal::harness {
 namespace {
