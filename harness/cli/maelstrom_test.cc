@@ -39,6 +39,14 @@ TEST_F(MaelstromNodes, ThatDoNotReplicateFailBothWorkloads) {
   }
 }
 
+TEST_F(MaelstromNodes, MayRejectRequestsInsteadOfForwardingThemIfOneNodeServes) {
+  const Finished followers = short_run(variant("lin-kv", "environment: {BEHAVIOR: rejects}"));
+  EXPECT_EQ(followers.exit_code, 0) << followers.out << followers.err;
+  const Finished all =
+      short_run(with(variant("lin-kv", "environment: {BEHAVIOR: leaderless}"), {"--set=recovery.within=1s"}));
+  EXPECT_TRUE(all.exit_code == 1 || (all.exit_code == 2 && contains(all.out, "overloaded"))) << all.out << all.err;
+}
+
 TEST_F(MaelstromNodes, ThatLogToStandardOutputFailWithAHint) {
   const Finished run = short_run(variant("lin-kv", "environment: {BEHAVIOR: chatty}"));
   EXPECT_EQ(run.exit_code, 1);

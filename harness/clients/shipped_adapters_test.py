@@ -152,7 +152,7 @@ def maelstrom(behavior: str) -> Iterator[Callable[[dict[str, Any]], str]]:
     """Starts the tests' node behind its bridge, and yields a function that does one call."""
     address = f"127.77.{os.getpid() // 256 % 256}.{os.getpid() % 256}"
     program = Path(__file__).resolve().parents[1] / "cli/testdata/maelstrom_node.py"
-    with (subprocess.Popen([sys.executable, ADAPTERS / "maelstrom_bridge.py", "n1", f"n1={address}", program],
+    with (subprocess.Popen([sys.executable, ADAPTERS / "maelstrom_bridge.py", "n0", f"n0={address}", program],
                            env={"BEHAVIOR": behavior}, stdout=subprocess.PIPE) as node,
           subprocess.Popen([sys.executable, ADAPTERS / "maelstrom.py", "lin-kv"], stdin=subprocess.PIPE,
                            stdout=subprocess.PIPE, text=True) as adapter):
@@ -174,7 +174,7 @@ class Maelstrom(unittest.TestCase):
     def test_only_definite_errors_are_failures(self) -> None:
         with maelstrom("errors") as perform:
             for call, code, expected in [(WRITE, 0, "info timeout"),
-                                         (WRITE, 11, "fail temporarily-unavailable"),
+                                         (WRITE, 11, "fail not-leader"),
                                          (WRITE, 13, "info crash"),
                                          (WRITE, 14, "fail abort"),
                                          (WRITE, 1001, "info error-1001"),

@@ -2,7 +2,8 @@
 """A Maelstrom node for tests. The first node holds all data, and the others forward requests to it unchanged.
 
 $BEHAVIOR selects a variant: `alone` serves everything locally, `service` forwards to lin-kv, `chatty` logs to standard
-output, and `errors` replies with the key as the error code.
+output, and `errors` replies with the key as the error code. With `rejects`, the other nodes reply with error 11 instead
+of forwarding, and with `leaderless` all nodes do.
 """
 import json
 import os
@@ -41,7 +42,7 @@ def apply(request: dict[str, Any]) -> dict[str, Any]:
 
 init = json.loads(input())
 me = init["body"]["node_id"]
-owner = me if BEHAVIOR == "alone" else "lin-kv" if BEHAVIOR == "service" else init["body"]["node_ids"][0]
+owner = me if BEHAVIOR == "alone" else "lin-kv" if BEHAVIOR == "service" else "n0"
 if BEHAVIOR == "chatty":
     print("starting up")
 if BEHAVIOR == "service":
@@ -50,7 +51,10 @@ if BEHAVIOR == "service":
 send(me, init["src"], {"type": "init_ok", "in_reply_to": init["body"]["msg_id"]})
 for message in map(json.loads, sys.stdin):
     body = message["body"]
-    if me == owner:
+    assert isinstance(message["id"], int) and message["dest"] == me
+    if BEHAVIOR == "leaderless" or BEHAVIOR == "rejects" and me != owner:
+        send(me, message["src"], {"type": "error", "code": 11, "in_reply_to": body["msg_id"]})
+    elif me == owner:
         send(me, message["src"], {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **apply(body)})
     else:
         send(message["src"], owner, body)
