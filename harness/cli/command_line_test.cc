@@ -67,6 +67,23 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
   }
 }
 
+TEST_F(OrdealRuns, AcceptFlagsWithListsBeforeAndAfterThePlan) {
+  for (const Words& arguments : {Words{"--set", "nodes=7", "short.yaml", "--target", "raftd"},
+                                 Words{"short.yaml", "--set", "rate=5", "nodes=7"}}) {
+    EXPECT_TRUE(contains(ordeal(with({"plan", "check"}, arguments)).out, "nodes: 7")) << arguments.front();
+  }
+  EXPECT_TRUE(contains(ordeal({"compare", "--seeds", "1,2", "short.yaml", "--targets", "rafd"}).err, "mean raftd?"));
+}
+
+TEST_F(OrdealRuns, WarnIfTheWorkingDirectoryHidesTheTargetBesideAPlan) {
+  fs::create_directory(folder_ / "project");
+  write_all(folder_ / "project/plan.yaml", "{name: beside, target: ./mine.yaml}");
+  write_all(folder_ / "project/mine.yaml", "{extends: raftd, name: mine}");
+  EXPECT_FALSE(contains(ordeal({"plan", "check", "project/plan.yaml"}).err, "warning"));
+  write_all(folder_ / "mine.yaml", "{extends: raftd, name: other}");
+  EXPECT_TRUE(contains(ordeal({"plan", "check", "project/plan.yaml"}).err, "not project/mine.yaml"));
+}
+
 TEST_F(OrdealRuns, SayThatJobsAreSubmittedWhereSlurmIs) {
   const Finished none = ordeal({"campaign", "general", "--engine", "slurm", "--shards", "2"},
                                [] { return ::setenv("PATH", "/nowhere", 1) == 0; });

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -90,7 +91,16 @@ class HelpFormatter : public CLI::Formatter {
   }
 };
 
-int parse_and_run(int argc, char** argv) {
+void limit_flags_to_one_argument(CLI::App& app) {
+  for (CLI::Option* option : app.get_options()) {
+    if (!option->get_positional()) option->allow_extra_args(false);
+  }
+  for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; })) limit_flags_to_one_argument(*command);
+}
+
+// A flag with a list takes all arguments up to the next flag, as in `run PLAN --set a=1 b=2`. In `run --set a=1 PLAN
+// --seed 7` that includes the plan. So after an error, a second attempt gives each flag only one argument.
+int parse_and_run(int argc, char** argv, const std::optional<std::string>& first_error = std::nullopt) {
   CLI::App app("Inject faults into a cluster of real processes and check its consistency guarantees", "ordeal");
   app.footer(
       "Example: ordeal run quickstart --seed 7\n\n"
@@ -103,6 +113,7 @@ int parse_and_run(int argc, char** argv) {
     CLI::App* command = app.add_subcommand(subcommand.name, subcommand.summary);
     actions.emplace_back(command, subcommand.declare(*command));
   }
+  if (first_error) limit_flags_to_one_argument(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& asked) {  // --help, --version
@@ -110,7 +121,10 @@ int parse_and_run(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     const std::string_view said = error.what();
     const char* const more = said.ends_with('?') ? "" : "; run with --help for usage";
-    throw ConfigError(unknown_word(app).value_or(fmt::format("{}{}", said, more)));
+    const std::string message = unknown_word(app).value_or(fmt::format("{}{}", said, more));
+    if (!first_error) return parse_and_run(argc, argv, message);
+    // Arguments that only the second attempt leaves over belong to a list, so they are not the mistake.
+    throw ConfigError(app.remaining_size(true) > 0 ? *first_error : message);
   }
   for (const auto& [command, action] : actions) {
     if (command->parsed()) return action();

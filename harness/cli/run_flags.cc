@@ -91,6 +91,10 @@ std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& t
 void add_set(CLI::App& app, std::vector<std::string>& overrides, const std::string& help) {
   app.add_option("--set", overrides, help)
       ->type_name("PATH=VALUE")
+      ->check([](const std::string& text) -> std::string {
+        if (text.find('=') != std::string::npos) return "";
+        return fmt::format("`{}` has no value; expected PATH=VALUE, such as nodes=3", text);
+      })
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
 }

@@ -275,7 +275,7 @@ std::vector<NodeFile> files_of(const Setting& setting) {
       const Section section(value, {"text", "each-start"});
       file.text = template_of(section.require("text", "specify the file's contents"), of_node);
       if (const auto each = section.find("each-start")) file.each_start = truth_of(*each);
-    } else {
+    } else if (!is_the_word(value, "")) {
       file.text = template_of(value, of_node);
     }
     files.push_back(std::move(file));

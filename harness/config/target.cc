@@ -45,7 +45,8 @@ std::map<std::string, std::string> read_environment(const Setting& setting) {
           entry.place, setting.path,
           fmt::format("invalid environment variable name \"{}\"; use a name such as JAVA_HOME", quotable(entry.key)));
     }
-    environment[entry.key] = template_of(setting_of(setting, entry), of_node);
+    const Setting value = setting_of(setting, entry);
+    environment[entry.key] = is_the_word(value, "") ? "" : template_of(value, of_node);
   }
   return environment;
 }
@@ -111,13 +112,14 @@ std::vector<std::string> adapter_command_of(const Setting& setting) {
   std::vector<std::string> command;
   for (const Setting& item : items_of(setting, "[python3, \"${here}/adapters/redis.py\"]")) {
     const std::string here = std::filesystem::absolute(item.node.place.origin).parent_path().string();
-    std::string word = boost::replace_all_copy(text_of(item), "${here}", here);
-    if (word.find("${") != std::string::npos) {
+    const bool is_empty_argument = !command.empty() && is_the_word(item, "");
+    const std::string word = is_empty_argument ? "" : boost::replace_all_copy(text_of(item), "${here}", here);
+    if (boost::replace_all_copy(word, "${$}", " ").find("${") != std::string::npos) {
       refuse(item, fmt::format("{} uses a variable other than ${{here}}; one adapter process serves all nodes, and "
                                "each request names its node",
                                described(item)));
     }
-    command.push_back(std::move(word));
+    command.push_back(boost::replace_all_copy(word, "${$}", "$"));
   }
   return command;
 }

@@ -134,6 +134,7 @@ TEST(Substitute, ReplacesEveryVariable) {
       {"http://${ip}:80/", "http://10.77.0.2:80/"},
       {"--data=${data} --cluster=${members}", "--data=/data --cluster=1=a,2=b"},
       {"${binary}", "/bin/raftd"},
+      {"${$}{ip} $${id}", "${ip} $2"},
       {"$HOME $ {ip} $", "$HOME $ {ip} $"},
   };
   for (const auto& [text, expected] : cases) EXPECT_EQ(substitute(text, variables), expected);
@@ -249,6 +250,19 @@ TEST_F(TargetFiles, AreRefusedWithThePlaceOfWhatIsWrong) {
 TEST(Substitute, DoesNotReplaceWhatAValueSays) {
   EXPECT_EQ(substitute("${node}", {.node = "${ip}", .id = 1, .ip = "x", .data = "", .members = "", .binary = ""}),
             "${ip}");
+}
+
+TEST_F(TargetFiles, MayContainEmptyValuesAndLiteralDollarSigns) {
+  const Target target = load_target(write("t.yaml",
+                                          "{extends: raftd, binary: 'a${$}', environment: {E: ''}, files: "
+                                          "{'${data}/a': '', '${data}/b': '${$}{here}'}}"),
+                                    ORDEAL_CONFIGS);
+  EXPECT_EQ(target.binary, "a$");
+  EXPECT_EQ(target.environment.at("E"), "");
+  EXPECT_EQ(target.files.at(0).text, "");
+  EXPECT_EQ(substitute(target.files.at(1).text, NodeVariables()), "${here}");
+  EXPECT_THAT(refusal(write("t.yaml", "{extends: raftd, files: {'${data}/a': '${log.dir}'}}")),
+              HasSubstr("write ${$}"));
 }
 
 }  // namespace

@@ -170,6 +170,7 @@ std::optional<std::string> find_captured(std::string_view name, const NodeVariab
 std::string template_of(const Setting& setting, const Allowed& allowed) {
   std::string text = with_current_variables(text_of(setting));
   const auto check = [&](std::string_view name) {
+    if (name == "$") return "";
     // with_qualified_captures() has checked the name, but not a suffix such as :base64, which only clients support.
     if (allowed.captured && name.starts_with(captured_prefix) && name.find(':') == name.npos) return "";
     const std::optional<NodeList> list = allowed.lists ? node_list_in(name) : std::nullopt;
@@ -177,13 +178,16 @@ std::string template_of(const Setting& setting, const Allowed& allowed) {
     if (!list && std::ranges::find(allowed.names, with_port_as_ip(name)) == allowed.names.end()) {
       const std::string cure = allowed.names.empty() ? "this value is shared by all nodes and cannot use variables"
                                                      : suggestion(name, allowed.names);
-      refuse(setting, fmt::format("unknown variable ${{{}}}; {}", quotable(name), cure));
+      const bool is_file_or_script = setting.path.starts_with("files") || text.find(' ') < text.find("${");
+      refuse(setting, fmt::format("unknown variable ${{{}}}{}; {}", quotable(name),
+                                  is_file_or_script ? " (write ${$} for a literal dollar sign)" : "", cure));
     }
     return "";
   };
   replace_variables(text, "${", check, [&] {
     refuse(setting, fmt::format("unclosed variable in {}; add the closing brace, as in ${{node}}", described(setting)));
   });
+  if (&allowed == &of_no_node) return substitute(text, NodeVariables());  // nothing substitutes such a value later
   return text;
 }
 
@@ -198,6 +202,7 @@ std::vector<std::string> words_of(const Setting& setting, std::string_view examp
 
 std::string substitute(std::string_view text, const NodeVariables& variables, const MemberVariables& member) {
   const auto value = [&](std::string_view name) -> std::string {
+    if (name == "$") return "$";
     if (name == "node" || name == "host") return variables.node;
     if (name == "id") return std::to_string(variables.id);
     if (name == "ip") return variables.ip;

@@ -1,8 +1,11 @@
 #include "harness/run/verdict/find_suspects.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 
+#include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/report/diagnosis/guesses.h"
 #include "harness/report/diagnosis/replica_facts.h"
@@ -127,7 +130,12 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
                                        int nodes) {
   if (results.fingerprint.empty()) return {};
   const std::filesystem::path file = folder.experiments();
-  const Experiments experiments = exists(file) ? experiments_from_json(read_file(file), file.string()) : Experiments();
+  Experiments experiments;
+  try {
+    if (exists(file)) experiments = experiments_from_json(read_file(file), file.string());
+  } catch (const ConfigError& damage) {
+    fmt::print(stderr, "ordeal: warning: {}\n", damage.what());  // the verdict does not depend on the file
+  }
   const std::vector<std::string> voters = node_names(nodes);
   return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
 }

@@ -13,7 +13,7 @@
 namespace ordeal::harness {
 
 // Sentences that each begin with "Experiment: ", "Guess: " or "Observed: ". `results` has its fingerprint, and the
-// cluster began with `nodes` voters. Reads the history twice if the run has failed. Throws ConfigError if
+// cluster began with `nodes` voters. Reads the history twice if the run has failed. Prints a warning if
 // experiments.json is invalid.
 std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
                                        int nodes);
