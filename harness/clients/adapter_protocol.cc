@@ -44,20 +44,12 @@ std::optional<std::int64_t> number_of(const json::value& value) {
   return std::nullopt;
 }
 
-// A text that is a decimal number becomes a number, since many systems store only texts.
-Value answered_value(const json::value& value) {
-  if (value.is_null()) return checker::Nil{};
-  if (const auto number = number_of(value)) return *number;
-  if (!value.is_string()) return json::serialize(value);
-  return history_value(value.get_string());
-}
-
 // For the answer to a drain, or the lists of a watch; nullopt: it is no list.
 std::optional<List> history_list(const json::value& value) {
   if (!value.is_array()) return std::nullopt;
   List list;
   for (const json::value& one : value.get_array()) {
-    list.push_back(one.is_array() ? Value(*history_list(one)) : answered_value(one));
+    list.push_back(one.is_array() ? Value(*history_list(one)) : history_value_of_json(one));
   }
   return list;
 }
@@ -73,7 +65,7 @@ std::optional<List> accesses_in(const json::value& value) {
     }
     const std::optional<List> elements = history_list((*access)[2]);
     accesses.push_back(List{std::string((*access)[0].get_string()), std::string((*access)[1].get_string()),
-                            elements ? Value(*elements) : answered_value((*access)[2])});
+                            elements ? Value(*elements) : history_value_of_json((*access)[2])});
   }
   return accesses;
 }
@@ -156,7 +148,7 @@ std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
   if (word != "ok" && word != "fail" && word != "info") return "\"type\" must be ok, fail or info";
   answer.type = *checker::event_type_named(word);
   if (const json::value* value = object->if_contains("value")) {
-    answer.value = answered_value(*value);
+    answer.value = history_value_of_json(*value);
     answer.accesses = accesses_in(*value);
     answer.list = history_list(*value);
   }

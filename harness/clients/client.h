@@ -54,6 +54,9 @@ class Client {
   // After a fail `not_leader`: what the node said about the leader, in its own words. Empty: nothing.
   virtual std::string leader_hint() const { return ""; }
 
+  // Announces that the next operation follows a redirect, whose leader_hint() was `hint`.
+  virtual void redirected_by(const std::string& /*hint*/) {}
+
   // After a successful read.
   virtual Revisions revisions() const { return {}; }
 };

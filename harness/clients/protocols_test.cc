@@ -100,6 +100,7 @@ TEST(StreamClients, RecordAFailedWriteOnlyIfThatIsCertain) {
   } cases[] = {
       {resp, get_k, "$2\r\n41\r\n", "ok 41"},
       {resp, get_k, "$-1\r\n", "ok nil"},
+      {resp, get_k, "$0\r\n\r\n", "ok \"\""},
       {resp, get_k, "-LOADING\r\n", "fail resp-error"},
       {resp, put_k, "+OK\r\n", "ok 7"},
       {resp, put_k, "$-1\r\n", "info resp-nil"},
@@ -147,6 +148,16 @@ TEST(StreamClients, FollowARedirectToAnAddressOrANodeNumber) {
   }
 }
 
+TEST(RespClient, SendsAskingBeforeItFollowsAnAskRedirect) {
+  const std::size_t asking = encode_resp({"ASKING"}).size();
+  ScriptedServer n2({{ReceiveBytes{asking}, SendBytes{"+OK\r\n"}, ReceiveBytes{asking + 1}, SendBytes{":41\r\n"}}});
+  ScriptedServer n1({replies("-ASK 7 " + n2.address() + "\r\n")});
+  ClientOptions options = resp_client(n1.address());
+  options.client.guide =
+      std::make_shared<ClusterGuide>(ClusterGuide{.nodes = {{"n1", n1.address()}, {"n2", n2.address()}}});
+  EXPECT_EQ(result_of(Asker(options).ask(get_k)), "ok 41");
+}
+
 TEST(LineClient, ComparesByVersionWithMappedKeysAndResponsesOfSeveralLines) {
   ScriptedServer server({replies("hello\nVALUE 7 @5\nEND\n"), replies("hello\nOK\nEND\n")});
   ClientOptions options = line_client(server.address(), "until: 'END\\n'\nreconnect: true\nkeys: alphanumeric");
@@ -187,6 +198,15 @@ TEST(CommandClient, ClassifiesByExitStatusAndOutput) {
   Asker client(shell_client());
   EXPECT_EQ(result_of(client.ask({"write", "sleep 1000", 7}, brief_timeout)), "info timeout");
   for (const auto& [operation, result] : cases) EXPECT_EQ(result_of(client.ask(operation)), result) << operation.key;
+}
+
+TEST(CommandClient, PassesEmptyArgumentsAndLiteralDollarSigns) {
+  Asker client(client_with(Protocol::cli, R"(
+read: {command: [sh, -c, 'echo ${$}{#}', "${key}", "", ""], value: text}
+write: {command: [echo, "${key}", "${value}"]}
+)",
+                           "127.0.0.1:1"));
+  EXPECT_EQ(result_of(client.ask(get_k)), "ok 2");
 }
 
 TEST(CommandClient, DoesNotBlameTheTargetForAMissingProgram) {

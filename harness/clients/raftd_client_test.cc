@@ -83,7 +83,7 @@ std::vector<FailureCase> failure_cases() {
       {"indefinite 504", answers(504, R"({"code":"timeout","message":"m","definite":false})"), undecided("timeout")},
       {"500 that is not JSON", answers(500, "<html>oops</html>"), undecided("http-500")},
       {"500 whose definite is no bool", answers(500, R"({"code":"c","definite":"true"})"), undecided("c")},
-      {"an interim answer only", {request, SendBytes{"HTTP/1.1 100 Continue\r\n\r\n"}}, undecided("http-100")},
+      {"an interim answer only", {request, SendBytes{"HTTP/1.1 100 Continue\r\n\r\n"}, Close{}}, undecided("closed")},
   };
 }
 
@@ -106,7 +106,7 @@ TEST(RaftdClient, SendsWhatTheContractSays) {
   asker.ask({"write", "x", -7});
   asker.ask({"cas", "x", List{Nil{}, std::numeric_limits<std::int64_t>::max()}});
   asker.ask(read_x, hasty);
-  std::string host = "Host: " + server.address() + "\r\n";
+  std::string host = "Host: " + server.address() + "\r\nAccept-Encoding: identity\r\n";
   std::vector<std::string> expected{
       "GET /kv/a%20b%2F%C3%BC?read=local HTTP/1.1\r\n" + host + "\r\n",
       "PUT /kv/x HTTP/1.1\r\n" + host +

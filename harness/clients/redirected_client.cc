@@ -110,11 +110,13 @@ boost::asio::awaitable<Outcome> RedirectedClient::request(const workloads::Opera
   Outcome outcome = co_await client->invoke(operation, timeout);
   report(*client, operation, outcome);
   for (int i = 0; i < most_redirections && outcome.error == not_leader; ++i) {
-    const NodePlace* next = leader_by(client->leader_hint(), asked_);
+    const std::string hint = client->leader_hint();
+    const NodePlace* next = leader_by(hint, asked_);
     const std::chrono::nanoseconds left = end - std::chrono::steady_clock::now();
     if (next == nullptr || left.count() <= 0) break;
     asked_ = next->node;
     client = &client_of(*next);
+    client->redirected_by(hint);
     outcome = co_await client->invoke(operation, left);
     report(*client, operation, outcome);
   }

@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <boost/json/value.hpp>
 #include <cctype>
+#include <filesystem>
 #include <utility>
 
 #include "harness/clients/classify.h"
 #include "harness/clients/client.h"
+#include "harness/clients/redirected_client.h"
 #include "harness/clients/wire_value.h"
 #include "harness/cluster/json_field.h"
 #include "harness/config/protocol.h"
@@ -64,23 +66,33 @@ std::string_view without_blanks_around(std::string_view text) {
   return begin == std::string_view::npos ? "" : text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
 }
 
-std::optional<Value> value_of(std::string_view text, bool base64) {
+Value value_of(std::string_view text, bool base64) {
   if (!base64) return history_value(text);
   const std::optional<std::string> bytes = from_base64(text);
-  return bytes ? std::optional(history_value(*bytes)) : std::nullopt;
+  return bytes ? history_value(*bytes) : history_value(fmt::format("{} (not base64)", text));
+}
+
+// No client writes an empty value, so it is corrupt, unless the target has no other way to report a missing key. A
+// command may have printed an error to standard error instead, and HTTP 202 announces a later result.
+std::optional<Value> value_of_empty_body(Protocol protocol, int status, const OperationTemplate& request) {
+  if (protocol != Protocol::resp && (protocol != Protocol::http || status != 200)) return std::nullopt;
+  if (std::ranges::count(request.answers, Meaning::absent, &ResponseRule::is) == 0) return Value();
+  return Value(std::string());
 }
 
 // nullopt: there is no valid value.
-std::optional<Value> value_in(const std::string& answer, const json::value& body, const OperationTemplate& request) {
+std::optional<Value> value_in(Protocol protocol, const HttpAnswer& answer, const json::value& body,
+                              const OperationTemplate& request) {
   if (request.value.pointer.empty()) {
-    const std::string found = text_at(answer, request.value).value_or("");
+    const std::string found = text_at(answer.body, request.value).value_or("");
     const std::string_view text = without_blanks_around(found);
-    return text.empty() ? std::nullopt : value_of(text, request.base64);
+    if (!text.empty()) return value_of(text, request.base64);
+    return request.value.pattern.empty() ? value_of_empty_body(protocol, answer.status, request) : std::nullopt;
   }
   const json::value* value = at_pointer(body, request.value.pointer);
   if (value == nullptr) return std::nullopt;
   if (value->is_string()) return value_of(std::string_view(value->get_string()), request.base64);
-  if (value->is_int64() && !request.base64) return value->get_int64();
+  if (value->is_number() && !request.base64) return history_value_of_json(*value);
   return std::nullopt;
 }
 
@@ -122,7 +134,7 @@ Outcome template_outcome(Protocol protocol, const Operation& operation, const Op
                          const HttpAnswer& answer) {
   if (answer.reach != Reach::answered) return classify_response(operation, answer, std::nullopt);
   const json::value body = json_or_null(answer.body);
-  std::optional<Value> result = operation.f == "read" ? value_in(answer.body, body, request) : operation.value;
+  std::optional<Value> result = operation.f == "read" ? value_in(protocol, answer, body, request) : operation.value;
   if (const ResponseRule* rule = matching_rule(request, answer, body)) {
     return outcome_by_rule(protocol, *rule, operation, answer, std::move(result));
   }
@@ -131,6 +143,27 @@ Outcome template_outcome(Protocol protocol, const Operation& operation, const Op
   if (std::ranges::count(request.answers, Meaning::ok, &ResponseRule::is) > 0) result.reset();
   const ResponseRule by_status{.is = is_success(protocol, answer.status) ? Meaning::ok : Meaning::info};
   return outcome_by_rule(protocol, by_status, operation, answer, std::move(result));
+}
+
+std::optional<std::string> local_redirect(const OperationTemplate& request, const HttpAnswer& answer,
+                                          const ClientOptions& client, const std::string& target) {
+  if (answer.location.empty() || (!is_redirection(answer) && answer.status != 303)) return std::nullopt;
+  if (matching_rule(request, answer, json_or_null(answer.body)) != nullptr) return std::nullopt;
+  static const re2::RE2 reference(R"((?:(?i:https?:)?//([^/?#]*))?([^?#\s]*)([^#\s]*)(?:#.*)?)");
+  std::string host, path, query;
+  if (!re2::RE2::FullMatch(answer.location, reference, &host, &path, &query)) return std::nullopt;
+  const std::string port = client.address.substr(client.address.rfind(':'));
+  if (!host.empty()) {
+    if (host.find(':') == std::string::npos && (port == ":80" || port == ":443")) host += port;
+    if (path.empty() || (host != client.address && host != client.node + port)) return std::nullopt;
+  } else if (!path.starts_with('/')) {
+    // Some servers name the leader without a scheme, as in "10.77.0.2:8100/x" or "n2", which is not meant as a path.
+    if (client.client.guide && node_named_in(path, client.client.guide->nodes, "") != nullptr) return std::nullopt;
+    const std::filesystem::path base = target.substr(0, target.find('?'));
+    path = path.empty() ? base.string() : (base.parent_path() / path).lexically_normal().string();
+  }
+  if (path + query == target) return std::nullopt;  // a node that is about to lead may name itself
+  return path + query;
 }
 
 std::string leader_hint_in(const OperationTemplate& request, const HttpAnswer& answer) {

@@ -2,7 +2,7 @@
 //
 // The first rule that matches decides. If none does:
 //
-//   a successful status, and no rule says ok     ok; for a read only if the value is a string or an integer
+//   a successful status, and no rule says ok     ok; for a read only if the value is a string or a number
 //   a successful status, but a rule says ok      "bad-answer": info for a change, fail for a read
 //   HTTP 301, 302, 307 or 308 with a Location    fail "not-leader" (redirected_client.h)
 //   any other status                             info for a change, fail for a read, named like "http-503"
@@ -21,6 +21,10 @@ namespace ordeal::harness {
 // For a read, write or cas of one key.
 Outcome template_outcome(Protocol protocol, const workloads::Operation& operation, const OperationTemplate& request,
                          const HttpAnswer& answer);
+
+// The new path and query, if no rule matches and the response redirects the request for `target` within the node.
+std::optional<std::string> local_redirect(const OperationTemplate& request, const HttpAnswer& answer,
+                                          const ClientOptions& client, const std::string& target);
 
 // The part of a not-leader response that may name the leader. A node's number becomes its name.
 std::string leader_hint_in(const OperationTemplate& request, const HttpAnswer& answer);

@@ -106,11 +106,13 @@ std::string request_text(const ClientOptions& options, const ProtocolRequest& re
 struct TemplatedClient::Values {
   const ClientOptions& options;
   std::string key{}, value{}, expected{}, version{};
+  bool follows_ask = false;
 
   // `name` is one of those that templates_section.cc allows.
   std::string of(std::string_view name) const {
     constexpr std::string_view encoded = ":base64";
     if (name.ends_with(encoded)) return to_base64(of(name.substr(0, name.size() - encoded.size())));
+    if (name == "$") return "$";
     if (name == "key") return key;
     if (name == "value") return value;
     if (name == "expected") return expected;
@@ -163,12 +165,17 @@ struct TemplatedClient::Values {
 };
 
 TemplatedClient::TemplatedClient(const ClientOptions& options, boost::asio::io_context& io)
-    : options_(options), connection_(connection_for(options, io.get_executor())) {
+    : options_(options), connection_(connection_for(options, io.get_executor())), executor_(io.get_executor()) {
   assert(templates_.reads.contains(options.read_mode));
+}
+
+void TemplatedClient::redirected_by(const std::string& hint) {
+  follows_ask_ = templates_.protocol == Protocol::resp && hint.starts_with("ASK ");
 }
 
 boost::asio::awaitable<Outcome> TemplatedClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   Values values{.options = options_, .key = mapped_key(operation.key, templates_.keys)};
+  values.follows_ask = std::exchange(follows_ask_, false);
   const OperationTemplate* chosen = &templates_.write;
   if (operation.f == "read") {
     chosen = &templates_.reads.at(options_.read_mode);
@@ -209,12 +216,24 @@ boost::asio::awaitable<Outcome> TemplatedClient::cas_of_version(const Operation&
 
 boost::asio::awaitable<Outcome> TemplatedClient::send(const Operation& operation, const OperationTemplate& request,
                                                       const Values& values, std::chrono::nanoseconds timeout) {
-  const ProtocolRequest filled = values.fill(request);
-  const auto sent = unix_now();
-  response_ = co_await connection_->exchange(filled, timeout);
-  if (options_.trace) {
-    options_.trace({options_.node, sent, unix_now(), request_text(options_, filled),
-                    response_text(templates_.protocol, response_)});
+  constexpr int most_local_redirects = 5;
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  ProtocolRequest filled = values.fill(request);
+  for (int redirects = 0;; ++redirects) {
+    const auto sent = unix_now();
+    response_ = co_await exchange(filled, values.follows_ask, deadline);
+    if (options_.trace) {
+      options_.trace({options_.node, sent, unix_now(), request_text(options_, filled),
+                      response_text(templates_.protocol, response_)});
+    }
+    std::optional<std::string> moved = local_redirect(request, response_, options_, filled.message.target);
+    if (!moved) break;
+    // Web frameworks respond with these two after they have made a change, so repeating it could apply it twice.
+    if (operation.f != "read" && (response_.status == 302 || response_.status == 303)) {
+      co_return classify_response(operation, response_, std::nullopt);
+    }
+    if (redirects == most_local_redirects) co_return Outcome{EventType::fail, operation.value, "redirect-loop"};
+    filled.message.target = std::move(*moved);
   }
   Outcome outcome = values.outcome_of(operation, request, response_);
   if (outcome.error == not_leader) {
@@ -223,6 +242,24 @@ boost::asio::awaitable<Outcome> TemplatedClient::send(const Operation& operation
     connection_->resynchronize();
   }
   co_return outcome;
+}
+
+boost::asio::awaitable<HttpAnswer> TemplatedClient::exchange(const ProtocolRequest& request, bool follows_ask,
+                                                             std::chrono::steady_clock::time_point deadline) {
+  ProtocolConnection* connection = connection_.get();
+  if (follows_ask) {
+    if (!ask_connection_)
+      ask_connection_ = resp_connection(options_.address, executor_, connection_options(options_).tls);
+    connection = ask_connection_.get();
+    ProtocolRequest asking;
+    asking.arguments.emplace_back("ASKING");
+    HttpAnswer response = co_await connection->exchange(asking, deadline - std::chrono::steady_clock::now());
+    if (response.reach != Reach::answered) {
+      response.reach = Reach::unsent;
+      co_return response;
+    }
+  }
+  co_return co_await connection->exchange(request, deadline - std::chrono::steady_clock::now());
 }
 
 }  // namespace ordeal::harness

@@ -27,6 +27,7 @@ class TemplatedClient final : public KeyValueClient {
   TemplatedClient(const ClientOptions& options, boost::asio::io_context& io);
 
   std::string leader_hint() const override { return leader_hint_; }
+  void redirected_by(const std::string& hint) override;
 
  private:
   struct Values;
@@ -37,11 +38,16 @@ class TemplatedClient final : public KeyValueClient {
                                                  std::chrono::nanoseconds timeout);
   boost::asio::awaitable<Outcome> send(const workloads::Operation& operation, const OperationTemplate& request,
                                        const Values& values, std::chrono::nanoseconds timeout);
+  boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request, bool follows_ask,
+                                              std::chrono::steady_clock::time_point deadline);
 
   const ClientOptions options_;
   const ClientTemplates& templates_ = options_.client.templates;
   const std::unique_ptr<ProtocolConnection> connection_;
-  HttpAnswer response_;  // the last one
+  const boost::asio::any_io_executor executor_;
+  std::unique_ptr<ProtocolConnection> ask_connection_;  // never pipelined: ASKING applies to the next command only
+  bool follows_ask_ = false;                            // the next operation follows an ASK redirect of Redis Cluster
+  HttpAnswer response_;                                 // the last one
   std::string leader_hint_;
 };
 

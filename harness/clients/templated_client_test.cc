@@ -3,6 +3,7 @@
 
 #include "harness/clients/templated_client.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,6 +17,8 @@
 #include "harness/cluster/testing/scripted_server.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/templates_section.h"
+#include "harness/http/base64.h"
+#include "workloads/queue.h"
 #include "workloads/set.h"
 
 namespace ordeal::harness {
@@ -210,7 +213,7 @@ TEST(TemplatedClient, SendsWhatTheTemplatesSay) {
   EXPECT_THAT(server.received().at(1), HasSubstr("eA===NDI="));
 }
 
-TEST(HttpAnswer, AReadIsOkOnlyWhereATextOrAWholeNumberStands) {
+TEST(HttpAnswer, AReadIsOkOnlyIfTheValueIsAStringOrANumber) {
   const ClientTemplates templates = templates_in(minimal);
   const auto outcome = [&](const std::string& body) {
     return template_outcome(Protocol::http, read_x, templates.reads.at("linearizable"),
@@ -219,8 +222,11 @@ TEST(HttpAnswer, AReadIsOkOnlyWhereATextOrAWholeNumberStands) {
   EXPECT_EQ(to_string(outcome(R"({"v":"41"})").value), "41");
   EXPECT_EQ(to_string(outcome(R"({"v":41})").value), "41");
   EXPECT_EQ(to_string(outcome(R"({"v":"x"})").value), "\"x\"");
-  for (const std::string body : {R"({"v":null})", R"({"v":4.5})", R"({"v":true})", R"({"v":[41]})", R"({"w":41})", "41",
-                                 "", "{", R"({"v":99999999999999999999})"}) {
+  EXPECT_EQ(to_string(outcome(R"({"v":41.0})").value), "41");
+  for (const char* corrupt : {R"({"v":4.5})", R"({"v":99999999999999999999})"}) {
+    EXPECT_NE(outcome(corrupt).value.get_if<std::string>(), nullptr) << corrupt;
+  }
+  for (const std::string body : {R"({"v":null})", R"({"v":true})", R"({"v":[41]})", R"({"w":41})", "41", "", "{"}) {
     EXPECT_EQ(outcome(body).type, EventType::fail) << body;
     EXPECT_EQ(outcome(body).error, "bad-answer") << body;
   }
@@ -236,9 +242,84 @@ TEST(HttpAnswer, AValueMayBeAPlainText) {
   };
   EXPECT_EQ(seen("text", "41\r\n"), "41");
   EXPECT_EQ(seen("text", "41 or so"), "\"41 or so\"");
-  EXPECT_EQ(seen("text", " \n"), "bad-answer");
+  EXPECT_EQ(seen("text", " \n"), "nil");
+  EXPECT_EQ(seen("text, responses: [{is: absent, status: 404}]", ""), "\"\"");
+  EXPECT_EQ(seen("text, encoding: base64", "4?"), "\"4? (not base64)\"");
   EXPECT_EQ(seen("{matches: 'x = (\\d+)'}", "x = 41 (revision 7)"), "41");
   EXPECT_EQ(seen("{matches: 'x = (\\d+)'}", "x has no value"), "bad-answer");
+}
+
+const char* const text_requests = R"(
+read: {url: "/kv/${key}", value: text}
+write: {method: PUT, url: "/kv/${key}", body: "${value}"}
+)";
+
+std::string response_with(int status, const std::string& header, const std::string& body = "") {
+  return fmt::format("HTTP/1.1 {} X\r\n{}\r\nContent-Length: {}\r\n\r\n{}", status, header, body.size(), body);
+}
+
+TEST(TemplatedClient, UnderstandsInterimResponsesLongHeadersAndCompression) {
+  const std::string gzip = from_base64("H4sIAAAAAAACAzMxBAAy4S2rAgAAAA==").value();
+  const std::pair<std::string, std::string> cases[] = {
+      {"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\n\r\n" + http_answer(200, "41"), "ok 41"},
+      {response_with(200, "Trace: " + std::string(20'000, 'a'), "41"), "ok 41"},
+      {response_with(200, "Content-Encoding: GZIP", gzip), "ok 41"},
+      {response_with(200, "Content-Encoding: gzip", gzip + gzip), "ok 4141"},
+      {response_with(200, "Content-Encoding: deflate", from_base64("eJwzMQQAAJsAZg==").value()), "ok 41"},
+      {response_with(200, "Content-Encoding: utf-8", "41"), "ok 41"},
+      {response_with(200, "Content-Encoding: gzip", gzip.substr(0, 12)), "fail bad-content-encoding"},
+      {response_with(200, "Content-Encoding: br", "41"), "fail bad-content-encoding"}};
+  for (const auto& [response, result] : cases) {
+    ScriptedServer server({answers_with(response)});
+    EXPECT_EQ(TemplatedAsker(templates_in(text_requests), server.address()).ask(read_x), result) << response;
+    EXPECT_THAT(server.received().at(0), HasSubstr("Accept-Encoding: identity"));
+  }
+}
+
+TEST(TemplatedClient, TrustsABodyThatEndsWithTheConnectionOnlyIfTheServerIsStillAlive) {
+  const Script response{ReceiveRequest{}, SendBytes{"HTTP/1.0 200 OK\r\n\r\n41"}, Close{}};
+  ScriptedServer alive({response, {Close{}}}), dead({response, {Reset{}}});
+  EXPECT_EQ(TemplatedAsker(templates_in(text_requests), alive.address()).ask(read_x), "ok 41");
+  EXPECT_EQ(TemplatedAsker(templates_in(text_requests), dead.address()).ask(write_x(1)), "info closed");
+}
+
+TEST(TemplatedClient, FollowsARedirectWithinTheNodeUnlessThatCouldRepeatAChange) {
+  const std::tuple<Operation, int, std::string> cases[] = {{read_x, 302, "ok 41"},
+                                                           {read_x, 303, "ok 41"},
+                                                           {write_x(1), 301, "ok"},
+                                                           {write_x(1), 307, "ok"},
+                                                           {write_x(1), 302, "info http-302"},
+                                                           {write_x(1), 303, "info http-303"}};
+  for (const auto& [operation, status, result] : cases) {
+    ScriptedServer server({{ReceiveRequest{}, SendBytes{response_with(status, "Location: /kv/x/")}, ReceiveRequest{},
+                            SendBytes{http_answer(200, "41")}}});
+    EXPECT_EQ(TemplatedAsker(templates_in(text_requests), server.address()).ask(operation), result);
+    EXPECT_THAT(server.received(), testing::Contains(HasSubstr(" /kv/x/ ")).Times(result.starts_with("ok") ? 1 : 0));
+  }
+  ScriptedServer endless({answers_with(response_with(307, "Location: x/"), 6)});
+  EXPECT_EQ(TemplatedAsker(templates_in(text_requests), endless.address()).ask(read_x), "fail redirect-loop");
+}
+
+TEST(LocalRedirect, ResolvesOnlyLocationsOnTheSameNode) {
+  const std::pair<std::string, std::string> cases[] = {{"/y?a#b", "/y?a"},
+                                                       {"../y/", "/y/"},
+                                                       {"?b", "/kv/x?b"},
+                                                       {"http://10.77.0.1:80/y", "/y"},
+                                                       {"//n1/y", "/y"},
+                                                       {"http://10.77.0.2:80/y", ""},
+                                                       {"http://10.77.0.1:81/y", ""},
+                                                       {"/kv/x?a", ""}};
+  for (const auto& [location, target] : cases) {
+    const HttpAnswer answer{.reach = Reach::answered, .status = 307, .location = location};
+    EXPECT_EQ(local_redirect({}, answer, {.node = "n1", .address = "10.77.0.1:80"}, "/kv/x?a").value_or(""), target);
+  }
+}
+
+TEST(TemplatedClient, ReportsACorruptValueThatTheOperationDoesNotReturn) {
+  ScriptedServer server({answers_with(http_answer(200, "4?"), 2)});
+  TemplatedAsker asker(templates_in(text_requests), server.address());
+  EXPECT_EQ(asker.ask(workloads::dequeue("1")), "info corrupt-value");
+  EXPECT_EQ(asker.ask(workloads::read_of_set("1", 4, 4)), "ok [\"4?\"]");
 }
 
 }  // namespace

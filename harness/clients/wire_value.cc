@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <boost/json/serialize.hpp>
 #include <cassert>
 #include <cstdint>
 #include <utility>
@@ -27,6 +28,15 @@ checker::Value history_value(std::string_view text) {
   if (text.size() <= longest_text) return std::string(text);
   return fmt::format("{} bytes that are not an integer, with {} leading zeros", text.size(),
                      text.find_first_not_of('0'));
+}
+
+checker::Value history_value_of_json(const boost::json::value& value) {
+  if (value.is_null()) return checker::Nil{};
+  if (value.is_string()) return history_value(value.get_string());
+  boost::system::error_code inexact;
+  const auto number = value.to_number<std::int64_t>(inexact);
+  if (inexact) return boost::json::serialize(value);
+  return number;
 }
 
 std::optional<checker::Value> with_values_read(const checker::Value& accesses, const boost::json::value* answers,

@@ -21,6 +21,9 @@ std::string wire_text(const checker::Value& value, std::uint64_t bytes = 0);
 // will report. A very long one, such as a corrupted padded value, is replaced by a description.
 checker::Value history_value(std::string_view text);
 
+// The same for JSON: 41, 41.0 and "41" become 41, null becomes nil, and anything else becomes a string.
+checker::Value history_value_of_json(const boost::json::value& value);
+
 // The accesses of a transaction, with the values that its reads returned. `answers` is what the target says to each
 // access, in their order; `value_read` finds the value of a read in it. nullopt: this is no answer to the transaction.
 using ValueRead =

@@ -35,11 +35,13 @@ const Kind cas_kind{{"version"}, {"key", "value", "expected", "version"}, cas_ab
 
 // Checks that the text uses only variables in `allowed`, and adds those that it uses to `used`.
 std::string text_template(const Setting& setting, const VariableNames& allowed, std::set<std::string>& used) {
+  if (is_the_word(setting, "")) return "";
   const std::string text = text_of(setting);
   for (std::size_t begin = text.find("${"); begin != std::string::npos; begin = text.find("${", begin + 2)) {
     const std::size_t end = text.find('}', begin);
     if (end == std::string::npos) refuse(setting, "unclosed variable; add the closing brace, as in ${key}");
     std::string name = text.substr(begin + 2, end - begin - 2);
+    if (name == "$") continue;
     if (name.ends_with(encoded)) name.resize(name.size() - encoded.size());
     if (!name.starts_with(captured_prefix) && std::ranges::find(allowed, name) == allowed.end()) {
       const std::string cure =
@@ -110,6 +112,7 @@ std::set<std::string> read_payload(const Section& section, Protocol protocol, Va
     for (const Setting& item :
          items_of(section.require(key, fmt::format("specify a command, such as {}", example)), example)) {
       request.arguments.push_back(text(item));
+      if (request.arguments.front().empty()) refuse(item, "must not be empty");
     }
   };
   switch (protocol) {
@@ -221,7 +224,7 @@ Common common_settings_in(const Section& section, Protocol protocol) {
   if (const auto rules = section.find("responses"))
     common.answers = response_rules_of(*rules, protocol, write_kind.meanings);
   if (protocol == Protocol::resp) {
-    common.answers.push_back({.is = Meaning::not_leader, .status = resp_error, .matches = "^MOVED "});
+    common.answers.push_back({.is = Meaning::not_leader, .status = resp_error, .matches = "^(MOVED|ASK) "});
   }
   return common;
 }

@@ -5,8 +5,12 @@
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
+#include <boost/json/parse.hpp>
+#include <limits>
+#include <optional>
 #include <utility>
 
+#include "harness/http/content_encoding.h"
 #include "harness/http/message_io.h"
 #include "harness/http/pipelines.h"
 
@@ -17,7 +21,8 @@ namespace asio = boost::asio;
 namespace http = boost::beast::http;
 using ResponseParser = http::response_parser<http::string_body>;
 
-constexpr std::size_t raw_response_limit = 1 << 20;  // such a response has no end of its own
+constexpr std::size_t raw_response_limit = 1 << 20;      // such a response has no end of its own
+constexpr std::uint32_t response_header_limit = 65'000;  // Beast throws at a field of 64 KiB
 
 // Receives until the parser has advanced, which may need less than the input that has already arrived.
 asio::awaitable<Transport::Failure> advance_parser(Transport& transport, ResponseParser& parser) {
@@ -45,15 +50,43 @@ HttpAnswer take_response(ResponseParser& parser) {
           .location = std::string(response[http::field::location])};
 }
 
+// Skips interim responses, such as 103 Early Hints. A parser handles only one message, so each gets a new one.
+asio::awaitable<Transport::Failure> read_final_header(Transport& transport, std::optional<ResponseParser>& slot,
+                                                      std::uint64_t body_limit) {
+  while (true) {
+    ResponseParser& parser = slot.emplace();
+    parser.header_limit(response_header_limit);
+    parser.body_limit(body_limit);
+    Transport::Failure failure;
+    while (!failure && !parser.is_header_done()) failure = co_await advance_parser(transport, parser);
+    if (failure || parser.get().result_int() / 100 != 1) co_return failure;
+  }
+}
+
+// Unlike a number or a word, such a body cannot be the beginning of a longer one.
+bool is_json_document(const std::string& body) {
+  boost::system::error_code malformed;
+  return boost::json::parse(body, malformed).is_structured();
+}
+
 asio::awaitable<HttpAnswer> read_http_response(Transport& transport) {
-  ResponseParser parser;
-  parser.body_limit(response_limit);
+  std::optional<ResponseParser> slot;
+  Transport::Failure failure = co_await read_final_header(transport, slot, response_limit);
+  ResponseParser& parser = slot.value();
   parser.eager(true);
-  Transport::Failure failure;
   while (!failure && !parser.is_done()) failure = co_await advance_parser(transport, parser);
   if (failure) co_return failure.value();
   if (!parser.keep_alive()) transport.close();
-  co_return take_response(parser);
+  HttpAnswer response = take_response(parser);
+  if (parser.need_eof() && !is_json_document(response.body)) {
+    const bool is_truncated = co_await transport.ended_abruptly();
+    if (is_truncated) co_return HttpAnswer{.reach = Reach::sent, .transport_error = "closed"};
+  }
+  std::optional<std::string> body =
+      decoded_body(std::move(response.body), std::string(parser.get()[http::field::content_encoding]));
+  if (!body) co_return HttpAnswer{.reach = Reach::sent, .transport_error = "bad-content-encoding"};
+  response.body = std::move(*body);
+  co_return response;
 }
 
 }  // namespace
@@ -67,6 +100,7 @@ HttpConnection::HttpConnection(const std::string& address, const asio::any_io_ex
 std::string HttpConnection::serialize(const HttpRequest& request) const {
   http::request<http::empty_body> header(http::string_to_verb(request.method), request.target, 11);
   header.set(http::field::host, transport_.address());
+  header.set(http::field::accept_encoding, "identity");  // without the header, any compression is acceptable
   if (request.one_shot) header.keep_alive(false);
   if (!request.body.empty()) header.set(http::field::content_type, "application/json");
   const auto set_all = [&](HttpHeaders fields) {
@@ -98,10 +132,10 @@ asio::awaitable<HttpAnswer> HttpConnection::listen(const HttpRequest& request, s
                                                    std::chrono::nanoseconds listening, const IsEnough& is_enough) {
   const std::string bytes = serialize(request);
   Transport::Failure failure = co_await transport_.send(bytes, timeout, request.one_shot);
-  ResponseParser parser;
-  parser.body_limit(boost::none);
-  while (!failure && !parser.is_header_done()) failure = co_await advance_parser(transport_, parser);
+  std::optional<ResponseParser> slot;
+  if (!failure) failure = co_await read_final_header(transport_, slot, std::numeric_limits<std::uint64_t>::max());
   if (failure) co_return failure.value();
+  ResponseParser& parser = slot.value();
   transport_.limit_wait(listening);
   while (!failure && !parser.is_done() && !is_enough(parser.get().body())) {
     failure = co_await advance_parser(transport_, parser);

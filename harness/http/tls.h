@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -25,10 +26,15 @@ class TlsContext {
 
   const TlsOptions& options() const { return options_; }
 
+  // Whether a server has ever ended a connection of this context with TLS's close_notify alert.
+  bool has_seen_close_notify() const { return has_seen_close_notify_; }
+  void note_close_notify() const { has_seen_close_notify_ = true; }
+
  private:
   friend class TlsSession;
   std::shared_ptr<ssl_ctx_st> context_;
   TlsOptions options_;
+  mutable std::atomic<bool> has_seen_close_notify_ = false;
 };
 
 // One connection. One thread at a time.

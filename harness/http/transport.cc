@@ -67,6 +67,8 @@ struct Transport::State {
 
   HttpAnswer fail(Reach reach, std::string error) {
     error_code ignored;
+    got_close_notify = session && session->error() == "closed";
+    if (got_close_notify) context->note_close_notify();
     if (discard_on_failure) stream.socket().set_option(asio::socket_base::linger(true, 0), ignored);
     close();
     if (reach == Reach::not_connected && error == "timeout") error.insert(0, "connect-");
@@ -115,6 +117,7 @@ struct Transport::State {
   std::string input;
   std::chrono::steady_clock::time_point deadline;
   bool discard_on_failure = false;
+  bool got_close_notify = false;  // before the last failure
   std::array<char, 16384> block;
 };
 
@@ -190,6 +193,24 @@ asio::awaitable<Transport::Failure> Transport::receive() {
     if (error) co_return state.fail(Reach::sent, name_of(error));
   }
   co_return std::nullopt;
+}
+
+// TCP ends the connections of a killed process as if it had closed them. An empty second connection shows the
+// difference: a live server accepts and closes it, but the kernel refuses or resets it for a dead one.
+//
+// TLS marks an intended end with close_notify. Some servers never send it, and are treated like those without TLS.
+asio::awaitable<bool> Transport::ended_abruptly() {
+  const State& state = *state_;
+  if (state.context && state.context->has_seen_close_notify()) co_return !state.got_close_notify;
+  const auto probe = std::make_unique<State>(state.endpoint, state_->stream.get_executor(), nullptr);
+  probe->stream.expires_at(std::min(state.deadline, std::chrono::steady_clock::now() + std::chrono::milliseconds(200)));
+  const auto [not_connected] = co_await probe->stream.async_connect(state.endpoint, as_result);
+  error_code error = not_connected;
+  if (!error) probe->stream.socket().shutdown(tcp::socket::shutdown_send, error);
+  while (!error) error = co_await probe->read();
+  // A paused or busy server keeps the connection open. That is no evidence if the request's timeout cut the wait short.
+  if (error == beast::error::timeout) co_return std::chrono::steady_clock::now() >= state.deadline;
+  co_return error != asio::error::eof;
 }
 
 std::string& Transport::input() {

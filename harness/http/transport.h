@@ -53,6 +53,8 @@ class Transport {
 
   // Appends at least one byte to input(). The end of the stream is the failure "closed".
   boost::asio::awaitable<Failure> receive();
+  // After "closed": whether the stream broke or the server died, so that the server may have had more to send.
+  boost::asio::awaitable<bool> ended_abruptly();
   // The caller erases what it has parsed. The rest remains until the next send(), even after a failure.
   std::string& input();
 

@@ -119,6 +119,8 @@ Network::Network(int node_count) {
   assert(node_count >= 1 && node_count <= most_nodes);
   try {
     forbid_ipv6_on_new_links();
+    // Clients that connect for each request would otherwise run out of ports within a minute.
+    std::ofstream("/proc/sys/net/ipv4/tcp_tw_reuse") << "1\n";
     os::Netlink here(NETLINK_ROUTE);
     add_link(here, "ordeal", bridge, harness_address(),
              [](nlmsghdr* request) { mnl_attr_put_strz(request, IFLA_INFO_KIND, "bridge"); });

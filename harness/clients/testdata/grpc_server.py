@@ -17,7 +17,8 @@ def key_of(entry: bytes) -> str:
     return str(wrappers_pb2.StringValue.FromString(entry).value)  # field 1
 
 
-def get(entry: bytes, _: Any) -> bytes:
+def get(entry: bytes, context: Any) -> bytes:
+    context.set_compression(grpc.Compression.Gzip)  # grpcio applies it only to long values
     next_call.set()
     return entries.get(key_of(entry), entry)
 

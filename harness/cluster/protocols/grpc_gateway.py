@@ -11,6 +11,7 @@ users of the machine out. Each connection stands for one connection to a node, a
 It uses h2 rather than grpcio, which reports UNAVAILABLE for a refused connection, for a connection that was lost after
 the request, and for a server's rejection alike. Only the second of these is indeterminate.
 """
+import contextlib
 import functools
 import inspect
 import json
@@ -24,6 +25,7 @@ import subprocess
 import sys
 import threading
 import time
+import zlib
 from pathlib import Path
 from typing import Any, Optional
 from urllib.parse import unquote
@@ -98,7 +100,7 @@ class Channel:
         """Returns the status, and the response message or the text of the error."""
         stream = self.http.get_next_available_stream_id()
         own = {name.lower(): value for name, value in metadata.items()}
-        own.update({"content-type": "application/grpc", "te": "trailers"})
+        own.update({"content-type": "application/grpc", "te": "trailers", "grpc-accept-encoding": "gzip,deflate"})
         self.http.send_headers(stream, [(":method", "POST"), (":path", method), *self.origin, *own.items()])
         unsent = struct.pack(">BI", 0, len(message)) + message
         headers: dict[str, str] = {}
@@ -121,7 +123,7 @@ class Channel:
                     raise ConnectionResetError(f"the server reset the stream: {event.error_code!r}")
                 elif isinstance(event, h2.events.StreamEnded):
                     return parse_response(headers, data)
-        raise BadResponse("the response is larger than 1 MiB")
+        raise BadResponse("the response is larger than 64 MiB")
 
 
 @functools.lru_cache
@@ -149,9 +151,18 @@ def parse_response(headers: dict[str, str], data: bytes) -> tuple[int, bytes]:
         metadata = [f"{name}: {value}" for name, value in headers.items()
                     if not name.startswith((":", "grpc-", "content-", "accept-"))]
         return int(status), "\n".join([unquote(headers.get("grpc-message", "")), *metadata]).encode()
-    if data[:5] != struct.pack(">BI", 0, len(data[5:])):
-        raise BadResponse("the response is not a single uncompressed message")
-    return 0, data[5:]
+    if data[1:5] != struct.pack(">I", len(data[5:])):
+        raise BadResponse("the response is not a single message")
+    return 0, decompressed(data[5:], headers.get("grpc-encoding", "")) if data[0] else data[5:]
+
+
+def decompressed(message: bytes, encoding: str) -> bytes:
+    decoder = zlib.decompressobj(zlib.MAX_WBITS + 32)  # detects gzip and deflate
+    with contextlib.suppress(zlib.error):
+        message = decoder.decompress(message, RESPONSE_LIMIT)
+    if not decoder.eof:
+        raise BadResponse(f"cannot decompress the response with grpc-encoding {encoding!r}; use gzip or deflate")
+    return message
 
 
 def message_class(descriptor: Any) -> Any:
