@@ -29,6 +29,7 @@ ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mu
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/clients/testdata/adapter.py"
   RUNS ordeal raftd)
 
+ordeal_test(broken_servers_test SOURCES broken_servers_test.cc LABELS cluster RUNS ordeal raftd)
 ordeal_test(upstream_test SOURCES upstream_test.cc LABELS cluster RUNS ordeal raftd)
 ordeal_test(deterministic_test SOURCES deterministic_test.cc LINK simulator LABELS cluster RUNS ordeal raftd)
 ordeal_test(evidence_test SOURCES evidence_test.cc LABELS cluster RUNS ordeal raftd)

@@ -71,6 +71,14 @@ TEST_F(OnAdapterTargets, AnImpossibleReplyEndsTheRunWithAFindingAlsoWithinAnOper
   }
 }
 
+TEST_F(OnAdapterTargets, ADamagedExperimentsFileDoesNotPreventTheVerdict) {
+  ordeal({"run", plan_with_adapter(", alone, crosstalk"), "--store", store()});
+  folder_.write("store/latest/experiments.json", "{\"base");
+  const EndedProgram check = ordeal({"check", store() + "/latest"});
+  EXPECT_EQ(check.exit_code, 1) << check.output;
+  EXPECT_THAT(check.output, HasSubstr("cannot read the experiments"));
+}
+
 TEST_F(OnAdapterTargets, ClientsCanPipelineButNotAbandon) {
   const std::string plan = plan_with_adapter(", alone, crosstalk");
   ordeal({"run", plan, "--store", store(), "--set", "client-behaviors=[pipeline]"});
@@ -140,14 +148,14 @@ struct Shipped {
   const char* plan;
   std::vector<const char*> programs;  // the programs that the packages install
   std::vector<const char*> settings = {"nemesis.interval=2s"};
+  const char* broken_version = nullptr;  // the plan must find its bug; every other version must be valid
 
   friend void PrintTo(const Shipped& shipped, std::ostream* out) { *out << shipped.plan; }
 };
 
 class ShippedTargets : public OnAdapterTargets, public testing::WithParamInterface<Shipped> {};
 
-// These runs are too short for a verdict. They show that the target starts, bears faults, recovers and is judged.
-TEST_P(ShippedTargets, AreStartedTorturedAndJudged) {
+TEST_P(ShippedTargets, GetTheExpectedVerdict) {
   const Shipped& shipped = GetParam();
   for (const char* program : shipped.programs) {
     const bool installed =
@@ -159,7 +167,6 @@ TEST_P(ShippedTargets, AreStartedTorturedAndJudged) {
   words.insert(words.end(), {"--set", "duration=8s"});
   for (const char* setting : shipped.settings) words.insert(words.end(), {"--set", setting});
   const EndedProgram run = ordeal(words);
-  EXPECT_THAT(run.exit_code, testing::AnyOf(0, 1, 2)) << run.output;
   EXPECT_THAT(run.output, HasSubstr("operations succeeded"));
   const fs::path file = fs::path(store()) / "latest" / "results.json";
   const Results results = results_from_json(text_of(file), file);
@@ -168,15 +175,27 @@ TEST_P(ShippedTargets, AreStartedTorturedAndJudged) {
   // On an overloaded machine, elections may take nearly all of so short a run.
   const bool overloaded = run.output.find("overloaded") != std::string::npos;
   EXPECT_GT(succeeded, overloaded ? 0U : 100U) << run.output;
+  if (overloaded && results.verdict == checker::Verdict::not_exercised) GTEST_SKIP() << run.output;
+  const bool is_broken =
+      shipped.broken_version != nullptr && run.output.find(shipped.broken_version) != std::string::npos;
+  EXPECT_EQ(to_string(results.verdict), is_broken ? "invalid" : "valid") << run.output;
+  EXPECT_EQ(run.exit_code, is_broken ? 1 : 0);
 }
 
+// These avoid known anomalies, which would leave the verdict to chance: a paused or isolated leader serves stale reads,
+// and asynchronous replication loses writes in a failover.
+const std::vector<const char*> one_crash_at_a_time{
+    "nemesis={interval: 2s, duration: 1s, faults: [kill: {targets: [one]}]}"};
+const std::vector<const char*> no_failover{
+    "nemesis={interval: 2s, duration: 1s, faults: [kill: {targets: [followers]}]}"};
+
 const Shipped shipped_plans[] = {
-    {"redis-sentinel", {"redis-server", "redis-sentinel"}},
+    {"redis-sentinel", {"redis-server", "redis-sentinel"}, no_failover},
     {"zookeeper", {"java", "/usr/share/java/zookeeper.jar"}},
-    {"zookeeper-sync", {"java", "/usr/share/java/zookeeper.jar"}},
-    {"nats", {"nats-server"}},
-    {"nats-cas", {"nats-server"}, {}},
-    {"nats-queue", {"nats-server"}},
+    {"zookeeper-sync", {"java", "/usr/share/java/zookeeper.jar"}, one_crash_at_a_time},
+    {"nats", {"nats-server"}, one_crash_at_a_time},
+    {"nats-cas", {"nats-server"}, {}, "2.9.10"},
+    {"nats-queue", {"nats-server"}, one_crash_at_a_time},
     {"consul", {"consul"}},
     {"nomad", {"nomad"}, {"nemesis.interval=2s", "nemesis.duration=1s..2s"}},
     {"vault", {"vault"}, {"nemesis.interval=2s", "nemesis.duration=1s..2s"}},
