@@ -81,6 +81,8 @@ class RegisterGenerator : public Generator {
     Candidates& candidates = found->second->candidates;
     const checker::Value* value = after(completion);
     if (value == nullptr) return;
+    // Clients send only integers. The checker reports the read that returned anything else.
+    if (!value->is_nil() && value->get_if<std::int64_t>() == nullptr) return;
     if (completion.type == checker::EventType::ok) candidates.seen(*value);
     if (completion.type == checker::EventType::info) candidates.uncertain(*value);
   }

@@ -257,5 +257,15 @@ TEST(RegisterWorkload, TheSameSeedAndReturnsGiveTheSameOperations) {
   EXPECT_NE(text(4), text(5));
 }
 
+TEST(RegisterWorkload, NeverExpectsAGarbledValueInACas) {
+  const auto generator = RegisterSpec().generator(1);
+  for (int i = 0; i < 500; ++i) {
+    const Operation operation = generator->next(100);
+    if (operation.f == "read") generator->returned(completion(operation, EventType::ok, "7?"));
+    if (operation.f != "cas") continue;
+    EXPECT_EQ(operation.value.get_if<List>()->front(), Value());
+  }
+}
+
 }  // namespace
 }  // namespace ordeal::workloads
