@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "checker/history.h"
+#include "checker/testing/generator.h"
 #include "checker/testing/histories.h"
 
 namespace ordeal::checker {
@@ -312,6 +313,27 @@ TEST(Verdicts, RankAsDesignedAndHaveNames) {
   EXPECT_EQ(worse(Verdict::unknown, Verdict::not_exercised), Verdict::unknown);
   EXPECT_EQ(worse(Verdict::valid, Verdict::not_exercised), Verdict::not_exercised);
   EXPECT_EQ(to_string(Verdict::not_exercised), "not-exercised");
+}
+
+// The clock counts how often it is read, which a search does once in 256 steps.
+TEST(LongInvalidHistory, TakesAboutAsManyStepsAsItsValidTwin) {
+  History history =
+      generated_history({.operations = 10'000, .processes = 20, .cas_percent = 20, .values = 5, .info_percent = 2}, 1);
+  int readings = 0;
+  LinearizableOptions options;
+  options.elapsed = [&] { return std::chrono::nanoseconds(++readings); };
+  ASSERT_EQ(check_linearizable(history, options).finding.verdict, Verdict::valid);
+  const int when_valid = readings;
+  std::size_t read = history.size() * 9 / 10;
+  while (history[read].type != EventType::ok || history[read].f != "read") ++read;
+  for (const Value& impossible : {Value(99), Value()}) {
+    history[read].value = impossible;
+    readings = 0;
+    const Finding finding = check_linearizable(history, options).finding;
+    ASSERT_TRUE(finding.witness.has_value());
+    EXPECT_EQ(finding.witness->completion.index, history[read].index);
+    EXPECT_LT(readings, 3 * when_valid + 100);
+  }
 }
 
 }  // namespace

@@ -8,7 +8,8 @@
 //   3. At the place where that walk got stuck, a frontier that begins a little earlier with every configuration that
 //      could be there. If nothing can pass this place, it usually becomes empty at once.
 //   4. If nothing is optional, a wider frontier that gives up instead of dropping configurations, or when it is slow.
-//   5. If there are optional operations, a depth-first search, which tries paths with few of them first.
+//   5. If there are optional operations, a depth-first search, which tries paths with few of them first; and 3
+//      where it got stuck. Before that, one pass looks for a value that is observed before anybody writes it.
 //   6. The walk of 2 with more steps, and 3 after it.
 //   7. If there are optional operations, a wider frontier that goes on as a beam when it must drop configurations.
 //      Reaching the end is a proof in any case, and until it drops something it is exact.
@@ -41,6 +42,17 @@ constexpr std::uint32_t nearest_begin = 32;    // how many returns before the wa
 
 using Answer = SearchResult::Answer;
 
+// Whether a required operation returns before any operation that makes its state is called. None may transform.
+bool needs_an_unmade_state(const Problem& problem) {
+  std::vector<std::uint32_t> first_made(problem.state_count, PreparedOperation::forever);
+  for (const PreparedOperation& one : problem.operations) {
+    if (!one.observes()) first_made[one.makes] = std::min(first_made[one.makes], one.called);
+  }
+  return std::ranges::any_of(problem.operations, [&](const PreparedOperation& one) {
+    return one.needs != no_state && one.needs != problem.initial && one.returned < first_made[one.needs];
+  });
+}
+
 class Portfolio {
  public:
   Portfolio(const Problem& problem, Budget& budget, SearchWorkspace& workspace, const SearchOptions& options)
@@ -48,6 +60,8 @@ class Portfolio {
 
   SearchResult run() {
     decide();
+    if (laid_out_ && result_.answer == Answer::unknown && result_.exceeded == Budget::Exceeded::steps)
+      refute_by_values();
     if (options_.first_failure && result_.answer == Answer::not_linearizable && !result_.reached_is_first_failure) {
       look_for_first_failure();
     }
@@ -78,11 +92,13 @@ class Portfolio {
                                .steps_a_return = steps_each,
                                .look_ahead = ahead};
     if (plain && walk(wide, unlimited)) return;
+    if (refute_by_values()) return;
     const std::uint64_t steps_a_width = 16 * problem_.operations.size();
     FrontierOptions walk_back{.width = 1, .go_back = true, .steps_a_return = 16, .steps_in_vain = 8 * in_vain};
     if (!plain) walk_back.steps_at_first = steps;
     for (std::size_t width = beam_width;; width *= growth, steps *= growth) {
       if ((!plain || too_many_open_) && search_deep(too_many_open_ ? unlimited : steps)) break;
+      if (!plain && hits_a_wall(plain)) break;
       if (walk(walk_back, unlimited)) break;
       if (hits_a_wall(plain)) break;
       if (!plain && walk({.width = width}, steps_a_width * width)) break;
@@ -92,6 +108,14 @@ class Portfolio {
       walk_back.steps_at_first *= growth;
       walk_back.steps_in_vain *= growth * growth;
     }
+  }
+
+  // True: the search has ended. Takes no steps, so it also works when none are left.
+  bool refute_by_values() {
+    if (!needs_an_unmade_state(problem_)) return false;
+    result_.answer = Answer::not_linearizable;
+    result_.exceeded = Budget::Exceeded::nothing;
+    return true;
   }
 
   // Step 3: whether nothing at all can pass the place where the latest walk got stuck. If so, that usually shows near
@@ -172,6 +196,9 @@ class Portfolio {
 
   bool search_deep(std::uint64_t most_steps) {
     SearchResult deep = within(most_steps, [&] { return search_depth_first(problem_, budget_); });
+    const auto is_passed = [&](const PreparedOperation& one) { return one.returned < deep.reached; };
+    stuck_ = {.returns = static_cast<std::uint32_t>(std::ranges::count_if(problem_.operations, is_passed)),
+              .steps = deep.configurations};
     deep.configurations += result_.configurations;
     deep.bytes = std::max(deep.bytes, result_.bytes);
     deep.reached = std::max(deep.reached, result_.reached);
@@ -192,7 +219,7 @@ class Portfolio {
   struct {
     std::uint32_t returns = 0;  // how many it passed
     std::uint64_t steps = 0;
-  } stuck_;  // where the latest walk that goes back ended
+  } stuck_;  // where the latest depth-first search, or walk that goes back, ended
 };
 
 }  // namespace

@@ -117,6 +117,9 @@ std::optional<Scope> scope_of(KeyHistory& key, std::vector<PreparedOperation> op
 }
 
 std::vector<SearchEnd> ends_in(KeyHistory& key, const Scope& scope, std::size_t limit, Budget& budget) {
+  // If fewer than `limit` states are possible, the search uses all its steps, and each is slower than the last.
+  budget.limit_steps(
+      std::min<std::uint64_t>(budget.steps_left(), steps_for_other_orders + 4 * scope.operations.size()));
   if (scope.one_of_many) budget.limit_steps(std::min(budget.steps_left(), steps_for_other_orders));
   if (any_transforms(scope.operations)) budget.limit_steps(std::min(budget.steps_left(), steps_that_step));
   Problem problem = key.problem(scope.operations);
