@@ -130,7 +130,12 @@ ordeal_library(checker
     statistics/quantiles.cc
     coverage/coverage.cc
     coverage/occurrences.cc
-    coverage/situations.cc)
+    coverage/situations.cc
+    etcd/report.cc
+    etcd/key_space.cc
+    etcd/real_time.cc
+    etcd/watch_stream.cc
+    etcd/check_report.cc)
 
 # What is called a hundred million times. It and the rest of the checker call each other.
 add_library(checker_inner_loops OBJECT
@@ -154,7 +159,7 @@ ordeal_library(checker_formats
     formats/unnamed_processes.cc
     formats/json/json_value.cc
     formats/json/json_lines.cc
-    formats/foreign/etcd_request.cc
+    formats/foreign/etcd_report.cc
     formats/foreign/etcd_history.cc
     formats/json/json_document.cc
     formats/text/text_format.cc
@@ -192,6 +197,8 @@ ordeal_library(checker_formats
     formats/text/cut_text.cc
     formats/derived/continued_processes.cc
     formats/history_reader.cc
+    formats/foreign/client_files.cc
+    formats/foreign/versioned_puts.cc
   LINK checker)
 
 # From a history to its verdict.

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal::checker {
 
@@ -21,6 +22,13 @@ class ByteSource {
 
   // Back to the first byte.
   virtual void rewind() = 0;
+
+  struct File {
+    std::string name;
+    ByteSource* bytes;
+  };
+  // The files that this source joins; empty: it is a single file.
+  virtual std::vector<File> files() { return {}; }
 };
 
 class ByteSink {

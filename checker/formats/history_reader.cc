@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/jepsen/jepsen_log.h"
@@ -11,6 +13,7 @@
 #include "checker/formats/text/characters.h"
 #include "checker/formats/text/cursor.h"
 #include "checker/formats/text/text_format.h"
+#include "checker/phrases.h"
 
 namespace ordeal::checker {
 namespace {
@@ -24,6 +27,7 @@ HistoryFile read_as(TextFormat format, std::string_view text, const std::string&
       return file;
     }
     case TextFormat::json_document:
+      if (is_etcd_report(text, file_name, memory)) return read_etcd_report({{file_name, text}}, file_name, memory);
       return read_json_document(text, file_name, memory);
     case TextFormat::edn:
       return read_edn(text, file_name, memory);
@@ -39,6 +43,17 @@ HistoryFile read_as(TextFormat format, std::string_view text, const std::string&
 }
 
 }  // namespace
+
+std::string to_string(const Omission& omission) {
+  return fmt::format("{}: {}", quantity(omission.count, omission.item.c_str()), omission.reason);
+}
+
+void HistoryNotes::omit(const std::string& item, const std::string& reason, std::size_t count) {
+  if (count == 0) return;
+  auto found = std::ranges::find(omissions, reason, &Omission::reason);
+  if (found == omissions.end()) found = omissions.insert(found, {item, reason});
+  found->count += count;
+}
 
 HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory) {
   const TextFormat format = text_format(text.substr(0, judged_bytes), file_name);

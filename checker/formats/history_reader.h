@@ -25,6 +25,8 @@
 #include <string_view>
 #include <vector>
 
+#include <cstddef>
+#include <memory>
 #include "checker/event.h"
 #include "checker/formats/input_limits.h"
 
@@ -35,6 +37,24 @@ class FormatError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
+
+namespace etcd {
+struct Report;
+}
+
+// One file of a history.
+struct NamedText {
+  std::string name;
+  std::string_view text;
+};
+
+// Input that a reader discarded although it could change the verdict. A history with an omission is never valid.
+struct Omission {
+  std::string item;    // a noun with a regular plural: "line", "request"
+  std::string reason;  // with a hint, if there is one
+  std::size_t count = 0;
+};
+std::string to_string(const Omission& omission);  // "3 lines: REASON"
 
 // What a reader learned about a history that its events cannot express.
 struct HistoryNotes {
@@ -47,6 +67,11 @@ struct HistoryNotes {
   std::vector<std::string> mappings_for_failure = {};
   // An error message about an unread field that could explain a violation. Empty: there is no such field.
   std::string unread_outcome = {};
+  std::vector<Omission> omissions = {};
+  std::shared_ptr<const etcd::Report> etcd_report = {};  // if the events are a part of such a report
+
+  // Adds to the count of the omission with this reason.
+  void omit(const std::string& item, const std::string& reason, std::size_t count = 1);
 };
 
 struct HistoryFile {

@@ -5,9 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include <deque>
 #include "checker/formats/binary/binary_stream.h"
 #include "checker/formats/derived/keyed_values.h"
+#include "checker/formats/foreign/client_files.h"
 #include "checker/formats/foreign/dbcop.h"
+#include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/foreign/foreign_history.h"
 #include "checker/formats/held_history.h"
 #include "checker/formats/json/json_lines.h"
@@ -67,12 +70,13 @@ class FormatTrials {
 
   std::unique_ptr<HistoryStream> open(const std::vector<FieldMapping>& fields) {
     constexpr std::string_view family = binary::magic.substr(0, binary::magic.size() - 1);
-    if (!fields.empty()) return held(read_mapped_history(text(), file_name_, fields, memory_));
+    if (!fields.empty()) return held(read_mapped_history({{file_name_, text()}}, file_name_, fields, memory_));
     if (head_.starts_with(family)) return std::make_unique<BinaryStream>(bytes_, file_name_, true, memory_);
     std::unique_ptr<HistoryStream> history;
     try {
       history = text_format(head_, file_name_) == TextFormat::json_lines ? open_lines() : open_whole();
     } catch (const FormatError& error) {
+      if (is_etcd_report(text(), file_name_, memory_)) throw;
       if (std::optional<HistoryFile> file = read_dbcop(text(), file_name_, memory_)) return held(std::move(*file));
       return held(read_foreign_history(text(), file_name_, error, memory_));
     }
@@ -81,34 +85,6 @@ class FormatTrials {
     std::optional<HistoryFile> other = try_foreign_history(text(), file_name_, has_events_, memory_);
     history->rewind();
     return other ? held(std::move(*other)) : std::move(history);
-  }
-
- private:
-  void note_events(const History& events) {
-    const auto of_client = [](const Event& one) { return one.process != nemesis_process; };
-    const auto is_call = [&](const Event& one) { return of_client(one) && one.type == EventType::invoke; };
-    has_events_ = !events.empty();
-    is_certain_ = std::ranges::any_of(events, is_call) || (has_events_ && std::ranges::none_of(events, of_client));
-  }
-
-  std::unique_ptr<HistoryStream> open_whole() {
-    HistoryFile file = read_history(text(), file_name_, memory_);
-    note_events(file.events);
-    return held(std::move(file));
-  }
-
-  // Parses the first lines, at least one, so that it throws if they are another program's.
-  std::unique_ptr<HistoryStream> open_lines() {
-    std::string_view whole_lines = head_;
-    if (head_.size() == judged_bytes) whole_lines = whole_lines.substr(0, whole_lines.rfind('\n') + 1);
-    if (whole_lines.starts_with(byte_order_mark)) whole_lines.remove_prefix(byte_order_mark.size());
-    note_events(read_json_lines(whole_lines, file_name_).events);
-    auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_);
-    lines->count_while_reading();
-    if (whole_lines.empty()) lines->for_each([](const Event&) { return false; });
-    is_certain_ = is_certain_ || !has_events_;
-    if (auto warning = code_page_warning(head_, file_name_)) lines->warn(std::move(*warning));
-    return lines;
   }
 
   // The whole input. Only JSON and EDN documents, which need no line breaks, are exempt from the line limit.
@@ -134,6 +110,35 @@ class FormatTrials {
     }
   }
 
+ private:
+  void note_events(const History& events) {
+    const auto of_client = [](const Event& one) { return one.process != nemesis_process; };
+    const auto is_call = [&](const Event& one) { return of_client(one) && one.type == EventType::invoke; };
+    has_events_ = !events.empty();
+    is_certain_ = std::ranges::any_of(events, is_call) || (has_events_ && std::ranges::none_of(events, of_client));
+  }
+
+  std::unique_ptr<HistoryStream> open_whole() {
+    HistoryFile file = read_history(text(), file_name_, memory_);
+    note_events(file.events);
+    is_certain_ = is_certain_ || file.notes.etcd_report != nullptr;
+    return held(std::move(file));
+  }
+
+  // Parses the first lines, at least one, so that it throws if they are another program's.
+  std::unique_ptr<HistoryStream> open_lines() {
+    std::string_view whole_lines = head_;
+    if (head_.size() == judged_bytes) whole_lines = whole_lines.substr(0, whole_lines.rfind('\n') + 1);
+    if (whole_lines.starts_with(byte_order_mark)) whole_lines.remove_prefix(byte_order_mark.size());
+    note_events(read_json_lines(whole_lines, file_name_).events);
+    auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_);
+    lines->count_while_reading();
+    if (whole_lines.empty()) lines->for_each([](const Event&) { return false; });
+    is_certain_ = is_certain_ || !has_events_;
+    if (auto warning = code_page_warning(head_, file_name_)) lines->warn(std::move(*warning));
+    return lines;
+  }
+
   ByteSource& bytes_;
   const std::string& file_name_;
   const ReadMemory memory_;
@@ -142,6 +147,42 @@ class FormatTrials {
   bool has_events_ = false;
   bool is_certain_ = false;  // the events cannot be another program's: there are calls, or only the nemesis so far
 };
+
+// nullopt: some file is not a log of events with the standard fields.
+std::optional<std::vector<HistoryFile>> read_event_logs(const std::vector<NamedText>& files, ReadMemory memory) {
+  std::vector<HistoryFile> logs;
+  try {
+    for (const NamedText& file : files) {
+      const History& events = logs.emplace_back(read_history(file.text, file.name, memory)).events;
+      const auto is_call = [](const Event& one) {
+        return one.type == EventType::invoke || one.process == nemesis_process;
+      };
+      if (std::ranges::none_of(events, is_call) || events.back().time.count() == 0) return std::nullopt;
+    }
+  } catch (const FormatError&) {
+    return std::nullopt;
+  }
+  return logs;
+}
+
+HistoryFile read_client_files(ByteSource& bytes, const std::string& name, const std::vector<FieldMapping>& fields,
+                              ReadMemory memory) {
+  const std::vector<ByteSource::File> sources = bytes.files();
+  std::deque<FormatTrials> inputs;  // they own the texts
+  std::vector<NamedText> files;
+  for (const ByteSource::File& source : sources) {
+    const std::string_view text = inputs.emplace_back(*source.bytes, source.name, memory).text();
+    if (text.find_first_not_of(" \t\r\n") != text.npos) files.push_back({source.name, text});
+  }
+  if (files.empty()) return read_history("", name);
+  if (std::ranges::any_of(files, [&](const NamedText& one) { return is_etcd_report(one.text, one.name, memory); })) {
+    return read_etcd_report(files, name, memory);
+  }
+  auto logs = fields.empty() ? read_event_logs(files, memory) : std::nullopt;
+  HistoryFile merged = logs ? merge_by_time(files, std::move(*logs)) : read_mapped_history(files, name, fields, memory);
+  merged.format += fmt::format(", {} files merged by time", sources.size());
+  return merged;
+}
 
 }  // namespace
 
@@ -206,6 +247,8 @@ std::optional<Keyed> keyed_named(std::string_view name) {
 
 std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed,
                                             const std::vector<FieldMapping>& fields, ReadMemory memory) {
+  if (bytes.files().size() > 1)
+    return with_keys(held(read_client_files(bytes, file_name, fields, memory)), keyed, file_name);
   return with_keys(FormatTrials(bytes, file_name, memory).open(fields), keyed, file_name);
 }
 

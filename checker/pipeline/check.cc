@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <new>
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/models/multi_register.h"
 #include "checker/pipeline/catalogue.h"
@@ -32,7 +33,8 @@ Finding finding_with_witness(const EventCheck& check, HistoryStream& history) {
 
 // Empty: no limit is reached.
 std::string_view reached_limit(const ObjectCheck& check, const LinearizableOptions& limits) {
-  if (check.bytes() > limits.memory_limit) return "the memory limit (--memory-limit) was reached";
+  if (std::max(check.bytes(), limits.memory_in_use ? limits.memory_in_use() : 0) > limits.memory_limit)
+    return "the memory limit (--memory-limit) was reached";
   if (limits.elapsed && limits.elapsed() > limits.time_limit) return "the time limit (--time-limit) was reached";
   return limits.cancelled && limits.cancelled() ? "the check was interrupted" : "";
 }
@@ -143,6 +145,11 @@ CheckResult guarded_result(const std::string& name, const std::function<CheckRes
   CheckResult result;
   try {
     result = work();
+  } catch (const std::bad_alloc&) {
+    result.finding.verdict = Verdict::unknown;
+    result.finding.summary =
+        "the check ran out of memory; give the process more memory (see ulimit -v), or check a shorter history";
+    result.failure = std::current_exception();
   } catch (const std::exception& error) {
     result.failure = std::current_exception();
     result.finding.verdict = Verdict::unknown;

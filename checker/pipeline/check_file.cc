@@ -9,6 +9,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "checker/etcd/check_report.h"
 #include "checker/formats/derived/continued_processes.h"
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/formats/derived/implied_calls.h"
@@ -96,11 +97,10 @@ CheckedPart check_in_line_order(const FileRequest& request, const Background& ba
 }
 
 CheckedPart check_part(const FileRequest& request, const Background& background, HistoryStream& history) {
-  constexpr std::size_t most_sorted = 100'000;  // operations of a valid history; sorting holds them all in memory
   CheckedPart part = check_in_line_order(request, background, history);
   Finding& finding = part.result.finding;
   const bool valid = finding.verdict == Verdict::valid;
-  if (valid ? part.result.operations > most_sorted : finding.verdict != Verdict::invalid) return part;
+  if (!valid && finding.verdict != Verdict::invalid) return part;
   std::optional<std::string> contradiction = contradiction_of_times(history);
   if (!contradiction) return part;
   try {
@@ -243,17 +243,60 @@ CheckedFile check_completions(const FileRequest& request, const HistoryFile& com
   return sequential;
 }
 
+// Whether the events may misstate which keys the request changed.
+bool has_guessed_events(const etcd::Request& request) {
+  const etcd::Command& command = request.command;
+  const auto changes = [](const etcd::Access& one) { return one.kind != etcd::Access::Kind::range; };
+  return request.outcome == etcd::Request::Outcome::indeterminate &&
+         (command.kind == etcd::Command::Kind::revoke || command.on_success.size() > 1 ||
+          std::ranges::any_of(command.on_failure, changes));
+}
+
+// The events are only a part of the report. They are checked if the report is not valid, because they yield a witness.
+CheckedFile check_etcd(FileRequest request, std::unique_ptr<HistoryStream> history) {
+  const std::shared_ptr<const etcd::Report> report = history->notes().etcd_report;
+  request.backgrounds = {Background{.model = judge_named("kv-revisions"), .reason = "responses include revisions"}};
+  Assumptions assumed = assumptions_for(request, request.backgrounds.front(), *history);
+  const auto* initial = assumed.options.initial.get_if<std::int64_t>();
+  if (request.initial && !request.initial->is_nil() && (initial == nullptr || *initial < 0)) {
+    throw BadRequest("--initial: for a report of etcd, the value must be the revision of the empty store");
+  }
+  Finding finding = etcd::check_report(*report, request.initial && initial != nullptr ? *initial : 1, assumed.options);
+  if (finding.verdict != Verdict::valid && !request.initial && initial != nullptr && *initial > 1) {
+    Finding from_inferred = etcd::check_report(*report, *initial, assumed.options);
+    if (from_inferred.verdict == Verdict::valid) finding = std::move(from_inferred);
+  }
+  if (finding.verdict == Verdict::valid) {
+    CheckResult result{{.finding = std::move(finding), .keys = 1, .engines = {{"revision replay", 1}}}};
+    history->for_all([&](const Event& event) { result.operations += event.type == EventType::invoke ? 1 : 0; });
+    if (std::ranges::none_of(report->requests, [](const etcd::Request& one) { return one.revision > 0; })) {
+      result.finding.verdict = Verdict::not_exercised;
+      result.finding.summary = "no read or transaction succeeded";
+    }
+    return {.history = std::move(history), .parts = {{std::move(assumed), std::move(result)}}};
+  }
+  CheckedFile checked = check_reading(request, std::move(history));
+  Finding& shown = checked.parts.front().result.finding;
+  if (shown.verdict == Verdict::invalid &&
+      (finding.verdict == Verdict::invalid || std::ranges::none_of(report->requests, has_guessed_events))) {
+    shown.details.insert(shown.details.begin(), std::move(finding.summary));
+  } else {
+    shown = std::move(finding);
+  }
+  if (report->lacks_requests) make_violations_unknown(checked, "A request that could not be read may explain this.");
+  return checked;
+}
+
 CheckedFile check_bytes(const FileRequest& request, ByteSource& bytes) {
   bytes.rewind();
   auto history =
       open_history(bytes, request.name, request.keyed, request.fields, ReadMemory(request.options.memory_limit));
+  if (history->notes().etcd_report) return check_etcd(request, std::move(history));
   if (has_only_completions(*history)) return check_completions(request, read_in_full(*history));
   return check_reading(request, std::move(history));
 }
 
-}  // namespace
-
-CheckedFile check_file(const FileRequest& request, ByteSource& bytes) {
+CheckedFile check_both_outcomes(const FileRequest& request, ByteSource& bytes) {
   CheckedFile checked = check_bytes(request, bytes);
   const HistoryNotes& notes = checked.history->notes();
   if (checked.verdict() == Verdict::invalid && !notes.unread_outcome.empty()) throw BadRequest(notes.unread_outcome);
@@ -275,6 +318,18 @@ CheckedFile check_file(const FileRequest& request, ByteSource& bytes) {
                                       "effect ({}), but not if it may have timed out ({}).",
                                       fmt::join(as_failed, " "), fmt::join(as_indeterminate, " ")));
   return if_failed;
+}
+
+}  // namespace
+
+CheckedFile check_file(const FileRequest& request, ByteSource& bytes) {
+  CheckedFile checked = check_both_outcomes(request, bytes);
+  if (checked.verdict() == Verdict::valid && !checked.history->notes().omissions.empty()) {
+    Finding& finding = checked.parts.front().result.finding;
+    make_unknown(finding, "The rest of the input passed: " + finding.summary);
+    finding.summary = "no violation found, but a part of the input was not checked";
+  }
+  return checked;
 }
 
 }  // namespace ordeal::checker

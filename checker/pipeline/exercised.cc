@@ -6,18 +6,25 @@ namespace ordeal::checker {
 
 std::string why_nothing_is_proven(EventSource& source) {
   std::size_t calls = 0, uncertain = 0;
-  bool asks = false, answered = false;
+  bool asks = false, answered = false, writes = false, has_data = false;
   source.rewind();
-  for (auto batch = source.next(); !batch.empty() && !answered; batch = source.next()) {
+  for (auto batch = source.next(); !batch.empty() && !(answered && has_data); batch = source.next()) {
     for (const CompactEvent& event : batch) {
       answered = answered || event.type == EventType::ok;
+      const bool is_write = event.f == verb::write || event.f == verb::put;
+      writes = writes || is_write;
+      has_data = has_data || !event.value.is_nil() || !(is_write || verb::reads(event.f) || event.f == verb::remove);
       uncertain += event.type == EventType::info ? 1 : 0;
       if (event.type != EventType::invoke) continue;
       ++calls;
-      asks = asks || (event.f != verb::write && event.f != verb::put);
+      asks = asks || !is_write;
     }
   }
   source.rewind();
+  if (answered && writes && !has_data) {
+    return "no read or write has a value; if the values are in other fields, pass --field value=FIELD --field "
+           "result=FIELD";
+  }
   if (answered || (uncertain > 0 && !asks)) return "";
   if (calls == 0) return "the history contains no operations";
   if (calls == 1) return "the only operation did not succeed";

@@ -9,7 +9,11 @@
 #include <memory>
 #include <string>
 
+#include <fcntl.h>
+#include <array>
+#include <cstdlib>
 #include "harness/check/parallel.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -23,23 +27,31 @@ std::filesystem::path own_group() {
   return "/";
 }
 
-// The memory that this process has in use: the second number of /proc/self/statm, which counts pages.
+// The resident memory without mapped files. Allocates nothing, so that it works when memory is exhausted.
 std::size_t resident_memory() {
-  std::size_t all = 0, resident = 0;
-  std::ifstream("/proc/self/statm") >> all >> resident;
-  return resident * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  std::array<char, 128> text{};  // pages: "TOTAL RESIDENT FILE-BACKED ..."
+  const os::Descriptor file(::open("/proc/self/statm", O_RDONLY | O_CLOEXEC));
+  if (::read(file.get(), text.data(), text.size() - 1) <= 0) return 0;
+  std::array<std::size_t, 3> pages{};
+  char* at = text.data();
+  for (std::size_t& count : pages) count = std::strtoul(at, &at, 10);
+  return (pages[1] - pages[2]) * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
 }
 
 }  // namespace
 
-void lend_machine(checker::LinearizableOptions& options) {
-  const auto began = std::chrono::steady_clock::now();
-  options.elapsed = [began] { return std::chrono::steady_clock::now() - began; };
+std::function<std::size_t()> memory_meter() {
   const std::size_t before = resident_memory();
-  options.memory_in_use = [before] {
+  return [before] {
     const std::size_t now = resident_memory();
     return now - std::min(now, before);
   };
+}
+
+void lend_machine(checker::LinearizableOptions& options) {
+  const auto began = std::chrono::steady_clock::now();
+  options.elapsed = [began] { return std::chrono::steady_clock::now() - began; };
+  if (!options.memory_in_use) options.memory_in_use = memory_meter();
   options.parallelism = processors();
   options.in_parallel = [crew = std::make_shared<Crew>(options.parallelism)](
                             std::size_t jobs, const Job& job, const Job& ended) { crew->run(jobs, job, ended); };

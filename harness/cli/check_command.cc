@@ -33,11 +33,11 @@ CLI::Validator above_zero(const std::string& wanted) {
 }
 
 int check_run(const CheckFlags& flags) {
-  const RunFolder folder{std::filesystem::path(flags.path)};
+  const RunFolder folder{std::filesystem::path(flags.paths.front())};
   for (const auto& file : {folder.plan(), folder.target(), folder.history()}) {
     if (std::filesystem::exists(file)) continue;
     throw ConfigError(fmt::format("{}: not a run directory, {} is missing; pass a run directory or a history file",
-                                  flags.path, file.filename().string()));
+                                  flags.paths.front(), file.filename().string()));
   }
   const Plan plan = load_plan(folder.plan(), {});
   const Target target = load_target(folder.target(), {});
@@ -80,9 +80,10 @@ std::string models_in_words() {
 Action declare_check(CLI::App& app) {
   auto flags = std::make_shared<CheckFlags>();
   flags->memory_limit = default_memory_limit() >> 20;
-  app.add_option("PATH", flags->path,
+  app.add_option("PATH", flags->paths,
                  "History file (JSON, EDN, CSV, Jepsen log or binary; plain, gzip or zstd; - for standard input), run "
-                 "directory, or output directory of Jepsen, Maelstrom or etcd's robustness tests")
+                 "directory, or output directory of Jepsen, Maelstrom or etcd's robustness tests. Several files, or a "
+                 "directory of files, are merged as the logs of one test's clients")
       ->required();
   app.add_option("--model", flags->model,
                  "Model to check the history against. auto detects the model from the operations")
@@ -159,8 +160,8 @@ Action declare_check(CLI::App& app) {
              "  254  Usage error or malformed history\n"
              "  255  Harness failure");
   return [flags] {
-    must_exist(flags->path);
-    return is_run(flags->path) ? check_run(*flags) : check_history(*flags);
+    for (const std::string& path : flags->paths) must_exist(path);
+    return flags->paths.size() == 1 && is_run(flags->paths.front()) ? check_run(*flags) : check_history(*flags);
   };
 }
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <sstream>
 
+#include <malloc.h>
 #include "harness/check/machine.h"
 #include "harness/config/config_error.h"
 #include "harness/config/reserved_keys.h"
@@ -31,6 +32,7 @@ void begin_interruptible_check(checker::LinearizableOptions& options) {
   action.sa_handler = on_interrupt;
   ::sigaction(SIGINT, &action, nullptr);
   options.cancelled = interrupted;
+  ::malloc_trim(0);  // what reading or an earlier check has freed must not count against the limit
   lend_machine(options);
 }
 
@@ -93,7 +95,8 @@ std::vector<checker::FieldMapping> field_mappings(const std::vector<std::string>
 
 checker::FileRequest file_request(const CheckFlags& flags) {
   checker::FileRequest request;
-  request.name = shown_name(flags.path);
+  request.name = shown_name(flags.paths.front());
+  if (flags.paths.size() > 1) request.name += fmt::format(" and {} more", flags.paths.size() - 1);
   request.keyed = *checker::keyed_named(flags.keyed);
   request.fields = field_mappings(flags.fields);
   request.model = checker::judge_named(flags.model == "rw-register" ? "txn" : flags.model);  // Elle's name
@@ -113,7 +116,8 @@ checker::FileRequest file_request(const CheckFlags& flags) {
   request.options.time_limit =
       std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(flags.time_limit));
   request.options.memory_limit = flags.memory_limit << 20;
-  request.backgrounds = recorded_backgrounds(recorded_test(flags.path));
+  request.options.memory_in_use = memory_meter();  // now, so that a history that is held in memory counts
+  request.backgrounds = recorded_backgrounds(recorded_test(flags.paths.front()));
   request.model_of_event = [](const auto& event) { return checker::judge_of_check(workloads::check_of_event(event)); };
   request.model_of_step_key = [](std::string_view key) { return checker::judge_of_check(check_of_step_key(key)); };
   request.begin_check = begin_interruptible_check;

@@ -13,7 +13,7 @@
 namespace ordeal::harness {
 
 struct CheckFlags {
-  std::string path;  // "-" is standard input
+  std::vector<std::string> paths;  // at least one; "-" is standard input
   std::string model = "auto";
   std::string initial;  // empty: the model's initial value, or one that the history shows
   std::string failed_cas = "by-error";

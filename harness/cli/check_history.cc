@@ -9,11 +9,16 @@
 #include <set>
 #include <vector>
 
+#include <atomic>
+#include <cstdio>
+#include <cstdlib>
 #include "checker/formats/history_reader.h"
 #include "checker/formats/history_stream.h"
 #include "checker/linearizability/orders.h"
+#include "checker/linearizability/problem/budget.h"
 #include "checker/phrases.h"
 #include "checker/pipeline/check_file.h"
+#include "harness/check/memory_guard.h"
 #include "harness/cli/client_names.h"
 #include "harness/history/open_bytes.h"
 #include "harness/report/html/witness_timeline.h"
@@ -24,6 +29,7 @@
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/escape.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/process/failure.h"
 
 namespace ordeal::harness {
 namespace {
@@ -64,6 +70,12 @@ void print_json(const CheckFlags& flags, const checker::CheckedFile& answers, co
   for (const auto& [process, name] : answers.history->notes().clients)
     clients[std::to_string(process)] = valid_utf8(name);
   if (!clients.empty()) object["clients"] = std::move(clients);
+  boost::json::array omissions;
+  for (const checker::Omission& one : answers.history->notes().omissions) {
+    omissions.push_back(
+        boost::json::object{{"item", one.item}, {"count", one.count}, {"reason", valid_utf8(one.reason)}});
+  }
+  object["not_checked"] = std::move(omissions);
   if (flags.explain && answers.verdict() == checker::Verdict::valid) object["orders"] = orders_json(orders);
   fmt::print("{}\n", boost::json::serialize(object));
 }
@@ -83,6 +95,9 @@ std::string answers_text(const checker::CheckedFile& answers) {
     }
     models += fmt::format("model        {}, initially {}{}{}\nguarantee    {}\n", assumed.judge.name, assumed.initial,
                           assumed.why.empty() ? "" : "\nassumed      ", assumed.why, assumed.judge.promise);
+  }
+  for (const checker::Omission& omission : answers.history->notes().omissions) {
+    models += fmt::format("not checked  {}\n", for_terminal(to_string(omission)));
   }
   // After a limit has ended the check, the rest of the history must stay unread.
   if (results.verdict != checker::Verdict::unknown) HistoryDigest(answers.history->statistics()).count_into(results);
@@ -106,11 +121,40 @@ Orders orders_of(checker::HistoryStream& history, const checker::LinearizableOpt
   return checker::orders_of(events, options);
 }
 
+int report_unfinished(const CheckFlags& flags, const std::string& reason) {
+  Results results;
+  results.verdict = checker::Verdict::unknown;
+  results.findings.push_back({.check = "memory", .verdict = results.verdict, .summary = reason});
+  const boost::json::object object{{"verdict", checker::to_string(results.verdict)}, {"summary", reason}};
+  fmt::print("{}",
+             flags.json ? boost::json::serialize(object) + "\n" : to_summary(results, "", colour_on_standard_output()));
+  std::fflush(stdout);
+  return static_cast<int>(exit_code_of(results.verdict));
+}
+
+// Searches stop at the memory limit by themselves and report their progress, so the guard leaves them a margin.
+checker::CheckedFile check_within_memory(const CheckFlags& flags, checker::ByteSource& bytes) {
+  checker::FileRequest request = file_request(flags);
+  std::atomic<bool> is_reading = true;
+  request.begin_check = [&is_reading, begin = request.begin_check](checker::LinearizableOptions& options) {
+    is_reading = false;
+    begin(options);
+  };
+  const checker::ReadMemory memory(request.options.memory_limit);
+  const std::jthread guard = guard_memory(request.options.memory_in_use, memory.bytes() + memory.bytes() / 10, [&] {
+    std::_Exit(report_failure([&] {
+      if (is_reading) checker::reject_for_memory(request.name, "history", memory);
+      return report_unfinished(flags, checker::in_words(checker::Budget::Exceeded::memory, request.options));
+    }));
+  });
+  return checker::check_file(request, bytes);
+}
+
 }  // namespace
 
 int check_history(const CheckFlags& flags) {
-  const std::unique_ptr<checker::ByteSource> bytes = open_bytes(flags.path);
-  checker::CheckedFile answers = checker::check_file(file_request(flags), *bytes);
+  const std::unique_ptr<checker::ByteSource> bytes = open_joined(flags.paths);
+  checker::CheckedFile answers = check_within_memory(flags, *bytes);
   checker::HistoryStream& history = *answers.history;
   for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
   ClientNames names = history.notes().clients;

@@ -22,6 +22,12 @@ struct Finished {
   std::string out;  // standard output and errors
 };
 
+struct Case {
+  std::string about, flags, events;
+  int exit_code;
+  std::string said;
+};
+
 class OrdealCheck : public testing::Test {
  protected:
   void SetUp() override {
@@ -54,6 +60,15 @@ class OrdealCheck : public testing::Test {
     return finished;
   }
 
+  void expect_each(const std::vector<Case>& cases) {
+    for (const Case& c : cases) {
+      SCOPED_TRACE(c.about);
+      const Finished finished = check("log", c.events, c.flags);
+      EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out;
+      EXPECT_NE(finished.out.find(c.said), std::string::npos) << finished.out;
+    }
+  }
+
   fs::path folder_;
 };
 
@@ -72,12 +87,6 @@ std::string edn(const std::string& events) {
   }
   return text;
 }
-
-struct Case {
-  std::string about, flags, events;
-  int exit_code;
-  std::string said;
-};
 
 TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
   const std::vector<Case> cases = {
@@ -383,12 +392,171 @@ TEST_F(OrdealCheck, UnderstandsOrNamesEveryOutcomeInOtherProgramsLogs) {
       {"Porcupine's visualization", "", R"({"Partitions":[{"History":[{"ClientId":0}],"PartialLinearizations":[]}]})",
        254, "Porcupine's visualization"},
   };
-  for (const Case& c : cases) {
-    SCOPED_TRACE(c.about);
-    const Finished finished = check("log", c.events, c.flags);
-    EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out;
-    EXPECT_NE(finished.out.find(c.said), std::string::npos) << finished.out;
+  expect_each(cases);
+}
+
+TEST_F(OrdealCheck, IsNeverValidAfterDiscardingDataThatCouldMatter) {
+  const std::string put = R"({"client":0,"op":"put","value":"a","start":1,"end":2})";
+  const std::string conditional = porcupine({{R"("Op":"put","Value":"a","IfAbsent":true)", ""}});
+  const auto swap = [](const char* to) { return fmt::format(R"("Op":"cas","From":"a","To":"{}")", to); };
+  expect_each({
+      {"an unknown argument", "", conditional, 2, "not checked 1 value: the field Input.IfAbsent was not read"},
+      {"in JSON", "--json", conditional, 2, R"("not_checked":[{"item":"value","count":1,)"},
+      {"ignored on request", "--field ignore=Input.IfAbsent", conditional, 0, "valid"},
+      {"bookkeeping", "", porcupine({{R"("Op":"put","Value":"a","Seq":4,"IfAbsent":false)", ""}}), 0, "valid"},
+      {"a conditional put", "", porcupine({{R"("Op":"put","Value":"a","Old":"b")", ""}}), 2, "1 condition"},
+      {"the result of an append", "", porcupine({{R"("Op":"append","Value":"a")", R"("Value":"b")"}}), 2, "1 result"},
+      {"a torn line", "", put + "\nvalue\":\"b\"}\n", 2, "damaged line"},
+      {"a second list", "", fmt::format(R"({{"a":[{0}],"b":[{0}]}})", put), 2, "second list"},
+      {"a record without a client", "", put + R"({"value":"b","start":3,"end":4})", 2, "neither a client"},
+      {"a named process", "", "0 :invoke :write 1\n0 :ok :write 1\nc1 :invoke :read nil\n", 2,
+       "1 operation: the process"},
+      {"no values", "", "client,op,call_ns,return_ns\n1,put,1,2\n1,get,3,4\n", 2, "no read or write has a value"},
+      {"an omitted false", "",
+       porcupine({{R"("Op":"put","Value":"a")", ""}, {swap("b"), R"("Swapped":true)"}, {swap("c"), ""}}), 0, "valid"},
+      {"times in a table", "",
+       "client,type,op,value,time\n0,call,put,1,1\n0,ok,put,1,2\n0,call,get,,5\n0,ok,get,1,6\n"
+       "1,call,put,2,3\n1,ok,put,2,4\n",
+       2, "contradicts their timestamps"},
+  });
+}
+
+TEST_F(OrdealCheck, ChecksTheVersionsOfVersionedPuts) {
+  const auto put = [](const char* value, int version, const char* error) {
+    return std::pair(fmt::format(R"("Op":"put","Value":"{}","Version":{})", value, version),
+                     fmt::format(R"("Version":0,"Err":"{}")", error));
+  };
+  const auto get = [](const char* value, int version, const char* error = "OK") {
+    return std::pair(std::string(R"("Op":"get","Version":0)"),
+                     fmt::format(R"("Value":"{}","Version":{},"Err":"{}")", value, version, error));
+  };
+  const auto a = put("a", 0, "OK"), maybe = put("b", 1, "ErrMaybe");
+  expect_each({
+      {"correct errors", "",
+       porcupine({get("", 0, "ErrNoKey"), put("x", 3, "ErrNoKey"), a, put("b", 0, "ErrVersion"), get("a", 1)}), 0,
+       "versioned puts"},
+      {"one version twice", "", porcupine({a, put("b", 0, "OK")}), 1, ""},
+      {"a skipped version", "", porcupine({a, put("b", 2, "OK")}), 1, ""},
+      {"a wrong version is read", "", porcupine({a, get("a", 2)}), 1, ""},
+      {"reads without versions", "", porcupine({a, get("a", 0)}), 0, ""},
+      {"a matching version is rejected", "", porcupine({a, put("b", 1, "ErrVersion")}), 1, ""},
+      {"an existing key is missing", "", porcupine({a, put("b", 1, "ErrNoKey")}), 1, ""},
+      {"a key is not created", "", porcupine({put("b", 0, "ErrNoKey")}), 1, ""},
+      {"ErrMaybe with effect", "", porcupine({a, maybe, put("c", 1, "ErrMaybe"), put("d", 2, "OK")}), 0, ""},
+      {"ErrMaybe without effect", "", porcupine({a, maybe, put("c", 1, "OK"), get("c", 2)}), 0, ""},
+      {"ErrMaybe with a stale version", "", porcupine({a, put("c", 1, "OK"), maybe, get("b", 3)}), 1, ""},
+  });
+}
+
+TEST_F(OrdealCheck, MergesOneFilePerClient) {
+  // Each format holds one operation with its name, value, start and end.
+  const std::vector<std::string> formats = {
+      "op,value,start,end\n{0},{1},{2},{3}\n", "type,op,value,ts\ncall,{0},{1},{2}.5\nreturn,,{1},{3}.5\n",
+      R"([{{"client":{2},"op":"{0}","value":{1},"start":{2},"end":{3}}}])",
+      "{{:process 0 :type :invoke :f :{0} :value {1} :time {2}}}{{:process 0 :type :ok :f :{0} :value {1} :time {3}}}"};
+  const std::string others = fmt::format("{0}/a {0}/b", folder_.string());
+  for (const std::string& format : formats) {
+    std::ofstream(folder_ / "a") << fmt::format(fmt::runtime(format), "write", 2, 3, 4);
+    std::ofstream(folder_ / "b") << fmt::format(fmt::runtime(format), "write", 1, 1, 2);
+    for (const int read : {1, 2}) {
+      const Finished finished = check("c", fmt::format(fmt::runtime(format), "read", read, 5, 6), others);
+      EXPECT_EQ(finished.exit_code, 2 - read) << format << finished.out;
+      EXPECT_EQ(check(".", "", "").exit_code, 2 - read) << "the directory of " << format;
+    }
   }
+  EXPECT_EQ(check("c", edn("0 invoke read; 0 ok read 2"), others).exit_code, 254) << "no timestamps";
+  EXPECT_EQ(check("c", "a note", others).exit_code, 254) << "not a history";
+}
+
+using Exchange = std::pair<std::string, std::string>;
+
+Exchange etcd_put(const char* value, int revision, const char* condition = "", int lease = 0) {
+  return {fmt::format(R"("Type":"txn","Txn":{{"Conditions":[{}],"OperationsOnSuccess":[{{"Type":"put-operation",)"
+                      R"("Put":{{"Key":"k","Value":{{"Value":"{}"}},"LeaseID":{}}}}}]}})",
+                      condition, value, lease),
+          fmt::format(R"("Txn":{{"Results":[{{}}]}},"Revision":{})", revision)};
+}
+
+TEST_F(OrdealCheck, ChecksEveryKindOfRequestInAReportOfEtcd) {
+  const auto after_two_puts = [](std::vector<Exchange> more) {
+    more.insert(more.begin(), {etcd_put("a", 2), etcd_put("b", 3)});
+    return porcupine(more);
+  };
+  const auto get = [](const char* option, const char* value, int modified, int revision = 3, int count = 1) {
+    return Exchange(
+        fmt::format(R"("Type":"range","Range":{{"Start":"k","End":"l",{}}})", option),
+        fmt::format(R"("Range":{{"KVs":[{{"Key":"k","Value":{{"Value":"{}"}},"ModRevision":{}}}],"Count":{}}},)"
+                    R"("Revision":{})",
+                    value, modified, count, revision));
+  };
+  const auto compact = [](int revision, const char* response = "") {
+    return Exchange(fmt::format(R"("Type":"compact","Compact":{{"Revision":{}}})", revision), response);
+  };
+  const char* const old = R"("Revision":2)";
+  const char* const timeout = R"("Error":"timeout")";
+  const char* const compacted = R"("ClientError":"mvcc: required revision has been compacted")";
+  const char* const future = R"("ClientError":"mvcc: required revision is a future revision")";
+  const Exchange second = etcd_put("c", 4, R"({"Key":"k","ExpectedVersion":2})"), leased = etcd_put("c", 4, "", 7);
+  const Exchange grant(R"("Type":"leaseGrant","LeaseGrant":{"LeaseID":7})", R"("Revision":3)");
+  const std::string revoke = R"("Type":"leaseRevoke","LeaseRevoke":{"LeaseID":7})";
+  expect_each({
+      {"correct responses", "",
+       after_two_puts({compact(2), get(old, "a", 2), compact(2, compacted), compact(9, future),
+                       get(R"("KeysOnly":true)", "", 3), second}),
+       0, "8 requests"},
+      {"an old revision", "", after_two_puts({get(old, "b", 3)}), 1, R"(instead of "k" = "a")"},
+      {"a stale revision", "", after_two_puts({get(old, "a", 2, 2)}), 1, "stale revision 2"},
+      {"a count", "", after_two_puts({get(R"("Limit":1)", "b", 3, 3, 2)}), 1, "count 2 instead of 1"},
+      {"a compacted revision", "", after_two_puts({compact(3), get(old, "a", 2)}), 1, "to be compacted"},
+      {"no compaction", "", after_two_puts({compact(2, compacted)}), 1, "rejected as compacted"},
+      {"an indeterminate compaction", "", after_two_puts({compact(3, timeout), compact(2, compacted)}), 0, ""},
+      {"a past revision", "", after_two_puts({compact(3, future)}), 1, "rejected as a future"},
+      {"a future compaction", "", after_two_puts({compact(4)}), 1, "can have created revision 4"},
+      {"a version", "", after_two_puts({etcd_put("x", 4), {second.first, etcd_put("", 5).second}}), 1,
+       "expected version 2"},
+      {"a failure", "", after_two_puts({{second.first, R"("Txn":{"Failure":true},"Revision":3)"}}), 1,
+       "conditions held"},
+      {"an indeterminate revocation", "", after_two_puts({grant, leased, {revoke, timeout}, etcd_put("d", 6)}), 0, ""},
+      {"a surviving key", "", after_two_puts({grant, leased, {revoke, R"("Revision":4)"}}), 1, "did not delete"},
+      {"a revoked lease", "", after_two_puts({grant, {revoke, R"("Revision":3)"}, leased}), 1, "used lease 7"},
+      {"an unknown option", "", after_two_puts({get(R"("CountOnly":true)", "", 0)}), 2, "not checked 1 request"},
+  });
+}
+
+TEST_F(OrdealCheck, ChecksTheWatchesInAReportOfEtcd) {
+  const auto event = [](int revision, const char* value, const char* more = "") {
+    return fmt::format(
+        R"({{"Events":[{{"Type":"put-operation","Key":"k","Value":{{"Value":"{}"}},"Revision":{}{}}}]}},)", value,
+        revision, more);
+  };
+  const auto watch = [](const std::string& responses, int from = 2) {
+    return fmt::format(R"({{"Request":{{"Key":"k","Revision":{},"WithPrevKV":true}},"Responses":[{}{{}}]}})", from,
+                       responses);
+  };
+  std::ofstream(folder_ / "operations.json") << porcupine({etcd_put("a", 2), etcd_put("b", 3)});
+  const std::string report = folder_ / "operations.json", progress = R"({"IsProgressNotify":true,"Revision":3},)";
+  const std::string a = event(2, "a", R"(,"IsCreate":true)"), b = event(3, "b");
+  expect_each({
+      {"complete", report, watch(a + b + progress), 0, "2 watch events"},
+      {"ended early", report, watch(a), 0, ""},
+      {"started late", report, watch(b, 0), 0, ""},
+      {"resumable", report, watch(b), 1, "missed"},
+      {"bookmarkable", report, watch(a + progress), 1, "missed"},
+      {"ordered", report, watch(b + a), 1, "after it had completed revision 3"},
+      {"unique", report, watch(a + a), 1, "after it had completed revision 2"},
+      {"too early", report, watch(a + b, 3), 1, "outside"},
+      {"a wrong value", report, watch(a + event(3, "x")), 1, "instead of"},
+      {"an invented event", report, watch(a + b + event(4, "x")), 1, "no recorded request"},
+      {"creation", report, watch(event(2, "a")), 1, "IsCreate false"},
+      {"a previous value", report, watch(a + event(3, "b", R"(,"PrevValue":{"ModRevision":2})")), 1, "previous value"},
+      {"truncated", report, watch(a).substr(0, 30), 2, "is truncated"},
+  });
+}
+
+TEST_F(OrdealCheck, CountsAHistoryThatIsHeldInMemoryAgainstTheLimit) {
+  std::string table = "client,op,value,start,end\n";
+  for (int i = 0; i < 300'000; ++i) table += "0,w,1,1,2\n";
+  expect_each({{"3 MB of text", "--memory-limit 64", table, 254, "needs more than the memory limit of 64 MiB"}});
 }
 
 TEST_F(OrdealCheck, UsesTheWorkloadAndModelThatAStoreDirectoryRecords) {

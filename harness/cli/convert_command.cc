@@ -58,6 +58,9 @@ void warn_about_lost_notes(const checker::HistoryNotes& notes, const std::string
   if (!notes.clients.empty()) warn("some clients are renumbered in the output");
   if (!notes.has_real_time) warn("the input has no times; check the output only with a model without real-time order");
   if (notes.starts_empty) warn("the keys start absent; check the output with --initial nil");
+  if (notes.etcd_report)
+    warn("the output lacks watches, compactions, versions and reads at a revision; check the report itself");
+  for (const checker::Omission& omission : notes.omissions) warn("the output lacks " + to_string(omission));
   if (!notes.unread_outcome.empty()) fmt::print(stderr, "ordeal: warning: {}\n", notes.unread_outcome);
 }
 

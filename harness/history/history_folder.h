@@ -2,7 +2,8 @@
 //
 //   store/NAME/TIME, store/NAME/latest, store/latest, store    Jepsen and Maelstrom: history.edn, else history.txt,
 //                                                              else jepsen.log
-//   a folder with client-1/operations.json, client-2/...       etcd's robustness tests: those of all clients
+//   a folder with client-1/operations.json, client-2/...       etcd's robustness tests: the files of all clients
+//   a directory with several other files                       one file per client
 //
 // Our own run folders are more than a history: harness/run/directory/run_folder.h.
 
@@ -13,7 +14,7 @@
 
 namespace ordeal::harness {
 
-// Plain, gzip or zstd files. Several files make one history, one after the other; empty: there is none.
+// Plain, gzip or zstd files. Several files make one history; empty: there is none.
 std::vector<std::filesystem::path> history_files_in(const std::filesystem::path& folder);
 
 }  // namespace ordeal::harness

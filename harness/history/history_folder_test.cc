@@ -37,7 +37,7 @@ TEST_F(Folders, OfJepsenHoldTheBestHistoryThatItWrote) {
   EXPECT_THAT(history_files_in(root_ / "store/etcd"), ElementsAre());
 }
 
-TEST_F(Folders, OfEtcdsTestsHoldTheOperationsOfAllClients) {
+TEST_F(Folders, OfEtcdsTestsHoldTheOperationsAndWatchesOfAllClients) {
   folder_.write("client-1/operations.json", "{\"ClientId\":1}\n");
   folder_.write("client-2/watch.json", "{}\n");
   folder_.write("client-10/operations.json", "{\"ClientId\":2}\n");
@@ -46,7 +46,7 @@ TEST_F(Folders, OfEtcdsTestsHoldTheOperationsOfAllClients) {
     std::string all;
     char piece[5];
     for (std::size_t size = bytes->read(piece); size > 0; size = bytes->read(piece)) all.append(piece, size);
-    EXPECT_EQ(all, "{\"ClientId\":1}\n{\"ClientId\":2}\n");
+    EXPECT_EQ(all, "{\"ClientId\":1}\n{\"ClientId\":2}\n{}\n");
   }
 }
 

@@ -18,15 +18,12 @@
 namespace ordeal::harness {
 namespace {
 
-std::unique_ptr<checker::ByteSource> joined(const std::string& folder) {
-  const std::vector<std::filesystem::path> files = history_files_in(folder);
-  if (files.empty()) {
-    throw std::system_error(EISDIR, std::generic_category(),
-                            fmt::format("{}: no history found in this directory; specify a file", folder));
-  }
-  std::vector<std::unique_ptr<checker::ByteSource>> parts;
-  for (const std::filesystem::path& file : files) parts.push_back(open_bytes(file.string()));
-  return std::make_unique<JoinedBytes>(std::move(parts));
+std::vector<std::filesystem::path> files_at(const std::string& path) {
+  if (!std::filesystem::is_directory(path)) return {path};
+  std::vector<std::filesystem::path> files = history_files_in(path);
+  if (!files.empty()) return files;
+  throw std::system_error(EISDIR, std::generic_category(),
+                          fmt::format("{}: no history found in this directory; specify a file", path));
 }
 
 std::unique_ptr<checker::ByteSource> open_raw(const std::string& path, const std::string& name) {
@@ -35,12 +32,20 @@ std::unique_ptr<checker::ByteSource> open_raw(const std::string& path, const std
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) {
     throw std::system_error(errno, std::generic_category(), fmt::format("{}: cannot be opened; check the path", name));
   }
-  if (S_ISDIR(status.st_mode)) return joined(path);
+  if (S_ISDIR(status.st_mode)) return open_joined({path});
   if (S_ISREG(status.st_mode)) return std::make_unique<FileBytes>(std::move(file), name);
   return std::make_unique<SpooledBytes>(std::move(file), name);
 }
 
 }  // namespace
+
+std::unique_ptr<checker::ByteSource> open_joined(const std::vector<std::string>& paths) {
+  auto joined = std::make_unique<JoinedBytes>();
+  for (const std::string& path : paths) {
+    for (const std::filesystem::path& file : files_at(path)) joined->add(shown_name(file), open_bytes(file));
+  }
+  return joined;
+}
 
 std::string shown_name(const std::string& path) {
   return path == "-" ? "standard input" : path;

@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include <vector>
 #include "checker/formats/byte_source.h"
 
 namespace ordeal::harness {
@@ -16,6 +17,9 @@ namespace ordeal::harness {
 // "-" is standard input. Throws std::system_error that names the file if it cannot be opened. Reading throws the same
 // if the file cannot be read, and checker::FormatError if compressed data is cut off or damaged.
 std::unique_ptr<checker::ByteSource> open_bytes(const std::string& path);
+
+// The files or directories that the clients of one test wrote; see ByteSource::files().
+std::unique_ptr<checker::ByteSource> open_joined(const std::vector<std::string>& paths);
 
 // The name for messages: "standard input" for "-", else the path.
 std::string shown_name(const std::string& path);

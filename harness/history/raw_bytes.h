@@ -29,12 +29,17 @@ class FileBytes final : public checker::ByteSource {
 // Several sources, one after the other.
 class JoinedBytes final : public checker::ByteSource {
  public:
-  explicit JoinedBytes(std::vector<std::unique_ptr<checker::ByteSource>> parts) : parts_(std::move(parts)) {}
+  void add(std::string name, std::unique_ptr<checker::ByteSource> bytes) {
+    files_.push_back({std::move(name), bytes.get()});
+    parts_.push_back(std::move(bytes));
+  }
+  std::vector<File> files() override { return files_; }
   std::size_t read(std::span<char> into) override;
   void rewind() override;
 
  private:
   std::vector<std::unique_ptr<checker::ByteSource>> parts_;
+  std::vector<File> files_;
   std::size_t part_ = 0;
 };
 

@@ -11,12 +11,78 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checker/formats/foreign/etcd_report.h"
+#include "checker/formats/foreign/etcd_history.h"
 
 namespace ordeal::checker {
 namespace {
 
 using Revision = std::int64_t;
+
+struct EtcdChange {
+  std::string key;
+  Value value = {};  // nil: the key is deleted
+  std::int64_t lease = 0;
+  std::size_t place = 0;  // among the operations of its transaction
+};
+
+struct EtcdRead {
+  std::string from, to;  // `to` is the first key after the range; empty: only `from`
+  std::size_t place = 0;
+  struct Entry {
+    std::string key;
+    Value value;
+    std::int64_t modified = 0;
+  };
+  std::vector<Entry> entries = {};
+  bool is_complete = true;  // false: a limit cut off the answer
+};
+
+struct EtcdCondition {
+  std::string key;
+  std::int64_t modified = 0;  // 0: there is no such key
+};
+
+struct EtcdRequest {
+  std::int64_t client = 0, called = 0, returned = 0;
+  std::int64_t revision = 0;             // in the answer; 0: there is none
+  std::string error = {};                // empty: the request was answered
+  std::vector<EtcdChange> changes = {};  // without deletes that found nothing
+  std::vector<EtcdRead> reads = {};
+  std::vector<EtcdCondition> conditions = {};  // conditions that held
+  std::int64_t revoked_lease = 0;
+};
+
+EtcdRequest translatable_part(const etcd::Request& request) {
+  using Kind = etcd::Access::Kind;
+  const etcd::Command& command = request.command;
+  const bool answered = request.outcome == etcd::Request::Outcome::ok;
+  EtcdRequest part{.client = request.client,
+                   .called = request.called,
+                   .returned = request.returned,
+                   .revision = request.revision,
+                   .error = request.error,
+                   .revoked_lease = command.kind == etcd::Command::Kind::revoke ? command.lease : 0};
+  for (std::size_t i = 0; i < request.branch().size(); ++i) {
+    const etcd::Access& access = request.branch()[i];
+    if (access.kind == Kind::put) {
+      part.changes.push_back({.key = access.key, .value = access.value, .lease = access.lease, .place = i});
+    } else if (access.kind == Kind::remove && (!answered || request.results[i].count > 0)) {
+      part.changes.push_back({.key = access.key, .place = i});
+    } else if (answered && command.revision == 0 && !access.keys_only) {
+      EtcdRead read{.from = access.key, .to = access.end, .place = i};
+      for (const etcd::Entry& entry : request.results[i].entries) {
+        read.entries.push_back({entry.key, entry.value.value_or(""), entry.modified});
+      }
+      read.is_complete = request.results[i].count <= static_cast<std::int64_t>(read.entries.size());
+      part.reads.push_back(std::move(read));
+    }
+  }
+  for (const etcd::Condition& condition : command.conditions) {
+    if (answered && !request.conditions_failed && condition.version == 0)
+      part.conditions.push_back({condition.key, condition.modified});
+  }
+  return part;
+}
 
 class Report {
  public:
@@ -259,11 +325,13 @@ History Report::events() {
 
 }  // namespace
 
-HistoryFile etcd_history(std::vector<EtcdRequest> requests, const std::string& file_name) {
+HistoryFile etcd_history(const etcd::Report& recorded, const std::string& file_name) {
+  std::vector<EtcdRequest> requests;
+  for (const etcd::Request& request : recorded.requests) requests.push_back(translatable_part(request));
   Report report(requests);
   report.find_makers();
   report.play();
-  if (report.is_of_one_client()) {
+  if (!recorded.lacks_requests && report.is_of_one_client()) {
     throw FormatError(
         fmt::format("{}: this is the log of one client, and other clients made most of the changes that it observed; "
                     "pass the report directory that contains client-1, client-2, ...",

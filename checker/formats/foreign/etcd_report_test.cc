@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "checker/etcd/check_report.h"
 #include "checker/formats/history_reader.h"
 #include "checker/linearizable.h"
 
@@ -37,6 +38,12 @@ class Store {
                            now - draw(19'000), now + draw(19'000)) +
                "\n";
       if (lost) clients[which] = next_client_++;
+    }
+    for (std::int64_t lease = 1; lease <= lease_; ++lease) {
+      text_ += fmt::format(R"({{"ClientId":0,"Input":{{"Type":"leaseGrant","LeaseGrant":{{"LeaseID":{}}}}},)"
+                           R"("Output":{{"Revision":1}},"Call":-20000,"Return":-19999}})"
+                           "\n",
+                           lease);
     }
     return text_;
   }
@@ -72,7 +79,7 @@ class Store {
       return {fmt::format(R"({{"Type":"delete-operation","Delete":{{"Key":"{}"}}}})", key),
               fmt::format(R"({{"Deleted":{}}})", deleted)};
     }
-    const std::int64_t lease = draw(3) == 0 ? 7 : 0;
+    const std::int64_t lease = draw(3) == 0 ? lease_ : 0;
     keys_[key] = {.value = std::to_string(++values_), .modified = revision_ + 1, .lease = lease};
     changed = true;
     return {fmt::format(R"({{"Type":"put-operation","Put":{{"Key":"{}","Value":{{"Value":"{}"}},"LeaseID":{}}}}})", key,
@@ -90,10 +97,11 @@ class Store {
                               : fmt::format(R"({{"Range":{{{}}},"Revision":{}}})", kvs(from, to), revision_));
     }
     if (kind == 3 && !lost) {
-      const bool changed = std::erase_if(keys_, [](const auto& key) { return key.second.lease == 7; }) > 0;
+      const bool changed = std::erase_if(keys_, [&](const auto& key) { return key.second.lease == lease_; }) > 0;
       revision_ += changed ? 1 : 0;
-      return fmt::format(R"("Input":{{"Type":"leaseRevoke","LeaseRevoke":{{"LeaseID":7}}}},"Output":{{"Revision":{}}})",
-                         revision_);
+      return fmt::format(
+          R"("Input":{{"Type":"leaseRevoke","LeaseRevoke":{{"LeaseID":{}}}}},"Output":{{"Revision":{}}})", lease_++,
+          revision_);
     }
     // A transaction on one to three keys, sometimes with a condition that holds or does not.
     std::string conditions = "null";
@@ -129,7 +137,7 @@ class Store {
 
   std::mt19937_64 random_;
   std::map<std::string, Entry> keys_;
-  std::int64_t revision_ = 1, values_ = 0;
+  std::int64_t revision_ = 1, values_ = 0, lease_ = 1;
   int next_client_ = 5;
   std::string text_;
 };
@@ -146,6 +154,8 @@ TEST(EtcdReport, IsValidWhenTheStoreIs) {
     const HistoryFile file = read_history(report, "operations.json");
     EXPECT_EQ(file.format, "etcd's robustness report");
     ASSERT_EQ(verdict_of(file), Verdict::valid) << seed << "\n" << report;
+    const Finding finding = etcd::check_report(*file.notes.etcd_report, 1, {});
+    ASSERT_EQ(finding.verdict, Verdict::valid) << seed << ": " << finding.summary << "\n" << report;
   }
 }
 

@@ -13,9 +13,9 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::array<std::string_view, 16> names_of_roles = {"client",   "id",    "type",   "op",    "key", "value",
-                                                             "expected", "new",   "result", "start", "end", "node",
-                                                             "outcome",  "error", "found",  "ignore"};
+constexpr std::array<std::string_view, 18> names_of_roles = {
+    "client", "id",  "type", "op",   "key",     "value",   "expected", "new",   "result",
+    "start",  "end", "node", "time", "version", "outcome", "error",    "found", "ignore"};
 
 void check_meaning(Role role, std::string_view meaning) {
   std::vector<std::string_view> allowed;

@@ -28,6 +28,8 @@ enum class Role : std::uint8_t {
   start,
   end,
   node,
+  time,     // of a record that is one event
+  version,  // that a put expects or a get returns (versioned_puts.h)
   outcome,
   error,  // like outcome, but an empty value means success, and an unknown value means an indeterminate outcome
   found,  // false: a read found no such key

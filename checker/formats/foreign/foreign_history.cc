@@ -7,9 +7,12 @@
 #include <set>
 #include <utility>
 
+#include <cmath>
 #include "checker/formats/event_fields.h"
+#include "checker/formats/foreign/client_files.h"
 #include "checker/formats/foreign/client_processes.h"
 #include "checker/formats/foreign/log_outcomes.h"
+#include "checker/formats/foreign/versioned_puts.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/text/characters.h"
 
@@ -19,8 +22,20 @@ namespace {
 // Programs that log an operation without a return give it the largest 64-bit time.
 constexpr long double never_ends = 9.2e18L;
 
-Records records_or_columns(std::string_view text, const std::string& file_name, ReadMemory memory) {
-  Records records = records_in(text, file_name, memory);
+Records records_or_columns(const std::vector<NamedText>& files, ReadMemory memory) {
+  Records records;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    Records more = records_in(files[i].text, files[i].name, memory);
+    if (files.size() > 1 && more.format.empty()) {
+      throw FormatError(
+          fmt::format("{}: found no readable records; pass only the files that hold the history", files[i].name));
+    }
+    for (Record& record : more.all) records.all.emplace_back(std::move(record)).file = i;
+    records.format = std::move(more.format);
+    records.columns = std::move(more.columns);
+    records.passed_over += more.passed_over;
+    records.unread += more.unread;
+  }
   if (!records.all.empty() || records.columns.empty()) return records;
   // An empty record, so that the names of the columns are examined in a table without rows, too.
   Record& record = records.all.emplace_back();
@@ -30,14 +45,22 @@ Records records_or_columns(std::string_view text, const std::string& file_name, 
 
 class LogReader {
  public:
-  LogReader(std::string_view text, const std::string& file_name, const std::vector<FieldMapping>& mappings,
+  LogReader(std::vector<NamedText> files, const std::string& file_name, const std::vector<FieldMapping>& mappings,
             ReadMemory memory)
-      : file_name_(file_name), records_(records_or_columns(text, file_name, memory)), fields_(records_.all, mappings) {
+      : files_(std::move(files)),
+        file_name_(file_name),
+        records_(records_or_columns(files_, memory)),
+        fields_(records_.all, mappings) {
     // A record that names neither client nor operation is about the test, such as its settings.
     for (const LogRow& row : fields_.rows()) {
       const bool is_operation = !row.text(Role::client).empty() || !row.text(Role::op).empty() ||
-                                is_transaction(row.value(Role::value)) || has_boolean_type(row);
-      if (is_operation) rows_.push_back(&row);
+                                is_transaction(row.value(Role::value)) || has_boolean_type(row) ||
+                                (files_.size() > 1 && !fields_.has(Role::client) && row.find(Role::type) != nullptr);
+      if (is_operation) {
+        rows_.push_back(&row);
+      } else if (std::ranges::any_of(row.cells, holds_data) || known_type(row) == EventType::fail) {
+        ++anonymous_records_;
+      }
     }
     const auto has_role = [&](Role role) {
       return rows_.empty() ? fields_.has(role) : rows_[0]->find(role) != nullptr;
@@ -46,7 +69,8 @@ class LogReader {
     if (has_times_) reassign_types();
     has_calls_ = has_times_ ||
                  std::ranges::any_of(rows_, [](const LogRow* row) { return known_type(*row) == EventType::invoke; });
-    const bool has_client = has_role(Role::client) || (!rows_.empty() && (!has_calls_ || has_boolean_type(*rows_[0])));
+    const bool has_client =
+        has_role(Role::client) || files_.size() > 1 || (!rows_.empty() && (!has_calls_ || has_boolean_type(*rows_[0])));
     const bool has_op = fields_.has(Role::op) || (!rows_.empty() && is_transaction(rows_[0]->value(Role::value)));
     missing_ = !has_client ? "client" : !has_op ? "op" : !has_times_ && !has_role(Role::type) ? "type" : "";
   }
@@ -63,16 +87,26 @@ class LogReader {
   }
 
   HistoryFile read() {
+    std::vector<std::set<std::string>> names_by_file(files_.size());
+    for (const LogRow* row : rows_) {
+      if (!is_nemesis(*row)) names_by_file[row->file].insert(row->text(Role::client));
+    }
+    files_name_clients_ = files_name_clients(files_, names_by_file);
+    is_versioned_ = has_versioned_puts();
     std::set<std::string> names;
-    for (const LogRow* row : rows_) names.insert(row->text(Role::client));
+    for (const LogRow* row : rows_) names.insert(client_name(*row));
     ClientProcesses clients(names);
-    LogOutcomes outcomes(fields_, file_name_);
+    LogOutcomes outcomes(fields_, file_name_, files_);
     HistoryFile file{.events = has_times_ ? from_operations(outcomes, clients) : from_events(outcomes, clients),
                      .format = fmt::format("{} of another program", records_.format),
                      .nil_reads_say_nothing = records_.format == "EDN"};
     for (std::size_t i = 0; i < file.events.size(); ++i) file.events[i].index = i;
     if (!names.contains("")) file.notes.clients = clients.names();
+    if (!has_times_) add_times(file.events);
+    if (!has_times_ && files_.size() > 1) file = merge_by_time({{file_name_, ""}}, {std::move(file)});
     outcomes.finish(file);
+    if (is_versioned_) rewrite_versioned_puts(file);
+    note_omissions(file.notes);
     if (records_.passed_over > 0) {
       file.warnings.push_back(
           fmt::format("{}: ignored lines that are not operations: {}", file_name_, records_.passed_over));
@@ -82,7 +116,78 @@ class LogReader {
 
  private:
   [[noreturn]] void reject(const LogRow& row, const std::string& found, std::string_view expected) const {
-    throw FormatError(fmt::format("{}:{}:1: found {}; expected {}", file_name_, row.line, found, expected));
+    throw FormatError(fmt::format("{}:{}:1: found {}; expected {}", files_[row.file].name, row.line, found, expected));
+  }
+
+  static bool holds_data(const LogCell& cell) {
+    const std::optional<Role> role = cell.column->meaning.role;
+    return (role == Role::key || role == Role::value) && !cell.value->is_nil();
+  }
+
+  static bool is_put(std::string_view f) { return f == "put" || f == "write"; }
+
+  void note_omissions(HistoryNotes& notes) const {
+    notes.omit("record", "found in a damaged line or a second list; put each record on a line of its own",
+               records_.unread);
+    notes.omit("record", "neither a client nor an operation is named", anonymous_records_);
+    for (const LogRow* row : rows_) {
+      if (is_zero_value(row->value(Role::expected)) || is_nemesis(*row)) continue;
+      const std::string f = function_meant_by(row->text(Role::op));
+      if (!is_put(f) && f != "delete") continue;
+      notes.omit("condition", "only a cas can have an expected value; record conditional writes as cas, or pass " +
+                                  field_flag({.role = Role::ignore, .path = row->find(Role::expected)->column->path}));
+    }
+  }
+
+  // Go writes the version in both the request and the response. A put uses the former, and a get the latter.
+  static std::optional<std::int64_t> version_of(const LogRow& row, Side side) {
+    constexpr std::int64_t largest = std::int64_t{1} << 62;
+    for (const LogCell& cell : row.cells) {
+      const LogColumn& column = *cell.column;
+      if (column.meaning.role != Role::version || (column.side != side && column.side != Side::top)) continue;
+      if (cell.value->is_nil()) continue;
+      const auto* version = cell.value->get_if<std::int64_t>();
+      return version != nullptr && *version >= 0 && *version < largest ? std::optional(*version) : std::nullopt;
+    }
+    return 0;
+  }
+
+  // Versions mean different things in different systems, so only a log with the fields of MIT 6.5840 needs no --field.
+  bool has_versioned_puts() {
+    std::vector<LogColumn*> versions = fields_.columns();
+    std::erase_if(versions, [](const LogColumn* one) { return one->meaning.role != Role::version; });
+    const auto is_declared = [](const LogColumn* one) { return one->mapping != nullptr; };
+    const auto is_usual = [&](const LogColumn* one) { return one->side == Side::input && fields_.has(Role::error); };
+    const bool declared = std::ranges::any_of(versions, is_declared);
+    if (!declared && std::ranges::none_of(versions, is_usual)) return false;
+    for (const LogRow* row : rows_) {
+      const std::string f = function_meant_by(row->text(Role::op));
+      if (is_nemesis(*row) || f.empty() || only_asks(f) || (is_put(f) && version_of(*row, Side::input))) continue;
+      if (!declared) return false;
+      reject(*row, "the operation " + in_words(f), "only gets, and puts whose version is a non-negative integer");
+    }
+    for (LogColumn* column : versions) column->is_read = true;
+    return true;
+  }
+
+  // `events` has one event for each row. A field that decreases for some process is a duration, and is not used.
+  void add_times(History& events) const {
+    std::vector<long double> times;
+    std::map<Process, long double> latest;
+    for (std::size_t i = 0; i < events.size(); ++i) {
+      if (events[i].process == nemesis_process) continue;
+      const std::optional<long double> time = moment_in(rows_[i]->value(Role::time));
+      if (!time || !(*time < never_ends) || *time < std::exchange(latest[events[i].process], *time)) return;
+      times.push_back(*time);
+    }
+    // Integers are nanoseconds, as in our own format. Fractions are seconds, unless that would overflow.
+    const bool are_integers = std::ranges::all_of(times, [](long double one) { return one == std::floor(one); });
+    const long double scale = are_integers ? 1 : std::min(1e9L, never_ends / std::ranges::max(times));
+    auto time = times.begin();
+    for (Event& event : events) {
+      if (event.process != nemesis_process)
+        event.time = std::chrono::nanoseconds(static_cast<std::int64_t>(*time++ * scale));
+    }
   }
 
   // As in Porcupine's events, whose Kind is false for a call and true for a return.
@@ -122,8 +227,12 @@ class LogReader {
            fmt::format("{}; declare any other type, for example with {}", types, field_flag(example)));
   }
 
+  std::string client_name(const LogRow& row) const {
+    return files_name_clients_ ? files_[row.file].name : row.text(Role::client);
+  }
+
   std::string client_of(const LogRow& row) const {
-    std::string client = row.text(Role::client);
+    std::string client = client_name(row);
     if (client.empty() && has_calls_ && !has_boolean_type(row)) reject(row, "no client", "a client in every record");
     return client;
   }
@@ -164,15 +273,23 @@ class LogReader {
     Event call{.f = function_of(row), .node = row.text(Role::node)};
     if (std::string key = row.text(Role::key); !key.empty()) call.key = std::move(key);
     call.value = argument_of(row, call.f);
+    if (is_versioned_ && is_put(call.f))
+      call.value = versioned_value(call.value, version_of(row, Side::input).value_or(0) + 1);
     return call;
   }
 
-  static Event completion_of(Event call, const LogRow& row, EventType type, LogOutcomes& outcomes) {
-    LogCompletion ended = outcomes.completion(row, call.f, type);
+  Event completion_of(Event call, const LogRow& row, EventType type, LogOutcomes& outcomes) const {
+    LogCompletion ended = outcomes.completion(row, call, type);
     const bool returns = only_asks(call.f) || (call.value.is_nil() && call.f != "delete") || call.f == "txn";
     if (ended.type == EventType::ok && returns) call.value = std::move(ended.result);
     call.type = ended.type;
     call.error = std::move(ended.error);
+    if (is_versioned_ && call.type == EventType::ok && only_asks(call.f)) {
+      call.value = versioned_value(call.value, version_of(row, Side::output).value_or(-1));
+    } else if (is_versioned_ && call.type == EventType::fail) {
+      if (ended.reported == ReportedOutcome::mismatch || is_wrong_version(call.error)) call.error = "mismatch";
+      if (ended.reported == ReportedOutcome::absent) call.error = "absent";
+    }
     return call;
   }
 
@@ -280,11 +397,13 @@ class LogReader {
     return events;
   }
 
+  const std::vector<NamedText> files_;
   const std::string& file_name_;
   const Records records_;
   LogFields fields_;
   std::vector<const LogRow*> rows_;  // those about operations
-  bool has_times_ = false, has_calls_ = false;
+  bool has_times_ = false, has_calls_ = false, is_versioned_ = false, files_name_clients_ = false;
+  std::size_t anonymous_records_ = 0;
   std::string_view missing_;  // a necessary role that no field has
 };
 
@@ -292,9 +411,9 @@ const std::vector<FieldMapping> no_mappings;
 
 }  // namespace
 
-HistoryFile read_mapped_history(std::string_view text, const std::string& file_name,
+HistoryFile read_mapped_history(const std::vector<NamedText>& files, const std::string& file_name,
                                 const std::vector<FieldMapping>& mappings, ReadMemory memory) {
-  LogReader reader(text, file_name, mappings, memory);
+  LogReader reader(files, file_name, mappings, memory);
   if (!reader.has_records()) {
     throw FormatError(
         fmt::format("{}: found no records with named fields; --field is for JSON, EDN and tables", file_name));
@@ -313,7 +432,7 @@ HistoryFile read_mapped_history(std::string_view text, const std::string& file_n
 
 HistoryFile read_foreign_history(std::string_view text, const std::string& file_name, const FormatError& rejection,
                                  ReadMemory memory) {
-  LogReader reader(text, file_name, no_mappings, memory);
+  LogReader reader({{file_name, text}}, file_name, no_mappings, memory);
   if (reader.is_usable()) return reader.read();
   if (text.find("\"PartialLinearizations\"") != text.npos) {
     throw FormatError(
@@ -330,7 +449,7 @@ std::optional<HistoryFile> try_foreign_history(std::string_view text, const std:
                                                bool only_with_times, ReadMemory memory) {
   std::optional<LogReader> reader;
   try {
-    reader.emplace(text, file_name, no_mappings, memory);
+    reader.emplace(std::vector<NamedText>{{file_name, text}}, file_name, no_mappings, memory);
   } catch (const FormatError&) {
     if (only_with_times) return std::nullopt;  // such as a Jepsen log, whose tabs make it look like a ragged table
     throw;

@@ -24,8 +24,8 @@
 
 namespace ordeal::checker {
 
-// With the user's mappings. Throws if a mapped field or a necessary role is missing.
-HistoryFile read_mapped_history(std::string_view text, const std::string& file_name,
+// From one file, or one per client, with the user's mappings. Throws if a mapped field or a necessary role is missing.
+HistoryFile read_mapped_history(const std::vector<NamedText>& files, const std::string& file_name,
                                 const std::vector<FieldMapping>& mappings, ReadMemory memory);
 
 // For a text that the reader of its format rejected with `rejection`, which is thrown if there are no usable records.

@@ -30,6 +30,7 @@ bool stores_a_map(const Record& record) {
 }
 
 void count_value(LogColumn& column, const Value& value) {
+  if (!is_zero_value(value)) ++column.set_values;
   if (value.is_nil() || value.get_if<List>() != nullptr || value.get_if<Map>() != nullptr) return;
   const std::string text = name_of(value).substr(0, longest_counted_value);
   if (column.values.size() < most_counted_values || column.values.contains(text)) ++column.values[text];
@@ -89,7 +90,32 @@ std::string LogRow::text(Role role) const {
 
 LogFields::LogFields(const std::vector<Record>& records, const std::vector<FieldMapping>& mappings)
     : mappings_(mappings), stores_maps_(std::ranges::any_of(records, stores_a_map)) {
-  for (const Record& record : records) flatten(record.fields, "", Side::top, rows_.emplace_back(LogRow{record.line}));
+  for (const Record& record : records)
+    flatten(record.fields, "", Side::top, rows_.emplace_back(LogRow{record.line, record.file}));
+  restore_omitted_flags();
+}
+
+// Go's omitempty drops `false`. So a success flag that is never false is false where an operation of the same name
+// lacks it.
+void LogFields::restore_omitted_flags() {
+  static const Value omitted(false);
+  for (LogColumn* flag : columns()) {
+    const ReportedOutcome if_false = flag->meaning.if_false;
+    const bool is_swap = if_false == ReportedOutcome::not_swapped;
+    if (!flag->meaning.is_flag || (!is_swap && if_false != ReportedOutcome::negative)) continue;
+    if (flag->values.size() != 1 || !flag->values.contains("true")) continue;
+    const auto has_flag = [&](const LogRow& row) { return std::ranges::count(row.cells, flag, &LogCell::column) > 0; };
+    std::set<std::string> operations;
+    for (const LogRow& row : rows_) {
+      // A completion need not name its operation. A swap flag is safe there, because it applies only to a cas.
+      if (has_flag(row) && (is_swap || !row.text(Role::op).empty())) operations.insert(row.text(Role::op));
+    }
+    for (LogRow& row : rows_) {
+      if (has_flag(row) || !operations.contains(row.text(Role::op))) continue;
+      row.cells.push_back({.column = flag, .value = &omitted});
+      count_value(*flag, omitted);
+    }
+  }
 }
 
 // nullopt: the field is one value.

@@ -23,6 +23,7 @@ struct LogColumn {
   NameMeaning meaning = {};
   const FieldMapping* mapping = nullptr;
   std::map<std::string, std::size_t> values = {};  // the first few distinct scalars other than nil, with their counts
+  std::size_t set_values = 0;                      // how many are not zero values
   bool is_read = false;                            // whether LogRow::find() has returned it, or it reports outcomes
 
   // What the user's mapping declares for this value; nullptr: nothing.
@@ -37,7 +38,7 @@ struct LogCell {
 };
 
 struct LogRow {
-  std::size_t line = 0;
+  std::size_t line = 0, file = 0;
   std::vector<LogCell> cells = {};
 
   const LogCell* find(Role role) const;  // nullptr: there is none
@@ -56,6 +57,7 @@ class LogFields {
   std::string names() const;  // for messages: "Call, ClientId, Input.Op, ..."
 
  private:
+  void restore_omitted_flags();
   void flatten(const Map& fields, const std::string& prefix, Side side, LogRow& row);
   std::optional<Side> side_of_nested(const Field& field, const Map& record) const;
   LogColumn& column(const std::string& path, const std::string& name, Side side);

@@ -78,9 +78,25 @@ Suspicion suspicion_of(const LogColumn& column, std::size_t completions) {
   return (is_boolean || has_telling_name) && !has_ok && count < completions ? Suspicion::possible : Suspicion::none;
 }
 
+// Whether an unread field may be a key, an argument, a condition or a result, as opposed to bookkeeping.
+bool may_hold_data(const LogColumn& column) {
+  const std::string name = plain_word(column.name);
+  if (column.side == Side::input) {
+    const bool is_bookkeeping =
+        name.ends_with("id") || contains_any(name, {"seq", "serial", "client", "clerk", "node", "server", "endpoint",
+                                                    "shard", "time", "deadline", "retr", "attempt", "trace"});
+    return !is_bookkeeping || contains_any(name, {"lease", "key"});
+  }
+  if (column.side == Side::top && column.values.size() == 1 && name.ends_with("version")) return false;  // of the log
+  return contains_any(name, {"version", "revision", "expect", "condition", "ifabsent", "ifmatch"}) ||
+         name.starts_with("ttl") || name.ends_with("value") || (name.ends_with("val") && !name.ends_with("interval")) ||
+         is_among(name, " rev ver etag keys keyname keyid objectkey objectid ");
+}
+
 }  // namespace
 
-LogOutcomes::LogOutcomes(LogFields& fields, const std::string& file_name) : fields_(fields), file_name_(file_name) {
+LogOutcomes::LogOutcomes(LogFields& fields, const std::string& file_name, const std::vector<NamedText>& files)
+    : fields_(fields), file_name_(file_name), files_(files) {
   for (const LogRow& row : fields.rows()) {
     const std::string f = function_meant_by(row.text(Role::op));
     if (f.empty() || only_asks(f)) continue;
@@ -125,11 +141,12 @@ LogOutcomes::Report LogOutcomes::strongest_report(const LogRow& row, const std::
   }
   if (unknown == nullptr || report.outcome >= ReportedOutcome::negative) return report;
   throw FormatError(fmt::format("{}:{}:1: found {} in the field {}, which is not a known outcome; declare {}",
-                                file_name_, row.line, in_words(*unknown->value), printable(unknown->column->path),
-                                how_to_declare(*unknown->column)));
+                                files_[row.file].name, row.line, in_words(*unknown->value),
+                                printable(unknown->column->path), how_to_declare(*unknown->column)));
 }
 
-LogCompletion LogOutcomes::completion(const LogRow& row, const std::string& f, EventType type) {
+LogCompletion LogOutcomes::completion(const LogRow& row, const Event& call, EventType type) {
+  const std::string& f = call.f;
   ++completions_;
   Report report = strongest_report(row, f);
   const bool asks = only_asks(f);
@@ -150,7 +167,14 @@ LogCompletion LogOutcomes::completion(const LogRow& row, const std::string& f, E
     const auto outcome = f == "cas" || takes_a_lock(f) ? ReportedOutcome::not_swapped : ReportedOutcome::info;
     if (outcome > report.outcome) report = {outcome, result};
   }
-  LogCompletion out{.type = type, .result = result == nullptr ? row.value(Role::value) : *result->value};
+  LogCompletion out{
+      .type = type, .result = result == nullptr ? row.value(Role::value) : *result->value, .reported = report.outcome};
+  const bool returns_data = f == "append" || (is_among(f, " write put delete ") && written_.contains(out.result));
+  if (returns_data && result != nullptr && type == EventType::ok && report.outcome == ReportedOutcome::ok &&
+      out.result.get_if<std::string>() != nullptr && !is_empty_value(out.result) && out.result != call.value &&
+      out.result != row.value(Role::value)) {
+    ++unchecked_results_;
+  }
   if (report.cell != nullptr) {
     const std::string* text = report.cell->value->get_if<std::string>();
     out.error = text != nullptr ? *text : fmt::format("{} {}", report.cell->column->path, name_of(*report.cell->value));
@@ -218,6 +242,16 @@ void LogOutcomes::account_for_unread_fields(HistoryFile& file) {
                     printable(column->path), how_to_declare(*column));
     if (suspicion == Suspicion::likely) throw FormatError(message);
     if (suspicion == Suspicion::possible) file.notes.unread_outcome = message;
+    const bool may_hide_failures =
+        suspicion == Suspicion::possible && std::ranges::any_of(column->values, [](const auto& one) {
+          return looks_like_an_error(one.first) || is_among(plain_word(one.first), " true false ");
+        });
+    if (may_hide_failures || may_hold_data(*column)) {
+      file.notes.omit("value",
+                      fmt::format("the field {0} was not read; declare its role with --field ROLE={0}, or pass {1}",
+                                  printable(column->path), field_flag({.role = Role::ignore, .path = column->path})),
+                      column->set_values);
+    }
     const auto is_written = [&](const auto& one) {
       return std::ranges::any_of(written_, [&](const Value& value) { return name_of(value) == one.first; });
     };
@@ -241,6 +275,7 @@ void LogOutcomes::finish(HistoryFile& file) {
         field_flag(with_false_as(*false_beside_value_, "info"))));
   }
   account_for_unread_fields(file);
+  file.notes.omit("result", "no model checks the value that a write, append or delete returns", unchecked_results_);
   for (const auto& [path, column] : bare_false_) {
     file.notes.mappings_for_failure.push_back(to_string(with_false_as(*column, "fail")));
     file.warnings.push_back(fmt::format(

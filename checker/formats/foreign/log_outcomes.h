@@ -6,6 +6,7 @@
 //   an unknown error, or a bare `false`     the operation is indeterminate, with a warning
 //   an unread field that looks like an      reading stops if the field is in the response or also holds "ok";
 //   outcome                                 otherwise HistoryNotes::unread_outcome blocks an invalid verdict
+//   an unread argument, condition or result an omission blocks a valid verdict
 
 #pragma once
 
@@ -23,15 +24,16 @@ struct LogCompletion {
   EventType type = EventType::ok;
   Value result = {};
   std::string error = {};
+  ReportedOutcome reported = ReportedOutcome::ok;
 };
 
 class LogOutcomes {
  public:
-  // Gives the role outcome to a `result` field that holds a status. Both arguments must outlive this object.
-  LogOutcomes(LogFields& fields, const std::string& file_name);
+  // Gives the role outcome to a `result` field that holds a status. All arguments must outlive this object.
+  LogOutcomes(LogFields& fields, const std::string& file_name, const std::vector<NamedText>& files);
 
   // `type` is what the record's own type reports, or ok if it has none. Throws FormatError.
-  LogCompletion completion(const LogRow& row, const std::string& f, EventType type);
+  LogCompletion completion(const LogRow& row, const Event& call, EventType type);
 
   // Call this last. Adds warnings and notes, and gives missing keys one representation. Throws FormatError.
   void finish(HistoryFile& file);
@@ -49,11 +51,12 @@ class LogOutcomes {
 
   LogFields& fields_;
   const std::string& file_name_;
+  const std::vector<NamedText>& files_;
   std::unordered_set<Value, ValueHash> written_;
   std::map<std::string, const LogColumn*> bare_false_, unknown_errors_;  // by path
   const LogColumn* false_beside_value_ = nullptr;  // a read was reported as false although it returned a value
   bool has_ok_read_ = false, has_read_value_ = false, has_missing_key_ = false;
-  std::size_t completions_ = 0;
+  std::size_t completions_ = 0, unchecked_results_ = 0;
 };
 
 }  // namespace ordeal::checker

@@ -20,7 +20,8 @@ struct RoleNames {
 constexpr std::string_view
     client_names =
         " process client clientid processid proc thread threadid worker workerid session sessionid pid goroutine ",
-    key_names = " key k register object ", value_names = " value val v argument arg arguments args input ",
+    key_names = " key k register object ",
+    value_names = " value val v argument arg arguments args input inputvalue inputval ",
     expected_names = " expected expect expectedvalue old oldvalue oldval from prevvalue compare ",
     new_names = " new newvalue newval to ", outcome_names = " outcome status statuscode httpstatus ",
     success_names = " ok success succeeded successful committed acked acknowledged ",
@@ -44,7 +45,7 @@ constexpr RoleNames usual_names[] = {
     {value_names, value_names, "", {.role = Role::value}},
     {expected_names, expected_names, "", {.role = Role::expected}},
     {new_names, new_names, "", {.role = Role::replacement}},
-    {" result output returned ret returnvalue response answer ",
+    {" result output returned ret returnvalue response answer outputvalue outputval ",
      "",
      " value val v values result ",
      {.role = Role::result}},
@@ -58,6 +59,8 @@ constexpr RoleNames usual_names[] = {
      "",
      {.role = Role::end}},
     {" node ", "", "", {.role = Role::node}},
+    {" time timestamp ts ", "", "", {.role = Role::time}},
+    {" expectedversion ifversion ", " version expectedversion ifversion ", " version ", {.role = Role::version}},
     {outcome_names, "", outcome_names, {.role = Role::outcome}},
     {success_names, "", success_names, outcome_flag(ReportedOutcome::ok, ReportedOutcome::negative)},
     {swap_names, "", swap_names, outcome_flag(ReportedOutcome::ok, ReportedOutcome::not_swapped)},
@@ -133,6 +136,14 @@ NameMeaning meaning_of_name(std::string_view name, Side side) {
     meaning.rank = (side == Side::top ? names.top : side == Side::input ? names.input : names.output).find(word);
     if (meaning.rank != std::string_view::npos) return meaning;
   }
+  // A time may name its unit, as in call_ns. The plain name takes precedence.
+  constexpr std::size_t after_plain_names = 1000, longest_name = 32;
+  for (const std::string_view suffix : {"ns ", "us ", "ms ", "ts ", "at ", "nanos ", "micros ", "millis "}) {
+    if (!word.ends_with(suffix) || word.size() > longest_name) continue;
+    NameMeaning meaning = meaning_of_name(word.substr(0, word.size() - suffix.size()), side);
+    meaning.rank += after_plain_names;
+    if (meaning.role == Role::start || meaning.role == Role::end || meaning.role == Role::time) return meaning;
+  }
   return {};
 }
 
@@ -173,7 +184,7 @@ std::optional<ReportedOutcome> outcome_in(const NameMeaning& field, const Value&
   if (is_among(word, " none nil null noerror ")) return ReportedOutcome::ok;
   // As the text of an error, "failed" does not rule out that the operation took effect.
   const std::optional<ReportedOutcome> outcome = outcome_word(value);
-  const bool is_vague = outcome == ReportedOutcome::fail && !is_among(without_error_prefix(word), wrong_version_words);
+  const bool is_vague = outcome == ReportedOutcome::fail && !is_wrong_version(word);
   return is_vague ? std::nullopt : outcome;
 }
 
@@ -182,11 +193,23 @@ bool applies_to(ReportedOutcome outcome, std::string_view f) {
   return outcome != ReportedOutcome::not_swapped || is_among(f, " cas acquire lock ");
 }
 
+bool is_wrong_version(std::string_view error) {
+  return is_among(without_error_prefix(plain_word(error)), wrong_version_words);
+}
+
+bool is_zero_value(const Value& value) {
+  return std::visit([]<typename T>(const T& held) { return held == T(); }, value.variant());
+}
+
 std::optional<Role> role_that_changes(const Event& event, std::string_view name, const Value& value) {
-  if (event.process == nemesis_process || (event.type != EventType::ok && event.f != "cas")) return std::nullopt;
+  const bool calls_put = event.type == EventType::invoke && (event.f == "put" || event.f == "write");
+  if (event.process == nemesis_process || (event.type != EventType::ok && event.f != "cas" && !calls_put))
+    return std::nullopt;
   const NameMeaning meaning = meaning_of_name(name, Side::top);
   bool changes = false;
-  if (meaning.role == Role::expected) {
+  if (calls_put) {
+    changes = meaning.role == Role::version && !value.is_nil();
+  } else if (meaning.role == Role::expected) {
     changes = event.f == "cas" && event.type == EventType::invoke && event.value.get_if<List>() == nullptr;
   } else if (meaning.role == Role::result && event.type == EventType::ok) {
     changes = only_asks(event.f) && event.value.is_nil()

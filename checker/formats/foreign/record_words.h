@@ -47,6 +47,9 @@ std::optional<ReportedOutcome> outcome_in(const NameMeaning& field, const Value&
 // The same for a string that may also be data, such as a result.
 std::optional<ReportedOutcome> outcome_word(const Value& value);
 bool applies_to(ReportedOutcome outcome, std::string_view f);
+bool is_wrong_version(std::string_view error);  // "ErrVersion"
+// nil, false, 0, or an empty string, list or map: what Go writes for a field that was not set.
+bool is_zero_value(const Value& value);
 
 // The role of an extra field if ignoring the field would misread the event; otherwise nullopt.
 std::optional<Role> role_that_changes(const Event& event, std::string_view name, const Value& value);

@@ -24,19 +24,39 @@ bool holds_maps(const Value& value) {
          std::all_of(list->begin(), list->end(), [](const Value& one) { return one.get_if<Map>() != nullptr; });
 }
 
+bool is_event_record(const Map& map) {
+  return std::ranges::any_of(map, [](const Field& one) {
+    const NameMeaning meaning = meaning_of_name(one.first, Side::top);
+    return meaning.role == Role::client || (meaning.role == Role::op && one.second.get_if<std::string>() != nullptr);
+  });
+}
+
 // The records in a value: itself, or those of a list, which may stand in a field.
-void add(const Value& value, std::size_t line, std::vector<Record>& out) {
+void add(const Value& value, std::size_t line, Records& out) {
   if (const List* list = value.get_if<List>()) {
     for (const Value& one : *list) add(one, line, out);
   } else if (const Map* map = value.get_if<Map>()) {
-    const auto inner = std::find_if(map->begin(), map->end(), [](const Field& one) { return holds_maps(one.second); });
-    const bool is_event = std::ranges::any_of(*map, [](const Field& one) {
-      const NameMeaning meaning = meaning_of_name(one.first, Side::top);
-      return meaning.role == Role::client || (meaning.role == Role::op && one.second.get_if<std::string>() != nullptr);
-    });
-    if (!is_event && inner != map->end()) return add(inner->second, line, out);
-    out.push_back({*map, line});
+    auto inner = std::find_if(map->begin(), map->end(), [](const Field& one) { return holds_maps(one.second); });
+    if (inner == map->end() || is_event_record(*map)) return out.all.push_back({*map, line});
+    add(inner->second, line, out);
+    // A further list may hold more operations, or the same operations in another order.
+    const auto names_object = [](const Field& one) {
+      const std::optional<Role> role = meaning_of_name(one.first, Side::top).role;
+      return role == Role::key || role == Role::value || role == Role::result;
+    };
+    while (++inner != map->end()) {
+      if (!holds_maps(inner->second)) continue;
+      for (const Value& one : *inner->second.get_if<List>()) {
+        const Map& fields = *one.get_if<Map>();
+        if (is_event_record(fields) && std::ranges::any_of(fields, names_object)) ++out.unread;
+      }
+    }
   }
+}
+
+// Whether text outside of any object is part of a record, as after interleaved writes.
+bool has_quoted_field(std::string_view text) {
+  return text.find('}') != text.npos && (text.find("\":") != text.npos || text.find("':") != text.npos);
 }
 
 using Parser = Value (*)(Cursor&);
@@ -48,9 +68,9 @@ Value parse_tagged_edn(Cursor& cursor) {
 }
 
 // JSON or EDN from begin to end. nullopt: something else stands in the text, too.
-std::optional<std::vector<Record>> read_document(std::string_view text, const std::string& file_name, Parser parse,
-                                                 ReadMemory memory) {
-  std::vector<Record> out;
+std::optional<Records> read_document(std::string_view text, const std::string& file_name, const char* format,
+                                     Parser parse, ReadMemory memory) {
+  Records out{.all = {}, .format = format};
   Cursor cursor(text, file_name, 0, memory);
   cursor.expect_document();
   std::size_t line = 1, counted = 0;
@@ -128,6 +148,7 @@ Records read_lines(const std::vector<std::string_view>& lines, const std::string
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::size_t begin = lines[i].find('{');
     const bool is_pythons = begin != std::string_view::npos && lines[i].substr(begin).starts_with("{'");
+    if (has_quoted_field(lines[i].substr(0, begin))) ++out.unread;
     if (begin == std::string_view::npos) {
       out.passed_over += is_blank_line(lines[i]) ? 0 : 1;
       continue;
@@ -137,7 +158,8 @@ Records read_lines(const std::vector<std::string_view>& lines, const std::string
         is_pythons ? json_of_python(lines[i].substr(begin)) : std::string(lines[i].substr(begin));
     Cursor cursor(object, file_name, i, memory);
     try {
-      add(parse_json(cursor), i + 1, out.all);
+      add(parse_json(cursor), i + 1, out);
+      if (has_quoted_field(std::string_view(object).substr(cursor.at()))) ++out.unread;
     } catch (const FormatError&) {
       if (i + 1 < lines.size() || !is_cut_json(object)) return {};
       ++out.passed_over;
@@ -254,10 +276,8 @@ Records records_in(std::string_view text, const std::string& file_name, ReadMemo
   if (!is_text || text.substr(std::min(text.find_first_not_of(white_space), text.size())).starts_with('<')) return {};
   const bool is_pythons = text.find("{'") != text.npos;
   if (!is_pythons) {
-    if (auto all = read_document(text, file_name, parse_json, memory))
-      return {.all = std::move(*all), .format = "JSON"};
-    if (auto all = read_document(text, file_name, parse_tagged_edn, memory))
-      return {.all = std::move(*all), .format = "EDN"};
+    if (auto all = read_document(text, file_name, "JSON", parse_json, memory)) return std::move(*all);
+    if (auto all = read_document(text, file_name, "EDN", parse_tagged_edn, memory)) return std::move(*all);
   }
   const std::vector<std::string_view> lines = lines_of(text);
   Records records = read_lines(lines, file_name, memory);

@@ -22,6 +22,7 @@ namespace ordeal::checker {
 struct Record {
   Map fields;            // in a table, empty cells are nil
   std::size_t line = 0;  // of the file, from 1
+  std::size_t file = 0;  // among the files of one history
 };
 
 struct Records {
@@ -29,6 +30,7 @@ struct Records {
   std::string format;                     // "JSON", "EDN", "Python", "a table"; empty: there are no records in the text
   std::size_t passed_over = 0;            // lines without any
   std::vector<std::string> columns = {};  // of a table
+  std::size_t unread = 0;                 // lines and list elements that look like operations, but are not in `all`
 };
 
 // Throws FormatError for a table whose columns have no names.

@@ -51,6 +51,12 @@ std::optional<std::size_t> event_in(std::string_view line) {
   return std::nullopt;
 }
 
+// Whether a line that event_in() rejects has an invocation, such as "c1 :invoke :read nil", outside of a printed map.
+bool resembles_invocation(std::string_view line) {
+  const bool invokes = line.find(":invoke\t:") != line.npos || line.find(":invoke :") != line.npos;
+  return invokes && line.find(":type") == line.npos;
+}
+
 void set(EventBuilder& builder, Cursor& cursor, EventField field, std::string_view expected) {
   cursor.take_while(is_blank);
   if (cursor.at_end() || !is_in_line(cursor.peek())) cursor.fail(expected);
@@ -155,6 +161,9 @@ HistoryFile read_jepsen_log(std::string_view original, const std::string& file_n
       }
     } else {
       passed_over += line.find_first_not_of(blanks) == line.npos ? 0 : 1;
+      if (resembles_invocation(line)) {
+        file.notes.omit("operation", "the process is not a number, or the logger is not Jepsen's; check history.edn");
+      }
     }
     cursor.take_while(is_in_line);
     if (!cursor.at_end()) cursor.take();

@@ -6,16 +6,13 @@
 #include <optional>
 #include <utility>
 
-#include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/json/json_lines.h"
 #include "checker/formats/json/json_value.h"
 #include "checker/formats/text/cut_text.h"
 
 namespace ordeal::checker {
-namespace {
 
-// Calls `read()` at each object; it must parse it. Returns where the text was cut short, or nullopt if it is complete.
-std::optional<std::string> for_each_object(Cursor& cursor, const std::function<void()>& read) {
+std::optional<std::string> for_each_json_object(Cursor& cursor, const std::function<void()>& read) {
   skip_json_blanks(cursor);
   const bool is_array = cursor.take_if('[');
   for (bool is_first = true;; is_first = false) {
@@ -36,33 +33,14 @@ std::optional<std::string> for_each_object(Cursor& cursor, const std::function<v
   return std::nullopt;
 }
 
-bool holds_operations(Cursor cursor) {
-  skip_json_blanks(cursor);
-  if (cursor.take_if('[')) skip_json_blanks(cursor);
-  if (!cursor.take_if('{')) return false;
-  skip_json_blanks(cursor);
-  return cursor.text().substr(cursor.at()).starts_with("\"ClientId\"");
-}
-
-}  // namespace
-
 HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory) {
   Cursor cursor(text, file_name, 0, memory);
   HistoryFile file{.events = {}, .format = "JSON"};
-  std::optional<std::string> cut;
-  if (holds_operations(cursor)) {
-    std::vector<EtcdRequest> requests;
-    cut = for_each_object(cursor, [&] {
-      const std::size_t at = cursor.at();
-      requests.push_back(etcd_request(parse_json(cursor), cursor, at));
-    });
-    file = etcd_history(std::move(requests), file_name);
-  } else {
-    UnreadFields unread;
-    const auto next_index = [&] { return file.events.empty() ? 0 : file.events.back().index + 1; };
-    cut = for_each_object(cursor, [&] { file.events.push_back(parse_json_event(cursor, next_index(), unread)); });
-    if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
-  }
+  UnreadFields unread;
+  const auto next_index = [&] { return file.events.empty() ? 0 : file.events.back().index + 1; };
+  const auto cut =
+      for_each_json_object(cursor, [&] { file.events.push_back(parse_json_event(cursor, next_index(), unread)); });
+  if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
   if (cut) {
     file.warnings.push_back(fmt::format("{}: the file is truncated (events read before the cut: {}): {}", file_name,
                                         file.events.size(), *cut));

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <exception>
 
+#include <new>
 #include "checker/formats/history_reader.h"
 #include "checker/history.h"
 #include "checker/pipeline/assumptions.h"
@@ -35,6 +36,12 @@ int report_failure(const std::function<int()>& body) {
     return fail(ExitCode::usage, error);
   } catch (const checker::MalformedHistory& error) {
     return fail(ExitCode::usage, error);
+  } catch (const std::bad_alloc&) {
+    std::fputs(
+        "ordeal: error: out of memory; give the process more memory (see ulimit -v), or lower --memory-limit so that a "
+        "check stops in time\n",
+        stderr);
+    return static_cast<int>(ExitCode::harness_failure);
   } catch (const std::exception& error) {
     // There is a log only once there is a run folder.
     if (const auto log = spdlog::get("ordeal")) log->error("{}", error.what());
