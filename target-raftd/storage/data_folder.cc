@@ -35,6 +35,7 @@ bool fits(const LogState& log, raft::LogPosition snapshot) {
 DataFolder::DataFolder(Options options) : options_(std::move(options)), lock_(created(options_.folder)) {
   for (const auto& entry : std::filesystem::directory_iterator(options_.folder)) {
     if (entry.path().extension() == ".new") options_.disk->remove(entry.path());  // a crash left it half written
+    if (entry.path().extension() == ".log") options_.disk->drop_cache(entry.path());
   }
   const bool old = std::filesystem::exists(options_.folder / "identity");
   if (old) {

@@ -133,6 +133,11 @@ class PosixDisk : public Disk {
   }
 
   void sync_folder(const std::filesystem::path& folder) override { sync_names(folder); }
+
+  void drop_cache(const std::filesystem::path& path) override {
+    if (::access(path.c_str(), R_OK) != 0) return;  // read_file() reports it
+    ::posix_fadvise(Descriptor(path, O_RDONLY).get(), 0, 0, POSIX_FADV_DONTNEED);
+  }
 };
 
 }  // namespace

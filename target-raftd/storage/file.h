@@ -51,6 +51,9 @@ class Disk {
 
   // Makes the names of the files in a folder durable.
   virtual void sync_folder(const std::filesystem::path& folder) = 0;
+  // Drops the file's clean pages from the cache, if the disk has one. After a failed sync, Linux keeps pages there that
+  // it will never write, and recovery must not rely on them.
+  virtual void drop_cache(const std::filesystem::path& /*path*/) {}
 };
 
 // The real disk.
