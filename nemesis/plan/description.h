@@ -104,6 +104,7 @@ enum class Mechanism : std::uint8_t {
   disks,    // watching the nodes' system calls
   clocks,   // control of the nodes' clocks
   packets,  // a queue that can hold up packets
+  reads,    // watching their reads in addition to `disks`, which also slows down every read of a socket
 };
 
 // Which nodes are excused for making no progress.

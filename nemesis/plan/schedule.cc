@@ -106,6 +106,8 @@ bool needs(const NemesisSpec& spec, Mechanism mechanism) {
   };
   const bool queued = mechanism == Mechanism::packets && std::ranges::any_of(words(EventKind{}), awaits_packet);
   const auto is_needed = [mechanism](const FaultSpec& fault) {
+    if (const auto* errors = std::get_if<IoErrorSpec>(&fault.what); errors != nullptr && mechanism == Mechanism::reads)
+      return std::ranges::count(errors->calls, DiskCall::read) > 0;
     return std::visit([]<typename Spec>(const Spec&) { return mechanism_of<typename Spec::Fault>(); }, fault.what) ==
            mechanism;
   };

@@ -266,5 +266,12 @@ TEST(DrawSchedule, EventsDecideWhatMustBeWatched) {
   EXPECT_FALSE(waits_for(spec, EventKind::append));
 }
 
+TEST(DrawSchedule, ReadsAreWatchedOnlyIfTheyCanFailAndNeverLackSpace) {
+  EXPECT_FALSE(needs({.faults = {{IoErrorSpec{}, {}}}}, Mechanism::reads));
+  const IoErrorSpec reads{.calls = {DiskCall::read}};
+  EXPECT_TRUE(needs({.faults = {{reads, {}}}}, Mechanism::reads));
+  for (const IoError& fault : reads.choices()) EXPECT_EQ(fault.error, DiskError::eio);
+}
+
 }  // namespace
 }  // namespace ordeal::nemesis

@@ -1,5 +1,6 @@
 // The kernel keeps the files. The supervisor hides what differs between runs, and gives syncs a duration.
 
+#include <fmt/format.h>
 #include <linux/audit.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -17,10 +18,27 @@ using namespace std::chrono_literals;
 
 constexpr long sync_calls[] = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_syncfs, SYS_sync};
 
+// A node's standard output and error are log files here, but must behave like the pipes of a run in real time.
+bool names_own_output(const Thread& thread, std::string path) {
+  constexpr std::string_view names[] = {"/dev/stdout", "/dev/stderr",     "/dev/fd/1",
+                                        "/dev/fd/2",   "/proc/self/fd/1", "/proc/self/fd/2"};
+  if (std::ranges::count(names, path) == 0) {  // images link their log files to these names
+    path = nemesis::link_target(fmt::format("/proc/{}/{}/{}", thread.id, path.starts_with('/') ? "root" : "cwd", path))
+               .value_or("");
+  }
+  return std::ranges::count(names, path) > 0;
+}
+
 Outcome open_call(Machine& machine, Thread& thread) {
   const std::size_t first = thread.number() == SYS_openat ? 1 : 0;
   const Word path = thread.argument(first), flags = thread.argument(first + 1);
-  const SystemFile file = system_file(nemesis::read_text(thread.id, path).value_or(""), thread.process, machine.now());
+  const std::string name = nemesis::read_text(thread.id, path).value_or("");
+  if ((flags & O_ACCMODE) != O_RDONLY && names_own_output(thread, name)) {
+    auto arguments = thread.arguments();
+    arguments[first + 1] = (flags & ~Word{O_TRUNC}) | O_APPEND;
+    return thread.execute(thread.number(), arguments);
+  }
+  const SystemFile file = system_file(name, thread.process, machine.now());
   if (file.kind == SystemFile::hidden) return -ENOENT;
   if (file.kind == SystemFile::real || (flags & O_ACCMODE) == O_WRONLY) return Outcome::pass();
   if (file.kind == SystemFile::random) {
@@ -71,11 +89,11 @@ Outcome fallocate_call(Machine&, Thread& thread) {
   return mode != 0 || end <= file.size() || ::ftruncate(file.get(), static_cast<off_t>(end)) == 0 ? 0 : -errno;
 }
 
-// Writes to sockets and pipes are the most frequent calls, and the harness would only let them through.
+// Transfers on sockets and pipes are the most frequent calls, and the harness would only let them through.
 bool concerns_disk(const Thread& thread, const seccomp_data& call) {
   const nemesis::WatchedCall* const rule = nemesis::rule_of(call);
   if (rule == nullptr || rule->kind == nemesis::CallKind::harmless) return false;
-  if (rule->kind != nemesis::CallKind::write) return true;
+  if (rule->kind != nemesis::CallKind::write && rule->kind != nemesis::CallKind::read) return true;
   struct stat status {};
   return ::fstat(thread.process.duplicate(thread.int_argument(0)).get(), &status) == 0 && S_ISREG(status.st_mode);
 }

@@ -26,7 +26,10 @@ CallListener::CallListener(Handlers handlers) : handlers_(std::move(handlers)) {
         fmt::format("cannot intercept a node's system calls: {}; raise ulimit -n", std::strerror(errno)));
   socket_ = os::Descriptor(ends[0]);
   child_socket_ = os::Descriptor(ends[1]);
-  FilterScope scope{.disk = handlers_.disk_call != nullptr, .exec = handlers_.before_exec != nullptr};
+  FilterScope scope{.disk = handlers_.disk_call != nullptr,
+                    .exec = handlers_.before_exec != nullptr,
+                    .reads = handlers_.with_reads,
+                    .opens = handlers_.observe != nullptr};
   if (simulator::guest::is_active) scope.channel = channel_.emplace().id();
   socket_.write_all({reinterpret_cast<const char*>(&scope), sizeof scope});
   thread_ = std::thread([this] { channel_ ? receive_simulated() : receive(); });
@@ -73,8 +76,13 @@ void CallListener::receive_simulated() {
 }
 
 void CallListener::handle(const seccomp_notif& call) const {
-  if (call.data.arch != native || std::ranges::count(exec_calls, call.data.nr) == 0) return handlers_.disk_call(call);
-  handlers_.before_exec(static_cast<pid_t>(call.pid));
+  const auto thread = static_cast<pid_t>(call.pid);
+  if (call.data.arch == native && std::ranges::count(exec_calls, call.data.nr) > 0) {
+    handlers_.before_exec(thread);
+  } else {
+    if (handlers_.observe) handlers_.observe(thread, call.data);
+    if (handlers_.disk_call) return handlers_.disk_call(call);
+  }
   respond(call.id, 0, /*let_through=*/true);
 }
 

@@ -7,6 +7,7 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <optional>
 #include <thread>
 
 #include "os/descriptor.h"
@@ -20,6 +21,9 @@ class CallListener {
   struct Handlers {
     std::function<void(const seccomp_notif&)> disk_call{};  // must call respond(), now or later
     std::function<void(pid_t thread)> before_exec{};        // execve continues when this returns
+    // Sees each call before `disk_call` does. Without that handler, it sees only renames and opens for writing.
+    std::function<void(pid_t thread, const seccomp_data&)> observe{};
+    bool with_reads = false;  // only with `disk_call`
   };
 
   explicit CallListener(Handlers handlers);  // throws std::runtime_error

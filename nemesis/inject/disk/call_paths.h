@@ -7,6 +7,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <string>
 
 namespace ordeal::nemesis {
 
@@ -20,5 +21,11 @@ struct Paths {
   bool may_create = false, empties = false;  // for an open
 };
 std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call);
+
+// Whether the path is the directory or lies below it. Both must be canonical.
+inline bool is_within(const std::string& path, const std::filesystem::path& directory) {
+  const std::string& prefix = directory.native();
+  return path.starts_with(prefix) && (path.size() == prefix.size() || path[prefix.size()] == '/');
+}
 
 }  // namespace ordeal::nemesis

@@ -19,11 +19,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool is_within(const std::string& text, const fs::path& folder) {
-  return text.starts_with(folder.native()) &&
-         (text.size() == folder.native().size() || text[folder.native().size()] == '/');
-}
-
 // The file that `path` means, which may be a link in /proc/.../fd; nullopt: it does not lie within `folder`.
 std::optional<std::string> real_path_within(const std::string& path, const fs::path& folder) {
   const std::string real = link_target(path).value_or(path);
@@ -43,6 +38,8 @@ DiskStep durable_write(const UndoLog::Inode& inode, const Extent& extent) {
 
 CallOutcome NodeDisk::State::decide(pid_t thread, const seccomp_data& call) {
   switch (kind_of(call)) {
+    case CallKind::read:
+      return decide_read(thread, call);
     case CallKind::write:
     case CallKind::transfer:
       return decide_write(thread, call);
@@ -99,6 +96,13 @@ std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path) {
   }
   log.track(inode, descriptor);
   return inode;
+}
+
+CallOutcome NodeDisk::State::decide_read(pid_t thread, const seccomp_data& call) {
+  const std::string file = proc_descriptor(thread, descriptor_of(call));
+  std::error_code ignored;
+  if (faults.empty() || !real_path_within(file, log.folder()) || !fs::is_regular_file(file, ignored)) return {};
+  return {.error = error_for(DiskCall::read)};
 }
 
 CallOutcome NodeDisk::State::decide_write(pid_t thread, const seccomp_data& call) {
@@ -194,11 +198,25 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLo
                   .file = std::move(file)};
 }
 
+// Linux reports a failure once to each open file. A sync by someone who has not seen the failure would fail as well, so
+// if it succeeds here, it must save the data. That includes the successor of a process that exited at the failure.
+void NodeDisk::State::drop_if_repeated(pid_t thread, int descriptor, const UndoLog::Inode& inode) {
+  const auto entry = failed_syncs.extract(inode);
+  if (entry.empty() || bypasses_cache(thread, descriptor)) return;
+  const FailedSync& failed = entry.mapped();
+  if (failed.thread == thread || (failed.descriptor == descriptor && failed.process == process_of(thread)))
+    log.drop_pages(inode, failed.mark);
+}
+
 CallOutcome NodeDisk::State::decide_sync(pid_t thread, const seccomp_data& call) {
   std::optional<DiskStep> step = sync_of(proc_descriptor(thread, descriptor_of(call)),
                                          call.nr == __NR_fdatasync ? UndoLog::Sync::data : UndoLog::Sync::all);
   if (!step) return {};
-  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  if (const int error = error_for(DiskCall::fsync)) {
+    failed_syncs[step->inode] = {process_of(thread), thread, descriptor_of(call), log.mark()};
+    return {.error = error};
+  }
+  drop_if_repeated(thread, descriptor_of(call), step->inode);
   DiskJob job;
   job.steps.push_back(std::move(*step));
   return {.job = std::move(job)};
@@ -242,10 +260,8 @@ CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_dat
 }
 
 void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
-  const auto file = real_path_within(proc_descriptor(thread, descriptor_of(call)), log.folder());
-  if (!file) return;
-  note_trouble(fmt::format("memory-mapped writes to {} are not tracked and are never discarded",
-                           fs::path(*file).lexically_relative(log.folder()).native()));
+  if ((call.args[3] & MAP_ANONYMOUS) != 0) return;
+  if (const auto inode = track(proc_descriptor(thread, descriptor_of(call)))) log.before_mapping(*inode);
 }
 
 // The syncs are done before the call is let through, so that they are over before the node can learn of it. No errors

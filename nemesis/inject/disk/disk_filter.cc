@@ -65,6 +65,15 @@ constexpr void add_rule(Program& program, const WatchedCall& call) {
   if (conditions > 0) program.add(load_number);
 }
 
+constexpr void add_rule_in(FilterScope scope, Program& program, WatchedCall call) {
+  if (scope.disk) {
+    if (call.kind != CallKind::harmless && (call.kind != CallKind::read || scope.reads)) add_rule(program, call);
+  } else if (scope.opens && (call.kind == CallKind::open || call.kind == CallKind::rename)) {
+    if (call.first.bits != 0) call.first.bits |= O_ACCMODE;  // the writes themselves are not seen
+    add_rule(program, call);
+  }
+}
+
 constexpr Program make_program(FilterScope scope) {
   const sock_filter other_abi = answer(scope.disk ? SECCOMP_RET_USER_NOTIF : SECCOMP_RET_ALLOW);
   Program program;
@@ -84,8 +93,7 @@ constexpr Program make_program(FilterScope scope) {
   // kernel caches the answer and does not run the filter again.
   for (const bool conditional : {true, false})
     for (const WatchedCall& call : watched_calls)
-      if (scope.disk && call.kind != CallKind::harmless && (call.first.bits != 0) == conditional)
-        add_rule(program, call);
+      if ((call.first.bits != 0) == conditional) add_rule_in(scope, program, call);
   program.add(answer(SECCOMP_RET_ALLOW));
   return program;
 }
@@ -120,7 +128,9 @@ int install_disk_filter(int socket) noexcept {
   FilterScope scope;
   recv(socket, &scope, sizeof scope, MSG_DONTWAIT);
   Program filter = make_program(scope);
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno;
+  // A filter that only observes must not disable setuid programs. In the sandbox, CAP_SYS_ADMIN suffices for it.
+  const bool injects = scope.disk || scope.exec;
+  if (injects && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno;
   const sock_fprog program{.len = filter.length, .filter = filter.code.data()};
   if (simulator::guest::is_active) {  // the simulator must know when a thread waits, so it relays the calls
     for (sock_filter& instruction : filter.code) {
@@ -134,7 +144,7 @@ int install_disk_filter(int socket) noexcept {
   // by which Go's threads preempt each other would restart it again and again.
   long listener = syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER,
                           SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &program);
-  if (listener < 0 && errno == EINVAL) {
+  if (listener < 0 && errno == EINVAL && injects) {
     listener = syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program);
   }
   if (listener < 0) return scope.disk ? errno : 0;

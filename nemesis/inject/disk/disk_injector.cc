@@ -17,6 +17,7 @@
 // unless another fault holds it down. A segmentation fault counts as a bug of the target, whatever the disk did.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cassert>
@@ -225,8 +226,15 @@ void DiskInjector::lose(const Node& node, bool torn, std::uint64_t draw, Finding
     if (lost.size() > most_losses) lost.resize(most_losses);
     findings.lost(lost);
   } else {
-    findings.note(node + (trouble.empty() ? " had synced everything" : " lost nothing"));
+    findings.note(node + (trouble.empty() && losses.not_compared.empty() ? " had synced everything" : " lost nothing"));
   }
+  if (!losses.never_rewritten.empty())
+    findings.note(fmt::format("{} repeated a failed sync of {} without writing the data again", node,
+                              fmt::join(losses.never_rewritten, ", ")));
+  if (!losses.not_compared.empty())
+    findings.note(
+        fmt::format("{}: memory-mapped writes to {} were not discarded: the mapped files are too large or too many",
+                    node, fmt::join(losses.not_compared, ", ")));
   if (!trouble.empty()) findings.note(node + ": " + trouble);
 }
 

@@ -81,9 +81,7 @@ void NodeDisk::State::tell_synced(const DiskStep& step, UndoLog::Mark mark) {
       return log.all_synced(mark);
     case DiskStep::Kind::part:
       if (!log.tracks(step.inode)) return log.synced(step.inode, mark, step.sync);
-      if (const std::uint64_t size = log.size_of(step.inode); size > step.offset)
-        log.before_durable_write(step.inode, step.offset, std::min(step.length, size - step.offset), step.sync);
-      return;
+      return log.range_synced(step.inode, step.offset, step.length);
     case DiskStep::Kind::write:
       return;
   }

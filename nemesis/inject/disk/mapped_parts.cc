@@ -9,11 +9,13 @@
 #include <fstream>
 #include <string>
 
+#include "nemesis/inject/disk/pages.h"
+
 namespace ordeal::nemesis {
 
 // "7f2a00000000-7f2a00001000 rw-s 00002000 fe:00 1234   /data/file"
 std::optional<std::vector<MappedPart>> mapped_parts(pid_t thread, const seccomp_data& call) {
-  const std::uint64_t from = call.args[0], to = from + call.args[1];
+  const std::uint64_t from = call.args[0], to = page_end(from + call.args[1]);
   std::ifstream maps(fmt::format("/proc/{}/maps", thread));
   std::vector<MappedPart> parts;
   for (std::string line; std::getline(maps, line);) {

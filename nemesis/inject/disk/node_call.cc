@@ -106,6 +106,19 @@ int descriptor_of(const seccomp_data& call) {
   }
 }
 
+pid_t process_of(pid_t thread) {
+  constexpr std::string_view field = "\nTgid:\t";
+  const std::string status = os::open_file(fmt::format("/proc/{}/status", thread)).read_rest();
+  pid_t process = 0;
+  if (const std::size_t at = status.find(field); at != std::string::npos)
+    std::from_chars(status.data() + at + field.size(), status.data() + status.size(), process);
+  return process;
+}
+
+bool bypasses_cache(pid_t thread, int descriptor) {
+  return (file_state(thread, descriptor).value_or(FileState{}).flags & O_DIRECT) != 0;
+}
+
 std::optional<Extent> extent_of(pid_t thread, const seccomp_data& call) {
   const std::optional<FileState> state = file_state(thread, descriptor_of(call));
   if (!state) return std::nullopt;

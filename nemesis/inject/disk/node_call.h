@@ -19,8 +19,11 @@ namespace ordeal::nemesis {
 const WatchedCall* rule_of(const seccomp_data& call);  // nullptr: the call belongs to a 32-bit program
 CallKind kind_of(const seccomp_data& call);
 
-// The file descriptor that the call (write, transfer, resize of an open file, sync, map) refers to; -1: none.
+// The file descriptor that the call (read, write, transfer, resize of an open file, sync, map) refers to; -1: none.
 int descriptor_of(const seccomp_data& call);
+
+pid_t process_of(pid_t thread);                     // 0: it has exited
+bool bypasses_cache(pid_t thread, int descriptor);  // it was opened with O_DIRECT
 
 // The bytes that a write will change.
 struct Extent {

@@ -31,17 +31,18 @@ NodeDisk::~NodeDisk() {
   for (std::thread& worker : state_->workers) worker.join();
 }
 
-int NodeDisk::begin_life(std::function<void(pid_t)> before_exec) {
+int NodeDisk::begin_life(CallListener::Handlers others) {
   state_->end_life();
   auto life = std::make_shared<NodeLife>();
   struct statfs file_system {};
   life->in_memory = statfs(state_->log.folder().c_str(), &file_system) == 0 && file_system.f_type == TMPFS_MAGIC;
   // The state owns the life until end_life() has stopped the listener.
-  const auto handle = [state = state_.get(), weak = std::weak_ptr(life)](const seccomp_notif& call) {
+  others.disk_call = [state = state_.get(), weak = std::weak_ptr(life)](const seccomp_notif& call) {
     state->handle(weak.lock(), call);
   };
   const std::lock_guard lock(state_->mutex);
-  life->listener.emplace(CallListener::Handlers{.disk_call = handle, .before_exec = std::move(before_exec)});
+  life->listener.emplace(std::move(others));
+  state_->failed_syncs.clear();
   state_->life = life;
   return life->listener->release_socket();
 }

@@ -23,6 +23,7 @@
 #include <memory>
 #include <string>
 
+#include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/undo_log.h"
 #include "nemesis/plan/fault.h"
 
@@ -52,8 +53,8 @@ class NodeDisk {
   NodeDisk& operator=(const NodeDisk&) = delete;
 
   // Call it before the node is started. Returns the socket for install_disk_filter(); close that once the child runs.
-  // `before_exec`, if set, is called as by CallListener.
-  int begin_life(std::function<void(pid_t)> before_exec = {});
+  // The disk adds its own handler to `others`.
+  int begin_life(CallListener::Handlers others = {});
   void forget();  // call it when the folder was emptied
 
   void begin(std::uint64_t id, const DiskFault& fault);

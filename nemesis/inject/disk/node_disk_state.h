@@ -29,6 +29,7 @@ struct NodeDisk::State {
 
   // In disk_decisions.cc:
   CallOutcome decide(pid_t thread, const seccomp_data& call);
+  CallOutcome decide_read(pid_t thread, const seccomp_data& call);
   CallOutcome decide_write(pid_t thread, const seccomp_data& call);
   CallOutcome decide_resize(pid_t thread, const seccomp_data& call);
   CallOutcome decide_open(pid_t thread, const seccomp_data& call);
@@ -39,6 +40,7 @@ struct NodeDisk::State {
   CallOutcome decide_submit(pid_t thread, const seccomp_data& call);
   CallOutcome refuse(const seccomp_data& call);
   void note_mapping(pid_t thread, const seccomp_data& call);
+  void drop_if_repeated(pid_t thread, int descriptor, const UndoLog::Inode& inode);
   std::optional<UndoLog::Inode> track(const std::string& path);
   std::optional<DiskStep> sync_of(const std::string& path, UndoLog::Sync sync);
   CallOutcome let_through_after(std::vector<DiskStep> steps);
@@ -71,6 +73,12 @@ struct NodeDisk::State {
     bool seen = false, let_go = false;
   };
   std::map<std::uint64_t, Watched> watches;
+  struct FailedSync {
+    pid_t process = 0, thread = 0;
+    int descriptor = -1;
+    UndoLog::Mark mark = 0;
+  };
+  std::map<UndoLog::Inode, FailedSync> failed_syncs;  // the files whose last sync in this life has failed
   std::vector<std::string> troubles;
   bool blind = false;  // files were changed without the log, so nothing can be undone
   bool damaged = false;

@@ -10,10 +10,9 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <iterator>
 #include <limits>
 #include <stdexcept>
-
-#include "nemesis/plan/draw.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -22,6 +21,9 @@ namespace fs = std::filesystem;
 
 constexpr std::uint64_t no_end = std::numeric_limits<std::uint64_t>::max();
 constexpr std::ptrdiff_t most_idle_files = 32;  // files that are kept open although they are fully synced
+// No further mapped file is copied beyond these limits, since each one stays open.
+constexpr std::size_t max_copied_files = 128;
+constexpr std::uint64_t max_copied_bytes = 4 * MappedCopy::max_bytes;
 
 [[noreturn]] void fail(std::string_view what, const fs::path& path) {
   throw std::runtime_error(fmt::format(
@@ -66,6 +68,9 @@ void UndoLog::track(const Inode& inode, int descriptor) {
 void UndoLog::make_room() {
   const auto is_idle = [](const auto& entry) {
     const File& file = entry.second;
+    struct stat status {};
+    if ((file.copy || !file.dropped.empty()) && fstat(file.descriptor.get(), &status) == 0 && status.st_nlink > 0)
+      return false;
     return file.writes.empty() && (file.grows_to == 0 || file.descriptor.size() >= file.grows_to);
   };
   if (std::ranges::count_if(files_, is_idle) >= most_idle_files) std::erase_if(files_, is_idle);
@@ -79,12 +84,52 @@ std::uint64_t UndoLog::size_of(const Inode& inode) const {
   return files_.at(inode).descriptor.size();
 }
 
+void UndoLog::File::before_change(std::uint64_t from, std::uint64_t to, bool is_durable) {
+  erase_pages(dropped, from, to);
+  if (copy) copy->exclude(from, to, is_durable);
+}
+
+void UndoLog::File::update_copy(std::uint64_t from, std::uint64_t to) {
+  if (copy && !copy->synced(descriptor, from, to)) copy.reset();
+}
+
+void UndoLog::before_mapping(const Inode& inode) {
+  File& file = files_.at(inode);
+  if (std::exchange(file.is_mapped, true)) return;
+  file.dropped.clear();
+  std::uint64_t copies = 0, bytes = 0;
+  for (const auto& [ignored, other] : files_) {
+    if (!other.copy) continue;
+    ++copies;
+    bytes += other.copy->bytes();
+  }
+  if (copies >= max_copied_files || bytes >= max_copied_bytes) return;
+  posix_fadvise(file.descriptor.get(), 0, 0, POSIX_FADV_RANDOM);  // read-ahead turns preallocated space into data
+  file.copy.emplace();
+  file.update_copy(0, no_end);
+}
+
+void UndoLog::drop_pages(const Inode& inode, Mark failed) {
+  if (!tracks(inode) || files_.at(inode).is_mapped) return;
+  File& file = files_.at(inode);
+  for (const UnsyncedWrites::Piece& piece : file.writes.dropped(failed, page_bytes())) {
+    const std::uint64_t begin = page_begin(piece.offset);
+    std::string& page = file.dropped[begin];
+    if (page.empty()) page = file.descriptor.read_at(begin, page_bytes());
+    page.resize(page_bytes());
+    page.replace(piece.offset - begin, piece.length, piece.length, '\0');
+    piece.bytes.copy(&page[piece.offset - begin], piece.length);
+  }
+}
+
 void UndoLog::add(File& file, std::uint64_t offset, std::uint64_t length, bool punches) {
   const std::uint64_t size = file.descriptor.size();
   const std::uint64_t end = offset + length;
   // While a durable write makes the file longer, nobody knows which of the two comes first, so both count as durable.
   if (size >= file.grows_to) file.grows_to = 0;
-  if (file.grows_to > 0 && end > size) return;
+  const bool is_durable = file.grows_to > 0 && end > size;
+  file.before_change(offset, end, is_durable);
+  if (is_durable) return;
   UnsyncedWrites::Write write{
       .reported = next_++, .offset = offset, .length = length, .size = size, .punches = punches, .time = Clock::now()};
   if (offset < size) write.bytes = file.descriptor.read_at(offset, std::min(size, end) - offset);
@@ -107,6 +152,7 @@ void UndoLog::before_resize(const Inode& inode, std::uint64_t from) {
   const std::uint64_t size = file.descriptor.size();
   UnsyncedWrites::Write write{.reported = next_++, .offset = from, .size = size, .resizes = true, .time = Clock::now()};
   if (from < size) write.bytes = file.descriptor.read_at(from, size - from);
+  file.before_change(from, size, /*is_durable=*/false);
   file.writes.add(std::move(write));
   file.in_place -= UnsyncedWrites::Ranges::interval_type(from, no_end);
   file.moved = next_;
@@ -116,6 +162,18 @@ void UndoLog::before_resize(const Inode& inode, std::uint64_t from) {
 void UndoLog::before_durable_write(const Inode& inode, std::uint64_t offset, std::uint64_t length, Sync sync) {
   if (length == 0) return;
   File& file = files_.at(inode);
+  file.before_change(offset, offset + length, /*is_durable=*/true);
+  add_durable(file, offset, length, sync);
+}
+
+void UndoLog::range_synced(const Inode& inode, std::uint64_t offset, std::uint64_t length) {
+  File& file = files_.at(inode);
+  file.update_copy(offset, offset + length);
+  if (const std::uint64_t size = file.descriptor.size(); size > offset && length > 0)
+    add_durable(file, offset, std::min(length, size - offset), Sync::data);
+}
+
+void UndoLog::add_durable(File& file, std::uint64_t offset, std::uint64_t length, Sync sync) {
   const std::uint64_t end = offset + length;
   const bool lengthens = end > file.descriptor.size();
   file.writes.add_durable(next_++, offset, length, lengthens);
@@ -165,9 +223,9 @@ void UndoLog::before_rename(const fs::path& from, const fs::path& to, bool excha
                     .folder = parent_inode_of(to)});
 }
 
-// Must be called before `synced` is stored in the file.
+// Must be called before `synced` is stored in the file. A write through a mapping may have allocated blocks unseen.
 void UndoLog::journal_synced(File& file, Mark mark, Sync sync) {
-  if (journaled_ && (sync == Sync::all || file.moved > 0)) all_names_synced(mark);
+  if (journaled_ && (sync == Sync::all || file.moved > 0 || file.is_mapped)) all_names_synced(mark);
   if (file.moved <= mark) file.moved = 0;
 }
 
@@ -180,6 +238,7 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   }
   File& file = found->second;
   journal_synced(file, mark, sync);
+  file.update_copy(0, no_end);
   file.writes.synced(mark, file.in_place);
   if (file.descriptor.size() >= file.grows_to) file.grows_to = 0;
 }
@@ -195,6 +254,7 @@ void UndoLog::names_synced(const Inode& folder, Mark mark) {
 
 void UndoLog::all_synced(Mark mark) {
   for (auto& [inode, file] : files_) {
+    file.update_copy(0, no_end);
     file.writes.synced(mark, file.in_place);
     if (file.moved <= mark) file.moved = 0;
   }
@@ -218,14 +278,7 @@ void UndoLog::forget() {
 UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point failed) {
   Draw dice(draw);
   Losses losses;
-  for (const auto& [inode, file] : files_) {
-    const UnsyncedWrites& writes = file.writes;
-    if (writes.empty()) continue;
-    const std::size_t kept = torn ? dice.below(writes.count() + 1) : 0;
-    std::uint64_t torn_at = 0;  // 0: nothing of the first lost write is kept
-    if (torn && kept < writes.count()) torn_at = writes.boundary(kept, dice.below(writes.boundaries_of(kept) + 1));
-    take_back(file, kept, torn_at, failed, losses);
-  }
+  for (const auto& [inode, file] : files_) take_back(file, torn ? &dice : nullptr, failed, losses);
   const std::size_t kept_names = torn ? dice.below(names_.size() + 1) : 0;
   while (names_.size() > kept_names) {
     losses.what.push_back(loss_of(names_.back(), failed));
@@ -238,9 +291,47 @@ UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point f
   return losses;
 }
 
-void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_at, Clock::time_point failed,
-                        Losses& losses) {
-  const UnsyncedWrites::Undone undone = file.writes.undo(file.descriptor.size(), kept, torn_at);
+// `tear` chooses the part that survives; nullptr: nothing does. A page that was changed through a mapping, or dropped,
+// counts as one write of unknown age.
+void UndoLog::take_back(const File& file, Draw* tear, Clock::time_point failed, Losses& losses) const {
+  Pages pages = file.copy ? file.copy->synced_pages(file.descriptor) : file.dropped;
+  if (tear != nullptr && file.copy && !pages.empty())
+    pages.erase(pages.begin(), std::next(pages.begin(), static_cast<std::ptrdiff_t>(tear->below(pages.size() + 1))));
+  const std::int64_t bytes_of_pages = restore(file, pages);
+  UnsyncedWrites::Undone undone;
+  if (const UnsyncedWrites& writes = file.writes; !writes.empty()) {
+    const std::size_t kept = tear != nullptr ? tear->below(writes.count() + 1) : 0;
+    std::uint64_t torn_at = 0;  // 0: nothing of the first lost write is kept
+    if (tear != nullptr && kept < writes.count())
+      torn_at = writes.boundary(kept, tear->below(writes.boundaries_of(kept) + 1));
+    undone = writes.undo(file.descriptor.size(), kept, torn_at);
+    restore(file, undone);
+  }
+  if (file.is_mapped && !file.copy) losses.not_compared.push_back(name_of(file));
+  if (!file.is_mapped && bytes_of_pages > 0) losses.never_rewritten.push_back(name_of(file));
+  const bool has_age = undone.writes + undone.torn > 0;
+  if (!has_age && bytes_of_pages == 0) return;
+  ++losses.files;
+  losses.writes += undone.writes + std::ssize(pages);
+  losses.torn += undone.torn;
+  losses.bytes += undone.bytes + bytes_of_pages;
+  losses.what.push_back({.file = name_of(file), .bytes = undone.bytes + bytes_of_pages});
+  if (has_age) losses.what.back().age = std::max(failed - undone.oldest, Clock::duration(0));
+}
+
+// Returns how many bytes it has changed.
+std::int64_t UndoLog::restore(const File& file, const Pages& pages) const {
+  std::int64_t changed = 0;
+  for (const auto& [offset, page] : pages) {
+    const std::string present = file.descriptor.read_at(offset, page.size());
+    for (std::size_t i = 0; i < present.size(); ++i) changed += present[i] != page[i] ? 1 : 0;
+    if (!file.descriptor.write_at(offset, std::string_view(page).substr(0, present.size())))
+      fail("restore a file in", folder_);
+  }
+  return changed;
+}
+
+void UndoLog::restore(const File& file, const UnsyncedWrites::Undone& undone) const {
   for (const UnsyncedWrites::Piece& piece : undone.pieces) {
     const std::uint64_t end = std::min(piece.offset + piece.length, undone.size);
     if (piece.offset >= end) continue;
@@ -250,17 +341,13 @@ void UndoLog::take_back(const File& file, std::size_t kept, std::uint64_t torn_a
       fail("restore a file in", folder_);
   }
   if (ftruncate(file.descriptor.get(), static_cast<off_t>(undone.size)) != 0) fail("truncate a file in", folder_);
-  losses.writes += undone.writes;
-  losses.torn += undone.torn;
-  losses.bytes += undone.bytes;
-  if (undone.writes + undone.torn == 0) return;
-  ++losses.files;
+}
+
+std::string UndoLog::name_of(const File& file) const {
   std::error_code error;
   const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", file.descriptor.get()), error);
   const fs::path folder = error ? folder_ : fs::canonical(folder_, error);  // as the kernel spells it
-  losses.what.push_back({.file = error ? "a file" : name_below(folder.native(), path.native()),
-                         .bytes = undone.bytes,
-                         .age = std::max(failed - undone.oldest, Clock::duration(0))});
+  return error ? "a file" : name_below(folder.native(), path.native());
 }
 
 Loss UndoLog::loss_of(const Name& name, Clock::time_point failed) const {

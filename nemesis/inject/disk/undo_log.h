@@ -12,7 +12,7 @@
 //
 //   what was removed or replaced stays as a hard link in the folder `stash` until its folder was synced
 //
-// Limitation: writes through a shared mapping are not seen, so they survive.
+// Writes through a shared mapping are found by comparison (mapped_copy.h).
 
 #pragma once
 
@@ -27,7 +27,9 @@
 #include <utility>
 #include <vector>
 
+#include "nemesis/inject/disk/mapped_copy.h"
 #include "nemesis/inject/disk/unsynced_writes.h"
+#include "nemesis/plan/draw.h"
 #include "nemesis/plan/loss.h"
 #include "os/descriptor.h"
 
@@ -43,12 +45,14 @@ class UndoLog {
 
   // What a power failure undid, or left half done.
   struct Losses {
-    std::int64_t files = 0;    // files that lost something
-    std::int64_t writes = 0;   // writes that were lost completely
-    std::int64_t torn = 0;     // writes that were lost in part
-    std::int64_t bytes = 0;    // the bytes lost by both
-    std::int64_t names = 0;    // names that were created, renamed or removed, which was undone
-    std::vector<Loss> what{};  // each file and name, without the node
+    std::int64_t files = 0;                      // files that lost something
+    std::int64_t writes = 0;                     // writes that were lost completely
+    std::int64_t torn = 0;                       // writes that were lost in part
+    std::int64_t bytes = 0;                      // the bytes lost by both
+    std::int64_t names = 0;                      // names that were created, renamed or removed, which was undone
+    std::vector<Loss> what{};                    // each file and name, without the node
+    std::vector<std::string> never_rewritten{};  // the files that lost pages because of drop_pages()
+    std::vector<std::string> not_compared{};     // mapped files beyond the limits, whose mapped writes have survived
     bool operator==(const Losses&) const = default;
   };
 
@@ -72,6 +76,7 @@ class UndoLog {
   void before_write(const Inode& inode, std::uint64_t offset, std::uint64_t length);
   void before_zeros(const Inode& inode, std::uint64_t offset, std::uint64_t length);  // for punching a hole
   void before_resize(const Inode& inode, std::uint64_t from);  // everything from `from` on may change
+  void before_mapping(const Inode& inode);                     // for a shared, writable mapping
   // For a write that is on the disk when its call returns. It counts as durable from now on, as the return is unseen.
   void before_durable_write(const Inode& inode, std::uint64_t offset, std::uint64_t length, Sync sync);
   // To be called before a change of a name within the folder. Paths must be absolute and without links.
@@ -81,6 +86,10 @@ class UndoLog {
 
   Mark mark() const { return next_; }
   void synced(const Inode& inode, Mark mark, Sync sync);  // the file was synced, including everything before the mark
+  void range_synced(const Inode& inode, std::uint64_t offset, std::uint64_t length);  // of a tracked file, by msync
+  // A sync has failed at the mark. The pages that were dirty then stay readable, but no later sync saves them unless
+  // they are written again. Mapped files are exempt, because storing the same bytes again cannot be seen.
+  void drop_pages(const Inode& inode, Mark failed);
   void names_synced(const Inode& folder, Mark mark);
   void all_synced(Mark mark);
   void forget();  // call it when the folder was emptied
@@ -97,7 +106,13 @@ class UndoLog {
     std::uint64_t grows_to = 0;  // the length that a durable write under way will cause; 0: there is none
     // The ranges whose bytes were written and synced before, so that overwriting them changes nothing else.
     UnsyncedWrites::Ranges in_place{};
-    Mark moved = 0;  // the last change of the file's length, or of where its bytes lie
+    Mark moved = 0;   // the last change of the file's length, or of where its bytes lie
+    Pages dropped{};  // what the disk holds in place of the pages that a failed sync has dropped
+    bool is_mapped = false;
+    std::optional<MappedCopy> copy{};  // of a mapped file within the limits
+
+    void before_change(std::uint64_t from, std::uint64_t to, bool is_durable);
+    void update_copy(std::uint64_t from, std::uint64_t to);
   };
   enum class Change : std::uint8_t { create, remove, remove_folder, rename, exchange };
   struct Name {
@@ -110,6 +125,7 @@ class UndoLog {
   };
 
   void add(File& file, std::uint64_t offset, std::uint64_t length, bool punches);
+  void add_durable(File& file, std::uint64_t offset, std::uint64_t length, Sync sync);
   void journal_synced(File& file, Mark mark, Sync sync);
   void all_names_synced(Mark mark);
   void make_room();
@@ -117,7 +133,10 @@ class UndoLog {
   std::filesystem::path keep(const std::filesystem::path& path);
   void release(const Name& name);
   void take_back(const Name& name);
-  void take_back(const File& file, std::size_t kept, std::uint64_t torn_at, Clock::time_point failed, Losses& losses);
+  void take_back(const File& file, Draw* tear, Clock::time_point failed, Losses& losses) const;
+  void restore(const File& file, const UnsyncedWrites::Undone& undone) const;
+  std::int64_t restore(const File& file, const Pages& pages) const;
+  std::string name_of(const File& file) const;
 
   const std::filesystem::path folder_, stash_;
   const bool journaled_;

@@ -108,4 +108,25 @@ UnsyncedWrites::Undone UnsyncedWrites::undo(std::uint64_t size, std::size_t kept
   return result;
 }
 
+std::vector<UnsyncedWrites::Piece> UnsyncedWrites::dropped(Mark failed, std::uint64_t page) const {
+  std::vector<Piece> pieces;
+  Ranges touched;
+  for (const Durable& durable : durable_) touched += durable.ranges;
+  for (std::size_t i = writes_.size(); i-- > 0;) {
+    const Write& write = writes_[i];
+    const std::uint64_t end = write.resizes ? open_end : write.offset + write.length;
+    if (write.reported >= failed || write.resizes || write.punches) {
+      touched += Ranges::interval_type(write.offset, end);
+      continue;
+    }
+    for (std::uint64_t begin = write.offset / page * page; begin < end; begin += page) {
+      if (boost::icl::intersects(touched, Ranges::interval_type(begin, begin + page))) continue;
+      const std::uint64_t from = std::max(begin, write.offset), length = std::min(begin + page, end) - from;
+      const std::size_t skipped = std::min<std::uint64_t>(from - write.offset, write.bytes.size());
+      pieces.push_back({from, length, std::string_view(write.bytes).substr(skipped, length)});
+    }
+  }
+  return pieces;
+}
+
 }  // namespace ordeal::nemesis

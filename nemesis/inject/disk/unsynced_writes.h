@@ -63,6 +63,10 @@ class UnsyncedWrites {
   };
   Undone undo(std::uint64_t size, std::size_t kept, std::uint64_t torn_at) const;
 
+  // A sync has failed at `failed`, and has marked all pages clean. Returns the pieces that restore the pages that
+  // nothing has touched since. They must be written in this order, and none crosses the end of a page.
+  std::vector<Piece> dropped(Mark failed, std::uint64_t page) const;
+
  private:
   struct Durable {
     Mark reported = 0;

@@ -1,5 +1,6 @@
-// Lists every system call by which a program can change or sync a file, and what happens to it in a node whose system
-// calls are intercepted. The filter (disk_filter.h) is made from this table, and node_call.h recognises calls with it.
+// Lists every system call by which a program can read, change or sync a file, and what happens to it in a node whose
+// system calls are intercepted. The filter (disk_filter.h) is made from this table, and node_call.h recognises calls
+// with it.
 
 #pragma once
 
@@ -26,6 +27,7 @@ inline constexpr unsigned native = AUDIT_ARCH_AARCH64;
 
 enum class CallKind : std::uint8_t {
   // The call waits until it has been analysed:
+  read,      // intercepted only on request (FilterScope)
   write,     // writes bytes of an open file
   transfer,  // writes bytes that come from another descriptor
   resize,    // cuts, extends or punches a file, open or named
@@ -36,7 +38,7 @@ enum class CallKind : std::uint8_t {
   sync,          // syncs a file or folder
   sync_all,      // syncs the whole file system
   sync_mapping,  // syncs what was written through a mapping
-  map,           // maps a file, whose bytes may then change unseen; that is reported
+  map,           // maps a file, whose bytes may then change without a call (mapped_copy.h)
   submit,        // Linux AIO: submits writes and syncs
   foreign,       // belongs to a 32-bit program, and is not understood; that is reported
   refused,       // fails as on a kernel or file system without it, so that programs use alternatives; that is reported
@@ -66,6 +68,11 @@ inline constexpr std::array watched_calls = {
     WatchedCall{__NR_writev, CallKind::write},
     WatchedCall{__NR_pwritev, CallKind::write},
     WatchedCall{__NR_pwritev2, CallKind::write},
+    WatchedCall{__NR_read, CallKind::read},
+    WatchedCall{__NR_pread64, CallKind::read},
+    WatchedCall{__NR_readv, CallKind::read},
+    WatchedCall{__NR_preadv, CallKind::read},
+    WatchedCall{__NR_preadv2, CallKind::read},
     WatchedCall{__NR_fsync, CallKind::sync},
     WatchedCall{__NR_fdatasync, CallKind::sync},
     WatchedCall{__NR_openat, CallKind::open, 0, "", {2, false, O_CREAT | O_TRUNC}},

@@ -84,7 +84,6 @@ struct Row {
 };
 
 const std::string is_lost = "a=new -> a=old", stays = "a=new -> a=new";
-const std::string and_said = "; memory-mapped writes to a are not tracked and are never discarded";
 
 const std::vector<Row> writes = {
     {"write", {__NR_write}, is_lost, [] { return call(__NR_write, a(), "new", 3); }},
@@ -146,7 +145,7 @@ const std::vector<Row> writes = {
      [] { return submit(IOCB_CMD_PWRITEV, a(), reinterpret_cast<const char*>(piece("new")), 1); }},
     {"io_submit, RWF_DSYNC", {}, stays, [] { return submit(IOCB_CMD_PWRITE, a(), "new", 3, 0, RWF_DSYNC); }},
     {"io_submit to O_DSYNC", {}, stays, [] { return submit(IOCB_CMD_PWRITE, a(O_DSYNC), "new", 3); }},
-    {"mmap", {__NR_mmap}, "a=nld -> a=nld" + and_said, [] { return *mapping() = 'n', 0L; }},
+    {"mmap", {__NR_mmap}, "a=nld -> a=old", [] { return *mapping() = 'n', 0L; }},
 };
 
 const std::vector<Row> resizes = {
@@ -226,8 +225,25 @@ const std::vector<Row> syncs = {
     {"sync_file_range", {}, is_lost, [] { return call(__NR_sync_file_range, written(), 0, 0, 7); }},
     {"msync",
      {__NR_msync},
-     "a=new b=NEW -> a=new b=new" + and_said,
+     "a=new b=NEW -> a=new b=new",
      [] { return put(make(synced_b()), "NEW"), written(), call(__NR_msync, mapping(), 4096, MS_SYNC); }},
+};
+
+long read_into_pieces(long number) {
+  char byte = 0;
+  const iovec into{&byte, 1};
+  return call(number, a(), &into, 1, 0, 0, 0);
+}
+
+// While reads fail.
+const std::vector<Row> reads = {
+    {"read", {__NR_read}, "EIO", [] { return call(__NR_read, a(), room().data(), 1); }},
+    {"pread", {__NR_pread64}, "EIO", [] { return call(__NR_pread64, a(), room().data(), 1, 0); }},
+    {"readv", {__NR_readv}, "EIO", [] { return read_into_pieces(__NR_readv); }},
+    {"preadv", {__NR_preadv}, "EIO", [] { return read_into_pieces(__NR_preadv); }},
+    {"preadv2", {__NR_preadv2}, "EIO", [] { return read_into_pieces(__NR_preadv2); }},
+    {"outside", {}, "a=old -> a=old", [] { return call(__NR_read, open("../source", O_RDONLY), room().data(), 1); }},
+    {"a write", {}, is_lost, [] { return call(__NR_write, a(), "new", 3); }},
 };
 
 const std::vector<Row> refused = {
@@ -303,8 +319,11 @@ TEST_F(WatchedCallsTest, AreSeenRefusedOrHarmlessAsTheirTableSays) {
     for (const Row& row : *rows) EXPECT_EQ(outcome(row), row.outcome) << row.what;
   // The file system of this folder may not support this kind of fallocate.
   for (const Row& row : resizes) EXPECT_THAT(outcome(row), AnyOf(row.outcome, "EOPNOTSUPP")) << row.what;
+  handlers_.with_reads = true;
+  disk_->begin(1, {.kind = DiskFault::Kind::fail, .call = DiskCall::read, .error = EIO});
+  for (const Row& row : reads) EXPECT_EQ(outcome(row), row.outcome) << row.what;
   std::vector<int> tried;
-  for (const auto* rows : {&writes, &resizes, &names, &syncs, &refused})
+  for (const auto* rows : {&reads, &writes, &resizes, &names, &syncs, &refused})
     for (const Row& row : *rows) tried.insert(tried.end(), row.calls.begin(), row.calls.end());
   for (const WatchedCall& watched : watched_calls) {
     const bool needs_no_look = watched.kind == CallKind::harmless;

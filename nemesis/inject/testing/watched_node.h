@@ -44,7 +44,7 @@ class WatchedNodeTest : public ::testing::Test {
 
   // Starts a node that runs `body` in its data folder, and then waits to be killed.
   void spawn(const std::function<void()>& body) {
-    const int socket = disk_->begin_life();
+    const int socket = disk_->begin_life(handlers_);
     child_ = fork();
     if (child_ == 0) {
       if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
@@ -102,6 +102,7 @@ class WatchedNodeTest : public ::testing::Test {
   const TemporaryFolder temporary_;
   const fs::path root_ = fs::canonical(temporary_.path());
   std::atomic<int> errors_ = 0;
+  CallListener::Handlers handlers_;  // for the next start
   std::optional<NodeDisk> disk_;
   pid_t child_ = 0;
 };

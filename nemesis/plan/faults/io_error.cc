@@ -7,6 +7,7 @@ const Words<DiskCall>& words(DiskCall) {
       {DiskCall::write, "write", "Calls that write, truncate or extend a file"},
       {DiskCall::fsync, "fsync", "Calls that sync a file or directory"},
       {DiskCall::rename, "rename", "Calls that rename a file"},
+      {DiskCall::read, "read", "Calls that read a file"},
   };
   return table;
 }
@@ -17,6 +18,15 @@ const Words<DiskError>& words(DiskError) {
       {DiskError::enospc, "ENOSPC", "No space left on device"},
   };
   return table;
+}
+
+std::vector<IoError> IoErrorSpec::choices() const {
+  std::vector<IoError> all;
+  for (const DiskError error : errors)
+    for (const DiskCall call : calls)
+      for (const Selector& target : targets)
+        all.push_back({target, call, call == DiskCall::read ? DiskError::eio : error});
+  return all;
 }
 
 }  // namespace ordeal::nemesis

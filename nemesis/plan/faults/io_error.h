@@ -6,7 +6,7 @@
 
 namespace ordeal::nemesis {
 
-enum class DiskCall : std::uint8_t { write, fsync, rename };
+enum class DiskCall : std::uint8_t { write, fsync, rename, read };
 const Words<DiskCall>& words(DiskCall);
 
 enum class DiskError : std::uint8_t { eio, enospc };
@@ -16,7 +16,7 @@ const Words<DiskError>& words(DiskError);
 struct IoError {
   using Spec = struct IoErrorSpec;
   static constexpr std::string_view name = "io-error";
-  static constexpr std::string_view description = "Fail a node's writes, syncs or renames with EIO or ENOSPC";
+  static constexpr std::string_view description = "Fail a node's writes, syncs, renames or reads with EIO or ENOSPC";
   static constexpr std::string_view colour = "amber";
   static constexpr Mechanism needs = Mechanism::disks;
 
@@ -25,7 +25,9 @@ struct IoError {
   DiskError error = DiskError::eio;
   bool operator==(const IoError&) const = default;
 
-  std::vector<Mistake> required() const { return {{"call", {}, "specify the failing call: write, fsync or rename"}}; }
+  std::vector<Mistake> required() const {
+    return {{"call", {}, "specify the failing call: write, fsync, rename or read"}};
+  }
 };
 
 struct IoErrorSpec {
@@ -35,6 +37,8 @@ struct IoErrorSpec {
   std::vector<DiskCall> calls{DiskCall::write, DiskCall::fsync, DiskCall::rename};
   std::vector<DiskError> errors{DiskError::eio, DiskError::enospc};
   bool operator==(const IoErrorSpec&) const = default;
+
+  std::vector<IoError> choices() const;  // a read needs no space, so it always fails with EIO
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &IoErrorSpec::targets, &IoError::selector);

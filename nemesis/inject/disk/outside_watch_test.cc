@@ -1,0 +1,53 @@
+#include "nemesis/inject/disk/outside_watch.h"
+
+#include <gmock/gmock.h>
+
+#include "nemesis/inject/testing/watched_node.h"
+
+namespace ordeal::nemesis {
+namespace {
+
+class OutsideWatchTest : public WatchedNodeTest {
+ protected:
+  OutsideWatchTest() { handlers_.observe = std::bind_front(&OutsideWatch::observe, &watch_); }
+  ~OutsideWatchTest() override { disk_.reset(); }
+
+  void live(const std::string& script) {
+    handlers_.with_reads = watch_.begin_life();
+    spawn([&] { execl("/bin/sh", "sh", "-c", ("exec >/dev/null 2>&1; cd ..; " + script).c_str(), nullptr); });
+    waitpid(std::exchange(child_, 0), nullptr, 0);
+  }
+  std::set<std::string> paths(OutsideFile::Use use) {
+    const std::lock_guard lock(mutex_);
+    return paths_[use];
+  }
+
+  std::mutex mutex_;
+  std::map<OutsideFile::Use, std::set<std::string>> paths_;
+  OutsideWatch watch_{"n1", root_ / "data", {"*.ignored"}, [this](const OutsideFile& file) {
+                        const std::lock_guard lock(mutex_);
+                        paths_[file.use].insert(file.path);
+                      }};
+};
+
+TEST_F(OutsideWatchTest, NamesOnlyRegularFilesOutsideTheDataDirectory) {
+  live("ln -s ../linked data/link; for f in data/a data/link data2 a.ignored /dev/stderr; do echo x >$f; done");
+  EXPECT_THAT(paths(OutsideFile::Use::written), ::testing::ElementsAre("data2", "linked"));
+}
+
+TEST_F(OutsideWatchTest, AFileIsReadBackOnlyIfItsContentsOutlivedARestart) {
+  live("for f in wal log conf new moved; do echo x >$f; done; read x <log; mv new renamed; mv moved data");
+  live("echo y >>wal; echo y >>log; echo y >conf; for f in wal conf renamed data/moved; do read x <$f; done");
+  EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::ElementsAre("renamed", "wal"));
+}
+
+TEST_F(OutsideWatchTest, AFileFromBeforeTheRunIsLeftOver) {
+  const TemporaryFolder fixed;
+  const std::string old = fs::canonical(fixed.write("old", "x"));
+  fs::last_write_time(old, fs::last_write_time(old) - std::chrono::hours(1));
+  live("for f in " + old + " " + old + ".new; do echo x >$f; echo y >>$f; done");
+  EXPECT_THAT(paths(OutsideFile::Use::left_over), ::testing::ElementsAre(old));
+}
+
+}  // namespace
+}  // namespace ordeal::nemesis
