@@ -247,6 +247,7 @@ class Agent {
         std::make_unique<NodesOfHost>(task_.clients, task_.target, nodes, reported.text("binary"), task_.folder, clock,
                                       listeners(), task_.plan.spares, mechanisms.contains(nemesis::Mechanism::disks));
     if (mechanisms.contains(nemesis::Mechanism::clocks)) nodes_->control_clocks();
+    if (mechanisms.contains(nemesis::Mechanism::reads)) nodes_->intercept_reads();
     injector_ = nemesis::make_injector(*nodes_, nullptr, task_.target.corruptible);
     packets_ = nemesis::watch_packets_here(*nodes_);
     std::thread([this] {
@@ -282,7 +283,14 @@ class Agent {
                 [this](const nemesis::Node&) {
                   tell({{{"event", "emptied"}}});
                 },
-            .captured = [this](const CapturedValue& value) { tell({captured_fields("event", value)}); }};
+            .captured = [this](const CapturedValue& value) { tell({captured_fields("event", value)}); },
+            .outside_file =
+                [this](const nemesis::OutsideFile& file) {
+                  tell({{{"event", "outside-file"},
+                         {"path", file.path},
+                         {"use", static_cast<int>(file.use)},
+                         {"age", file.age.count()}}});
+                }};
   }
 
   void tell_end(const NodeExit& exit) {

@@ -416,6 +416,19 @@ steps:
         ordeal = self.start(OF_A_GUEST, "--set", "target=./target.yaml", "--set", "nemesis.faults=[stop]")
         self.assertEqual(ordeal.wait(), 0, self.printed())
 
+    def test_a_write_to_a_private_home_is_named_and_does_not_reach_the_host(self) -> None:
+        file = Path(f"/dev/shm/{WORLD.name}.note")
+        (self.folder / "target.yaml").write_text(f"""extends: raftd
+private-home: true
+command: [sh, -c, 'echo x >{file}; exec "$@"', sh, "${{binary}}", "--id=${{id}}",
+          "--cluster=${{nodes:{{id}}={{ip}}:7100}}",
+          "--client-address=${{ip}}:8100", "--data=${{data}}"]
+""")
+        ordeal = self.start(OF_A_GUEST, "--set", "target=./target.yaml", "--set", "nemesis.faults=[stop]")
+        self.assertEqual(ordeal.wait(), 0, self.printed())
+        self.assertIn(f"no disk fault applies: {file}", self.printed())
+        self.assertFalse(file.exists())
+
     def test_certificates_and_captured_values_reach_the_hosts_and_secrets_reach_no_file(self) -> None:
         target = Path(__file__).resolve().parents[1] / "cluster/testdata/sealed.yaml"
         self.assertEqual(self.start(SEALED, "--set", f"target={target}").wait(), 0, self.printed())

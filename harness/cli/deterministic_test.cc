@@ -141,5 +141,10 @@ TEST_F(DeterministicMode, RejectsWhatItCannotDoBeforeAnythingRuns) {
   EXPECT_TRUE(contains(ordeal({"replay", "run"}).err, "simulation.json: the file is damaged"));
 }
 
+TEST_F(DeterministicMode, ANodeThatReopensItsOutputErasesNothing) {
+  run_steps("echo first >&2; ln -sf /dev/stderr link; echo second >/dev/stderr; echo third >link");
+  EXPECT_TRUE(contains(stored("nodes/n1/stderr.log"), "first\nsecond\nthird\n"));
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -4,7 +4,7 @@ ordeal_library(harness_cluster PART_OF harness_waiting
   SOURCES bring_up.cc build_files.cc cluster_access.cc secrets.cc setup_steps.cc container.cc find_binary.cc image.cc json_field.cc launch.cc log_alarms.cc log_excerpt.cc
           protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
           crash_lines.cc log_limit.cc log_tail.cc log_template.cc log_time.cc packet_recorder.cc run_sampler.cc timed_log.cc
-          node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc node_processes.cc node_question.cc node_starts.cc printable.cc
+          node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc output_pipes.cc node_processes.cc node_question.cc node_starts.cc printable.cc
           credentials.cc sdk_assertions.cc start_log.cc
           cluster_observer.cc node_probes.cc probe_cache.cc probe_result.cc process_table.cc
           leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc

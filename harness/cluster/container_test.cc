@@ -1,4 +1,4 @@
-// Nodes that run from images, which these tests build from programs of this machine.
+// Nodes that run from images, which these tests build from programs of this machine, or with a private home.
 
 #include "harness/cluster/container.h"
 
@@ -12,6 +12,7 @@
 #include "harness/cluster/testing/fake_cluster.h"
 #include "harness/cluster/version.h"
 #include "harness/config/testing/refusal.h"
+#include "harness/sandbox/mounts.h"
 #include "harness/sandbox/testing/world.h"
 #include "nemesis/inject/injector.h"
 
@@ -188,6 +189,43 @@ TEST_F(NodesFromImages, MistakesAreReportedWithTheirCause) {
                   ::testing::ThrowsMessage<std::runtime_error>(HasSubstr(row.second)));
     }
   });
+}
+
+TEST_F(NodesFromImages, AVolumeKeepsThePermissionsThatItHasInTheImage) {
+  testing::for_every_user([] {
+    const ImageWorkshop workshop("chmod 700 root/srv/data; mkdir -m 1777 root/srv/data/tmp");
+    const Network network(1);
+    FakeCluster cluster(network.nodes(), root_target("volumes: [/srv/data]"));
+    cluster.start();
+    const std::filesystem::path volume = cluster.processes->data_folder("n1") / "srv/data";
+    EXPECT_EQ(std::filesystem::status(volume).permissions(), std::filesystem::perms{0700});
+    EXPECT_EQ(std::filesystem::status(volume / "tmp").permissions(), std::filesystem::perms{01777});
+  });
+}
+
+using NodesWithPrivateHome = NodesFromImages;
+
+TEST_F(NodesWithPrivateHome, SeeTheRealFilesButChangeOnlyTheRunDirectory) {
+  for (const bool contains_mount : {false, true}) {
+    testing::for_every_user([&] {
+      const TemporaryFolder home;
+      ::setenv("HOME", home.path().c_str(), 1);
+      if (contains_mount) mount_tmpfs(home.path() / "sub");
+      for (const char* name : {"old", "sub/old"}) home.write(name, "real,");
+      const std::string temporary = home.path().native() + ".new";
+      Target target = fake_target();
+      target.private_home = true;
+      const Network network(2);
+      FakeCluster cluster(network.nodes(), target);
+      const std::string files = "~/old ~/sub/old ~/new " + temporary;
+      EXPECT_EQ(shell_in(cluster, "n1", "for f in ${data}/a " + files + "; do printf n1, >>$f; done"), "");
+      EXPECT_EQ(shell_in(cluster, "n2", "cat " + files), "real,n1,real,n1,n1,n1,");
+      for (const char* name : {"old", "sub/old"}) EXPECT_EQ(content_of(home.path() / name), "real,");
+      EXPECT_FALSE(std::filesystem::exists(home.path() / "new") || std::filesystem::exists(temporary));
+      EXPECT_EQ(content_of(cluster.processes->data_folder("n1") / "a"), "n1,");
+      ::umount2((home.path() / "sub").c_str(), MNT_DETACH);
+    });
+  }
 }
 
 }  // namespace

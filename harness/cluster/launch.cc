@@ -2,11 +2,16 @@
 
 #include <fcntl.h>
 #include <linux/close_range.h>
+#include <sched.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <filesystem>
+#include <string>
+#include <utility>
 
 #include "harness/cluster/container.h"
+#include "harness/sandbox/private_home.h"
 #include "nemesis/inject/disk/disk_filter.h"
 
 namespace ordeal::harness {
@@ -23,7 +28,13 @@ void close_others_on_exec() {
 
 os::Process launch(os::Command command, const SandboxNode& node, int disk_socket) {
   const auto enter_image = node.container ? node.container->adapt(command) : nullptr;
+  const int home = node.private_home ? node.private_home->mount_namespace() : -1;
+  // Entering a mount namespace resets the working directory.
+  const std::string directory =
+      home < 0 ? "" : (std::filesystem::current_path() / std::exchange(command.directory, {})).native();
   command.before_exec = [&]() -> const char* {
+    if (home >= 0 && ::setns(home, CLONE_NEWNS) != 0) return "cannot enter the private home directory";
+    if (home >= 0 && ::chdir(directory.c_str()) != 0) return "cannot change to its working directory";
     errno = node.network_namespace < 0 ? 0 : enter_node(node);
     if (errno != 0) return "cannot enter the node's namespaces";
     if (const char* step = enter_image ? enter_image() : nullptr) return step;

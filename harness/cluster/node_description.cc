@@ -8,6 +8,7 @@
 #include "harness/cluster/container.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/config/loopback_section.h"
+#include "harness/sandbox/private_home.h"
 
 namespace ordeal::harness {
 
@@ -87,11 +88,13 @@ std::vector<NodeDescription> describe_nodes(const Target& target, const std::vec
   const std::filesystem::path folder = std::filesystem::absolute(run_folder);
   const std::filesystem::path program = std::filesystem::absolute(binary);
   const std::vector<NodeVariables> all = variables_of(target, nodes, program, folder, spares);
+  const auto home = target.private_home && !target.image ? std::make_shared<PrivateHome>(folder) : nullptr;
   std::vector<NodeDescription> descriptions;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const NodeVariables& variables = all[i];
     NodeDescription& node = descriptions.emplace_back();
     node.sandbox = nodes[i];
+    node.sandbox.private_home = home;
     if (target.image) node.sandbox.container = std::make_shared<Container>(target, program);
     node.data = variables.data;
     node.folder = node.data.parent_path();

@@ -246,6 +246,7 @@ std::vector<nemesis::Node> NodeProcesses::stop_all(milliseconds grace) {
     killed.push_back(node->name());
     kill_all_of(*node);
   }
+  for (const auto& node : nodes_) node->log.flush();
   monitor_->logs.finish();
   return killed;
 }

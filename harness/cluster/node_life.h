@@ -21,6 +21,7 @@
 #include "nemesis/inject/clock/node_clock.h"
 #include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/node_disk.h"
+#include "nemesis/inject/disk/outside_watch.h"
 
 namespace ordeal::harness {
 
@@ -32,15 +33,16 @@ struct NodeProcesses::Node {
   explicit Node(const NodeDescription& described)
       : description(described), log(described.folder), variables(described.variables) {}
   const std::string& name() const { return description.sandbox.name; }
-  // Listens for the system calls of the next life that faults need. Returns the socket for launch(), or -1.
-  int intercept_calls(bool for_clocks);
+  // Listens for the system calls of the next life. Returns the socket for launch(), or -1.
+  int intercept_calls(bool for_clocks, bool with_reads);
 
   const NodeDescription& description;
   NodeLog log;
-  StartLog start_log{description.folder};              // guarded by starting_
-  int starts = 0;                                      // guarded by starting_
-  std::unique_ptr<nemesis::NodeClock> clock;           // has its own lock, which is taken before mutex_
-  std::optional<nemesis::CallListener> exec_listener;  // for `clock`, unless `disk` listens; guarded by starting_
+  StartLog start_log{description.folder};         // guarded by starting_
+  int starts = 0;                                 // guarded by starting_
+  std::unique_ptr<nemesis::NodeClock> clock;      // has its own lock, which is taken before mutex_
+  std::optional<nemesis::OutsideWatch> outside;   // always set; has its own lock
+  std::optional<nemesis::CallListener> listener;  // unless `disk` listens; guarded by starting_
   // Everything below is guarded by mutex_.
   NodeVariables variables;
   bool joined = false;   // it joined a running cluster as a new server

@@ -10,6 +10,7 @@
 #include "harness/cluster/printable.h"
 #include "harness/cluster/secrets.h"
 #include "harness/report/diagnosis/reason_for_end.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 
@@ -51,6 +52,8 @@ std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t b
 }  // namespace
 
 std::array<os::Descriptor, 2> NodeLog::open_for_start(std::string_view mark) {
+  const std::lock_guard lock(mutex_);
+  pipes_.reset();
   std::array<os::Descriptor, 2> files;
   for (std::size_t i = 0; i < log_files.size(); ++i) {
     const std::filesystem::path path = folder_ / log_files[i];
@@ -59,14 +62,22 @@ std::array<os::Descriptor, 2> NodeLog::open_for_start(std::string_view mark) {
       throw ClusterError(fmt::format("{}: cannot be opened: {}", path.native(), std::strerror(errno)));
     begin_[i] = files[i].size();
   }
-  return files;
+  if (simulator::guest::is_active) return files;  // the simulator protects them, without a thread switch for each line
+  return pipes_.emplace(std::move(files)).take_write_ends();
+}
+
+void NodeLog::flush() const {
+  const std::lock_guard lock(mutex_);
+  if (pipes_) pipes_->flush();
 }
 
 void NodeLog::mark(std::string_view text) const {
+  flush();
   for (const char* name : log_files) append_mark(folder_ / name, text);
 }
 
 std::vector<std::string> NodeLog::last_lines(std::size_t at_most) const {
+  flush();
   const std::vector<std::string> error = tail(folder_ / standard_error, begin_[1], at_most);
   std::vector<std::string> lines = tail(folder_ / standard_output, begin_[0], at_most - error.size());
   lines.insert(lines.end(), error.begin(), error.end());

@@ -6,9 +6,13 @@
 #include <atomic>
 #include <cstdint>
 #include <filesystem>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "harness/cluster/output_pipes.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -33,6 +37,8 @@ class NodeLog {
   // last_lines() begins after it. Throws ClusterError.
   std::array<os::Descriptor, 2> open_for_start(std::string_view mark);
 
+  void flush() const;  // returns when the files hold what the node has written so far
+
   // Writes a line of the harness into both files. Errors are ignored, since a full disk must not end the run.
   void mark(std::string_view text) const;
 
@@ -44,6 +50,8 @@ class NodeLog {
  private:
   std::filesystem::path folder_;
   std::array<std::atomic<std::uint64_t>, 2> begin_{};  // for each file: where the present life begins
+  mutable std::mutex mutex_;
+  mutable std::optional<OutputPipes> pipes_;  // of the present life; guarded by mutex_
 };
 
 }  // namespace ordeal::harness

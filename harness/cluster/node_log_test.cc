@@ -8,6 +8,7 @@
 
 #include "harness/cluster/cluster_error.h"
 #include "harness/cluster/testing/temporary_folder.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -76,6 +77,15 @@ TEST(NodeLog, AFileThatCannotBeOpenedIsAnErrorAtTheStartAndNoneAtAMark) {
   EXPECT_THROW(log.open_for_start("starting n1"), ClusterError);
   log.mark("n1 ended");
   EXPECT_EQ(content_of(folder.path() / "stdout.log"), "--- ordeal: starting n1\n--- ordeal: n1 ended\n");
+}
+
+TEST_F(NodeLogTest, ANodeThatReopensItsOutputErasesNothing) {
+  const auto outputs = log.open_for_start("starting n1");
+  os::Process(
+      {.arguments = {"sh", "-c", "echo a >&2; echo b >/dev/stderr; echo c 1<>/dev/stderr"}, .errors = outputs[1].get()})
+      .wait();
+  log.mark("n1 ended");
+  EXPECT_EQ(content_of(folder.path() / "stderr.log"), "--- ordeal: starting n1\na\nb\nc\n--- ordeal: n1 ended\n");
 }
 
 }  // namespace

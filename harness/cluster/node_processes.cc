@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "harness/cluster/cluster_access.h"
+#include "harness/cluster/coverage_environment.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/leader/peer_capture.h"
 #include "harness/cluster/node_life.h"
+#include "harness/cluster/printable.h"
 
 namespace ordeal::harness {
 
@@ -20,6 +22,14 @@ void make_folders(const std::vector<NodeDescription>& nodes) {
     std::filesystem::create_directories(node.data, error);
     if (error) throw ClusterError(fmt::format("{}: cannot be created: {}", node.data.native(), error.message()));
   }
+}
+
+// Adds the files that ordeal itself asks a node to write.
+std::vector<std::string> ignored_outside_files(const Target& target, const std::string& node) {
+  std::vector<std::string> patterns = target.ignored_outside;
+  patterns.insert(patterns.end(), {standard_output, standard_error, "antithesis-*.jsonl",
+                                   fmt::format("*/{}/{}/*", coverage_directory, node)});
+  return patterns;
 }
 
 }  // namespace
@@ -43,6 +53,8 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
     nodes_.back()->variables.captured = std::bind_front(&ClusterAccess::captured, access_, node.sandbox.name);
     nodes_.back()->clock =
         std::make_unique<nemesis::NodeClock>([this, &node] { return NodeProcesses::processes(node.sandbox.name); });
+    nodes_.back()->outside.emplace(node.sandbox.name, node.data, ignored_outside_files(target, node.sandbox.name),
+                                   std::bind_front(&NodeProcesses::report_outside_file, this));
     if (watch_disks) {
       nodes_.back()->disk = std::make_unique<nemesis::NodeDisk>(
           node.data, node.folder / "unsynced",
@@ -80,6 +92,7 @@ std::vector<nemesis::Node> NodeProcesses::nodes() const {
 }
 
 std::vector<std::filesystem::path> NodeProcesses::outputs(const nemesis::Node& node) const {
+  at(node).log.flush();  // the caller is about to read them
   const std::filesystem::path& folder = at(node).description.folder;
   return {folder / standard_output, folder / standard_error};
 }
@@ -131,6 +144,15 @@ std::optional<std::uint16_t> NodeProcesses::peer_port(const nemesis::Node& node)
 
 nemesis::NodeDisk* NodeProcesses::disk(const nemesis::Node& node) const {
   return at(node).disk.get();
+}
+
+void NodeProcesses::report_outside_file(const nemesis::OutsideFile& file) const {
+  if (!listeners_.outside_file) return;
+  nemesis::OutsideFile shown = file;
+  shown.path = printable(file.path);
+  // In a container, an older file comes from the image, which no run changes.
+  if (target_.image && file.use == nemesis::OutsideFile::Use::left_over) shown.use = nemesis::OutsideFile::Use::written;
+  listeners_.outside_file(shown);
 }
 
 std::filesystem::path NodeProcesses::data_folder(const nemesis::Node& node) const {

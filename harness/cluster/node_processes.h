@@ -34,6 +34,7 @@
 #include "harness/report/model/results.h"
 #include "harness/sandbox/sandbox.h"
 #include "nemesis/inject/cluster.h"
+#include "nemesis/inject/disk/outside_file.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -54,6 +55,7 @@ class NodeProcesses : public nemesis::Cluster {
     std::function<void(const nemesis::Node&)> emptied{};        // the node's data folder was emptied, between two lives
     decltype(NodeQuestion::elsewhere) ask_elsewhere{};          // for a derived class whose nodes run on other machines
     std::function<void(const CapturedValue&)> captured{};
+    std::function<void(const nemesis::OutsideFile&)> outside_file{};  // must not throw
   };
 
   // `binary`: what find_binary() found. A network_namespace of -1 in a node means that it stays in the present one
@@ -70,6 +72,7 @@ class NodeProcesses : public nemesis::Cluster {
 
   // From the next start on, nodes are started so that set_clocks() works. Must be called before any node starts.
   void control_clocks() { controls_clocks_ = true; }
+  void intercept_reads() { intercepts_reads_ = true; }  // likewise, so that disk() can make reads fail
   // Returns when every node's ready probe has answered as wanted. Throws ClusterError if a node does not do so in time
   // (with its last answer), or exits (with its status), and adds its last lines of output.
   void await_ready(std::chrono::nanoseconds within);
@@ -162,6 +165,7 @@ class NodeProcesses : public nemesis::Cluster {
   void ended_elsewhere(const NodeExit& exit);
   void forget_lives_elsewhere();  // no more reports will come
   void emptied_elsewhere(const nemesis::Node& node) const;
+  void report_outside_file(const nemesis::OutsideFile& file) const;
 
  private:
   struct Node;     // the state of a node and of its present life
@@ -196,7 +200,7 @@ class NodeProcesses : public nemesis::Cluster {
   const RunClock clock_;
   const Listeners listeners_;
   std::atomic<int> next_number_;
-  std::atomic<bool> controls_clocks_ = false;
+  std::atomic<bool> controls_clocks_ = false, intercepts_reads_ = false;
   std::vector<std::unique_ptr<Node>> nodes_;  // elements are never added or removed later
   std::shared_ptr<ClusterAccess> access_;
   std::unique_ptr<ClusterObserver> observer_;

@@ -58,7 +58,7 @@ TEST(NodeProcesses, EachOutputGoesToItsFileAndIsKeptOverRestarts) {
   const std::string where = loopback_nodes(1)[0].address + ":8100";
   const std::string began = "--- ordeal: starting n1 at [0-9.]+ s: [^\n]*fake_node " + where + "\n";
   const std::string ended = "--- ordeal: n1 .pid [0-9]+. ended at [0-9.]+ s: signal 9\n";
-  EXPECT_THAT(content_of(cluster.folder.path() / "nodes/n1/stderr.log"),
+  EXPECT_THAT(content_of(cluster.processes->outputs("n1").at(1)),
               MatchesRegex(began + "first\n" + ended + began + "third\n"));
   EXPECT_THAT(content_of(cluster.folder.path() / "nodes/n1/stdout.log"),
               MatchesRegex(began + "second\n" + ended + began));

@@ -14,8 +14,19 @@
 #include "harness/cluster/process_table.h"
 #include "harness/cluster/sdk_assertions.h"
 #include "os/process.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
+
+int NodeProcesses::Node::intercept_calls(bool for_clocks, bool with_reads) {
+  nemesis::CallListener::Handlers handlers;
+  if (for_clocks) handlers.before_exec = [this](pid_t thread) { clock->before_exec(thread); };
+  handlers.observe = [this](pid_t thread, const seccomp_data& call) { outside->observe(thread, call); };
+  handlers.with_reads = outside->begin_life() || with_reads;
+  if (disk) return disk->begin_life(handlers);
+  // The simulator relays all calls on files or none, and each relayed call takes virtual time.
+  return simulator::guest::is_active ? -1 : listener.emplace(handlers).release_socket();
+}
 
 void NodeProcesses::start(const nemesis::Node& name) {
   Node& node = at(name);
@@ -58,7 +69,7 @@ void NodeProcesses::launch_one(Node& node) {
   const std::string mark =
       fmt::format("{}{} at {:.3f} s: {}", starting_mark, node.name(), in_seconds(clock_()), fmt::join(arguments, " "));
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);
-  const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_));
+  const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_, intercepts_reads_));
   os::Command program{.arguments = arguments,
                       .environment = environment_of(target, variables),
                       .directory = description.folder / substitute(target.directory, variables),

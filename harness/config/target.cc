@@ -185,7 +185,14 @@ nemesis::CorruptibleFiles corruptible_of(const Setting& setting) {
 }
 
 void read_disk(const Setting& setting, Target& target) {
-  const Section section(setting, {"corruptible", "corruption-messages", "directory-sync"});
+  const Section section(setting, {"corruptible", "corruption-messages", "directory-sync", "ignore-outside"});
+  if (const auto ignored = section.find("ignore-outside")) {
+    for (const Setting& item : items_or_none_of(*ignored, "['*.log']")) {
+      target.ignored_outside.push_back(text_of(item));
+      if (target.ignored_outside.back().find("${") != std::string::npos)
+        refuse(item, "variables are not supported here; use *, or a path relative to the node's directory");
+    }
+  }
   if (const auto names = section.find("directory-sync")) {
     target.journaled_names = one_of(*names, "directory sync mode", {"strict", "journaled"}) == "journaled";
   }
@@ -218,6 +225,7 @@ void read_start(const Section& section, Target& target) {
   }
   if (const auto environment = section.find("environment")) target.environment = read_environment(*environment);
   if (const auto directory = section.find("directory")) target.directory = template_of(*directory, of_node);
+  if (const auto home = section.find("private-home")) target.private_home = truth_of(*home);
   if (const auto programs = section.find("programs")) target.programs = programs_of(*programs);
   if (const auto files = section.find("files")) target.files = files_of(*files);
   if (const auto setup = section.find("setup")) target.setup = setup_of(*setup);
@@ -267,6 +275,7 @@ Target read_target(const Setting& setting) {
                                   "log-alarms",
                                   "disk",
                                   "stop-signal",
+                                  "private-home",
                                   "extra-args",
                                   "upgrade",
                                   "consistency",

@@ -196,6 +196,7 @@ class SandboxedRun {
     const auto print_verdict = [this](const Judgement& judged) {
       if (request_.output < RunRequest::Output::summary) return;
       display_.erase();
+      for (const std::string& warning : judged.warnings) fmt::print(stderr, "ordeal: warning: {}\n", warning);
       print_results(judged, as_typed(folder_.report()), request_.output == RunRequest::Output::json);
     };
     const auto save = [this](const Judgement& judged) {

@@ -269,6 +269,10 @@ void HostedNodes::hear(const nemesis::Node& node, const Frame& event) {
     share_captured(hosts_, captured_in(event));
   }
   if (what == "emptied") emptied_elsewhere(node);
+  if (what == "outside-file") {
+    report_outside_file({node, event.text("path"), static_cast<nemesis::OutsideFile::Use>(event.number("use")),
+                         std::chrono::nanoseconds(event.number("age"))});
+  }
   if (what == "program-ended") program_ended(node);
   if (what == "output" || what == "data") keep(node, event);
   if (what == "seen") {

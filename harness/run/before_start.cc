@@ -61,7 +61,7 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   }
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
-  for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets}) {
+  for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets, Mechanism::reads}) {
     if (nemesis::needs(faults, mechanism)) setup.mechanisms.insert(mechanism);
   }
   setup.uses_firewall = setup.mechanisms.contains(Mechanism::packets) || includes<nemesis::PartitionSpec>(faults);

@@ -85,7 +85,16 @@ std::unique_ptr<NodeProcesses> ClusterSession::make_nodes() {
   const auto clock = [this] { return recorder_.now(); };
   const NodeProcesses::Listeners listeners{
       .exit = [this](const NodeExit& exit) { node_exited(exit); },
-      .emptied = [this](const nemesis::Node& node) { recorder_.record(emptied_event(node)); }};
+      .emptied = [this](const nemesis::Node& node) { recorder_.record(emptied_event(node)); },
+      .outside_file =
+          [this](const nemesis::OutsideFile& file) {
+            try {
+              recorder_.record(outside_file_event(file));
+            } catch (const std::system_error&) {
+              const std::lock_guard lock(cluster_failure_mutex_);
+              if (!cluster_failure_) cluster_failure_ = std::current_exception();
+            }
+          }};
   const std::filesystem::path& folder = options_.folder.path();
   const bool watch_disks = options_.mechanisms.contains(nemesis::Mechanism::disks);
   if (options_.hosts != nullptr) {
@@ -150,6 +159,7 @@ bool ClusterSession::start_nodes() {
     // The simulator always controls the clocks.
     if (options_.mechanisms.contains(nemesis::Mechanism::clocks) && !simulator::guest::is_active)
       cluster_.control_clocks();
+    if (options_.mechanisms.contains(nemesis::Mechanism::reads)) cluster_.intercept_reads();
     bring_up(cluster_, target_);
     return true;
   } catch (const ClusterError& error) {

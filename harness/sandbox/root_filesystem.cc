@@ -15,6 +15,7 @@
 #include <system_error>
 
 #include "harness/sandbox/init.h"
+#include "harness/sandbox/mounts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -22,15 +23,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* old_root = "/.ordeal";  // the files of this machine, until the root is complete
-
-void require_call(long result, const std::string& action) {
-  if (result != 0) throw std::system_error(errno, std::generic_category(), "cannot " + action);
-}
-
-void mount_tmpfs(const fs::path& at) {
-  fs::create_directories(at);
-  require_call(mount("tmpfs", at.c_str(), "tmpfs", 0, nullptr), "mount a tmpfs on " + at.native());
-}
 
 void pivot_into_overlay(const fs::path& image, const fs::path& layer) {
   fs::current_path(layer);  // the options of overlayfs cannot contain every path
@@ -61,10 +53,6 @@ void make_read_only(const fs::path& mounted) {
                fmt::format("make {} read-only", mounted.native()));
 }
 
-bool is_at_or_below(const fs::path& path, const fs::path& directory) {
-  return (path / "").native().starts_with((directory / "").native());
-}
-
 // Resolves the links in the path of a volume or mount. Changing what is there must not touch this machine's files.
 fs::path replaceable_path(const std::string& path, const fs::path& data) {
   fs::path resolved = (fs::weakly_canonical(path) / "").parent_path();
@@ -79,13 +67,27 @@ fs::path replaceable_path(const std::string& path, const fs::path& data) {
   return resolved;
 }
 
+// Servers such as PostgreSQL check the permissions of their directories, to which fs::copy() applies the umask. The
+// owner always gets full access, so that the run directory can be removed.
+void copy_volume(const fs::path& from, const fs::path& to) {
+  fs::create_directories(to);
+  fs::permissions(to, fs::status(from).permissions() | fs::perms::owner_all);
+  for (const fs::directory_entry& entry : fs::directory_iterator(from)) {
+    const fs::path copy = to / entry.path().filename();
+    if (fs::is_directory(entry.symlink_status())) {
+      copy_volume(entry, copy);
+    } else {
+      fs::copy(entry, copy, fs::copy_options::copy_symlinks | fs::copy_options::skip_existing);
+    }
+  }
+}
+
 // As in Docker, a volume starts with the files that the image has there.
 void link_volume(const fs::path& volume, const fs::path& data) {
   const fs::path stored = is_at_or_below(volume, data) ? volume : data / volume.relative_path();
   fs::create_directories(stored);
   if (stored == volume) return;  // linked by an earlier start, or part of another volume
-  using Copy = fs::copy_options;
-  if (fs::is_directory(volume)) fs::copy(volume, stored, Copy::recursive | Copy::copy_symlinks | Copy::skip_existing);
+  if (fs::is_directory(volume)) copy_volume(volume, stored);
   fs::remove_all(volume);
   fs::create_directories(volume.parent_path());
   fs::create_symlink(stored, volume);

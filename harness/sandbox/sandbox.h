@@ -56,13 +56,15 @@ enum class SandboxNetwork { own, of_machine };
 int run_in_sandbox(const std::function<int()>& inside, SandboxNetwork network = SandboxNetwork::own);
 
 class Container;
+class PrivateHome;
 
 struct SandboxNode {
   std::string name;            // "n1"
   std::string address;         // "10.77.0.1"
   int network_namespace = -1;  // a file descriptor for setns(CLONE_NEWNET); valid as long as the Network exists
   std::string hosts{};         // the file that the node sees as /etc/hosts; empty: that of the sandbox
-  std::shared_ptr<Container> container{};  // nullptr: the node sees the files of this machine
+  std::shared_ptr<Container> container{};       // nullptr: the node sees the files of this machine
+  std::shared_ptr<PrivateHome> private_home{};  // nullptr: it has a container, or changes the real home directory
 };
 
 // The network of a run. `inside` must create it once, before other threads start. Not thread-safe. IPv6 is disabled

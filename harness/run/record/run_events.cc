@@ -74,7 +74,8 @@ T fields_in(const Value& map, std::chrono::nanoseconds time) {
   return into;
 }
 
-constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};  // indexed by StepResult
+constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};     // indexed by StepResult
+constexpr std::array<std::string_view, 3> words_of_uses{"written", "left-over", "read-back"};  // by OutsideFile::Use
 
 // An unknown word must not look like a success.
 checker::Verdict verdict_named(const std::string& name) {
@@ -121,6 +122,15 @@ Event frozen_event(const FrozenNode& node) {
 
 Event exit_event(const NodeExit& exit) {
   return harness_event("exit", map_of(exit), exit.node);
+}
+
+Event outside_file_event(const nemesis::OutsideFile& file) {
+  return harness_event("outside-file",
+                       {{"node", file.node},
+                        {"path", file.path},
+                        {"use", std::string(words_of_uses.at(static_cast<std::size_t>(file.use)))},
+                        {"age_ns", std::int64_t{file.age.count()}}},
+                       file.node);
 }
 
 Event emptied_event(const std::string& node) {
@@ -199,6 +209,17 @@ std::optional<PlayedStep> step_of(const Event& event) {
     if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
   }
   return step;
+}
+
+std::optional<nemesis::OutsideFile> outside_file_of(const Event& event) {
+  if (!is(event, "outside-file")) return std::nullopt;
+  nemesis::OutsideFile file{.node = event.value.text_at("node"),
+                            .path = event.value.text_at("path"),
+                            .age = duration_at(event.value, "age_ns")};
+  for (std::size_t i = 0; i < words_of_uses.size(); ++i) {
+    if (event.value.text_at("use") == words_of_uses[i]) file.use = static_cast<nemesis::OutsideFile::Use>(i);
+  }
+  return file;
 }
 
 std::optional<DamagedFiles> damaged_files_of(const Event& event) {

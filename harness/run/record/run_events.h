@@ -6,6 +6,7 @@
 //   f "frozen"    value {"node":"n1","folder":"nodes/n1/frozen","files":12,...}: copies made at a violation
 //   f "exit"      value {"node":"n2","expected":false,"status":"signal 6","last_lines":["..."]}
 //   f "emptied"   value {"node":"n2"}: its data folder was emptied, so its next life has no past (checker/status)
+//   f "outside-file"  value {"node":"n2","path":"/tmp/wal","use":"read-back","age_ns":2000000}: see OutsideFile
 //   f "step"      value {"line":12,"text":"await: {leader: L}","result":"passed","verdict":"valid",
 //                 "detail":"L is n2"}: a step of a scenario was played
 //   f "recovery"  value {"node":"n2","recovered":true,"after_ns":812000000,"attempts":3,"last_error":"timeout"}
@@ -26,6 +27,7 @@
 #include "harness/report/model/results.h"
 #include "harness/run/load/recovery.h"
 #include "harness/run/machine/machine_strain.h"
+#include "nemesis/inject/disk/outside_file.h"
 #include "nemesis/inject/injector.h"
 
 namespace ordeal::harness {
@@ -80,6 +82,7 @@ checker::Event run_began_event(const RunBegan& began);
 checker::Event violation_event(const SeenViolation& seen);  // without a time, which the recorder sets
 checker::Event frozen_event(const FrozenNode& node);
 checker::Event exit_event(const NodeExit& exit);
+checker::Event outside_file_event(const nemesis::OutsideFile& file);
 checker::Event emptied_event(const std::string& node);
 checker::Event recovery_event(const NodeRecovery& recovery);
 checker::Event step_event(const PlayedStep& step);
@@ -90,6 +93,7 @@ std::optional<RunBegan> run_began_of(const checker::Event& event);
 std::optional<SeenViolation> violation_of(const checker::Event& event);
 std::optional<FrozenNode> frozen_of(const checker::Event& event);
 std::optional<NodeExit> exit_of(const checker::Event& event);
+std::optional<nemesis::OutsideFile> outside_file_of(const checker::Event& event);
 std::optional<DamagedFiles> damaged_files_of(const checker::Event& event);
 std::optional<NodeRecovery> recovery_of(const checker::Event& event);
 std::optional<PlayedStep> step_of(const checker::Event& event);

@@ -29,6 +29,7 @@
 #include "harness/run/verdict/growth_check.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/log_finding.h"
+#include "harness/run/verdict/outside_files.h"
 #include "harness/run/verdict/run_checks.h"
 #include "harness/run/verdict/run_coverage.h"
 #include "harness/run/verdict/sdk_finding.h"
@@ -94,6 +95,7 @@ class FinalCheck {
   Judgement run() && {
     history_.events.for_all([this](const Event& event) { observe(event); });
     out_.warnings = history_.events.warnings();
+    for (const std::string& warning : outside_files_.warnings()) out_.warnings.push_back(warning);
     Results& results = out_.results;
     results.plan = plan_.name;
     results.target = input_.target.name;
@@ -113,6 +115,7 @@ class FinalCheck {
     results.coverage = coverage_of_run(coverage_.judged(), is_scenario() ? nullptr : &plan_, input_.target,
                                        results.load_ended - results.load_began);
     check_assertions();
+    add(outside_files_.unreached_state());
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
     permit_data_loss(stages_, results.findings);
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
@@ -143,6 +146,7 @@ class FinalCheck {
     if (is_change && event.key && !check_of_step_key(*event.key).empty()) steps_wrote_ = true;
     if (event.process != checker::nemesis_process) return;
     growth_.observe(event);
+    outside_files_.observe(event);
     stages_.observe(event);
     const auto name = stage_of(event);
     if (name == stage::load_began) out_.history.load_began(event.time);
@@ -238,6 +242,7 @@ class FinalCheck {
   OfLoad<checker::SteadyLeaderCheck> steady_leader_;
   OfLoad<checker::Coverage> coverage_;
   GrowthCheck growth_{input_.target.growth};
+  OutsideFiles outside_files_;
   Anomalies anomalies_;
   bool steps_wrote_ = false;
   bool has_other_keys_ = false;  // they are reported for the first failing check only
