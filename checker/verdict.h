@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checker/event.h"
@@ -74,9 +75,15 @@ struct Witness {
 struct Finding {
   std::string check;  // "linearizable", "liveness", "log-alarms", ...
   Verdict verdict = Verdict::valid;
-  std::string summary = {};               // one sentence
-  std::vector<std::string> details = {};  // further sentences; may be empty
-  std::optional<Witness> witness = {};    // for invalid, if the check can give one
+  std::string summary = {};                   // one sentence
+  std::vector<std::string> details = {};      // further sentences; may be empty
+  std::optional<Witness> witness = {};        // for invalid, if the check can give one
+  bool skipped = false;                       // nothing was examined, and `summary` is the reason
+  std::vector<std::string> not_checked = {};  // what the check left out and why, one sentence each
 };
+
+inline Finding skipped_finding(std::string check, std::string reason) {
+  return {.check = std::move(check), .summary = std::move(reason), .skipped = true};
+}
 
 }  // namespace ordeal::checker

@@ -292,10 +292,7 @@ Finding AvailabilityCheck::finding() const {
                                   : fmt::format("faults active during the outage: {}", fmt::join(faults, ", ")));
     return finding;
   }
-  if (seen.writes == 0) {
-    finding.summary = "not checked: no client attempted a write under load";
-    return finding;
-  }
+  if (seen.writes == 0) return skipped_finding(finding.check, "no client attempted a write under load");
   if (seen.unjudged * 2 > seen.load) finding.verdict = Verdict::not_exercised;
   finding.summary = fmt::format(
       "{}the longest wait for a write was {:.1f} s while a majority was up and connected ({:.1f} of {:.1f} s of load)",

@@ -310,13 +310,13 @@ struct StatusCheck::State {
           answers == 0 ? "no node ever reported its status" : "every status had term 0, so none was checked";
     } else if (violations.empty()) {
       const std::string responses = quantity(answers, "status response") + " from " + quantity(nodes.size(), "node");
-      finding.summary = leaders.empty()
-                            ? fmt::format(
-                                  "partly checked: leaders were not compared, because no status had both that role and "
-                                  "a term; no other conflict in {}",
-                                  responses)
-                            : fmt::format("no conflict in {}: one leader per term ({}), no index or term decreased",
-                                          responses, quantity(leaders.size(), "term"));
+      finding.summary = "no conflict in " + responses;
+      if (leaders.empty()) {
+        finding.not_checked.emplace_back("leaders were not compared, because no status had both that role and a term");
+      } else {
+        finding.summary +=
+            fmt::format(": one leader per term ({}), no index or term decreased", quantity(leaders.size(), "term"));
+      }
       if (!states.empty())
         finding.summary += fmt::format(", one state hash per applied index ({} seen)", states.size());
     } else {

@@ -283,7 +283,7 @@ TEST(StatusCheck, DoesNotClaimToHaveComparedLeadersWithoutTerms) {
         {.process = nemesis_process, .f = status_observation, .value = Map{{"node", node}, {"role", "leader"}}});
   }
   EXPECT_EQ(check.finding({}).verdict, Verdict::valid);
-  EXPECT_THAT(check.finding({}).summary, HasSubstr("partly checked: leaders were not compared"));
+  EXPECT_THAT(check.finding({}).not_checked, testing::ElementsAre(HasSubstr("leaders were not compared")));
 }
 
 TEST(StatusCheck, ShowsBothAnswers) {

@@ -1,6 +1,7 @@
 #include "harness/report/junit.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -37,6 +38,7 @@ std::string explanation(const Finding& finding, const Results& results) {
 }
 
 JunitCase test_case(const Finding& finding, const Results& results) {
+  if (finding.skipped) return {.name = finding.check, .element = "skipped", .message = finding.summary};
   if (finding.verdict == Verdict::valid) return {.name = finding.check, .text = finding.summary};
   return {.name = finding.check,
           .element = exit_code_of(finding.verdict) == ExitCode::violated ? "failure" : "error",
@@ -50,7 +52,13 @@ JunitCase test_case(const Finding& finding, const Results& results) {
 std::string to_junit(const Results& results) {
   const Verdict verdict = results.verdict;
   std::vector<JunitCase> cases;
-  for (const Finding& finding : results.findings) cases.push_back(test_case(finding, results));
+  for (const Finding& finding : results.findings) {
+    cases.push_back(test_case(finding, results));
+    if (finding.not_checked.empty()) continue;
+    cases.push_back({.name = finding.check + " (not checked)",
+                     .element = "skipped",
+                     .message = fmt::to_string(fmt::join(finding.not_checked, "; "))});
+  }
   if (std::ranges::count(results.findings, verdict, &Finding::verdict) == 0) {
     cases.push_back(test_case({.check = "verdict", .verdict = verdict, .summary = verdict_meaning(verdict)}, results));
   }

@@ -97,7 +97,7 @@ Markup banner(const Results& results, const HistoryDigest& history) {
   return render("report.html#banner",
                 {{"verdict", checker::to_string(results.verdict)},
                  {"headline", verdict_word(results.verdict)},
-                 {"meaning", verdict_meaning(results.verdict)},
+                 {"meaning", verdict_meaning(results.verdict, results.findings)},
                  {"exit_code", static_cast<int>(exit_code_of(results.verdict))},
                  {"expected", prose(violated ? promise_words(worst->check) : "")},
                  {"observed", prose(violated ? elided(worst->summary, 400) : "")},
@@ -155,14 +155,14 @@ Markup finding_part(const Finding& finding, std::size_t number) {
   const bool folded = details.size() > (finding.verdict == Verdict::valid ? 0
                                         : finding.witness                 ? most_before_witness
                                                                           : most_unfolded);
-  const ShownFinding shown = as_shown(finding);
   return render(
       "report.html#finding",
       {{"number", number},
-       {"verdict", shown.label},
+       {"verdict", finding_label(finding)},
        {"holds", finding.verdict == Verdict::valid && !finding.witness},
        {"check", finding.check},
-       {"summary", prose(elided(shown.summary, longest_text))},
+       {"summary", prose(elided(finding.summary, longest_text))},
+       {"not_checked", bullet_list(finding.not_checked)},
        {"details", bullet_list(details)},
        {"folded", folded ? counted(finding.details.size(), "more detail") : ""},
        {"witness", finding.witness ? witness_part(*finding.witness, fmt::format("witness-{}", number)) : ""}});

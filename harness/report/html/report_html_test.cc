@@ -76,7 +76,7 @@ TEST(ReportHtml, SaysFirstWhatWasExpectedAndWhatWasSeen) {
 TEST(ReportHtml, LabelsCausesAndSkippedChecksAndShowsCodeWithoutBackticks) {
   SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
   run.results.suspects = {"Guess: try `a < b`", "Assertion `x' failed, and `y' too"};
-  run.results.findings.push_back(sample_finding("status", Verdict::valid, "skipped: no `status`"));
+  run.results.findings.push_back(checker::skipped_finding("status", "no `status`"));
   const std::string html = html_of(run);
   EXPECT_LT(html.find("<h2>Causes</h2>"), html.find("<h2>Findings</h2>"));
   EXPECT_TRUE(

@@ -19,7 +19,7 @@ BOOST_DESCRIBE_STRUCT(Contradiction, (), (one, other, operations, sentence))
 BOOST_DESCRIBE_STRUCT(Witness, (),
                       (key, explanation, call, completion, last_states, operations, states, prefix_operations,
                        operations_in_all, begins, order, blocks, transactions, cycle, confirmed))
-BOOST_DESCRIBE_STRUCT(Finding, (), (check, verdict, summary, details, witness))
+BOOST_DESCRIBE_STRUCT(Finding, (), (check, verdict, summary, details, witness, skipped, not_checked))
 
 }  // namespace ordeal::checker
 

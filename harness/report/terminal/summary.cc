@@ -117,15 +117,19 @@ struct Columns {
 
 // "  invalid  linearizable  Key 7: ...", the sentence wrapped behind its first word.
 void write_finding(Page& page, const Finding& finding, const Columns& columns) {
-  const ShownFinding shown = as_shown(finding);
-  std::string verdict = left_aligned(shown.label, columns.verdict);
-  if (shown.label == checker::to_string(finding.verdict)) verdict = page.painted(finding.verdict, verdict);
+  const std::string shown = finding_label(finding);
+  std::string verdict = left_aligned(shown, columns.verdict);
+  if (shown == checker::to_string(finding.verdict)) verdict = page.painted(finding.verdict, verdict);
   const std::string check = left_aligned(elided(for_terminal(finding.check), columns.check), columns.check);
   const std::size_t indent = 2 + columns.verdict + 2 + columns.check + 2;
-  std::vector<std::string> sentence = wrapped(for_terminal(shown.summary), width - indent);
+  std::vector<std::string> sentence = wrapped(for_terminal(finding.summary), width - indent);
   if (sentence.empty()) sentence.emplace_back();
   page.line("  " + verdict + "  " + check + "  " + sentence.front());
   for (std::size_t at = 1; at < sentence.size(); ++at) page.line(std::string(indent, ' ') + sentence[at]);
+  for (std::size_t at = 0; at < std::min(finding.not_checked.size(), most_lines); ++at)
+    page.paragraph("", indent, "warning: " + finding.not_checked[at]);
+  if (finding.not_checked.size() > most_lines)
+    page.paragraph("", indent, fmt::format("({})", counted(finding.not_checked.size() - most_lines, "more warning")));
   if (finding.verdict == Verdict::valid || finding.check == "exits") return;  // write_exits() has the details
   for (std::size_t at = 0; at < std::min(finding.details.size(), most_lines); ++at) {
     page.paragraph("", indent, finding.details[at]);
@@ -147,14 +151,14 @@ void write_suspects(Page& page, const Results& results) {
 void write_verdict(Page& page, const Results& results, const std::vector<Headline>& headlines) {
   page.gap();
   page.line(fmt::format("{}  {}", page.painted(results.verdict, verdict_word(results.verdict)),
-                        verdict_meaning(results.verdict)));
+                        for_terminal(verdict_meaning(results.verdict, results.findings))));
   page.gap();
   for (const Headline& headline : headlines) page.paragraph("  " + headline.label, label_width + 2, headline.text);
   page.gap();
   const std::vector<Finding> findings = worst_first(results.findings);
   Columns columns;
   for (const Finding& finding : findings) {
-    columns.verdict = std::max(columns.verdict, columns_of(as_shown(finding).label));
+    columns.verdict = std::max(columns.verdict, columns_of(finding_label(finding)));
     columns.check = std::max(columns.check, std::min(columns_of(for_terminal(finding.check)), widest_check));
   }
   const auto witnessed = std::ranges::find_if(findings, [](const Finding& one) { return one.witness.has_value(); });

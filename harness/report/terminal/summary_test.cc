@@ -81,8 +81,16 @@ exit code    0
 
 TEST(Summary, DoesNotCallASkippedCheckValid) {
   Results results = quickstart(Verdict::valid);
-  results.findings = {sample_finding("liveness", Verdict::valid, "skipped: a step failed")};
+  results.findings = {checker::skipped_finding("liveness", "a step failed")};
   EXPECT_NE(to_summary(results, "", true).find("\n  skipped  liveness  a step failed\n"), std::string::npos);
+}
+
+TEST(Summary, OfAValidRunNamesWhatWasNotChecked) {
+  Results results = quickstart(Verdict::valid);
+  results.findings = {{.check = "read-back", .summary = "7 keys", .not_checked = {"3 keys were left out"}}};
+  const std::string summary = to_summary(results, "", false);
+  for (const char* text : {"Skipped or partial: read-back.", "partial  read-back  7 keys", "warning: 3 keys were left"})
+    EXPECT_NE(summary.find(text), std::string::npos) << summary;
 }
 
 TEST(Summary, OfAnInvalidRunTellsWhatWasImpossibleAndWhy) {

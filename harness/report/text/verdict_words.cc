@@ -36,14 +36,18 @@ std::string verdict_meaning(Verdict verdict) {
   return wording(verdict).meaning;
 }
 
-ShownFinding as_shown(const checker::Finding& finding) {
-  const ShownFinding prefixes[] = {
-      {"skipped", "skipped: "}, {"skipped", "not checked: "}, {"partial", "partly checked: "}};
-  for (const auto& [label, prefix] : prefixes) {
-    if (finding.verdict == checker::Verdict::valid && finding.summary.starts_with(prefix))
-      return {label, finding.summary.substr(prefix.size())};
+std::string verdict_meaning(Verdict verdict, const std::vector<checker::Finding>& findings) {
+  std::string incomplete;
+  for (const checker::Finding& finding : findings) {
+    if (finding.skipped || !finding.not_checked.empty()) incomplete += (incomplete.empty() ? "" : ", ") + finding.check;
   }
-  return {checker::to_string(finding.verdict), finding.summary};
+  if (verdict != Verdict::valid || incomplete.empty()) return verdict_meaning(verdict);
+  return "No check failed. Skipped or partial: " + incomplete + ".";
+}
+
+std::string finding_label(const checker::Finding& finding) {
+  if (finding.verdict != Verdict::valid) return checker::to_string(finding.verdict);
+  return finding.skipped ? "skipped" : finding.not_checked.empty() ? "valid" : "partial";
 }
 
 }  // namespace ordeal::harness

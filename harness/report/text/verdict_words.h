@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "checker/verdict.h"
 
@@ -14,11 +15,10 @@ std::string verdict_word(checker::Verdict verdict);
 // One sentence: what the verdict says about the target, or about the run.
 std::string verdict_meaning(checker::Verdict verdict);
 
-// A check that had nothing to examine does not fail the run, but must not look like one that passed.
-struct ShownFinding {
-  std::string label;  // the verdict, "skipped" or "partial"
-  std::string summary;
-};
-ShownFinding as_shown(const checker::Finding& finding);
+// The same, but a valid run also names the checks that were skipped or partial.
+std::string verdict_meaning(checker::Verdict verdict, const std::vector<checker::Finding>& findings);
+
+// The verdict, "skipped" or "partial": a check that examined nothing, or only a part, must not look like a pass.
+std::string finding_label(const checker::Finding& finding);
 
 }  // namespace ordeal::harness

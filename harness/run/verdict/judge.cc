@@ -182,7 +182,7 @@ class FinalCheck {
     // A light load may do too little for its check during a short script, which proves something all the same.
     if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && steps_wrote_) {
       finding.verdict = Verdict::valid;
-      finding.summary.insert(0, "skipped: ");
+      finding.skipped = true;
     }
     // Many clients cannot recognize an impossible reply, so the absence of one is not worth a line.
     if (kind == CheckKind::replies && finding.verdict == Verdict::valid) return;

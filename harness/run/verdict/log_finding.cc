@@ -29,8 +29,9 @@ checker::Finding judge_logs(const Target& target, const RunFolder& folder, const
   std::erase_if(alarms, [](const LogAlarm& alarm) { return !alarm.permitted_because.empty(); });
   if (alarms.empty()) {
     const bool has_patterns = !target.log_alarms.empty() || !target.log_alarm_patterns.empty();
+    finding.skipped = !has_patterns;
     finding.summary = has_patterns ? "no log line matched an alarm pattern"
-                                   : fmt::format("skipped: target {} does not define `log-alarms`", target.name);
+                                   : fmt::format("target {} does not define `log-alarms`", target.name);
     return finding;
   }
   finding.verdict = checker::Verdict::invalid;

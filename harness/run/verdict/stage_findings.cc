@@ -144,9 +144,9 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
     finding.verdict = Verdict::unknown;
     finding.summary = "the run ended before recovery could be checked";
   } else if (asked_some && stages.seen_online && stages.seen_online->ended_load) {
-    finding.summary = "skipped: a violation ended the run early";
+    return checker::skipped_finding(finding.check, "a violation ended the run early");
   } else if (asked_some && std::ranges::count(stages.steps, StepResult::failed, &PlayedStep::result) > 0) {
-    finding.summary = "skipped: a step failed";
+    return checker::skipped_finding(finding.check, "a step failed");
   } else {
     const std::size_t served = stages.recoveries.size() - excused.size();
     finding.summary = fmt::format("{}{} served a linearizable read within {} of healing", served > 1 ? "all " : "",
@@ -157,9 +157,8 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
 }
 
 Finding status_untold(const Target& target) {
-  return {.check = check_name(CheckKind::status),
-          .verdict = Verdict::valid,
-          .summary = fmt::format("skipped: target {} does not define `status`", target.name)};
+  return checker::skipped_finding(check_name(CheckKind::status),
+                                  fmt::format("target {} does not define `status`", target.name));
 }
 
 std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
@@ -199,6 +198,10 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
     if (!finding.summary.empty()) finding.details.push_back(finding.summary);
     finding.summary = sentence;
     finding.verdict = step.verdict;
+  }
+  if (const auto first = std::ranges::find(stages.steps, StepResult::skipped, &PlayedStep::result); skipped > 0) {
+    finding.not_checked.push_back(fmt::format(
+        "skipped {}{}: {}", first->text, skipped > 1 ? fmt::format(" and {} more", skipped - 1) : "", first->detail));
   }
   const Overload& overload = stages.overload_under_load;
   if (finding.verdict == Verdict::unavailable && overload.seconds > 0 && stages.load_ended &&

@@ -60,14 +60,14 @@ TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
   const checker::Finding finding = judge_liveness(
       plan_of_three(), stages_of({seen, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_EQ(finding.summary, "skipped: a violation ended the run early");
+  EXPECT_EQ(finding.summary, "a violation ended the run early");
 }
 
 TEST(Liveness, IsNotClaimedOfAllNodesWhereOnlyAMajorityWasAwaitedAfterAFailedStep) {
   const checker::Event failed = step_event({.text = "await", .result = StepResult::failed, .detail = ""});
   const checker::Finding finding = judge_liveness(
       plan_of_three(), stages_of({failed, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
-  EXPECT_EQ(finding.summary, "skipped: a step failed");
+  EXPECT_EQ(finding.summary, "a step failed");
 }
 
 TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
@@ -175,7 +175,7 @@ TEST(Status, OfATargetThatTellsNoneIsNotJudged) {
   Target target;
   target.name = "etcd";
   EXPECT_EQ(status_untold(target).verdict, Verdict::valid);
-  EXPECT_EQ(status_untold(target).summary, "skipped: target etcd does not define `status`");
+  EXPECT_EQ(status_untold(target).summary, "target etcd does not define `status`");
 }
 
 TEST(Exercise, ProvesNothingWithoutOperationsOrWithoutAFaultThatWasFelt) {
