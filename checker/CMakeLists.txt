@@ -124,6 +124,7 @@ ordeal_library(checker
     status/affected.cc
     availability/availability_check.cc
     availability/cluster_health.cc
+    availability/key_outages.cc
     availability/lasting_majority.cc
     availability/steady_leader_check.cc
     statistics/history_statistics.cc

@@ -11,6 +11,8 @@
 #include <utility>
 
 #include "checker/availability/cluster_health.h"
+#include "checker/availability/key_outages.h"
+#include "checker/availability/served.h"
 
 namespace ordeal::checker {
 namespace {
@@ -58,16 +60,6 @@ bool is_write(const Event& event) {
   return event.f != "read" && event.f != "watch";
 }
 
-bool succeeded(const Event& event) {
-  return event.type == EventType::ok || (event.type == EventType::fail && event.error == "mismatch");
-}
-
-// The workload read the state and then sent no write: a lock is held, an account is empty, a queue is full.
-bool was_declined(const Event& event) {
-  return event.type == EventType::fail &&
-         (event.error == "taken" || event.error == "insufficient" || event.error == "full");
-}
-
 std::string most_frequent(const std::map<std::string, nanoseconds>& causes) {
   std::vector<std::pair<std::string, nanoseconds>> all(causes.begin(), causes.end());
   std::ranges::stable_sort(all, [](const auto& a, const auto& b) { return a.second > b.second; });
@@ -81,6 +73,7 @@ std::string most_frequent(const std::map<std::string, nanoseconds>& causes) {
 struct AvailabilityCheck::State {
   const nanoseconds within, settled;  // a majority that has been whole for `settled` should have served
   ClusterHealth health;
+  KeyOutages keys{settled};
   std::vector<TimeAndEvent> epochs{TimeAndEvent()};  // when each epoch of `health` began
 
   bool expected = false;  // between begin() and end()
@@ -226,6 +219,9 @@ struct AvailabilityCheck::State {
   }
 
   void client_event(const Event& event) {
+    // The nodes that hold a key are unknown, so a single key must be served only while all nodes are healthy.
+    if (expected && event.type != EventType::invoke && health.problems().empty())
+      keys.observe(event, is_write(event), was_served(event));
     if (!is_write(event)) return;
     last_write_event = event.time;
     if (event.type == EventType::invoke) {
@@ -236,7 +232,7 @@ struct AvailabilityCheck::State {
     judge_calm();  // while this write still counts as open
     underway.erase(event.process);
     if (was_declined(event)) return;
-    if (succeeded(event)) {
+    if (was_served(event)) {
       if (expected) end_wait();
     } else if (is_of_the_well(event.node)) {
       ++now.failed;
@@ -277,7 +273,9 @@ void AvailabilityCheck::observe(const Event& event) {
   if (event.process != nemesis_process) return state_->client_event(event);
   state_->judge_calm();
   for (const HealthProblem& problem : state_->health.problems()) state_->wait.last_active[problem] = state_->now.time;
-  if (state_->health.observe(event)) state_->epochs.push_back(state_->moment());
+  if (!state_->health.observe(event)) return;
+  state_->epochs.push_back(state_->moment());
+  state_->keys.end_streaks();
 }
 
 Finding AvailabilityCheck::finding() const {
@@ -291,6 +289,16 @@ Finding AvailabilityCheck::finding() const {
                                   ? "no fault stopped a node or cut a link between nodes during the outage"
                                   : fmt::format("faults active during the outage: {}", fmt::join(faults, ", ")));
     return finding;
+  }
+  if (const std::optional<KeyOutage>& outage = seen.keys.longest()) {
+    const std::string sentence = fmt::format(
+        "no {} of key {} succeeded for {:.1f} s, from {:.3f} s to {:.3f} s, although no fault was active and other "
+        "keys were served (last error: {}; the limit is {:.1f} s)",
+        outage->of_writes ? "write" : "read", outage->key, seconds(outage->length()), seconds(outage->from),
+        seconds(outage->to), outage->error, seconds(seen.within));
+    if (outage->length() > seen.within)
+      return {.check = finding.check, .verdict = Verdict::unavailable, .summary = sentence};
+    finding.details.push_back(sentence);
   }
   if (seen.writes == 0) return skipped_finding(finding.check, "no client attempted a write under load");
   if (seen.unjudged * 2 > seen.load) finding.verdict = Verdict::not_exercised;

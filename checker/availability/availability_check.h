@@ -27,6 +27,8 @@
 // Waits beyond the bound in which no majority stayed whole for long enough are not judged; the summary names their
 // length and the reason. Time in which writes succeeded is judged whatever was struck. If more than half of the load
 // could not be judged, the verdict is not-exercised.
+//
+// While no fault is active, the bound also applies to each key (key_outages.h).
 
 #pragma once
 

@@ -46,6 +46,15 @@ class Story {
     }
     return *this;
   }
+  // Key a is served at n1, and key b has the given outcome at `node`.
+  Story& two_keys(double from, double to, EventType type, const std::string& node = "n1") {
+    for (double time = from; time < to; time += 0.1) {
+      write(time, time, EventType::ok);
+      check_.observe({.time = at(time), .type = EventType::ok, .f = "write", .key = "a", .node = "n1"});
+      check_.observe({.time = at(time), .type = type, .f = "write", .key = "b", .node = node, .error = "http-500"});
+    }
+    return *this;
+  }
   Story& reads(double from, double to) {
     for (double time = from; time < to; time += 0.1)
       client(time, "read", EventType::invoke, 99), client(time, "read", EventType::ok, 99);
@@ -112,6 +121,19 @@ struct Case {
   std::string breach;                  // a part of the sentence about the breach; empty: there is none
   Verdict otherwise = Verdict::valid;  // without a breach
 };
+
+TEST(AvailabilityOfAKey, IsMissedIfItAloneFailsForLongerThanTheBoundOnAHealthyCluster) {
+  using enum EventType;
+  const Finding dead = Story().two_keys(1, 13, fail).ends(13);
+  EXPECT_EQ(dead.verdict, Verdict::unavailable);
+  EXPECT_THAT(dead.summary, HasSubstr("no write of key b succeeded"));
+  const std::pair<const char*, Finding> twins[] = {
+      {"it recovers in time", Story().two_keys(1, 9, fail).two_keys(9, 10, ok).two_keys(10, 18, fail).ends(18)},
+      {"its node may be down", Story().strike(0, 1, "kill", {"n5"}).two_keys(1, 13, fail).ends(13)},
+      {"a follower rejects everything", Story().two_keys(1, 13, fail, "n2").ends(13)},
+      {"nobody tried in between", Story().two_keys(1, 3, fail).writes(3, 12).two_keys(12, 14, fail).ends(14)}};
+  for (const auto& [about, finding] : twins) EXPECT_EQ(finding.verdict, Verdict::valid) << about;
+}
 
 TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
   const std::vector<Case> cases{
