@@ -25,7 +25,7 @@ using checker::Map;
 using checker::Nil;
 using checker::Value;
 
-constexpr std::int64_t at_first = 100, most_transferred = 5;
+constexpr std::int64_t at_first = BankSpec::initial_balance, most_transferred = 5;
 
 std::string key_of(std::int64_t account) {
   return "account-" + std::to_string(account);

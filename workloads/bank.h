@@ -17,6 +17,7 @@ struct BankSpec {
   static constexpr std::string_view description =
       "Transfers money between accounts and reads all balances atomically. Finds wrong totals and negative balances";
   static constexpr std::string_view check = "bank";
+  static constexpr std::int64_t initial_balance = 100;
 
   int accounts = 8;
   std::string read = "linearizable";

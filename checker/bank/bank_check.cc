@@ -83,7 +83,11 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
     if (amount && __builtin_add_overflow(total, *amount, &total))
       wrong = "wrong total: the sum of the balances overflows a 64-bit integer";
   }
-  if (is_first || !rules_.total) first_ = place;
+  if (!rules_.total && rules_.initial_balance) {
+    rules_.total = *rules_.initial_balance * std::ssize(rules_.accounts);
+  } else if (is_first || !rules_.total) {
+    first_ = place;
+  }
   if (!rules_.total) {
     rules_.total = total;
     inferred_total_ = true;

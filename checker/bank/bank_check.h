@@ -24,6 +24,7 @@ struct BankRules {
   std::optional<std::int64_t> total = {};
   std::set<std::string> accounts = {};  // empty: those of the first read
   bool may_be_negative = false;
+  std::optional<std::int64_t> initial_balance = {};  // of each account; determines a missing total
 };
 
 class BankCheck final : public ObjectCheck {

@@ -143,6 +143,16 @@ TEST(Judge, ChecksTheRegistersOfStepsBesideAnyWorkloadEvenIfItDidNothing) {
   }
 }
 
+TEST(Judge, KnowsTheTotalOfABankBeforeTheFirstRead) {
+  for (const int balance : {130, 70}) {
+    WrittenRun run;
+    run.operation("", "read", {}, checker::Map{{"0", 70}, {"1", balance}});
+    Plan plan;
+    plan.checks = {"bank"};
+    EXPECT_EQ(finding_of(run.judged(plan), "bank").verdict, balance == 130 ? Verdict::valid : Verdict::invalid);
+  }
+}
+
 // Its history has an operation that the register model does not know.
 class BrokenHistory : public testing::Test, protected WrittenRun {
  protected:

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "checker/bank/bank_check.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/status/status_check.h"
 #include "harness/config/reserved_keys.h"
 #include "harness/run/load/reply_check.h"
+#include "workloads/bank.h"
 #include "workloads/mixed.h"
 
 namespace ordeal::harness {
@@ -28,6 +30,10 @@ std::vector<checker::CheckSpec> history_checks(const std::vector<std::string>& n
   for (const std::string& name : names) {
     if (checker::check_kind(name) != CheckKind::operations) continue;
     checker::CheckSpec spec = checker::run_check(name, promised.registers, promised.transactions);
+    if (name == workloads::BankSpec::check) {
+      const checker::BankRules rules{.initial_balance = workloads::BankSpec::initial_balance};
+      spec.event_check = [rules] { return std::make_unique<checker::BankCheck>(rules); };
+    }
     spec.selects = [name](const checker::Event& event) {
       const std::string_view owner = owning_check(event);
       return owner.empty() || owner == name;
