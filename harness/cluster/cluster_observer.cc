@@ -55,6 +55,7 @@ struct ObservedNode {
   std::optional<checker::LeaderClaim> recorded_claim;
   steady_clock::time_point claim_requested;
   bool down = false;
+  bool is_recorded = false;  // record_status() has been started
   std::map<ProbeKind, steady_clock::time_point> backoff_until;
 
   // Used only by the observer's thread.
@@ -195,6 +196,12 @@ struct ClusterObserver::State {
     }
   }
 
+  // The caller must hold the mutex.
+  void start_recording_status(ObservedNode& node) {
+    if (record && !records_claims && !std::exchange(node.is_recorded, true))
+      spawn(record_status(node, node.probes->reading.has_value()), recordings);
+  }
+
   // The node may have dropped an idle connection without the harness noticing. That does not make it unresponsive.
   asio::awaitable<void> fetch_into(ProbeResult& result, milliseconds timeout) {
     ObservedNode& node = nodes.at(result.node);
@@ -292,6 +299,7 @@ void ClusterObserver::node_started(const nemesis::Node& name) {
   const std::lock_guard lock(state_->mutex);
   state_->nodes.at(name).down = false;
   state_->nodes.at(name).backoff_until.clear();
+  state_->start_recording_status(state_->nodes.at(name));
   if (tracker_) tracker_->started(name);
 }
 
@@ -315,7 +323,7 @@ void ClusterObserver::start_recording(std::function<void(checker::Event)> record
   for (const nemesis::Node& name : members) {
     ObservedNode& node = state_->nodes.at(name);
     require_askable(node.probes->requests.at(ProbeKind::status).question);
-    state_->spawn(state_->record_status(node, node.probes->reading.has_value()), state_->recordings);
+    state_->start_recording_status(node);
   }
 }
 

@@ -55,9 +55,10 @@ class ClusterObserver final : public ClusterStatus {
   // Polls the leader probes every 10 ms, until it has been called with false as many times as with true.
   void observe_leader_closely(bool closely);
 
-  // With `status`, polls the present members and records each response, in order (checker/status/status_check.h).
-  // Otherwise records each change of a node's claim to lead. In both cases find_leader() records the first leader that
-  // it sees in each term. Call it once. Throws ClusterError if the status has no valid address.
+  // With `status`, polls the members, including those that start later, and records each response, in order
+  // (checker/status/status_check.h). Otherwise records each change of a node's claim to lead. In both cases
+  // find_leader() records the first leader that it sees in each term. Call it once. Throws ClusterError if the status
+  // has no valid address.
   void start_recording(std::function<void(checker::Event)> record, bool status);
   // Records one last status of each node, so that even a very short run has one from after its election.
   void stop_recording();
