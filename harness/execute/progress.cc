@@ -130,12 +130,10 @@ Observation ProgressWatch::check_request(Request& request, const std::string& fi
   }
   if (!request.after) return not_yet(fmt::format("the request is not in the log of {}", request.at));
   std::map<std::string, NodeView> views = source_.status(nodes);
-  const script::Duration now = source_.now();
   Observation result{.holds = true, .seen = fmt::format("the request's index is at most {}", *request.after)};
   for (const nemesis::Node& node : nodes) {
     const std::int64_t index = reported_index(views[node], field).value_or(-1);
-    const bool has_stalled = now - first_seen_.try_emplace({node, index}, now).first->second > quiet_period;
-    if (index >= *request.after || (has_stalled && request.before && index > *request.before)) continue;
+    if (index >= *request.after || (has_stalled(node, index) && request.before && index > *request.before)) continue;
     result = lagging(node, views[node], field, *request.after);
   }
   return result;
@@ -149,9 +147,18 @@ Observation ProgressWatch::check_caught_up(const nemesis::Node& source, const st
     goal_ = std::max(reported_index(views[source], field), reported_index(views[source], "commit_index"));
   if (!goal_) return lagging(source, views[source], field, 0);
   for (const nemesis::Node& node : nodes) {
-    if (reported_index(views[node], field) < goal_) return lagging(node, views[node], field, *goal_);
+    const std::int64_t index = reported_index(views[node], field).value_or(-1);
+    // Many state machines never see no-op and configuration entries, so their applied index rests below the goal.
+    const bool rests = has_stalled(node, index) && index >= reported_index(views[source], field) &&
+                       reported_index(views[node], "commit_index") >= goal_;
+    if (index < *goal_ && !rests) return lagging(node, views[node], field, *goal_);
   }
   return {.holds = true, .seen = fmt::format("{} >= {}", field, *goal_)};
+}
+
+bool ProgressWatch::has_stalled(const nemesis::Node& node, std::int64_t index) {
+  const script::Duration now = source_.now();
+  return now - first_seen_.try_emplace({node, index}, now).first->second > quiet_period;
 }
 
 Observation ProgressWatch::check_packets(PatternKind kind, const nemesis::Nodes& nodes, script::Duration since) const {

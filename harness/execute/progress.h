@@ -50,6 +50,7 @@ class ProgressWatch {
 
   Observation check_request(Request& request, const std::string& field, const nemesis::Nodes& nodes);
   Observation check_caught_up(const nemesis::Node& source, const std::string& field, const nemesis::Nodes& nodes);
+  bool has_stalled(const nemesis::Node& node, std::int64_t index);
   Observation check_packets(script::PacketPattern::Kind kind, const nemesis::Nodes& nodes,
                             script::Duration since) const;
 

@@ -97,6 +97,17 @@ TEST(Progress, AnAwaitedNodeStandsInForAReceiverWhoseResponsesAreDropped) {
   EXPECT_EQ(rig.poll(70).holds, true);
 }
 
+TEST(Progress, ANodeHasCaughtUpIfItsAppliedIndexSkipsTheSameEntriesAsItsSource) {
+  for (const int applied : {6, 5}) {
+    ProgressRig rig("raftd", "{caught-up: n2, with: n1}");
+    rig.views["n1"].status["applied_index"] = 6;
+    rig.views["n2"].status["applied_index"] = applied;
+    EXPECT_EQ(rig.poll(10).holds, false);
+    rig.poll(500);
+    EXPECT_EQ(rig.poll(1000).holds, applied == 6);
+  }
+}
+
 TEST(Progress, EachKindWaitsForItsOwnIndex) {
   for (const auto& [kind, field] : {std::pair<std::string, std::string>("logged", "last_log_index"),
                                     {"committed", "commit_index"},
