@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
@@ -35,6 +36,21 @@ std::string plain_or_code(const std::string& text, std::string_view harmless) {
   return is_plain ? text : code(text);
 }
 
+// The kinds of operations and faults that were tried and did not work in any run.
+std::vector<std::string> never_worked(const Night& night) {
+  std::vector<std::string> kinds;
+  for (const auto& [rows, noun] : {std::pair(&night.operations, " operations"), std::pair(&night.faults, " faults")}) {
+    std::map<std::string, std::uint64_t> worked;
+    for (const CoverageRow& row : *rows) {
+      if (row.times > 0) worked[row.what.substr(0, row.what.find(' '))] += row.with_effect;  // "kill leader" is a kill
+    }
+    for (const auto& [kind, count] : worked) {
+      if (count == 0) kinds.push_back(valid_utf8(kind) + noun);
+    }
+  }
+  return kinds;
+}
+
 // `quote` escapes the text of the problem.
 std::string headline_with(const Night& night, std::string (*quote)(const std::string&)) {
   constexpr std::size_t longest_problem = 500;
@@ -61,6 +77,8 @@ std::string headline_with(const Night& night, std::string (*quote)(const std::st
               : fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
   if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
   if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
+  if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
+    text += "; never worked: " + quote(for_terminal(fmt::to_string(fmt::join(kinds, ", "))));
   return text;
 }
 
@@ -292,6 +310,7 @@ std::string to_json(const Night& night) {
                         {"outcome", std::string(outcome_name(outcome.code))},
                         {"exit_code", static_cast<int>(outcome.code)},
                         {"headline", headline(night)},
+                        {"never_worked", json::value_from(never_worked(night))},
                         {"problems", std::move(problems)},
                         {"started", night.campaign.started},
                         {"seed", night.campaign.seed},

@@ -31,6 +31,11 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
     const char* headline;
   } table[] = {
       {[](Night&) {}, 0, "no new failure; 3 runs passed"},
+      {[](Night& night) {
+         night.operations = {{"cas", 39, 0}, {"read", 9, 9}};
+         night.faults = {{"dns-failure", 2, 0}, {"kill leader", 1, 0}, {"kill one", 1, 1}};
+       },
+       0, "no new failure; 3 runs passed; never worked: cas operations, dns-failure faults"},
       {[](Night& night) { night.silent = 1; }, 0, "no new failure; 3 runs passed, 1 inconclusive"},
       {[](Night& night) {
          night.passed = 0;
