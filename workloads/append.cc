@@ -76,7 +76,7 @@ class AppendGenerator : public Generator {
     return retired;
   }
 
-  std::vector<Operation> final_reads() const override { return newest(lists_, most_final_reads, read_of_list); }
+  std::vector<Operation> final_reads() const override { return newest(lists_, read_of_list); }
 
   Operation probe() const override { return read_of_list(std::to_string(lists_ == 0 ? 0 : lists_ - 1)); }
 

@@ -72,7 +72,7 @@ class CausalReverseGenerator : public Generator {
   }
 
   std::vector<Operation> final_reads() const override {
-    return newest(tables(), most_final_reads, [this](const std::string& table) { return read_of(std::stoull(table)); });
+    return newest(tables(), [this](const std::string& table) { return read_of(std::stoull(table)); });
   }
   Operation probe() const override { return read_of_set("0", 1, 1); }
 

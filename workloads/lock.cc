@@ -112,7 +112,7 @@ class LockGenerator : public Generator {
     }
   }
 
-  std::vector<Operation> final_reads() const override { return newest(locks_, most_final_reads, read_of_lock); }
+  std::vector<Operation> final_reads() const override { return newest(locks_, read_of_lock); }
 
   Operation probe() const override { return read_of_lock(std::to_string(locks_ - 1)); }
 

@@ -58,7 +58,7 @@ class LongForkGenerator : public Generator {
   }
 
   std::vector<Operation> final_reads() const override {
-    return newest((keys_ + group_ - 1) / group_, most_final_reads, [this](const std::string& group) {
+    return newest((keys_ + group_ - 1) / group_, [this](const std::string& group) {
       return Operation{"txn", "", reads_of(std::stoull(group))};
     });
   }

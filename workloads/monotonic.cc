@@ -99,8 +99,7 @@ class MonotonicGenerator : public Generator {
   }
 
   std::vector<Operation> final_reads() const override {
-    return newest(sequences_, most_final_reads,
-                  [this](const std::string& sequence) { return read_of_number(sequence, spec_.tables); });
+    return newest(sequences_, [this](const std::string& sequence) { return read_of_number(sequence, spec_.tables); });
   }
   Operation probe() const override { return read_of_number("0", spec_.tables); }
 

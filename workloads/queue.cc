@@ -85,7 +85,7 @@ class QueueGenerator : public Generator {
     return enqueue(name, value);
   }
 
-  std::vector<Operation> final_reads() const override { return newest(queues_, most_final_reads, drain); }
+  std::vector<Operation> final_reads() const override { return newest(queues_, drain); }
 
   // Nobody enqueues into this queue, so the operation never changes anything.
   Operation probe() const override { return dequeue("probe"); }

@@ -25,9 +25,6 @@
 namespace ordeal::workloads {
 namespace {
 
-// At the end only the newest keys are read, since the older ones were judged while the run went on.
-constexpr std::size_t last_keys = 50;
-
 // The values that a key may hold, the most likely first.
 class Candidates {
  public:
@@ -90,7 +87,7 @@ class RegisterGenerator : public Generator {
   std::vector<std::string> take_retired_keys() override { return std::exchange(retired_, {}); }
 
   std::vector<Operation> final_reads() const override {
-    return newest(next_key_, last_keys, [](const std::string& key) { return Operation{"read", key, checker::Nil{}}; });
+    return newest(next_key_, [](const std::string& key) { return Operation{"read", key, checker::Nil{}}; });
   }
 
   Operation probe() const override {

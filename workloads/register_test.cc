@@ -227,7 +227,7 @@ TEST(RegisterWorkload, AKeyIsReplacedByAFreshOneAfterItsOperations) {
   EXPECT_THAT(generator->take_retired_keys(), IsEmpty());
 }
 
-TEST(RegisterWorkload, AtTheEndTheNewestKeysAreRead) {
+TEST(RegisterWorkload, AtTheEndAllKeysAreRead) {
   const auto generator = RegisterSpec{.keys = 2, .operations_per_key = 1}.generator(1);
   EXPECT_THAT(generator->final_reads(), IsEmpty());
   EXPECT_EQ(generator->probe().key, "0");
@@ -237,8 +237,8 @@ TEST(RegisterWorkload, AtTheEndTheNewestKeysAreRead) {
   EXPECT_EQ(generator->final_reads()[0].f, "read");
   EXPECT_EQ(generator->probe().key, "11");
   for (int i = 0; i < 88; ++i) generator->next(0);
-  ASSERT_EQ(generator->final_reads().size(), 50U);
-  EXPECT_EQ(generator->final_reads()[49].key, "50");
+  ASSERT_EQ(generator->final_reads().size(), 100U);
+  EXPECT_EQ(generator->final_reads()[99].key, "0");
 }
 
 TEST(RegisterWorkload, TheSameSeedAndReturnsGiveTheSameOperations) {

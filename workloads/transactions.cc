@@ -44,7 +44,7 @@ class Transactions : public Generator {
     return spec_.transaction(std::move(accesses));
   }
 
-  std::vector<Operation> final_reads() const override { return newest(keys_, most_final_reads, spec_.read); }
+  std::vector<Operation> final_reads() const override { return newest(keys_, spec_.read); }
   Operation probe() const override { return spec_.read(std::to_string(keys_ - 1)); }
 
  private:

@@ -94,12 +94,13 @@ class WatchGenerator : public Generator {
     }
   }
 
-  // Follows each stream up to the newest revision.
+  // Follows each stream up to the newest revision, and reads each key.
   std::vector<Operation> final_reads() const override {
     std::vector<Operation> reads;
     for (const Stream& stream : streams_) {
       if (stream.at < newest_) reads.push_back(watch_until(stream.at, newest_));
     }
+    for (int key = 0; key < spec_.keys; ++key) reads.push_back({"read", std::to_string(key), Nil{}});
     return reads;
   }
 

@@ -22,6 +22,7 @@ class WatchedStore {
   explicit WatchedStore(bool skips) : skips_(skips) {}
 
   Value answer(const Operation& operation) {
+    if (operation.f == "read") return held_[operation.key];
     if (operation.f == "change") {
       ++revision_;
       for (const auto& [key, value] : *operation.value.get_if<Map>()) {
@@ -107,9 +108,9 @@ TEST(WatchWorkload, FollowsAStreamWhereItWasLeftAndGivesUpWhatIsGoneEverywhere) 
   }
   EXPECT_EQ(from_of(next_watch()), 90);
   returned(EventType::ok, List{}, "");
-  EXPECT_TRUE(generator->final_reads().empty());
+  EXPECT_EQ(generator->final_reads().front().f, "read");
   generator->returned({.type = EventType::ok, .f = "change", .value = 95});
-  ASSERT_EQ(generator->final_reads().size(), 1U);
+  ASSERT_EQ(generator->final_reads().at(1).f, "read");
   EXPECT_EQ(generator->final_reads().front().value, Value(Map{{"from", 90}, {"until", 95}}));
 }
 

@@ -27,12 +27,14 @@ enum class CheckKind : std::uint8_t {
   exercised,
   online,
   assertions,
+  read_back,
+  convergence,
   operations
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(CheckKind::operations)> check_names = {
-    "setup",      "complete", "steps",         "replies", "status",    "liveness", "availability",
-    "log-alarms", "exits",    "steady-leader", "growth",  "exercised", "online",   "assertions"};
+    "setup", "complete",      "steps",  "replies",   "status", "liveness",   "availability", "log-alarms",
+    "exits", "steady-leader", "growth", "exercised", "online", "assertions", "read-back",    "convergence"};
 
 inline std::string check_name(CheckKind kind) {
   return std::string(check_names.at(static_cast<std::size_t>(kind)));

@@ -175,7 +175,8 @@ RunOutcome execute_scenario(const Loaded& loaded, const TestedTarget& target, co
 bool only_missed_a_state(const RunOutcome& outcome) {
   return outcome.verdict() == Verdict::not_exercised &&
          std::ranges::all_of(outcome.results->findings, [](const checker::Finding& finding) {
-           return checker::check_kind(finding.check) == checker::CheckKind::steps ||
+           const checker::CheckKind kind = checker::check_kind(finding.check);
+           return kind == checker::CheckKind::steps || kind == checker::CheckKind::exercised ||
                   finding.verdict != Verdict::not_exercised;
          });
 }

@@ -1,6 +1,6 @@
 # Runs a script on a cluster.
 ordeal_library(harness_execute PART_OF harness_waiting
-  SOURCES bulk_clients.cc client_oracle.cc state_oracle.cc step_keys.cc step_words.cc
+  SOURCES bulk_clients.cc client_oracle.cc convergence.cc state_oracle.cc step_keys.cc step_words.cc
           cluster_clients.cc executor.cc fault_driver.cc fault_driver_membership.cc fault_steps.cc
           freeze_cluster.cc measure_target.cc outcome.cc progress.cc
           request_steps.cc resource_watch.cc run_script.cc scheduler.cc service_probe.cc simulated_run.cc trigger_watch.cc

@@ -71,6 +71,18 @@ struct ClusterClients::StepClients {
     co_return reading;
   }
 
+  boost::asio::awaitable<std::vector<Outcome>> read_each(std::vector<std::string> keys, ClientOptions options,
+                                                         script::Duration timeout) {
+    const std::unique_ptr<Client> client = make_client(options, io);
+    std::vector<Outcome> outcomes;
+    for (const std::string& key : keys) {
+      const workloads::Operation operation{.f = "read", .key = key, .value = {}};
+      outcomes.push_back(co_await client->invoke(operation, timeout));
+      if (outcomes.back().type != checker::EventType::ok) break;
+    }
+    co_return outcomes;
+  }
+
   template <typename Result>
   std::future<Result> spawn(boost::asio::awaitable<Result> work_item) {
     if (!thread.joinable()) thread = std::jthread([this] { io.run(); });
@@ -88,7 +100,10 @@ struct ClusterClients::StepClients {
 };
 
 ClusterClients::ClusterClients(const script::Script& script, ClusterSession& session)
-    : session_(session), uses_only_leaders_(script.settings.pin == pin_to_leader) {
+    : session_(session),
+      uses_only_leaders_(script.settings.pin == pin_to_leader),
+      acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target())),
+      largest_value_(std::max<std::uint64_t>(script.settings.value_bytes, 1)) {
   if (const Plan& plan = script.settings; script.has_load) {
     LoadOptions options{.clients = plan.clients,
                         .rate = plan.rate,
@@ -114,6 +129,7 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
   if (has_bulk(script)) bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
   session.recorder().listen(this, [this, has_load = script.has_load](const checker::Event& event) {
     if (event.key && (!has_load || event.key->starts_with(key_marker))) step_keys_.observe(event);
+    acknowledged_.observe(event);
     if (uses_only_leaders_) track_leaders(event);
   });
 }
@@ -153,7 +169,7 @@ ClientOptions ClusterClients::options_for(const script::Call& call) const {
 }
 
 std::future<BulkCounts> ClusterClients::send_bulk(const script::Bulk& bulk, std::stop_token stop) {
-  largest_bulk_value_ = std::max(largest_bulk_value_, bulk.bytes);
+  largest_value_ = std::max(largest_value_, bulk.bytes);
   return bulk_->send(bulk, options_for(typical_call(bulk)), std::move(stop));
 }
 
@@ -191,11 +207,31 @@ workloads::Operation ClusterClients::probe() {
 std::vector<workloads::Operation> ClusterClients::final_reads() {
   std::vector<workloads::Operation> reads;
   if (generator_) reads = generator_->final_reads();
+  const std::vector<StepKey> keys = step_keys_.all();
+  for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
+    if (key->was_changed || keys_.contains(key->name)) reads.push_back({.f = "read", .key = key->name, .value = {}});
+  }
+  return reads;
+}
+
+LocalReads ClusterClients::read_locally(const nemesis::Nodes& nodes) {
   constexpr std::uint64_t sampled_bytes = 8 << 20;
-  const auto sample =
-      sample_keys(step_keys_.all(), std::clamp<std::uint64_t>(sampled_bytes / largest_bulk_value_, 6, 200));
-  keys_.insert(sample.begin(), sample.end());
-  for (const std::string& key : keys_) reads.push_back({.f = "read", .key = key, .value = {}});
+  std::vector<StepKey> keys;
+  for (const workloads::Operation& read : final_reads()) {
+    if (read.f == "read" && read.steps == nullptr && acknowledged_.contains(read.key))
+      keys.push_back({.name = read.key, .was_changed = true});
+  }
+  LocalReads reads{sample_keys(keys, std::clamp<std::uint64_t>(sampled_bytes / largest_value_, 6, 199))};
+  reads.is_sample = reads.keys.size() < keys.size();
+  reads.keys.emplace(reads.keys.begin(), probe_key);
+  std::map<nemesis::Node, std::future<std::vector<Outcome>>> responses;
+  for (const nemesis::Node& node : nodes) {
+    const script::Call call{.at = node, .f = "read", .read_modes = {"local"}};
+    ClientOptions options = options_for(call);
+    options.client.guide.reset();
+    responses[node] = steps_->spawn(steps_->read_each(reads.keys, options, call.timeout));
+  }
+  for (auto& [node, response] : responses) reads.outcomes[node] = response.get();
   return reads;
 }
 

@@ -29,13 +29,15 @@ class ClusterClients final : public Clients {
   LoadProgress load_progress() const override { return load_ ? load_->progress() : LoadProgress(); }
   const StepKeys& keys() const override { return step_keys_; }
   std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) override;
+  LocalReads read_locally(const nemesis::Nodes& nodes) override;
 
   Load* load() { return load_.get(); }  // nullptr: the script has none
 
   // Call these when the load has stopped.
   workloads::Operation probe();                     // a read that shows whether a node serves
-  std::vector<workloads::Operation> final_reads();  // of all keys, but only a sample of those of bulk steps
-  checker::Process next_process() const;            // the first number that was never used
+  std::vector<workloads::Operation> final_reads();  // of all keys, the newest first
+  const AcknowledgedWrites& acknowledged() const { return acknowledged_; }
+  checker::Process next_process() const;  // the first number that was never used
 
  private:
   struct StepClients;
@@ -52,10 +54,11 @@ class ClusterClients final : public Clients {
   std::unique_ptr<workloads::Generator> generator_;
   std::unique_ptr<Load> load_;
   std::unique_ptr<StepClients> steps_;
-  std::unique_ptr<BulkClients> bulk_;     // nullptr: the script has no such step
-  std::set<std::string> keys_;            // of the steps' recorded calls
-  StepKeys step_keys_;                    // those of bulk steps as well
-  std::uint64_t largest_bulk_value_ = 1;  // bytes
+  std::unique_ptr<BulkClients> bulk_;  // nullptr: the script has no such step
+  std::set<std::string> keys_;         // of the steps' recorded calls
+  StepKeys step_keys_;                 // those of bulk steps as well
+  AcknowledgedWrites acknowledged_;
+  std::uint64_t largest_value_;  // bytes
 };
 
 }  // namespace ordeal::harness

@@ -6,8 +6,10 @@
 
 #include <functional>
 #include <future>
+#include <map>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include "harness/clients/client.h"
 #include "harness/cluster/cluster_status.h"
@@ -44,6 +46,13 @@ struct KeyReading {
   Revisions revisions{};
 };
 
+// What each node holds itself. The first key is the probe key.
+struct LocalReads {
+  std::vector<std::string> keys{};
+  bool is_sample = false;
+  std::map<nemesis::Node, std::vector<Outcome>> outcomes{};  // in the order of the keys, up to the first failure
+};
+
 // The clients of a script. Only the executor's thread calls them.
 class Clients {
  public:
@@ -61,6 +70,8 @@ class Clients {
   virtual const StepKeys& keys() const = 0;
   // A recorded, linearizable read on a new connection.
   virtual std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) = 0;
+  // These reads follow no redirect and stay out of the history. The load must have stopped.
+  virtual LocalReads read_locally(const nemesis::Nodes& nodes) = 0;
 };
 
 }  // namespace ordeal::harness

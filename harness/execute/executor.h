@@ -47,6 +47,7 @@ class Executor {
   bool run(script::Duration time_limit = script::Duration::max());
   void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
   bool accepts_writes() const { return try_write().holds == true; }
+  std::vector<MemberProgress> await_convergence() const;  // call it after finish(), once the load has stopped
 
  private:
   using Time = Scheduler::Time;
@@ -127,8 +128,14 @@ class Executor {
   nemesis::Nodes voters() const;
   nemesis::Nodes failed_nodes() const;
   nemesis::Nodes healthy_voters() const;
-  Observation try_write() const;
-  Observation await_replication(const nemesis::Nodes& nodes, Duration timeout) const;
+  Observation try_write(std::int64_t value = 1) const;
+
+  // convergence.cc
+  std::vector<MemberProgress> await_indexes(const nemesis::Nodes& members, Duration timeout) const;
+  std::vector<MemberProgress> await_local_reads(const nemesis::Nodes& members, Duration timeout) const;
+  std::vector<MemberProgress> await_members(Duration timeout, std::int64_t written,
+                                            const std::function<std::vector<MemberProgress>()>& compare) const;
+  bool reports_state_hash(const nemesis::Node& node) const;
 
   Time now() const { return environment_.scheduler.now(); }
   bool must_end() const { return supervise_() != RunState::running; }

@@ -44,6 +44,18 @@ class Execution : public FakeEnvironmentTest {
     return execute(script::compile(script::parse_scenario(yaml, "x.yaml", target_.name), target_).script);
   }
 
+  // The members that do not converge.
+  script::Names lagging_members() {
+    const script::Script script{.settings = Plan()};
+    FaultDriver faults(environment(time_));
+    const Executor executor(script, target_, {environment(time_), faults, nodes_, {}, [this] { return state_; }});
+    script::Names lagging;
+    for (const MemberProgress& member : executor.await_convergence()) {
+      if (member.state != MemberProgress::State::converged) lagging.push_back(member.node);
+    }
+    return lagging;
+  }
+
   Target target_ = load_target_file("raftd", ORDEAL_CONFIGS).target;
   script::Duration time_limit_ = script::Duration::max();
   std::string last_failure_;
@@ -83,6 +95,29 @@ TEST_F(Execution, StartsNoStepAfterTheTimeLimitButCompletesAServiceProbe) {
   EXPECT_THAT(nodes_.actions, ElementsAre("inject 1 kill n1", "heal 1"));
   nodes_.views["n1"].status = {{"term", 1}, {"commit_index", 2}};
   EXPECT_EQ(execute("{await: F.commit_index == 5}"), Verdict::unavailable);
+}
+
+TEST_F(Execution, GivesALaggingMemberOneWriteButNotTheManyThatWouldFreeAStuckOne) {
+  for (const char* field : {"commit_index", "applied_index"}) {
+    for (const int needed : {1, 2}) {
+      for (auto& [node, view] : nodes_.views) view.status = {{"commit_index", 5}, {"applied_index", 4}};
+      nodes_.views["n3"].status[field] = 0;
+      nodes_.on_write = [&, writes = 0]() mutable {
+        if (++writes == needed) nodes_.views["n3"].status[field] = 5;
+      };
+      EXPECT_EQ(lagging_members(), needed == 1 ? script::Names() : script::Names{"n3"}) << field;
+    }
+  }
+}
+
+TEST_F(Execution, ComparesTheLocalReadsOfMembersThatReportNoStateHash) {
+  for (const char* name : {"raftd", "etcd"}) {
+    target_ = load_target(name, ORDEAL_CONFIGS);
+    nodes_.local_values = {{"n1", 7}, {"n2", 7}, {"n3", 7}};
+    EXPECT_THAT(lagging_members(), ElementsAre());
+    nodes_.local_values["n1"] = 6;
+    EXPECT_THAT(lagging_members(), ElementsAre("n1"));
+  }
 }
 
 TEST_F(Execution, OfADirectedTestIsInconclusiveIfTheTimeLimitSkipsSteps) {

@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 
 constexpr auto target_poll_interval = 50ms;
 constexpr auto trigger_poll_interval = 1ms;
+constexpr std::chrono::nanoseconds max_tcp_backoff = 2min;  // on Linux
 
 bool names_targets(const script::Inject& step) {
   return !step.nodes.empty() || step.links;
@@ -291,7 +292,14 @@ void FaultDriver::inject_one(FaultId id, const nemesis::Aim& aim, Time start, st
 
 void FaultDriver::heal_one(FaultId id) {
   const std::chrono::nanoseconds began = environment_.recorder.now();
-  record(state(id), Phase::healed, environment_.injector.heal(id), began);
+  const FaultState fault = state(id);
+  record(fault, Phase::healed, environment_.injector.heal(id), began);
+  if (fault.aim.grudge.empty() && fault.aim.links.empty()) return;
+  tcp_backoff_ends_ = std::max(tcp_backoff_ends_.load(), now() + std::min(now() - fault.injected_at, max_tcp_backoff));
+}
+
+std::chrono::nanoseconds FaultDriver::remaining_tcp_backoff() const {
+  return std::max(tcp_backoff_ends_.load() - now(), 0ns);
 }
 
 nemesis::Evidence FaultDriver::heal(FaultId id) {

@@ -80,6 +80,8 @@ class FaultDriver {
   FaultState state(FaultId id) const;
   std::vector<FaultState> active() const;
   nemesis::Nodes damaged() const;  // nodes that may be unable to run even after healing
+  // TCP doubles its retransmission timeout, so a healed connection can stay silent for as long again as it was cut.
+  std::chrono::nanoseconds remaining_tcp_backoff() const;
   // Why the background task gave up. Always a failure of the harness or the machine, never of the target.
   std::exception_ptr failure() const { return task_->failure(); }
 
@@ -119,6 +121,7 @@ class FaultDriver {
 
   const Environment environment_;
   const Time origin_ = now();
+  std::atomic<Time> tcp_backoff_ends_ = origin_;
   std::atomic<bool> aborted_ = false;
   std::atomic<bool> healing_all_ = false;  // makes a task that is behind its schedule give up `acting_`
 

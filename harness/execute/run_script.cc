@@ -7,6 +7,8 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <random>
+#include <set>
 #include <utility>
 
 #include "harness/cluster/secrets.h"
@@ -41,6 +43,17 @@ struct PreparedRun {
   RunDisplay& display;
 };
 
+RunIntent intent_of_script(const script::Script& script) {
+  std::set<std::string> kinds;
+  for (const script::Step& step : script.steps) {
+    if (const auto* inject = std::get_if<script::Inject>(&step.action)) kinds.insert(nemesis::kind_of(inject->fault));
+    const auto* change = std::get_if<script::ChangeMember>(&step.action);
+    if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
+      kinds.insert(nemesis::kind_of(nemesis::Membership{}));
+  }
+  return {{kinds.begin(), kinds.end()}, script.has_load, !script.is_search()};
+}
+
 // Everything that happens inside the sandbox.
 class SandboxedRun {
  public:
@@ -72,18 +85,41 @@ class SandboxedRun {
     enter("starting");
     if (!session_.start()) return;
     await_first_election();
-    const bool has_failed = !execute();
+    const bool steps_hold = execute();
     enter("recovery");
-    if (has_failed) {
+    bool has_failed = violated_ || !steps_hold;
+    if (violated_ || (!steps_hold && script_.is_search())) {
       session_.await_majority(clients_.probe(), clients_.next_process());
-    } else {
-      session_.await_recovery(clients_.probe(), clients_.next_process());
+    } else if (!session_.await_recovery(clients_.probe(), clients_.next_process())) {
+      has_failed |= checks_liveness_;
     }
-    const std::vector<workloads::Operation> reads = clients_.final_reads();
-    enter("final reads");
-    session_.read_at_the_end(reads, [&](std::size_t done) { show(done, reads.size()); });
+    has_failed |= session_.lost_a_node();
+    if (has_failed) session_.recorder().record(stage_event(stage::failed));
+    // This comes first, because some targets append reads to their log, which could free a stuck follower.
+    if (!has_failed && checks_liveness_) compare_members();
+    read_keys_back(has_failed);
     enter("stopping");
     session_.stop();
+  }
+
+  void compare_members() {
+    enter("convergence");
+    const std::vector<MemberProgress> members = executor_->await_convergence();
+    if (supervise() != RunState::running) return;  // the wait was cut short
+    for (const MemberProgress& member : members) session_.recorder().record(to_event(member));
+  }
+
+  // After a failure, the reads only help to explain it.
+  void read_keys_back(bool has_failed) {
+    enter("final reads");
+    std::vector<workloads::Operation> reads = clients_.final_reads();
+    if (!has_failed) std::ranges::shuffle(reads, std::mt19937_64(*plan_.seed));  // so that any prefix is a fair sample
+    session_.read_at_the_end(reads, {.within = has_failed ? 0s : plan_.recovery_within,
+                                     .budget = has_failed ? 10s : plan_.recovery_within + session_.recorder().now(),
+                                     .at_every_node = !has_failed && checks_liveness_ && plan_.pin.empty(),
+                                     .writes = &clients_.acknowledged(),
+                                     .interrupted = interrupted,
+                                     .progress = [&](std::size_t done) { show(done, reads.size()); }});
   }
 
   // A node may be ready long before the first election. The first faults would then hit a cluster without any data.
@@ -93,41 +129,32 @@ class SandboxedRun {
     while (scheduler_.now() < deadline && !session_.cluster().leader() && !interrupted()) scheduler_.sleep(20ms);
   }
 
-  // False: a search has found a failure, so the recovery need not be checked.
+  // False: a step has proved the target invalid or unavailable.
   bool execute() {
     Recorder& recorder = session_.recorder();
-    const auto capture =
-        script::needs_packet_capture(script_, target_) ? session_.cluster().capture_traffic() : nullptr;
+    capture_ = script::needs_packet_capture(script_, target_) ? session_.cluster().capture_traffic() : nullptr;
     // A directed test continues to the step that fails, which explains more than the history does.
     if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
+    recorder.record(to_event(intent_of_script(script_)));
     recorder.record(stage_event(stage::load_began));
     if (load_ != nullptr) load_->start();
-    Executor executor(script_, session_.target(),
-                      {.environment = environment_,
-                       .faults = faults_.emplace(environment_),
-                       .clients = clients_,
-                       .traffic = [&] { return capture->traffic(); },
-                       .supervise = [this] { return supervise(); }});
+    Executor& executor = executor_.emplace(script_, session_.target(),
+                                           Executor::Context{.environment = environment_,
+                                                             .faults = faults_.emplace(environment_),
+                                                             .clients = clients_,
+                                                             .traffic = [this] { return capture_->traffic(); },
+                                                             .supervise = [this] { return supervise(); }});
     enter("load");
     const bool steps_hold = executor.run(request_.time_limit);
     if (load_ == nullptr) recorder.record(stage_event(stage::load_ended));
-    // A short search may be over before its light load has begun, so that load gets the time after healing as well.
-    const bool may_begin_late = script_.is_search() && !sample_keys(clients_.keys().all(), 1).empty();
-    if (!may_begin_late) require_served_load();
     enter("healing");
     executor.finish();
     session_.restart_ended_nodes();
     if (load_ != nullptr) end_load(executor, /*awaits_write=*/steps_hold);
-    if (may_begin_late && steps_hold && !violated_) require_served_load();
     online_.reset();
-    return !violated_ && (steps_hold || !script_.is_search());
-  }
-
-  void require_served_load() {
-    if (!is_scenario_ || load_ == nullptr || load_->counts().ok > 0) return;  // a plan has a stricter check
-    session_.recorder().record(step_event(
-        as_recorded({.action = {}, .text = "load"},
-                    {StepEnd::missed, "no operation succeeded during the steps; look at the client errors"})));
+    capture_.reset();
+    load_has_ended_ = true;
+    return steps_hold;
   }
 
   // After healing, the clients continue until one of them has written: a cluster that serves reads but no writes has
@@ -164,7 +191,8 @@ class SandboxedRun {
     const bool ends_at_crash =
         load_ == nullptr ? script_.is_search() : is_scenario_ && script_.exploratory && script_.strict;
     if (violated_ || (ends_at_crash && session_.lost_a_node())) return RunState::decided;
-    if (branch_ && session_.recorder().now().count() > branch_->load_until_ns) return RunState::decided;
+    if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
+      return RunState::decided;
     if (!session_.interrupted()) return RunState::running;
     if (load_ != nullptr) load_->begin_stop();
     return RunState::interrupted;
@@ -248,6 +276,7 @@ class SandboxedRun {
   const script::Script& script_ = request_.script;
   const Plan& plan_ = script_.settings;
   const bool is_scenario_ = std::ranges::any_of(script_.steps, &script::Step::line);
+  const bool checks_liveness_ = std::ranges::count(plan_.checks, "liveness") > 0;
   const RunFolder &folder_, &working_;
   const std::optional<SimulationInput::Branch> branch_;
   const Target target_;
@@ -269,9 +298,12 @@ class SandboxedRun {
       .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); }};
   std::optional<FaultDriver> faults_;
   std::optional<OnlineCheck> online_;
+  std::unique_ptr<TrafficCapture> capture_;
+  std::optional<Executor> executor_;
 
   std::string phase_;
   Scheduler::Time next_refresh_;
+  bool load_has_ended_ = false;
   bool violation_reported_ = false;
   bool violated_ = false;  // so the run ends early
 };

@@ -128,6 +128,18 @@ TEST_F(ScenarioCommand, TriggersFireInANodeThatWasDownWhenTheyWereArmed) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
 }
 
+TEST_F(ScenarioCommand, ChecksTheStatusAndConvergenceOfAnAddedMember) {
+  const EndedProgram ended = ordeal({"scenario", scenario("added", R"(  - await: {leader: L}
+  - invoke: {at: L, write: 1}
+  - member: {add: n4, at: L}
+  - member: {promote: n4, at: L}
+spares: 1
+)")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr("from 4 nodes"));
+  EXPECT_THAT(ended.output, HasSubstr("4 members converged"));
+}
+
 TEST_F(ScenarioCommand, IsInconclusiveIfItsLoadNeverSucceedsDuringTheSteps) {
   const EndedProgram ended = ordeal({"scenario", scenario("idle", R"(  - kill: {target: all, duration: 100ms}
 load: {clients: 1}

@@ -12,7 +12,6 @@
 
 #include <algorithm>
 
-#include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
 #include "harness/config/reserved_keys.h"
 #include "harness/execute/executor.h"
@@ -21,8 +20,6 @@
 
 namespace ordeal::harness {
 namespace {
-
-constexpr script::Duration max_tcp_backoff = std::chrono::minutes(2);  // on Linux
 
 template <typename... Kinds>
 bool is_one_of(const nemesis::Fault& fault) {
@@ -43,16 +40,10 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
     return is_one_of<Partition>(fault) ? !keeps_partitions
                                        : !is_one_of<Kill, Stop, Pause, PowerFailure, CorruptFile>(fault);
   };
-  // TCP doubles its retransmission timeout, so a connection can stay silent for as long again as its link was cut.
-  Duration timeout = service_bound_;
-  for (const FaultState& fault : faults_.active()) {
-    if (!heals(fault.step.fault) || (fault.aim.grudge.empty() && fault.aim.links.empty())) continue;
-    const Duration age = environment_.scheduler.now() - fault.injected_at;
-    timeout = std::max(timeout, service_bound_ + std::min(age, max_tcp_backoff));
-  }
-  const std::string bound = duration_text(timeout);
   const auto unsettled = faults_.heal_all(heals);
   if (unsettled) return outcome(StepEnd::missed, *unsettled);
+  const Duration timeout = service_bound_ + faults_.remaining_tcp_backoff();
+  const std::string bound = duration_text(timeout);
   nemesis::Grudge dropped;
   for (FaultState& fault : faults_.active()) {
     for (auto& [receiver, senders] : fault.aim.grudge) dropped[receiver].merge(senders);
@@ -80,16 +71,18 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   }
 
   const std::string serves = "the cluster still accepts writes";
-  if (!dropped.empty() || !reports(target_, "commit_index")) return outcome(StepEnd::missed, serves);
+  if (!dropped.empty()) return outcome(StepEnd::missed, serves);
   const nemesis::Nodes healthy = healthy_voters();
-  const Observation replicated = await_replication(healthy, timeout);
-  if (replicated.holds == false) {
-    return outcome(
-        StepEnd::unavailable,
-        fmt::format("a running and connected voter did not catch up within another {}: {}", bound, replicated.seen));
+  bool all_caught_up = true;
+  for (const MemberProgress& member : await_indexes(healthy, timeout)) {
+    all_caught_up &= member.state == MemberProgress::State::converged;
+    if (member.state != MemberProgress::State::behind) continue;
+    return outcome(StepEnd::unavailable,
+                   fmt::format("{}, a running and connected voter, did not catch up within another {}: {}", member.node,
+                               bound, member.detail));
   }
   // The configuration is part of the log, so voters that have committed the same entries must agree on it.
-  if (replicated.holds == true && script::awaited<script::SameMembers>(step)) {
+  if (all_caught_up && script::awaited<script::SameMembers>(step)) {
     const script::SameMembers among{{healthy.begin(), healthy.end()}};
     const Observation agreed = poll(service_bound_, [&] { return observe(among); });
     if (agreed.holds == false) {
@@ -126,18 +119,23 @@ nemesis::Nodes Executor::healthy_voters() const {
   return healthy;
 }
 
-// Sends one write to every node, since any of them may lead. Holds if one of the writes succeeds.
-Observation Executor::try_write() const {
+// Holds if a write succeeds at any node. The leader is tried alone first, since every entry brings the next snapshot
+// closer, which may free a stuck follower.
+Observation Executor::try_write(std::int64_t value) const {
   // The key is never read, so the writes can stay out of the history.
   script::Call call{.at = {},
                     .f = "write",
                     .key = std::string(probe_key),
-                    .value = 1,
+                    .value = value,
                     .timeout = service_bound_ / 2,
                     .recorded = false};
   const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
   if (!is_supported()) call.f = "read", call.value = {};
   if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
+  script::Call first = call;
+  first.at = environment_.cluster.leader().value_or(environment_.cluster.nodes().front());
+  first.timeout = call.timeout / 5;
+  if (send(first).get().type == checker::EventType::ok) return {.holds = true};
   std::map<nemesis::Node, std::future<checker::Event>> responses;
   for (const nemesis::Node& node : environment_.cluster.nodes()) {
     call.at = node;
@@ -150,26 +148,6 @@ Observation Executor::try_write() const {
     observed.seen += fmt::format("{}{}: {}", observed.seen.empty() ? "" : ", ", node, completion.error);
   }
   return observed;
-}
-
-// Waits until each of the nodes has committed what the most advanced one has committed now. Undecided if only nodes
-// that report no commit index are left.
-Observation Executor::await_replication(const nemesis::Nodes& nodes, Duration timeout) const {
-  std::optional<std::int64_t> goal;
-  return poll(timeout, [&]() -> Observation {
-    if (goal) try_write();  // some leaders send their commit index only together with entries
-    std::map<nemesis::Node, std::int64_t> committed;
-    std::int64_t largest = 0;
-    for (const auto& [node, view] : environment_.status.query(nodes, /*status=*/true, /*metrics=*/false)) {
-      if (const auto index = reported_index(view, "commit_index"))
-        largest = std::max(largest, committed[node] = *index);
-    }
-    if (!goal) goal = largest;
-    const auto behind = std::ranges::find_if(committed, [&](const auto& one) { return one.second < *goal; });
-    if (behind == committed.end()) return committed.size() == nodes.size() ? Observation{.holds = true} : Observation{};
-    return {.holds = false,
-            .seen = fmt::format("{} has committed {} of {} entries", behind->first, behind->second, *goal)};
-  });
 }
 
 }  // namespace ordeal::harness

@@ -186,12 +186,14 @@ void ClusterSession::restart_ended_nodes() {
   recorder_.record(stage_event(stage::healed));
 }
 
-void ClusterSession::await_recovery(const workloads::Operation& probe, checker::Process first_process) {
+bool ClusterSession::await_recovery(const workloads::Operation& probe, checker::Process first_process) {
   next_process_ = first_process;
   const RecoveryReport report =
       await_recovery_of(cluster_, ask_options(), probe, options_.plan.recovery_within, recorder_);
   next_process_ = report.next_process;
   for (const NodeRecovery& node : report.nodes) tell(node);
+  return std::ranges::all_of(report.nodes,
+                             [](const NodeRecovery& node) { return node.after || !node.excused.empty(); });
 }
 
 void ClusterSession::await_majority(const workloads::Operation& probe, checker::Process first_process) {
@@ -209,17 +211,14 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
 void ClusterSession::tell(const NodeRecovery& node) {
   recorder_.record(recovery_event(node));
   say(recovery_text(node));
-  if (node.after) recovered_.push_back({.node = node.node, .address = cluster_.endpoint(node.node)});
+  if (node.after || (!node.excused.empty() && !cluster_.processes(node.node).empty()))
+    recovered_.push_back({.node = node.node, .address = cluster_.endpoint(node.node)});
 }
 
-void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& reads,
-                                     const std::function<void(std::size_t done)>& progress) {
-  if (!recovered_.empty()) {
-    AskOptions ask = ask_options();
-    ask.endpoints = recovered_;
-    const std::size_t undone = final_reads(ask, reads, recorder_, progress).undone.size();
-    if (undone > 0) say(fmt::format("{} of {} final reads failed", undone, reads.size()));
-  }
+void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options) {
+  AskOptions ask = ask_options();
+  ask.endpoints = recovered_;
+  recorder_.record(to_event(read_back(ask, reads, options, recorder_)));
   observer().stop_recording();
   machine_.stop();
   rethrow_failures();

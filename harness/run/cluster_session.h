@@ -27,7 +27,7 @@
 #include "harness/hosts/hosts.h"
 #include "harness/run/before_start.h"
 #include "harness/run/directory/run_folder.h"
-#include "harness/run/load/recovery.h"
+#include "harness/run/load/read_back.h"
 #include "harness/run/machine/machine_watch.h"
 #include "harness/run/record/recorder.h"
 #include "harness/sandbox/sandbox.h"
@@ -73,12 +73,12 @@ class ClusterSession {
   // Call it when all faults are healed. Also starts nodes again that ended by themselves.
   void restart_ended_nodes();
   // Reads `probe` at every node until it answers. Process numbers from `first_process` on must be unused.
-  void await_recovery(const workloads::Operation& probe, checker::Process first_process);
+  // False: a node did not recover.
+  bool await_recovery(const workloads::Operation& probe, checker::Process first_process);
   // To be called instead after a violation. Recovery is not judged then; only the last reads need nodes that answer.
   void await_majority(const workloads::Operation& probe, checker::Process first_process);
   // Asks the nodes that serve again.
-  void read_at_the_end(const std::vector<workloads::Operation>& reads,
-                       const std::function<void(std::size_t done)>& progress = {});
+  void read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options);
   void stop();
   // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
   void save_observations(const RunFolder& folder, const Results& results, const HistoryDigest& history);
@@ -125,7 +125,7 @@ class ClusterSession {
   std::unique_ptr<PacketRecorder> packets_;  // nullptr: likewise, or not requested
   bool interruption_recorded_ = false;
   checker::Process next_process_ = 0;
-  std::vector<Endpoint> recovered_;  // the nodes that served again after healing
+  std::vector<Endpoint> recovered_;  // the nodes that served or redirected after healing
 };
 
 }  // namespace ordeal::harness

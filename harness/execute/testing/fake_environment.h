@@ -151,6 +151,7 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
 
   std::future<checker::Event> send(const script::Call& call) override {
     if (call.recorded) actions.push_back(call.f + " at " + call.at);
+    if (call.f == "write") on_write();
     std::promise<checker::Event> response;
     response.set_value(
         {.type = serves && !rejecting.contains(call.at) ? checker::EventType::ok : checker::EventType::fail,
@@ -182,7 +183,14 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
                         revisions[key]});
     return response.get_future();
   }
+  LocalReads read_locally(const nemesis::Nodes& asked) override {
+    LocalReads reads{{"x"}};
+    for (const Node& node : asked) reads.outcomes[node] = {{checker::EventType::ok, local_values[node], ""}};
+    return reads;
+  }
 
+  std::map<Node, checker::Value> local_values;
+  std::function<void()> on_write = [] {};
   LoadProgress progress;
   StepKeys step_keys;
   std::map<std::string, checker::Value> values;

@@ -99,6 +99,13 @@ void HistoryDigest::observe_failure(const Event& event) {
     failures_.insert(
         {CheckKind::liveness,
          {{healed_, "all faults are healed"}, {event.time, value.text_at("node") + " has not recovered"}}});
+  } else if (event.f == "read-back" && !value.text_at("failure").empty()) {
+    failures_.insert(
+        {CheckKind::read_back, {{healed_, "all faults are healed"}, {event.time, value.text_at("failure")}}});
+  } else if (event.f == "convergence" && value.text_at("state") == "behind") {
+    failures_.insert(
+        {CheckKind::convergence,
+         {{healed_, "all faults are healed"}, {event.time, value.text_at("node") + " has not converged"}}});
   } else if (event.f == "impossible-reply") {
     failures_.try_emplace(CheckKind::replies, 1,
                           FailureMoment{event.time, value.text_at("node") + " sends an impossible response"});
@@ -118,19 +125,10 @@ void HistoryDigest::observe_client(const Event& event) {
   }
   if (event.type != EventType::ok || !is_under_load(event.time)) return;
   under_load_.ok(event.time);
-  ++ok_under_load_;
 }
 
 bool HistoryDigest::is_under_load(nanoseconds time) const {
   return began_ && time > *began_ && (!ended_ || time < *ended_);
-}
-
-UnderLoad HistoryDigest::under_load() const {
-  UnderLoad done{.ok = ok_under_load_, .faults = {}};
-  for (const FaultSpan& span : faults()) {
-    if (is_under_load(span.injected)) done.faults.count(span.effect);
-  }
-  return done;
 }
 
 void HistoryDigest::count_into(Results& results) const {

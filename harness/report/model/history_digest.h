@@ -25,12 +25,6 @@
 
 namespace ordeal::harness {
 
-// What happened under load. Only this can prove anything about the target.
-struct UnderLoad {
-  std::uint64_t ok = 0;  // operations that returned ok
-  FaultCounts faults;    // those injected under load
-};
-
 class HistoryDigest {
  public:
   HistoryDigest() = default;
@@ -45,14 +39,12 @@ class HistoryDigest {
   // Everything of Results that the history alone says: operations, errors, latencies, faults, longest_stall.
   void count_into(Results& results) const;
 
-  UnderLoad under_load() const;
-
   bool empty() const { return events_ == 0; }
   std::chrono::nanoseconds end() const { return end_; }  // the latest time of all events
   const std::vector<FaultSpan>& faults() const { return faults_.spans(); }
   const std::vector<Leadership>& leaders() const { return leaders_.empty() ? inferred_leaders_ : leaders_; }
   const RoleHistory& roles() const { return roles_; }
-  // For the checks whose failures are events of the history: steps, liveness and replies.
+  // For the checks whose failures are events of the history, such as steps and liveness.
   std::vector<FailureMoment> moments_of(checker::CheckKind check) const;
   const std::vector<SnapshotSeen>& snapshots() const { return snapshots_.seen(); }
   const std::set<std::string>& nodes() const { return nodes_; }  // nodes that events name; only the first few hundred
@@ -81,7 +73,6 @@ class HistoryDigest {
 
   std::optional<std::chrono::nanoseconds> began_, ended_;  // of the load
   checker::Stall under_load_;
-  std::uint64_t ok_under_load_ = 0;
 };
 
 }  // namespace ordeal::harness

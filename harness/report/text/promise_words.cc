@@ -11,7 +11,7 @@ namespace ordeal::harness {
 
 std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Words, 18> table = {{
+  constexpr std::array<Words, 20> table = {{
       {"linearizable",
        "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
@@ -28,6 +28,8 @@ std::string promise_words(std::string_view check) {
        "Transactions satisfy the declared isolation level. Serializable transactions appear to run one at a time."},
       {"status", "Each term has at most one leader, and nodes that applied the same entries have the same state."},
       {"liveness", "Every node serves requests again after all faults are healed."},
+      {"read-back", "Every acknowledged write can be read after all faults are healed."},
+      {"convergence", "Every member catches up with the others after all faults are healed."},
       {"availability", "Writes succeed whenever a majority of nodes is running and connected."},
       {"log-alarms", "No node logs a crash or data corruption."},
       {"assertions", "The assertions in the code of the target hold."},

@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <cassert>
-#include <exception>
 
+#include "harness/run/load/client_tasks.h"
 #include "harness/run/load/recorded_client.h"
 
 namespace ordeal::harness {
@@ -19,9 +17,6 @@ namespace asio = boost::asio;
 using checker::Event;
 using checker::EventType;
 using Clock = std::chrono::steady_clock;
-
-constexpr int attempts_at_a_final_read = 4;
-constexpr std::size_t final_readers_per_node = 4;
 
 RecordedClient client_of(const AskOptions& options, const Endpoint& endpoint, asio::io_context& io,
                          Recorder& recorder) {
@@ -33,28 +28,6 @@ asio::awaitable<void> pause(asio::steady_timer& timer) {
   timer.expires_after(pause_when_not_served);
   co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
 }
-
-// Runs several tasks on one loop until all have ended. If one throws, the others still finish (each request has a
-// deadline), and then the first exception is rethrown.
-class Tasks {
- public:
-  asio::io_context& io() { return io_; }
-
-  void add(asio::awaitable<void> task) {
-    asio::co_spawn(io_, std::move(task), [this](std::exception_ptr reason) {
-      if (reason && !failure_) failure_ = std::move(reason);
-    });
-  }
-
-  void run() {
-    io_.run();
-    if (failure_) std::rethrow_exception(failure_);
-  }
-
- private:
-  asio::io_context io_{1};
-  std::exception_ptr failure_;
-};
 
 // A time limit for all nodes together.
 struct Bound {
@@ -100,49 +73,13 @@ asio::awaitable<void> read_until_served(RecordedClient& client, ClientProcess pr
   }
 }
 
-// The reads that are still to be done, shared by all readers of a loop.
-struct Worklist {
-  const std::vector<workloads::Operation>& reads;
-  const std::function<void(std::size_t done)>& progress;
-  std::size_t next = 0;
-};
-
-// A reader with a client for every node. It begins with a node of its own, and goes to the next one when a read fails.
-struct FinalReader {
-  ClientProcess process;
-  std::vector<RecordedClient> clients{};
-  std::size_t at = 0;
-  std::chrono::nanoseconds timeout{0};
-};
-
-asio::awaitable<bool> read_once(FinalReader& reader, const workloads::Operation& read) {
-  asio::steady_timer timer(co_await asio::this_coro::executor);
-  for (int attempt = 0; attempt < attempts_at_a_final_read; ++attempt) {
-    Event completion = co_await reader.clients[reader.at].invoke(reader.process, read, reader.timeout);
-    if (completion.type == EventType::ok) co_return true;
-    reader.at = (reader.at + 1) % reader.clients.size();
-    co_await pause(timer);
-  }
-  co_return false;
-}
-
-asio::awaitable<void> read_worklist(FinalReader& reader, Worklist& worklist,
-                                    std::vector<workloads::Operation>& undone) {
-  while (worklist.next < worklist.reads.size()) {
-    if (worklist.progress) worklist.progress(worklist.next);
-    const workloads::Operation& read = worklist.reads[worklist.next++];
-    bool was_read = co_await read_once(reader, read);
-    if (!was_read) undone.push_back(read);
-  }
-}
-
 }  // namespace
 
 RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
                               std::chrono::nanoseconds within, Recorder& recorder, std::optional<std::size_t> enough) {
   RecoveryReport report;
   ProcessNumbers processes(options.first_process);
-  Tasks tasks;
+  ClientTasks tasks;
   std::vector<RecordedClient> clients;
   for (const Endpoint& endpoint : options.endpoints) {
     clients.push_back(client_of(options, endpoint, tasks.io(), recorder));
@@ -155,30 +92,6 @@ RecoveryReport await_recovery(const AskOptions& options, const workloads::Operat
   tasks.run();
   report.next_process = processes.first_unused();
   return report;
-}
-
-FinalReads final_reads(const AskOptions& options, const std::vector<workloads::Operation>& reads, Recorder& recorder,
-                       const std::function<void(std::size_t done)>& progress) {
-  assert(!options.endpoints.empty());
-  FinalReads result;
-  ProcessNumbers processes(options.first_process);
-  Tasks tasks;
-  Worklist worklist{reads, progress};
-  std::vector<FinalReader> readers;
-  while (readers.size() < std::min(reads.size(), options.endpoints.size() * final_readers_per_node)) {
-    readers.push_back({.process = ClientProcess(processes)});
-  }
-  for (FinalReader& reader : readers) {
-    for (const Endpoint& endpoint : options.endpoints) {
-      reader.clients.push_back(client_of(options, endpoint, tasks.io(), recorder));
-    }
-    reader.at = static_cast<std::size_t>(&reader - readers.data()) % options.endpoints.size();
-    reader.timeout = options.timeout;
-    tasks.add(read_worklist(reader, worklist, result.undone));
-  }
-  tasks.run();
-  result.next_process = processes.first_unused();
-  return result;
 }
 
 }  // namespace ordeal::harness

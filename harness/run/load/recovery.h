@@ -1,8 +1,7 @@
-// Asks after healing whether every node serves again, and what the keys hold. Both functions block the calling thread
-// and run their clients on a loop of their own. They record every read in the history like any other operation, under
-// process numbers that were never used before. The reads are linearizable, whatever the clients asked for under load.
+// Finds out after healing whether every node serves again. Blocks the calling thread. Records every read in the
+// history, under process numbers that were never used before. The reads are linearizable, whatever the load used.
 //
-// They throw what the recorder throws, and std::invalid_argument if an address is invalid.
+// Throws what the recorder throws, and std::invalid_argument if an address is invalid.
 
 #pragma once
 
@@ -18,7 +17,7 @@
 namespace ordeal::harness {
 
 struct AskOptions {
-  std::vector<Endpoint> endpoints;  // at least one
+  std::vector<Endpoint> endpoints;
   ClientSpec client{};
   std::chrono::nanoseconds timeout = std::chrono::seconds(2);  // for each request
   checker::Process first_process = 0;                          // this number and all larger ones must be unused
@@ -50,16 +49,5 @@ struct RecoveryReport {
 RecoveryReport await_recovery(const AskOptions& options, const workloads::Operation& read,
                               std::chrono::nanoseconds within, Recorder& recorder,
                               std::optional<std::size_t> enough = std::nullopt);
-
-struct FinalReads {
-  std::vector<workloads::Operation> undone;  // no node answered these
-  checker::Process next_process = 0;
-};
-
-// Does each read once, spread over the nodes and several at a time. If a read fails it is tried again at the next node,
-// a few times. So a read that changes something, such as the drain of a queue, may have taken effect before. `progress`
-// is told now and then how many are done; it may be empty.
-FinalReads final_reads(const AskOptions& options, const std::vector<workloads::Operation>& reads, Recorder& recorder,
-                       const std::function<void(std::size_t done)>& progress = {});
 
 }  // namespace ordeal::harness

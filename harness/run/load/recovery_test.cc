@@ -15,6 +15,7 @@
 
 #include "harness/cluster/testing/scripted_server.h"
 #include "harness/config/templates_section.h"
+#include "harness/run/load/read_back.h"
 #include "harness/run/testing/recorded_history.h"
 #include "harness/run/testing/register_stub.h"
 
@@ -178,9 +179,7 @@ TEST_F(RecoveryTest, AFinalReadIsMadeOfEachKeyOnceSpreadOverTheNodes) {
   for (int i = 0; i < 20; ++i) keys.push_back(std::to_string(i));
   std::vector<workloads::Operation> wanted;
   for (const std::string& key : keys) wanted.push_back(read_of(key));
-  FinalReads reads = final_reads(options, wanted, recorder_);
-  EXPECT_TRUE(reads.undone.empty());
-  EXPECT_EQ(reads.next_process, 25);
+  EXPECT_EQ(read_back(options, wanted, {}, recorder_).read, 20U);
   std::multiset<std::string> read;
   for (const Event& event : recorded(recorder_)) {
     if (event.type == EventType::ok) read.insert(*event.key);
@@ -194,7 +193,7 @@ TEST_F(RecoveryTest, AFinalReadThatFailsIsTriedAgainAtTheNextNode) {
   RefusingPort dead;
   RegisterStub healthy;
   AskOptions options = options_of({{"n1", dead.address()}, {"n2", healthy.address()}});
-  EXPECT_TRUE(final_reads(options, {read_of("a"), read_of("b"), read_of("c")}, recorder_).undone.empty());
+  EXPECT_EQ(read_back(options, {read_of("a"), read_of("b"), read_of("c")}, {}, recorder_).read, 3U);
   EXPECT_EQ(healthy.requests(), 3U);
 }
 
@@ -207,9 +206,7 @@ TEST_F(RecoveryTest, WhoNeverHeardWhatBecameOfAChangeGoesOnAsAnotherProcess) {
   AskOptions options = options_of({{"n1", server.address()}});
   options.client.kind = ClientKind::templated;
   options.client.templates = client_templates_of({http, ""});
-  const FinalReads reads = final_reads(options, {{"write", "a", 1}}, recorder_);
-  EXPECT_TRUE(reads.undone.empty());
-  EXPECT_EQ(reads.next_process, 19);
+  EXPECT_EQ(read_back(options, {{"write", "a", 1}}, {}, recorder_).read, 1U);
   std::vector<std::pair<Process, EventType>> seen;
   for (const Event& event : recorded(recorder_)) seen.emplace_back(event.process, event.type);
   const std::vector<std::pair<Process, EventType>> expected{
@@ -220,8 +217,33 @@ TEST_F(RecoveryTest, WhoNeverHeardWhatBecameOfAChangeGoesOnAsAnotherProcess) {
 TEST_F(RecoveryTest, AKeyThatNoNodeReadsIsReported) {
   RefusingPort dead;
   AskOptions options = options_of({{"n1", dead.address()}});
-  EXPECT_EQ(final_reads(options, {read_of("a")}, recorder_).undone.size(), 1U);
-  EXPECT_TRUE(final_reads(options, {}, recorder_).undone.empty());
+  const ReadBack reads = read_back(options, {read_of("a")}, {.within = 100ms}, recorder_);
+  EXPECT_EQ(reads.failed, 1U);
+  EXPECT_TRUE(reads.failure.starts_with("reading key a fails with refused")) << reads.failure;
+  EXPECT_EQ(read_back(options, {}, {}, recorder_).failed, 0U);
+  const AcknowledgedWrites none({"linearizable"}, {});
+  EXPECT_EQ(read_back(options, {read_of("a")}, {.within = patient, .writes = &none}, recorder_).failed, 0U);
+}
+
+TEST_F(RecoveryTest, AFinalReadIsRepeatedUntilItsShardHasRecovered) {
+  RegisterStub late;
+  late.set_serving(false);
+  const std::jthread repairer([&] {
+    while (late.requests() < 8) std::this_thread::sleep_for(1ms);
+    late.set_serving(true);
+  });
+  EXPECT_EQ(read_back(options_of({{"n1", late.address()}}), {read_of("a")}, {.within = patient}, recorder_).read, 1U);
+}
+
+TEST_F(RecoveryTest, AKeyThatOnlyOneNodeCannotReadIsReported) {
+  RegisterStub first, second;
+  for (const bool serves : {true, false}) {
+    second.set_serving(serves);
+    const ReadBack reads = read_back(options_of({{"n1", first.address()}, {"n2", second.address()}}), {read_of("a")},
+                                     {.within = 100ms, .at_every_node = true}, recorder_);
+    EXPECT_EQ(reads.failure.empty(), serves);
+    EXPECT_EQ(reads.read_at_every_node, serves ? 1U : 0U);
+  }
 }
 
 TEST_F(RecoveryTest, WhatTheRecorderThrowsIsThrownOnAndAWrongAddressIsRefused) {
@@ -229,7 +251,7 @@ TEST_F(RecoveryTest, WhatTheRecorderThrowsIsThrownOnAndAWrongAddressIsRefused) {
   Recorder full("/dev/full");
   AskOptions options = options_of({{"n1", stub.address()}, {"n2", stub.address()}});
   EXPECT_THROW(await_recovery(options, read_of("x"), patient, full), std::system_error);
-  EXPECT_THROW(final_reads(options, {read_of("x")}, full), std::system_error);
+  EXPECT_THROW(read_back(options, {read_of("x")}, {}, full), std::system_error);
   EXPECT_THROW(await_recovery(options_of({{"n1", "n1:80"}}), read_of("x"), patient, full), std::invalid_argument);
 }
 

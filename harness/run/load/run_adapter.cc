@@ -88,7 +88,9 @@ Target with_running_adapter(Target target, const RunFolder& folder) {
   ClientSpec& client = target.client;
   if (client.kind != ClientKind::adapter) return target;
   client.running = std::make_shared<Adapter>(adapter_spec_of(target, folder));
-  client.running->start();
+  const AdapterAbilities abilities = client.running->start();
+  client.operations = abilities.operations;
+  client.reads = abilities.reads;
   return target;
 }
 

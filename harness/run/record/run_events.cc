@@ -10,6 +10,10 @@
 #include "harness/report/model/results_fields.h"
 
 namespace ordeal::harness {
+
+BOOST_DESCRIBE_STRUCT(RunIntent, (), (fault_kinds, has_load, is_directed))
+BOOST_DESCRIBE_STRUCT(ReadBack, (), (keys, read, read_at_every_node, failed, failure, is_loss, streams_behind))
+
 namespace {
 
 using checker::Event;
@@ -76,6 +80,8 @@ T fields_in(const Value& map, std::chrono::nanoseconds time) {
 
 constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};     // indexed by StepResult
 constexpr std::array<std::string_view, 3> words_of_uses{"written", "left-over", "read-back"};  // by OutsideFile::Use
+
+constexpr std::array<std::string_view, 4> member_states{"converged", "behind", "unresponsive", "unobservable"};
 
 // An unknown word must not look like a success.
 checker::Verdict verdict_named(const std::string& name) {
@@ -166,6 +172,38 @@ Event machine_event(const Strain& strain) {
                                    {"late_ns", std::int64_t{strain.late.count()}},
                                    {"queued_ns", std::int64_t{strain.queued.count()}},
                                    {"sync_ns", std::int64_t{strain.sync.count()}}});
+}
+
+Event to_event(const RunIntent& intent) {
+  return harness_event("intent", map_of(intent));
+}
+
+Event to_event(const ReadBack& reads) {
+  return harness_event("read-back", map_of(reads));
+}
+
+Event to_event(const MemberProgress& member) {
+  const std::string state(member_states.at(static_cast<std::size_t>(member.state)));
+  return harness_event("convergence", {{"node", member.node}, {"state", state}, {"detail", member.detail}},
+                       member.node);
+}
+
+std::optional<RunIntent> intent_of(const Event& event) {
+  return is(event, "intent") ? std::optional(fields_in<RunIntent>(event.value, event.time)) : std::nullopt;
+}
+
+std::optional<ReadBack> read_back_of(const Event& event) {
+  return is(event, "read-back") ? std::optional(fields_in<ReadBack>(event.value, event.time)) : std::nullopt;
+}
+
+std::optional<MemberProgress> member_progress_of(const Event& event) {
+  if (!is(event, "convergence")) return std::nullopt;
+  MemberProgress member{event.value.text_at("node"), MemberProgress::State::unresponsive,
+                        event.value.text_at("detail")};
+  for (std::size_t i = 0; i < member_states.size(); ++i) {
+    if (event.value.text_at("state") == member_states[i]) member.state = static_cast<MemberProgress::State>(i);
+  }
+  return member;
 }
 
 std::optional<std::string> stage_of(const Event& event) {

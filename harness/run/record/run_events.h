@@ -27,6 +27,7 @@
 #include "harness/report/model/results.h"
 #include "harness/run/load/recovery.h"
 #include "harness/run/machine/machine_strain.h"
+#include "harness/run/record/obligation_events.h"
 #include "nemesis/inject/disk/outside_file.h"
 #include "nemesis/inject/injector.h"
 
@@ -42,6 +43,7 @@ inline constexpr std::string_view interrupted = "interrupted";  // a signal cut 
 inline constexpr std::string_view violation = "violation";      // the online check saw one
 inline constexpr std::string_view frozen = "frozen";            // all nodes were stopped, to copy what they hold
 inline constexpr std::string_view thawed = "thawed";            // the nodes were resumed
+inline constexpr std::string_view failed = "failed";            // the run has failed, and waits for no more evidence
 inline constexpr std::string_view ended = "ended";              // recovery and final reads are done
 }  // namespace stage
 

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cassert>
 #include <stdexcept>
 #include <utility>
 
@@ -16,7 +17,6 @@
 #include "harness/cluster/crash_lines.h"
 #include "harness/cluster/start_log.h"
 #include "harness/config/nemesis_section.h"
-#include "harness/config/reserved_keys.h"
 #include "harness/report/diagnosis/fingerprint.h"
 #include "harness/report/html/report_html.h"
 #include "harness/report/junit.h"
@@ -24,11 +24,13 @@
 #include "harness/report/model/results_json.h"
 #include "harness/run/directory/exchanges_file.h"
 #include "harness/run/verdict/check_of_load.h"
+#include "harness/run/verdict/exercise_check.h"
 #include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "harness/run/verdict/growth_check.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/log_finding.h"
+#include "harness/run/verdict/obligations.h"
 #include "harness/run/verdict/outside_files.h"
 #include "harness/run/verdict/run_checks.h"
 #include "harness/run/verdict/run_coverage.h"
@@ -104,14 +106,7 @@ class FinalCheck {
     results.exits = with_crash_lines(stages_.exits, input_.folder.path());
     if (plan_.seed) results.seed = *plan_.seed;
     out_.history.count_into(results);
-    if (stages_.setup_crashed) {
-      add(Finding{.check = check_name(CheckKind::setup),
-                  .verdict = Verdict::not_exercised,
-                  .summary = "a node crashed while the cluster was being set up, so no load ran"});
-      check_nodes();
-    } else {
-      check_load();
-    }
+    for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
     results.coverage = coverage_of_run(coverage_.judged(), is_scenario() ? nullptr : &plan_, input_.target,
                                        results.load_ended - results.load_began);
     check_assertions();
@@ -142,8 +137,7 @@ class FinalCheck {
     steady_leader_.observe(event);
     coverage_.observe(event);
     for (checker::Check& check : checks_) check.observe(event);
-    const bool is_change = event.type == checker::EventType::ok && event.f != "read";
-    if (is_change && event.key && !check_of_step_key(*event.key).empty()) steps_wrote_ = true;
+    exercise_.observe(event);
     if (event.process != checker::nemesis_process) return;
     growth_.observe(event);
     outside_files_.observe(event);
@@ -174,13 +168,12 @@ class FinalCheck {
   void conclude(const checker::Check& check) {
     if (!check.applies()) return;
     const CheckKind kind = checker::check_kind(check.spec().name);
-    if (kind == CheckKind::status && input_.target.status_path.empty()) return add(status_untold(input_.target));
     checker::LinearizableOptions options = options_from_now(plan_.check_time_limit);
     options.progress = input_.progress;
     checker::CheckResult result = check.conclude(history_.events, options);
     Finding& finding = result.finding;
     // A light load may do too little for its check during a short script, which proves something all the same.
-    if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && steps_wrote_) {
+    if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && exercise_.steps_wrote()) {
       finding.verdict = Verdict::valid;
       finding.skipped = true;
     }
@@ -193,36 +186,59 @@ class FinalCheck {
         findings_of_other_keys(check.spec(), result, history_.events, options_from_now(std::chrono::seconds(5)));
   }
 
-  void check_nodes() {
-    const auto logs = [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; };
-    if (is_enabled(CheckKind::log_alarms)) add_result(checker::guarded_result(check_name(CheckKind::log_alarms), logs));
-    add(judge_exits(out_.results.exits));
-  }
-
   void check_assertions() {
     const SdkAssertions assertions = read_sdk_assertions(input_.folder.path());
     if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
     add_sdk_coverage(assertions, out_.results.coverage);
   }
 
-  void check_load() {
-    add(judge_completeness(plan_, stages_));
-    if (is_scenario()) add(judge_steps(plan_, stages_));
-    for (const PlayedStep& step : stages_.steps) {  // the last counts: a step that blames the target ends the scenario
-      if (step.result == StepResult::failed) anomalies_[check_name(CheckKind::steps)] = step.text;
+  void evaluate(const Obligation& obligation) {
+    const std::string& name = obligation.name;
+    if (!obligation.waiver.empty()) return add(checker::skipped_finding(name, obligation.waiver));
+    switch (obligation.kind) {
+      case CheckKind::setup:
+        return add(
+            Finding{name, Verdict::not_exercised, "a node crashed while the cluster was being set up, so no load ran"});
+      case CheckKind::complete:
+        return add(judge_completeness(plan_, stages_));
+      case CheckKind::steps:
+        for (const PlayedStep& step : stages_.steps) {  // the last counts, since it ended the scenario
+          if (step.result == StepResult::failed) anomalies_[name] = step.text;
+        }
+        return add(judge_steps(plan_, stages_));
+      case CheckKind::operations:
+      case CheckKind::status:
+        for (const checker::Check& check : checks_) {
+          const bool is_status = checker::check_kind(check.spec().name) == CheckKind::status;
+          if (is_status == (obligation.kind == CheckKind::status)) conclude(check);
+        }
+        return;
+      case CheckKind::liveness:
+        return add(judge_liveness(plan_, stages_));
+      case CheckKind::availability:
+        return conclude(availability_);
+      case CheckKind::log_alarms:
+        return add_result(checker::guarded_result(
+            name, [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; }));
+      case CheckKind::exits:
+        return add(judge_exits(out_.results.exits));
+      case CheckKind::growth:
+        if (growth_.samples() == 0) return;
+        anomalies_[name] = growth_.anomaly();
+        return add(growth_.finding({}));
+      case CheckKind::steady_leader:
+        return add(judge_steady_leader(is_enabled(CheckKind::steady_leader), steady_leader_.judged()));
+      case CheckKind::exercised:
+        return add(exercise_.finding(out_.history.faults()));
+      case CheckKind::read_back:
+        return add(check_read_back(plan_, input_.target, stages_));
+      case CheckKind::convergence:
+        return add(check_convergence(plan_, stages_));
+      case CheckKind::replies:
+      case CheckKind::assertions:
+      case CheckKind::online:
+        assert(false);  // these can only object, so no run owes evidence for them
     }
-    for (const checker::Check& check : checks_) conclude(check);
-    if (is_enabled(CheckKind::liveness)) add(judge_liveness(plan_, stages_));
-    if (is_enabled(CheckKind::availability)) conclude(availability_);
-    check_nodes();
-    if (growth_.samples() > 0) {
-      add(growth_.finding({}));
-      anomalies_[check_name(CheckKind::growth)] = growth_.anomaly();
-    }
-    const bool demands_steady_leader = is_enabled(CheckKind::steady_leader);
-    if (demands_steady_leader || !is_scenario())
-      add(judge_steady_leader(demands_steady_leader, steady_leader_.judged()));
-    if (!is_scenario()) add(judge_exercise(plan_, out_.history.under_load(), stages_));
   }
 
   void compare_with_online_check() {
@@ -237,6 +253,7 @@ class FinalCheck {
   const Plan& plan_;
   RunHistory history_;
   RunStages stages_;
+  ExerciseCheck exercise_{plan_, stages_};
   std::vector<checker::Check> checks_;
   checker::Check availability_;
   OfLoad<checker::SteadyLeaderCheck> steady_leader_;
@@ -244,7 +261,6 @@ class FinalCheck {
   GrowthCheck growth_{input_.target.growth};
   OutsideFiles outside_files_;
   Anomalies anomalies_;
-  bool steps_wrote_ = false;
   bool has_other_keys_ = false;  // they are reported for the first failing check only
   Judgement out_;
 };

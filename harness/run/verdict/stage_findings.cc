@@ -19,9 +19,6 @@ using checker::Verdict;
 
 namespace {
 
-// With fewer successful operations than this, a run proves nothing about a cluster.
-constexpr std::uint64_t least_ok_operations = 100;
-
 constexpr std::string_view nothing_proven = "inconclusive because ";
 
 // Why a violation proves nothing against the target; empty: it does prove something.
@@ -56,6 +53,7 @@ void RunStages::observe(const Event& event) {
   if (const auto name = stage_of(event)) {
     if (*name == stage::load_began) load_began = event.time;
     if (*name == stage::load_ended) load_ended = event.time;
+    if (*name == stage::failed) failed_early = true;
     if (*name == stage::ended) ended = true;
     if (*name == stage::setup_crashed) setup_crashed = true;
     if (*name == stage::interrupted && !interrupted) interrupted = event.time;
@@ -68,6 +66,9 @@ void RunStages::observe(const Event& event) {
     if (strain->wait >= overload.worst.wait) overload.worst = *strain;
   }
   if (auto recovery = recovery_of(event)) recoveries.push_back(std::move(*recovery));
+  if (auto declared = intent_of(event)) intent = std::move(declared);
+  if (auto reads = read_back_of(event)) read_back = std::move(reads);
+  if (auto member = member_progress_of(event)) members.push_back(std::move(*member));
   if (auto exit = exit_of(event)) {
     exits.push_back(std::move(*exit));
     excuse_signalled_nodes();
@@ -137,9 +138,6 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
     finding.verdict = Verdict::unavailable;
     finding.summary = missing.front();
     finding.details.assign(missing.begin() + 1, missing.end());
-    const Overload& overload = stages.overload_after_load;
-    if (overload.seconds > 0 && overload.explains_failure_in(plan.recovery_within))
-      blame_machine(overload.worst, plan, finding);
   } else if (!stages.ended) {
     finding.verdict = Verdict::unknown;
     finding.summary = "the run ended before recovery could be checked";
@@ -149,16 +147,19 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
     return checker::skipped_finding(finding.check, "a step failed");
   } else {
     const std::size_t served = stages.recoveries.size() - excused.size();
-    finding.summary = fmt::format("{}{} served a linearizable read within {} of healing", served > 1 ? "all " : "",
-                                  counted(served, "node"), duration_text(slowest));
+    finding.summary = fmt::format("a linearizable read succeeded through {}{} within {} of healing",
+                                  served > 1 ? "each of " : "", counted(served, "node"), duration_text(slowest));
   }
   finding.details.insert(finding.details.end(), excused.begin(), excused.end());
-  return finding;
+  return excuse_slow_recovery(plan, stages, finding);
 }
 
-Finding status_untold(const Target& target) {
-  return checker::skipped_finding(check_name(CheckKind::status),
-                                  fmt::format("target {} does not define `status`", target.name));
+Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, Finding finding) {
+  const Overload& overload = stages.overload_after_load;
+  if (finding.verdict == Verdict::unavailable && overload.seconds > 0 &&
+      overload.explains_failure_in(plan.recovery_within))
+    blame_machine(overload.worst, plan, finding);
+  return finding;
 }
 
 std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
@@ -247,27 +248,6 @@ Finding judge_exits(const std::vector<NodeExit>& exits) {
     for (const std::string& line : exit.last_lines) finding.details.push_back("  | " + line);
   }
   if (finding.verdict == Verdict::valid) finding.summary = "no node exited unexpectedly";
-  return finding;
-}
-
-Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages) {
-  Finding finding{.check = check_name(CheckKind::exercised), .verdict = Verdict::valid};
-  finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", done.ok,
-                                done.faults.with_effect, done.faults.injected);
-  const bool ended_by_violation = stages.seen_online && stages.seen_online->ended_load;
-  if (done.ok < least_ok_operations) {
-    finding.verdict = Verdict::not_exercised;
-    finding.details.push_back(fmt::format("fewer than {} operations succeeded: {}", least_ok_operations,
-                                          ended_by_violation ? "the violation ended the run early"
-                                                             : "increase `duration`, or look at the client errors"));
-  }
-  if (!plan.nemesis.faults.empty() && done.faults.with_effect == 0 && !ended_by_violation) {
-    finding.verdict = Verdict::not_exercised;
-    finding.details.emplace_back("no fault took effect: increase `duration`, or run `ordeal doctor`");
-  }
-  if (const Overload& overload = stages.overload_under_load; overload.seconds > 0) {
-    finding.summary += fmt::format("; for {} s {}", overload.seconds, words_of(overload.worst, plan.nodes));
-  }
   return finding;
 }
 

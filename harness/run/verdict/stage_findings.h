@@ -11,7 +11,6 @@
 #include "checker/verdict.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
-#include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
 #include "harness/run/load/recovery.h"
 #include "harness/run/record/run_events.h"
@@ -40,6 +39,10 @@ class RunStages {
   Overload overload_under_load, overload_after_load;
   bool outage_was_overloaded = false;  // during the step that found the cluster unavailable
   std::vector<NodeRecovery> recoveries;
+  std::optional<RunIntent> intent;
+  bool failed_early = false;  // see stage::failed
+  std::optional<ReadBack> read_back;
+  std::vector<MemberProgress> members;
   std::vector<NodeExit> exits;
   std::optional<SeenViolation> seen_online;  // the first violation that the online check saw
   std::vector<FrozenNode> frozen;
@@ -58,8 +61,8 @@ class RunStages {
 // unknown, with when and why the run was cut short; nullopt: it came to its end.
 std::optional<checker::Finding> judge_completeness(const Plan& plan, const RunStages& stages);
 checker::Finding judge_liveness(const Plan& plan, const RunStages& stages);
-// For a target that does not say where its nodes report their status, so there is nothing to judge.
-checker::Finding status_untold(const Target& target);
+// Makes an unavailable finding inconclusive if the machine was overloaded after healing.
+checker::Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, checker::Finding finding);
 // nullopt: the online check saw nothing, or `judged` confirms it.
 std::optional<checker::Finding> judge_agreement(const std::optional<SeenViolation>& seen,
                                                 const std::vector<checker::Finding>& judged);
@@ -70,7 +73,5 @@ checker::Finding judge_steps(const Plan& plan, const RunStages& stages);
 // kept in its details.
 void permit_data_loss(const RunStages& stages, std::vector<checker::Finding>& findings);
 checker::Finding judge_exits(const std::vector<NodeExit>& exits);
-// If a violation ended the load early, no fault needs to have had an effect: the violation counts anyway.
-checker::Finding judge_exercise(const Plan& plan, const UnderLoad& done, const RunStages& stages);
 
 }  // namespace ordeal::harness

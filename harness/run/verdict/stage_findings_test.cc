@@ -171,40 +171,6 @@ TEST(Exits, ByTheSignalThatCutTheRunShortAreHeldAgainstNobody) {
   }
 }
 
-TEST(Status, OfATargetThatTellsNoneIsNotJudged) {
-  Target target;
-  target.name = "etcd";
-  EXPECT_EQ(status_untold(target).verdict, Verdict::valid);
-  EXPECT_EQ(status_untold(target).summary, "target etcd does not define `status`");
-}
-
-TEST(Exercise, ProvesNothingWithoutOperationsOrWithoutAFaultThatWasFelt) {
-  struct Case {
-    std::string about;
-    std::uint64_t ok;
-    std::uint64_t with_effect;
-    bool faults_planned;
-    bool ended_by_violation;
-    Verdict verdict;
-  };
-  const Case cases[] = {
-      {"enough of both", 5000, 1, true, false, Verdict::valid},
-      {"no fault was felt", 5000, 0, true, false, Verdict::not_exercised},
-      {"hardly an operation", 99, 1, true, false, Verdict::not_exercised},
-      {"a plan without faults asks for none", 5000, 0, false, false, Verdict::valid},
-      {"a violation came before the first fault", 5000, 0, true, true, Verdict::valid},
-  };
-  for (const Case& c : cases) {
-    SCOPED_TRACE(c.about);
-    Plan plan = plan_of_three();
-    if (!c.faults_planned) plan.nemesis.faults.clear();
-    RunStages stages;
-    if (c.ended_by_violation) stages.seen_online = SeenViolation();
-    const UnderLoad done{.ok = c.ok, .faults = {.injected = 2, .with_effect = c.with_effect}};
-    EXPECT_EQ(judge_exercise(plan, done, stages).verdict, c.verdict);
-  }
-}
-
 // The event of a fault that damaged files at one of `nodes` at least.
 checker::Event damaged(nemesis::Nodes nodes, bool majority) {
   const nemesis::ScheduledFault fault{.id = 1, .at = 1s, .lasting = 1s, .fault = nemesis::CorruptFile{}};
@@ -219,7 +185,7 @@ TEST(Damage, ANodeThatRefusesToRunOnItNeedNotServe) {
   const RunStages stages = stages_of({damaged({"n2"}, false), recovered("n1", 1s), refuses, stage_event(stage::ended)});
   const checker::Finding finding = judge_liveness(plan_of_three(), stages);
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_EQ(finding.summary, "1 node served a linearizable read within 1 s of healing");
+  EXPECT_EQ(finding.summary, "a linearizable read succeeded through 1 node within 1 s of healing");
   EXPECT_EQ(finding.details, std::vector<std::string>{"n2 is exempt: it refuses"});
   EXPECT_EQ(stages.damaged, nemesis::Nodes{"n2"});
 }

@@ -1,0 +1,136 @@
+#include "harness/run/load/acknowledged_writes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/config/reserved_keys.h"
+#include "workloads/workload.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::Event;
+using checker::EventType;
+using checker::List;
+using checker::Map;
+using checker::Value;
+
+template <typename Collection>
+Collection entries_or_none(const Value& value) {
+  const auto* entries = value.get_if<Collection>();
+  return entries != nullptr ? *entries : Collection();
+}
+
+// The keys and values of a transaction's accesses of one kind.
+Map accesses_of_kind(const Value& transaction, const std::string& kind) {
+  Map found;
+  for (const Value& item : entries_or_none<List>(transaction)) {
+    const auto access = entries_or_none<List>(item);
+    const auto* key = access.size() == 3 && access[0] == Value(kind) ? access[1].get_if<std::string>() : nullptr;
+    if (key != nullptr) found.emplace_back(*key, access[2]);
+  }
+  return found;
+}
+
+}  // namespace
+
+// Empty: the event's check allows no stale reads.
+std::string_view AcknowledgedWrites::lenient_check_of(const Event& event) const {
+  std::string_view check = event.key ? check_of_step_key(*event.key) : "";
+  const bool is_of_step = !check.empty();
+  if (!is_of_step) check = checks_.size() == 1 ? std::string_view(checks_.front()) : workloads::check_of_event(event);
+  if (check == "linearizable")
+    return (is_of_step ? promised_.step_registers : promised_.registers).empty() ? "" : check;
+  if (check == "txn") return promised_.transactions.empty() ? "" : check;
+  constexpr std::string_view lenient[] = {"bank", "causal-reverse", "long-fork", "monotonic", "watch"};
+  return std::ranges::count(lenient, check) > 0 ? check : "";
+}
+
+void AcknowledgedWrites::observe(const Event& event) {
+  if (event.process == checker::nemesis_process || event.f == "read" || event.f == "watch") return;
+  if (event.type == EventType::ok && event.key) keys_.insert(*event.key);
+  const std::string_view check = lenient_check_of(event);
+  if (check.empty()) return;
+  if (event.type == EventType::invoke) {
+    invocations_[event.process] = event;
+  } else if (const auto invocation = invocations_.extract(event.process); invocation && event.type != EventType::fail) {
+    apply(check, invocation.mapped(), event);
+  }
+}
+
+void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, const Event& completion) {
+  const bool is_certain = completion.type == EventType::ok;
+  const auto write = [&](const std::string& key, const Value& value) {
+    std::vector<Version>& versions = registers_.try_emplace(key, 1).first->second;  // initially nil
+    if (is_certain) {
+      keys_.insert(key);
+      std::erase_if(versions, [&](const Version& older) { return older.acknowledged <= invocation.index; });
+    }
+    versions.push_back({value, is_certain ? completion.index : UINT64_MAX});
+  };
+  const auto append = [&](const std::string& key, const Value& element) {
+    if (is_certain) lists_[key].push_back(element);
+  };
+  const Value& argument = invocation.value;
+  const auto deposit = [&](const char* side, std::int64_t amount) {
+    constexpr Range initial{workloads::BankSpec::initial_balance, workloads::BankSpec::initial_balance};
+    const std::string key = fmt::format("account-{}", argument.field_or<std::int64_t>(side));
+    Range& balance = numbers_.try_emplace(key, initial).first->second;
+    if (is_certain || amount < 0) balance.min += amount;
+    if (is_certain || amount > 0) balance.max += amount;
+  };
+  const std::string& f = invocation.f;
+  if (check == "causal-reverse") {
+    append(invocation.key.value(), argument);
+  } else if (f == "write" || f == "cas") {
+    write(invocation.key.value(), f == "cas" ? entries_or_none<List>(argument).at(1) : argument);
+  } else if (f == "change") {
+    for (const auto& [key, value] : entries_or_none<Map>(argument)) write(key, value);
+  } else if (f == "txn") {
+    for (const auto& [key, value] : accesses_of_kind(argument, "w")) write(key, value);
+    for (const auto& [key, value] : accesses_of_kind(argument, "append")) append(key, value);
+  } else if (f == "transfer") {
+    deposit("from", -argument.field_or<std::int64_t>("amount"));
+    deposit("to", argument.field_or<std::int64_t>("amount"));
+  } else if (const auto* number = completion.value.get_if<std::int64_t>(); f == "inc" && number != nullptr) {
+    Range& sequence = numbers_[invocation.key.value()];
+    sequence = {std::max(sequence.min, *number), INT64_MAX};
+  }
+}
+
+std::string AcknowledgedWrites::missing_from(const Event& read) const {
+  if (read.key) return mismatch(*read.key, read.value);
+  Map values = accesses_of_kind(read.value, "r");
+  for (const auto& [account, balance] : entries_or_none<Map>(read.value))
+    values.emplace_back("account-" + account, balance);
+  for (const auto& [key, value] : values) {
+    if (std::string sentence = mismatch(key, value); !sentence.empty()) return sentence;
+  }
+  return "";
+}
+
+std::string AcknowledgedWrites::mismatch(const std::string& key, const Value& value) const {
+  const auto instead_of = [&](const std::string& expected) {
+    return fmt::format("key {} holds {:.100} instead of {}", key, to_string(value), expected);
+  };
+  if (const auto found = registers_.find(key); found != registers_.end()) {
+    if (std::ranges::count(found->second, value, &Version::value) == 0)
+      return instead_of(to_string(std::ranges::min_element(found->second, {}, &Version::acknowledged)->value));
+  }
+  if (const auto found = lists_.find(key); found != lists_.end()) {
+    const auto present = entries_or_none<List>(value);
+    for (const Value& element : found->second) {
+      if (std::ranges::count(present, element) == 0) return instead_of("a list with " + to_string(element));
+    }
+  }
+  if (const auto found = numbers_.find(key); found != numbers_.end()) {
+    const auto* number = value.get_if<std::int64_t>();
+    if (number == nullptr || *number < found->second.min)
+      return instead_of(fmt::format("at least {}", found->second.min));
+    if (*number > found->second.max) return instead_of(fmt::format("at most {}", found->second.max));
+  }
+  return "";
+}
+
+}  // namespace ordeal::harness
