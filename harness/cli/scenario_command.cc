@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "checker/pipeline/check_kind.h"
@@ -29,6 +30,7 @@
 #include "harness/generate/random_script.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/report/model/exit_code.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/load/run_adapter.h"
@@ -190,9 +192,10 @@ class ScenarioTable {
     ++(outcome.end == RunEnd::skipped ? skipped_ : counts_[outcome.status]);
     const std::chrono::duration<double> length = outcome.results ? outcome.results->ended : std::chrono::seconds(0);
     fmt::print(stderr, "{}", outcome.log);
-    fmt::print("{:<36} {:<13} {:6.1f} s  {}\n", title, label(outcome), length.count(), detail(outcome));
+    fmt::print("{:<36} {:<13} {:6.1f} s  {}\n", title, label(outcome), length.count(), outcome.reason);
     const bool is_expected = outcome.status == (flags_.matrix ? RunStatus::failed : RunStatus::passed);
     if (!is_expected && fs::exists(directory)) fmt::print("{:<36} {}\n", "", as_typed(directory));
+    if (outcome.results && !flags_.matrix) print_gaps(*outcome.results);
     std::fflush(stdout);
     // With `all`, a scenario that needs more than the target offers may be skipped. One that the user named may not.
     if (is_expected || (outcome.end == RunEnd::skipped && asks_for_all(flags_) && !flags_.matrix)) return;
@@ -222,17 +225,19 @@ class ScenarioTable {
     return flags_.matrix && outcome.status == RunStatus::failed ? "killed" : checker::to_string(outcome.verdict());
   }
 
-  static std::string detail(const RunOutcome& outcome) {
-    if (outcome.status != RunStatus::passed) return outcome.reason;
-    for (const checker::Finding& finding : outcome.results->findings) {
-      if (checker::check_kind(finding.check) != checker::CheckKind::steps || finding.details.empty()) continue;
-      return counted(finding.details.size(), "step") + " skipped, see the report";
+  // A check that the target never supports is mentioned for the first scenario only.
+  void print_gaps(const Results& results) {
+    for (const checker::Finding& finding : results.findings) {
+      const std::string skipped = fmt::format("{} was skipped: {}", finding.check, finding.summary);
+      if (finding.skipped && results.verdict == Verdict::valid && mentioned_.insert(skipped).second)
+        fmt::print("  note: {}\n", for_terminal(skipped));
+      for (const std::string& gap : finding.not_checked) fmt::print("  warning: {}\n", for_terminal(gap));
     }
-    return outcome.reason;
   }
 
   const ScenarioFlags& flags_;
   std::map<RunStatus, std::size_t> counts_;
+  std::set<std::string> mentioned_;
   std::size_t skipped_ = 0;
   ExitCode code_ = ExitCode::valid;
 };

@@ -136,8 +136,8 @@ TEST_F(ScenarioCommand, ChecksTheStatusAndConvergenceOfAnAddedMember) {
 spares: 1
 )")});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_THAT(ended.output, HasSubstr("from 4 nodes"));
-  EXPECT_THAT(ended.output, HasSubstr("4 members converged"));
+  EXPECT_THAT(text_of(folder_.path() / "store/latest/results.json"),
+              AllOf(HasSubstr("from 4 nodes"), HasSubstr("4 members converged")));
 }
 
 TEST_F(ScenarioCommand, IsInconclusiveIfItsLoadNeverSucceedsDuringTheSteps) {

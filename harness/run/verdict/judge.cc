@@ -97,7 +97,6 @@ class FinalCheck {
   Judgement run() && {
     history_.events.for_all([this](const Event& event) { observe(event); });
     out_.warnings = history_.events.warnings();
-    for (const std::string& warning : outside_files_.warnings()) out_.warnings.push_back(warning);
     Results& results = out_.results;
     results.plan = plan_.name;
     results.target = input_.target.name;
@@ -110,7 +109,6 @@ class FinalCheck {
     results.coverage = coverage_of_run(coverage_.judged(), is_scenario() ? nullptr : &plan_, input_.target,
                                        results.load_ended - results.load_began);
     check_assertions();
-    add(outside_files_.unreached_state());
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
     permit_data_loss(stages_, results.findings);
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
@@ -234,6 +232,8 @@ class FinalCheck {
         return add(check_read_back(plan_, input_.target, stages_));
       case CheckKind::convergence:
         return add(check_convergence(plan_, stages_));
+      case CheckKind::data_directory:
+        return add(outside_files_.finding());
       case CheckKind::replies:
       case CheckKind::assertions:
       case CheckKind::online:

@@ -34,6 +34,7 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
     require(setup, {});
     require(log_alarms, {unlisted(log_alarms)});
     require(exits, {});
+    require(data_directory, {});
     return obligations;
   }
   const bool is_scenario = !stages.steps.empty();
@@ -60,6 +61,7 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(exercised, {is_scenario ? unrecorded : ""});
   require(CheckKind::read_back, {unrecorded, decided});
   require(convergence, {unrecorded, decided, unlisted(liveness)});
+  require(data_directory, {});
   return obligations;
 }
 

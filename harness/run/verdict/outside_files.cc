@@ -71,18 +71,22 @@ std::vector<std::string> OutsideFiles::warnings() const {
   return all;
 }
 
-std::optional<checker::Finding> OutsideFiles::unreached_state() const {
+std::optional<checker::Finding> OutsideFiles::finding() const {
+  if (written_.empty()) return std::nullopt;
+  const std::string name = check_name(checker::CheckKind::data_directory);
   for (const auto& [node, paths] : state_) {
     if (!targeted_nodes_.contains(node)) continue;
     return checker::Finding{
-        .check = check_name(checker::CheckKind::exercised),
+        .check = name,
         .verdict = checker::Verdict::not_exercised,
         .summary = fmt::format("disk faults did not reach the state that {} keeps outside its data directory: {}", node,
                                first_paths_of(paths)),
         .details = {"the node wrote these files under load and read them after a restart; move them to ${data}, or "
-                    "list them in `disk.ignore-outside`"}};
+                    "list them in `disk.ignore-outside`"},
+        .not_checked = warnings()};
   }
-  return std::nullopt;
+  return checker::Finding{
+      .check = name, .summary = "no disk fault is known to have missed the state of a node", .not_checked = warnings()};
 }
 
 }  // namespace ordeal::harness

@@ -26,11 +26,13 @@ class OutsideFiles {
  public:
   void observe(const checker::Event& event);  // only the events of the harness matter
 
-  std::vector<std::string> warnings() const;
-  // A `not_exercised` finding if a disk fault targeted a node that keeps state outside its data directory.
-  std::optional<checker::Finding> unreached_state() const;
+  // `not_exercised` if a disk fault targeted a node that keeps state outside its data directory. nullopt: no node was
+  // seen to write there.
+  std::optional<checker::Finding> finding() const;
 
  private:
+  std::vector<std::string> warnings() const;
+
   std::optional<std::chrono::nanoseconds> load_began_;
   std::set<std::string> written_, left_over_;
   std::map<std::string, std::set<std::string>> state_;  // by node

@@ -26,12 +26,13 @@ OutsideFiles after_use_of(const nemesis::OutsideFile& file, const nemesis::Fault
 
 TEST(OutsideFiles, StateThatADiskFaultMissedMakesTheRunInconclusive) {
   for (const std::string path : {"raft.log", "block", "rapid", "lock/table"}) {
-    const auto finding = after_use_of({"n1", path, OutsideUse::read_back}).unreached_state();
+    const auto finding = after_use_of({"n1", path, OutsideUse::read_back}).finding();
     ASSERT_TRUE(finding) << path;
     EXPECT_EQ(finding->verdict, checker::Verdict::not_exercised);
     EXPECT_THAT(finding->summary, ::testing::EndsWith("nodes/n1/" + path));
   }
-  EXPECT_FALSE(after_use_of({"n1", "wal", OutsideUse::read_back}, nemesis::Kill{}).unreached_state());
+  EXPECT_EQ(after_use_of({"n1", "wal", OutsideUse::read_back}, nemesis::Kill{}).finding()->verdict,
+            checker::Verdict::valid);
 }
 
 TEST(OutsideFiles, OtherFilesAreOnlyNamed) {
@@ -42,14 +43,14 @@ TEST(OutsideFiles, OtherFilesAreOnlyNamed) {
       {"n1", "from-the-setup", OutsideUse::read_back, std::chrono::seconds(3)},
       {"n2", "of-another-node", OutsideUse::read_back}};
   for (const nemesis::OutsideFile& file : harmless) {
-    EXPECT_FALSE(after_use_of(file).unreached_state()) << file.path;
-    EXPECT_THAT(after_use_of(file).warnings(), ::testing::ElementsAre(::testing::HasSubstr(file.path)));
+    EXPECT_EQ(after_use_of(file).finding()->verdict, checker::Verdict::valid) << file.path;
+    EXPECT_THAT(after_use_of(file).finding()->not_checked, ::testing::ElementsAre(::testing::HasSubstr(file.path)));
   }
-  EXPECT_TRUE(OutsideFiles().warnings().empty());
+  EXPECT_FALSE(OutsideFiles().finding());
 }
 
 TEST(OutsideFiles, AnOlderFilePointsToAnEarlierRun) {
-  EXPECT_THAT(after_use_of({"n1", "/tmp/wal", OutsideUse::left_over}).warnings().back(),
+  EXPECT_THAT(after_use_of({"n1", "/tmp/wal", OutsideUse::left_over}).finding()->not_checked.back(),
               ::testing::HasSubstr("/tmp/wal; if an earlier run"));
 }
 
