@@ -1,8 +1,7 @@
 // No broken server may pass, and its correct twin must. testdata/broken_server.py describes the defects.
 //
 // By default, a selection runs that covers every client, every workload that the server supports, and every defect with
-// every scope and with every onset. ORDEAL_ALL_BROKEN_SERVERS=1 selects the full product, which takes hours. The
-// product includes lost and stale data that some checks cannot detect (docs/concepts/limitations.md).
+// every scope and with every onset. ORDEAL_ALL_BROKEN_SERVERS=1 selects the full product, which takes hours.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -51,6 +50,8 @@ const std::vector<BrokenServer> selection{
     {"adapter", "monotonic", "garbled", "key", "late"},
     {"adapter", "long-fork", "garbled", "all", "late"},
     {"adapter", "causal-reverse", "lost", "key", "early"},
+    {"adapter", "bank", "lost", "all", "late"},
+    {"adapter", "monotonic", "stale", "node", "late"},
 };
 
 // Keys are replaced often, so that the load has long stopped using the first one when it ends.
