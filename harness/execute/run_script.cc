@@ -117,6 +117,7 @@ class SandboxedRun {
     session_.read_at_the_end(reads, {.within = has_failed ? 0s : plan_.recovery_within,
                                      .budget = has_failed ? 10s : plan_.recovery_within + session_.recorder().now(),
                                      .at_every_node = !has_failed && checks_liveness_ && plan_.pin.empty(),
+                                     .value_bytes = plan_.value_bytes,
                                      .writes = &clients_.acknowledged(),
                                      .interrupted = interrupted,
                                      .progress = [&](std::size_t done) { show(done, reads.size()); }});

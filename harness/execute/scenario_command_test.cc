@@ -140,6 +140,18 @@ spares: 1
               AllOf(HasSubstr("from 4 nodes"), HasSubstr("4 members converged")));
 }
 
+TEST_F(ScenarioCommand, DrainsQueuesOfPaddedValuesAndCountsOnlyThoseWithAnAcknowledgedWrite) {
+  const EndedProgram ended = ordeal({"scenario", scenario("padded", R"(  - await: {leader: L}
+  - await: L.commit_index > 20
+load:
+  value-bytes: 100
+  rate: 100
+  workload: {name: queue, enqueues-per-key: 1, mix: {enqueue: 1, dequeue: 0, drain: 0}}
+)")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, Not(HasSubstr("warning")));
+}
+
 TEST_F(ScenarioCommand, IsInconclusiveIfItsLoadNeverSucceedsDuringTheSteps) {
   const EndedProgram ended = ordeal({"scenario", scenario("idle", R"(  - kill: {target: all, duration: 100ms}
 load: {clients: 1}

@@ -23,7 +23,8 @@ class KeyReaders {
       : nodes_(nodes), reads_(reads), options_(options), recorder_(recorder) {}
 
   ReadBack run() {
-    for (const workloads::Operation& read : reads_) result_.keys += is_required(read) ? 1U : 0U;
+    for (const workloads::Operation& read : reads_) required_.push_back(is_required(read));
+    result_.keys = static_cast<std::uint64_t>(std::ranges::count(required_, true));
     run_pass(&KeyReaders::read_at_any_node, reads_.size(), options_.budget);
     if (options_.at_every_node && result_.failed == 0)
       run_pass(&KeyReaders::read_at_other_nodes, std::min(reads_.size(), second_pass_keys), second_pass_time);
@@ -66,9 +67,9 @@ class KeyReaders {
 
   boost::asio::awaitable<void> read_at_any_node(Reader& reader, std::size_t key) {
     options_.progress(key);
-    const bool succeeded = co_await retry(reader, reads_[key], /*fails_over=*/true);
+    const bool succeeded = co_await retry(reader, key, /*fails_over=*/true);
     if (!succeeded && reads_[key].f == "watch") ++result_.streams_behind;
-    if (!is_required(reads_[key])) co_return;
+    if (!required_[key]) co_return;
     ++(succeeded ? result_.read : result_.failed);
     if (succeeded) served_by_[key] = reader.node;
   }
@@ -78,7 +79,7 @@ class KeyReaders {
     for (std::size_t i = 1; i < node_count_; ++i) {
       if (Clock::now() > deadline_) co_return;
       reader.node = (*served_by_[key] + i) % node_count_;
-      const bool succeeded = co_await retry(reader, reads_[key], /*fails_over=*/false);
+      const bool succeeded = co_await retry(reader, key, /*fails_over=*/false);
       if (succeeded) continue;
       --result_.read;
       ++result_.failed;
@@ -87,18 +88,18 @@ class KeyReaders {
     ++result_.read_at_every_node;
   }
 
-  boost::asio::awaitable<bool> retry(Reader& reader, const workloads::Operation& read, bool fails_over) {
+  boost::asio::awaitable<bool> retry(Reader& reader, std::size_t key, bool fails_over) {
     boost::asio::steady_timer timer(tasks_.io());
     const Clock::time_point began = Clock::now();
     std::chrono::nanoseconds timeout = nodes_.timeout;
     for (std::size_t attempts = 1;; ++attempts) {
       RecordedClient& client = client_of(reader);
-      const checker::Event completion = co_await client.invoke(reader.process, read, timeout);
+      const checker::Event completion = co_await client.invoke(reader.process, reads_[key], timeout);
       const bool is_ok = completion.type == checker::EventType::ok;
       const std::string missing = is_ok && options_.writes != nullptr ? options_.writes->missing_from(completion) : "";
       if (is_ok ? missing.empty() : !fails_over && completion.error == not_leader) co_return true;
       const std::chrono::nanoseconds elapsed = Clock::now() - began;
-      const bool waits = is_required(read) && options_.within.count() > 0 && !options_.interrupted();
+      const bool waits = required_[key] && options_.within.count() > 0 && !options_.interrupted();
       if (attempts >= min_attempts && (!waits || !result_.failure.empty())) co_return false;
       if (attempts >= min_attempts && elapsed >= options_.within) {
         give_up(completion, missing, fails_over);
@@ -127,7 +128,10 @@ class KeyReaders {
     if (const auto found = reader.clients.find(reader.node); found != reader.clients.end()) return found->second;
     if (reader.clients.size() * node_count_ > 100) reader.clients.clear();  // a large cluster would exhaust descriptors
     const Endpoint& endpoint = nodes_.endpoints[reader.node];
-    const ClientOptions client{.client = nodes_.client, .node = endpoint.node, .address = endpoint.address};
+    const ClientOptions client{.client = nodes_.client,
+                               .node = endpoint.node,
+                               .address = endpoint.address,
+                               .value_bytes = options_.value_bytes};
     return reader.clients.try_emplace(reader.node, std::vector{client}, tasks_.io(), recorder_).first->second;
   }
 
@@ -139,6 +143,7 @@ class KeyReaders {
   ProcessNumbers processes_{nodes_.first_process};
   ClientTasks tasks_;
   std::vector<std::optional<std::size_t>> served_by_ = std::vector<std::optional<std::size_t>>(reads_.size());
+  std::vector<bool> required_;  // decided beforehand, because a drain is itself an acknowledged write
   std::size_t next_ = 0;
   Clock::time_point deadline_;
   ReadBack result_;

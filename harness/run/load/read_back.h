@@ -22,6 +22,7 @@ struct ReadBackOptions {
   std::chrono::nanoseconds within{0};  // for one key; 0: a few attempts, whose failure proves nothing
   std::chrono::nanoseconds budget = std::chrono::minutes(1);  // later keys are left out
   bool at_every_node = false;
+  std::uint64_t value_bytes = 0;               // as in the load, or the compare-and-set of a drain would never match
   const AcknowledgedWrites* writes = nullptr;  // nullptr: every key counts as acknowledged, and any value is accepted
   std::function<bool()> interrupted = [] { return false; };
   std::function<void(std::size_t done)> progress = [](std::size_t) {};
