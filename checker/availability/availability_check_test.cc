@@ -323,7 +323,8 @@ TEST(Availability, WhileWritesGoOnEveryMomentIsJudgedWhateverIsStruck) {
 TEST(Availability, OfAReadOnlyLoadNothingIsClaimed) {
   const Finding finding = Story().reads(0, 60).ends(60);
   EXPECT_EQ(finding.verdict, Verdict::valid);
-  EXPECT_EQ(finding.summary, "not checked: no client attempted a write under load");
+  EXPECT_TRUE(finding.skipped);
+  EXPECT_EQ(finding.summary, "no client attempted a write under load");
 }
 
 TEST(Availability, IsJudgedOfAnyNumberOfNodes) {

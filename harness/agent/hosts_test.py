@@ -426,7 +426,7 @@ command: [sh, -c, 'echo x >{file}; exec "$@"', sh, "${{binary}}", "--id=${{id}}"
 """)
         ordeal = self.start(OF_A_GUEST, "--set", "target=./target.yaml", "--set", "nemesis.faults=[stop]")
         self.assertEqual(ordeal.wait(), 0, self.printed())
-        self.assertIn(f"no disk fault applies: {file}", self.printed())
+        self.assertIn(f"no disk fault applies: {file}", " ".join(self.printed().split()))
         self.assertFalse(file.exists())
 
     def test_certificates_and_captured_values_reach_the_hosts_and_secrets_reach_no_file(self) -> None:

@@ -194,6 +194,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
   const std::string name = scenario("lost", R"(  - invoke: {at: n1, write: 1}
   - invoke: {at: n2, read: linearizable, sees: 1}
   - invoke: {at: n1, read: linearizable, sees: 1}
+recovery: {within: 2s}
 )");
   const std::string apart = "  - \"--cluster=${id}=${ip}:7100\"\n  - --client-address=${ip}:8100\n  - --data=${data}\n";
   const std::string target =
@@ -204,7 +205,9 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
                                    HasSubstr("stale read, not linearizable")));
   const std::string weak = folder_.write("apart.yaml", target + "consistency: linearizable-writes\n");
   const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
-  EXPECT_EQ(allowed.exit_code, 0) << allowed.output;
+  // The model allows the stale read, but not that the members stay apart.
+  EXPECT_EQ(allowed.exit_code, 1) << allowed.output;
+  EXPECT_THAT(allowed.output, AllOf(HasSubstr(" unavailable "), HasSubstr("convergence: n"), Not(HasSubstr("stale"))));
 }
 
 TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGivesNoService) {
@@ -216,7 +219,7 @@ TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGi
       {"true", "kill: [n2, n3]", "not required to serve", 2},
       {R"(set -- "$@" --cluster-name=c$$)", "note: {began: now}", "no write succeeded within another 10", 1},
       {R"(case "$*" in *--id=3*) set -- "$@" --cluster-name=other;; esac)", "invoke: {at: n1, write: 1}",
-       "n3 has committed 0 of", 1},
+       "n3, a running and connected voter, did not catch up", 1},
   };
   for (const auto& [script, before, said, exit_code] : cases) {
     const std::string steps =
@@ -440,7 +443,7 @@ TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTh
   const std::string without = raftd_without_status();
   const EndedProgram asserts = ordeal({"scenario", two_writes_that_show("2"), "--target", without});
   EXPECT_EQ(asserts.exit_code, 0) << asserts.output;
-  EXPECT_THAT(asserts.output, HasSubstr("1 step skipped"));
+  EXPECT_THAT(asserts.output, HasSubstr("warning: skipped assert: M.term > 0: the target file defines no status"));
   const EndedProgram waits = ordeal({"scenario", "vote-survives-restart", "--target", without});
   EXPECT_EQ(waits.exit_code, 2) << waits.output;
   EXPECT_THAT(waits.output, AllOf(HasSubstr("skipped"), HasSubstr("no status")));

@@ -48,7 +48,7 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
   expect_all_described<Build>("version sha256 program");
   expect_all_described<RunCoverage>("situations_a_minute situations");
   expect_all_described<SituationSeen>("name meaning times under why_never visible");
-  expect_all_described<checker::Finding>("check verdict summary details witness");
+  expect_all_described<checker::Finding>("check verdict summary details witness skipped not_checked");
   expect_all_described<checker::Witness>(
       "key explanation call completion last_states operations states prefix_operations operations_in_all begins order "
       "blocks transactions cycle confirmed");
