@@ -194,7 +194,6 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
   const std::string name = scenario("lost", R"(  - invoke: {at: n1, write: 1}
   - invoke: {at: n2, read: linearizable, sees: 1}
   - invoke: {at: n1, read: linearizable, sees: 1}
-recovery: {within: 2s}
 )");
   const std::string apart = "  - \"--cluster=${id}=${ip}:7100\"\n  - --client-address=${ip}:8100\n  - --data=${data}\n";
   const std::string target =
