@@ -6,6 +6,9 @@ grep -qs bookworm /etc/os-release && boost=1.81
 build_packages=(g++ cmake ninja-build ccache python3 "libboost$boost-dev" "libboost-json$boost-dev"
   "libboost-url$boost-dev" libkainjow-mustache-dev libarchive-dev zlib1g-dev libzstd-dev libsqlite3-dev
   libyaml-cpp-dev libre2-dev libspdlog-dev libfmt-dev libcli11-dev libssl-dev libmnl-dev libzydis-dev iptables)
+# Boost.Process has a package of its own from Boost 1.86, which is newer than these releases.
+grep -qsE 'bookworm|trixie|noble|oracular|plucky' /etc/os-release ||
+  build_packages+=(libboost-process-dev libboost-filesystem-dev)
 fedora_packages=(gcc-c++ cmake ninja-build python3 boost-devel zlib-devel libzstd-devel sqlite-devel yaml-cpp-devel
   mustache-devel libarchive-devel
   re2-devel spdlog-devel fmt-devel cli11-devel openssl-devel libmnl-devel iptables-nft help2man)

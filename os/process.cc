@@ -10,14 +10,29 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/process/v2/environment.hpp>
+#include <boost/process/v2/process_handle.hpp>
+#include <boost/process/v2/start_dir.hpp>
+#include <boost/process/v2/stdio.hpp>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <mutex>
+#include <span>
 #include <system_error>
 #include <tuple>
 
+#include "os/log.h"
+
+#ifdef BOOST_PROCESS_V2_SEPARATE_COMPILATION
+#include <boost/process/v2/src.hpp>
+#endif
+
 namespace ordeal::os {
 namespace {
+
+namespace bp = boost::process::v2;
 
 // What a child reports if it cannot become the program.
 struct Failure {
@@ -37,11 +52,12 @@ std::vector<std::string> environment_with(const std::map<std::string, std::strin
   return variables;
 }
 
-std::vector<char*> pointers_to(const std::vector<std::string>& strings) {
-  std::vector<char*> pointers;
-  for (const std::string& string : strings) pointers.push_back(const_cast<char*>(string.c_str()));
-  pointers.push_back(nullptr);
-  return pointers;
+// The quotes also show the redaction where a password with spaces ends.
+std::string command_text(const Command& command) {
+  std::string text;
+  for (const std::string& argument : command.arguments)
+    text += argument.find(' ') == std::string::npos ? fmt::format(" {}", argument) : fmt::format(" '{}'", argument);
+  return text.substr(1);
 }
 
 // Ignored and blocked signals would survive exec.
@@ -57,26 +73,8 @@ int above_standard_streams(int descriptor) {
   return descriptor > STDERR_FILENO ? descriptor : ::fcntl(descriptor, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 }
 
-bool redirect(std::array<int, 3> streams) {
-  for (int& stream : streams)
-    stream = above_standard_streams(stream < 0 ? ::open("/dev/null", O_RDWR | O_CLOEXEC) : stream);
-  return ::dup2(streams[0], 0) >= 0 && ::dup2(streams[1], 1) >= 0 && ::dup2(streams[2], 2) >= 0;
-}
-
-// Runs in the child. Returns only on failure.
-Failure execute(const Command& command, char* const* arguments, char* const* environment, pid_t parent) {
-  if (command.own_session) ::setsid();
-  // The parent may have ended before prctl() took effect.
-  if (command.dies_with_thread && (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent)) return {};
-  reset_signals();
-  if (!redirect({command.input, command.output, command.errors})) return {"cannot redirect its input and output"};
-  if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0)
-    return {"cannot change to its working directory"};
-  if (const char* step = command.before_exec ? command.before_exec() : nullptr) return {step};
-  if (command.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) return {"cannot be traced"};
-  // execvpe() would pass a binary for another architecture to the shell.
-  (std::strchr(arguments[0], '/') == nullptr ? ::execvpe : ::execve)(arguments[0], arguments, environment);
-  return {"cannot be executed"};
+int stream_source(int descriptor) {
+  return above_standard_streams(descriptor < 0 ? ::open("/dev/null", O_RDWR | O_CLOEXEC) : descriptor);
 }
 
 // fork() would copy the page tables, and make every thread of the parent fault on each page that it writes next.
@@ -100,38 +98,103 @@ void keep_exit_statuses() {
   if (::sigaction(SIGCHLD, nullptr, &action) == 0 && action.sa_handler == SIG_IGN) ::signal(SIGCHLD, SIG_DFL);
 }
 
-pid_t spawn(const Command& command) {
-  keep_exit_statuses();
-  const std::vector<std::string> variables = environment_with(command.environment, command.inherits_environment);
-  const std::vector<char*> arguments = pointers_to(command.arguments), environment = pointers_to(variables);
-  Pipe report;  // rather than a variable, because ThreadSanitizer and QEMU turn vfork() into fork()
-  const pid_t child = vfork_into([&, parent = ::getpid()] {
-    const int to_parent = above_standard_streams(report.write_end.get());
-    const Failure failure = execute(command, arguments.data(), environment.data(), parent);
-    std::ignore = ::write(to_parent, &failure, sizeof failure);
-  });
-  Failure failure;
-  if (child > 0) {
-    report.write_end.close();
-    if (report.read_end.read_some({reinterpret_cast<char*>(&failure), sizeof failure}) == 0) return child;
-    TEMP_FAILURE_RETRY(::waitpid(child, nullptr, 0));
+// The stock launchers call exit() in a child that fails, close inherited descriptors, and do not name the failed step.
+class Launcher : bp::posix::default_launcher {
+ public:
+  explicit Launcher(const Command& command)
+      : command_(command), program_(command.arguments.front()), directory_(command.directory) {}
+
+  pid_t launch() {
+    keep_exit_statuses();
+    const char* const* arguments = build_argv_(program_, std::span(command_.arguments).subspan(1));
+    const std::vector<std::string> variables = environment_with(command_.environment, command_.inherits_environment);
+    bp::process_environment environment(variables);
+    environment.on_setup(*this, program_, arguments);
+    Pipe report;  // rather than a variable, because ThreadSanitizer and QEMU turn vfork() into fork()
+    pid = vfork_into([&, parent = ::getpid()] {
+      const int to_parent = above_standard_streams(report.write_end.get());
+      const Failure failure = execute(arguments, parent);
+      std::ignore = ::write(to_parent, &failure, sizeof failure);
+    });
+    Failure failure;
+    if (pid > 0) {
+      report.write_end.close();
+      if (report.read_end.read_some({reinterpret_cast<char*>(&failure), sizeof failure}) == 0) return pid;
+      TEMP_FAILURE_RETRY(::waitpid(pid, nullptr, 0));
+    }
+    throw_failure(program_.native(), failure);
   }
-  throw_failure(command.arguments.front(), failure);
+
+ private:
+  // Runs in the child, so it must not allocate. Returns only on failure.
+  Failure execute(const char* const* arguments, pid_t parent) {
+    if (command_.own_session) ::setsid();
+    // The parent may have ended before prctl() took effect.
+    if (command_.dies_with_thread && (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent)) return {};
+    reset_signals();
+    bp::process_stdio streams{stream_source(command_.input), stream_source(command_.output), stream_source(command_.errors)};
+    if (streams.on_exec_setup(*this, program_, arguments)) return {"cannot redirect its input and output"};
+    if (!command_.directory.empty() && directory_.on_exec_setup(*this, program_, arguments))
+      return {"cannot change to its working directory"};
+    if (const char* step = command_.before_exec ? command_.before_exec() : nullptr) return {step};
+    if (command_.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) return {"cannot be traced"};
+    // execvpe() would pass a binary for another architecture to the shell.
+    const auto exec = std::strchr(arguments[0], '/') == nullptr ? ::execvpe : ::execve;
+    exec(arguments[0], const_cast<char* const*>(arguments), const_cast<char* const*>(env));
+    return {"cannot be executed"};
+  }
+
+  const Command& command_;
+  bp::filesystem::path program_;
+  bp::process_start_dir directory_;
+};
+
+// A handle needs a context, which takes three descriptors, so the children of a thread share one. It is never run:
+// async_wait() would consume the ptrace stops of a node that another thread traces.
+std::shared_ptr<boost::asio::io_context> context_of_thread() {
+  thread_local std::weak_ptr<boost::asio::io_context> shared;
+  auto context = shared.lock();
+  if (!context) shared = context = std::make_shared<boost::asio::io_context>();
+  return context;
 }
 
 }  // namespace
 
-Process::Process(pid_t pid) : pid_(pid), pidfd_(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))) {}
+// It holds a handle, because the destructor of bp::process uses the ID even after the child was reaped.
+struct Process::Child {
+  explicit Child(pid_t pid) try : pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))),
+                                  handle(context->get_executor(), pid, pidfd.get()) {
+    pollable = pidfd.release();
+  } catch (const boost::system::system_error& error) {
+    ::kill(pid, SIGKILL);
+    TEMP_FAILURE_RETRY(::waitpid(pid, nullptr, 0));
+    throw std::system_error(error.code().value(), std::generic_category(),
+                            "cannot watch a child process; this needs Linux 5.3 and free descriptors (ulimit -n)");
+  }
+
+  bool is_reaped() {
+const std::lock_guard lock(mutex);
+return !bp::process_is_running(status); }
+
+  std::shared_ptr<boost::asio::io_context> context = context_of_thread();
+  Descriptor pidfd;  // until the handle owns it
+  int pollable = -1;
+  bp::process_handle handle;
+  std::recursive_mutex mutex;  // guards `status`
+  int status = W_STOPCODE(0);
+};
+
+Process::Process(std::unique_ptr<Child> child) : child_(std::move(child)) {}
 
 // After the delegation, an exception runs the destructor.
-Process::Process(const Command& command) : Process(spawn(command)) {
+Process::Process(const Command& command) : Process(std::make_unique<Child>(Launcher(command).launch())) {
+  log_debug("process {} started: {}", pid(), command_text(command));
   if (!command.at_first_instruction) return;
   const std::string& program = command.arguments.front();
   if (const int status = wait(); !WIFSTOPPED(status)) throw_failure(program, {"was killed before it started", ESRCH});
-  status_.reset();                                                // exec has only stopped the traced child
-  ::ptrace(PTRACE_SETOPTIONS, pid_, nullptr, PTRACE_O_EXITKILL);  // in case this thread ends meanwhile
-  command.at_first_instruction(pid_);
-  if (::ptrace(PTRACE_DETACH, pid_, nullptr, nullptr) != 0) throw_failure(program, {"cannot detach from the process"});
+  ::ptrace(PTRACE_SETOPTIONS, pid(), nullptr, PTRACE_O_EXITKILL);  // in case this thread ends meanwhile
+  command.at_first_instruction(pid());
+  if (::ptrace(PTRACE_DETACH, pid(), nullptr, nullptr) != 0) throw_failure(program, {"cannot detach from the process"});
 }
 
 Process Process::fork(const std::function<int()>& main) {
@@ -141,30 +204,45 @@ Process Process::fork(const std::function<int()>& main) {
   if (child < 0) throw std::system_error(errno, std::generic_category(), "cannot fork");
   const auto without_unwinding = [&]() noexcept { return main(); };  // the callers' frames belong to the parent
   if (child == 0) ::_exit(without_unwinding());
-  return Process(child);
+  return Process(std::make_unique<Child>(child));
 }
 
-Process::Process(Process&& other) noexcept
-    : pid_(other.pid_), pidfd_(std::move(other.pidfd_)), status_(std::exchange(other.status_, 0)) {}
+Process::Process(Process&& other) noexcept = default;
 
 Process::~Process() {
+  if (!child_) return;
   kill();
-  wait();
+  const int status = wait();
+  log_debug("process {} ended: {}", pid(), describe_status(status));
+}
+
+pid_t Process::pid() const {
+  return child_->handle.id();
+}
+
+int Process::pollable() const {
+  return child_->pollable;
 }
 
 void Process::signal(int number) const {
-  if (!status_) ::kill(pid_, number);
+  const std::lock_guard lock(child_->mutex);
+  if (child_->is_reaped()) return;
+  boost::system::error_code ignored;
+  if (number == SIGKILL) return child_->handle.terminate(child_->status, ignored);
+  if (number == SIGTERM) return child_->handle.request_exit(ignored);
+  ::kill(pid(), number);
 }
 
 void Process::kill() const {
-  if (!status_) ::kill(-pid_, SIGKILL);
+  const std::lock_guard lock(child_->mutex);
+  if (!child_->is_reaped()) ::kill(-pid(), SIGKILL);  // Boost.Process has no process groups
   signal(SIGKILL);
 }
 
 bool Process::await_exit(std::chrono::milliseconds timeout) const {
-  constexpr std::chrono::milliseconds interval{250};  // matters only where the kernel provides no pidfd
+  constexpr std::chrono::milliseconds interval{250};  // the traces of stored deterministic runs contain this timeout
   const auto deadline = std::chrono::steady_clock::now() + timeout;
-  while (!status_ && !has_ended(pid_)) {
+  while (!child_->is_reaped() && !has_ended(pid())) {
     const auto now = std::chrono::steady_clock::now();
     if (now >= deadline) return false;
     await_ready(pollable(), POLLIN, std::min(deadline, now + interval));
@@ -173,8 +251,11 @@ bool Process::await_exit(std::chrono::milliseconds timeout) const {
 }
 
 int Process::wait() {
-  if (!status_) TEMP_FAILURE_RETRY(::waitpid(pid_, &status_.emplace(), 0));
-  return *status_;
+  const std::lock_guard lock(child_->mutex);
+  boost::system::error_code error;
+  if (!child_->is_reaped()) child_->handle.wait(child_->status, error);
+  if (error) child_->status = 0;  // it was reaped elsewhere
+  return child_->status;
 }
 
 std::optional<int> Process::wait_status() {

@@ -1,7 +1,6 @@
-// Child processes. Every program that ordeal runs is started here. Any thread; one thread at a time per Process.
+// Child processes, on Boost.Process. Every program that ordeal runs is started here.
 //
-// Boost.Process is not used, because its interface and linkage differ between the Boost versions that distributions
-// ship, and because it allocates between fork and exec.
+// Any thread. While one thread is blocked in wait(), the calls of other threads on that Process block, too.
 
 #pragma once
 
@@ -10,6 +9,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,10 +43,10 @@ class Process {
   Process(Process&& other) noexcept;
   ~Process();  // kills and reaps the child
 
-  pid_t pid() const { return pid_; }
-  int pollable() const { return pidfd_.get(); }  // readable once the child has exited
+  pid_t pid() const;
+  int pollable() const;  // readable once the child has exited
 
-  // Both do nothing once the child was reaped, since its ID may then be reused.
+  // Both do nothing once the child was reaped, since its ID may then be reused. SIGKILL may also reap the child.
   void signal(int number) const;
   void kill() const;  // sends SIGKILL to the child, and to the process group that it leads
 
@@ -55,11 +55,10 @@ class Process {
   std::optional<int> wait_status();                          // like wait(); nullopt: the child is still running
 
  private:
-  explicit Process(pid_t pid);
+  struct Child;
+  explicit Process(std::unique_ptr<Child> child);
 
-  pid_t pid_;
-  Descriptor pidfd_;
-  std::optional<int> status_;
+  std::unique_ptr<Child> child_;  // nullptr after a move
 };
 
 struct Completed {

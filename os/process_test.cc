@@ -2,10 +2,14 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <poll.h>
 #include <signal.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
 
 #include <stdexcept>
 #include <system_error>
+#include <thread>
 
 namespace ordeal::os {
 namespace {
@@ -28,6 +32,33 @@ TEST(Process, GetsItsInputEnvironmentAndDirectoryAndReportsOutputAndStatus) {
 
 TEST(Process, IsKilledAtTheTimeout) {
   EXPECT_EQ(describe_status(run(shell("sleep 1000"), std::chrono::milliseconds(1)).wait_status), "signal 9");
+}
+
+TEST(Process, ReportsTheSignalOfAnotherThreadAndKeepsThatStatus) {
+  for (const int number : {SIGTERM, SIGKILL, SIGHUP}) {
+    Process process({.arguments = {"sleep", "1000"}});
+    EXPECT_EQ(process.wait_status(), std::nullopt);
+    const std::jthread other([&] { process.signal(number); });
+    EXPECT_TRUE(await_ready(process.pollable(), POLLIN, std::chrono::steady_clock::now() + hang_limit));
+    EXPECT_EQ(process.wait(), number);
+    process.kill();
+    EXPECT_EQ(process.wait_status(), number);
+  }
+}
+
+TEST(Process, LeavesNoChildBehindIfDescriptorsRunOut) {
+  Process parent = Process::fork([] {
+    const auto lowest_free = static_cast<rlim_t>(open_file("/dev/null").get());
+    const rlimit limit{lowest_free, lowest_free};
+    ::setrlimit(RLIMIT_NOFILE, &limit);
+    try {
+      Process::fork(::pause);
+    } catch (const std::system_error&) {
+      return ::waitpid(-1, nullptr, WNOHANG) < 0 ? 0 : 1;
+    }
+    return 2;
+  });
+  EXPECT_EQ(parent.wait(), 0);
 }
 
 TEST(Process, ThatCannotStartNamesTheStepAndTheReason) {

@@ -33,10 +33,11 @@ using std::chrono::steady_clock;
 
 void NodeProcesses::watch(Node& node, os::Process process) {
   const pid_t pid = process.pid();
-  ExitWatch handle(monitor_->loop.get_executor(), std::move(process));
+  auto handle = std::make_shared<ExitWatch>(monitor_->loop.get_executor(), std::move(process));
   {
     const std::lock_guard lock(mutex_);
     node.session = pid;
+    node.process = std::shared_ptr<const os::Process>(handle, &handle->child());
     node.starting = false;
     node.running = true;
     node.ready.reset();
@@ -44,9 +45,9 @@ void NodeProcesses::watch(Node& node, os::Process process) {
   }
   observer_->node_started(node.name());
   if (listeners_.began) listeners_.began(node.name(), pid);
-  const auto await_end = [](NodeProcesses& cluster, Node& watched, ExitWatch exit) -> asio::awaitable<void> {
-    const int status = co_await exit.wait();
-    cluster.record_end(watched, exit.child().pid(), status);
+  const auto await_end = [](NodeProcesses& cluster, Node& watched, std::shared_ptr<ExitWatch> exit) -> asio::awaitable<void> {
+    const int status = co_await exit->wait();
+    cluster.record_end(watched, exit->child().pid(), status);
   };
   asio::co_spawn(monitor_->loop, await_end(*this, node, std::move(handle)), asio::detached);
 }
@@ -210,11 +211,18 @@ void NodeProcesses::program_ended(const nemesis::Node& node) {
 }
 
 void NodeProcesses::signal_all_of(const Node& node, int signal) const {
+  std::shared_ptr<const os::Process> child;
   {
     const std::lock_guard lock(mutex_);
     assert(!node.elsewhere && "here its numbers are those of other processes");
+    child = node.process.lock();
   }
-  for (const pid_t pid : processes(node.name())) ::kill(pid, signal);
+  for (const pid_t pid : processes(node.name())) {
+    if (child && child->pid() == pid)
+      child->signal(signal);
+    else
+      ::kill(pid, signal);
+  }
 }
 
 // Repeats, since a process may fork while it is being killed.

@@ -53,6 +53,7 @@ struct NodeProcesses::Node {
   std::string pending_step;  // why the setup steps of this start are not complete; empty: they are
   bool prepared = false;     // what its first start needs has been done
   pid_t session = 0;         // number of the started process, which leads the session; 0: no process of it is left
+  std::weak_ptr<const os::Process> process{};  // the started process, until its exit is recorded
   bool starting = false;     // true until it is known whether the start succeeded; the process may run already
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
