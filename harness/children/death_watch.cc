@@ -1,9 +1,9 @@
 #include "harness/children/death_watch.h"
+#include "os/log.h"
 
 #include <signal.h>
 #include <unistd.h>
 
-#include <cstdio>
 #include <exception>
 
 namespace ordeal::harness {
@@ -19,7 +19,7 @@ int await_death(os::Pipe& alive, const std::function<void()>& on_death) {
   try {
     on_death();
   } catch (const std::exception& error) {
-    std::fprintf(stderr, "ordeal: error: %s\n", error.what());
+    os::log_error("{}", error.what());
   }
   return 0;
 }

@@ -10,6 +10,7 @@
 #include "harness/execute/measure_target.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
@@ -34,7 +35,7 @@ Calibration Calibrator::find_or_measure(const TargetFile& file, const fs::path& 
   const fs::path stored = cache / (key + ".yaml");
   if (!fs::exists(stored)) {
     if (!may_measure || interrupted()) return {};
-    fmt::print(stderr, "ordeal: calibrating {}: measuring startup time, write rate and failover time\n",
+    os::log_info("calibrating {}: measuring startup time, write rate and failover time",
                file.target.name);
     const fs::path directory = fs::absolute(options_.scratch.empty() ? cache : options_.scratch) /
                                fmt::format("{}-{}-{}", key, time_stamp(), ::getpid());
@@ -46,7 +47,7 @@ Calibration Calibrator::find_or_measure(const TargetFile& file, const fs::path& 
     write_file(stored, to_yaml(measured) + "\n");
   }
   const Calibration calibration = parse_calibration(read_file(stored), stored.string());
-  fmt::print(stderr, "ordeal: calibration: {}; delete {} to measure again\n", to_yaml(calibration), as_typed(stored));
+  os::log_info("calibration: {}; delete {} to measure again", to_yaml(calibration), as_typed(stored));
   return known_[setting] = calibration;
 }
 

@@ -33,6 +33,8 @@
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "os/descriptor.h"
+#include "os/log.h"
+#include "harness/report/terminal/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {
@@ -200,7 +202,11 @@ Night aborted_night(const CampaignRow& row, const std::vector<KnownFailure>& kno
 
 Night execute_campaign(const CampaignFlags& flags) {
   Campaign campaign = load_campaign(flags);
-  const auto say = [](const std::string& line) { print_progress("ordeal: " + line); };
+  const auto say = [](const std::string& line) {
+    constexpr std::string_view warning = "warning: ";
+    if (line.starts_with(warning)) return os::log_warning("{}", for_terminal(line.substr(warning.size())));
+    os::log_info("{}", for_terminal(line));
+  };
   leave_out_unsupported(campaign, say);
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);

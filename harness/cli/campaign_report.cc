@@ -16,6 +16,7 @@
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/outlive_readers.h"
 #include "os/process.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -34,7 +35,7 @@ void notify(const std::string& command, const std::string& text) {
     if (shell.wait() == 0) return;
   } catch (const std::system_error&) {  // must not change the campaign's outcome
   }
-  print_progress(fmt::format("ordeal: warning: the --notify command failed: {}", command));
+  os::log_warning("the --notify command failed: {}", for_terminal(command));
 }
 
 // A campaign of which only the problem is known. It is named as on the command line, and has no directory.
@@ -75,8 +76,10 @@ std::string write_campaign_files(const Night& night, const fs::path& folder) {
 void print_errors(const CampaignOutcome& outcome) {
   for (const Problem& problem : outcome.problems) {
     if (problem.kind > ProblemKind::aborted) continue;
-    std::istringstream lines("ordeal: error: " + problem.text);
-    for (std::string line; std::getline(lines, line);) print_progress(line);
+    std::istringstream lines(problem.text);
+    std::string text;
+    for (std::string line; std::getline(lines, line);) text += (text.empty() ? "" : "\n") + for_terminal(line);
+    os::log_error("{}", text);
   }
 }
 

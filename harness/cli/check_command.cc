@@ -18,6 +18,7 @@
 #include "harness/config/config_error.h"
 #include "harness/history/history_folder.h"
 #include "harness/run/run_life.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -42,7 +43,7 @@ int check_run(const CheckFlags& flags) {
   const Plan plan = load_plan(folder.plan(), {});
   const Target target = load_target(folder.target(), {});
   const auto tell = [&](const Judgement& judged) {
-    for (const std::string& warning : judged.warnings) fmt::print(stderr, "ordeal: warning: {}\n", warning);
+    for (const std::string& warning : judged.warnings) os::log_warning("{}", warning);
     print_results(judged, folder.report().string(), flags.json);
   };
   return judge_and_report({.plan = plan, .target = target, .folder = folder}, {.tell = tell});

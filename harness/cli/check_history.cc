@@ -30,6 +30,7 @@
 #include "harness/report/text/escape.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/failure.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -109,7 +110,7 @@ std::string answers_text(const checker::CheckedFile& answers) {
 void write_picture(const CheckFlags& flags, const std::optional<checker::Witness>& witness, const ClientNames& names) {
   if (flags.svg.empty()) return;
   if (!witness) {
-    fmt::print(stderr, "ordeal: {} was not written: there is no violation to draw\n", flags.svg);
+    os::log_info("{} was not written: there is no violation to draw", flags.svg);
     return;
   }
   write_file(flags.svg, witness_svg(*witness, [&](std::string_view text) { return with_client_names(text, names); }));
@@ -156,7 +157,7 @@ int check_history(const CheckFlags& flags) {
   const std::unique_ptr<checker::ByteSource> bytes = open_joined(flags.paths);
   checker::CheckedFile answers = check_within_memory(flags, *bytes);
   checker::HistoryStream& history = *answers.history;
-  for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
+  for (const std::string& warning : history.warnings()) os::log_warning("{}", warning);
   ClientNames names = history.notes().clients;
   for (auto& [process, name] : names) name = for_terminal(name);
   for (checker::CheckedPart& part : answers.parts) name_clients(part.result.finding, names);

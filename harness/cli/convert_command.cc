@@ -18,6 +18,7 @@
 #include "harness/history/open_bytes.h"
 #include "harness/history/open_sink.h"
 #include "harness/report/model/exit_code.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -54,14 +55,14 @@ void refuse_same_file(const ConvertFlags& flags) {
 
 // The written formats hold only events.
 void warn_about_lost_notes(const checker::HistoryNotes& notes, const std::string& name) {
-  const auto warn = [&](std::string_view what) { fmt::print(stderr, "ordeal: warning: {}: {}\n", name, what); };
+  const auto warn = [&](std::string_view what) { os::log_warning("{}: {}", name, what); };
   if (!notes.clients.empty()) warn("some clients are renumbered in the output");
   if (!notes.has_real_time) warn("the input has no times; check the output only with a model without real-time order");
   if (notes.starts_empty) warn("the keys start absent; check the output with --initial nil");
   if (notes.etcd_report)
     warn("the output lacks watches, compactions, versions and reads at a revision; check the report itself");
   for (const checker::Omission& omission : notes.omissions) warn("the output lacks " + to_string(omission));
-  if (!notes.unread_outcome.empty()) fmt::print(stderr, "ordeal: warning: {}\n", notes.unread_outcome);
+  if (!notes.unread_outcome.empty()) os::log_warning("{}", notes.unread_outcome);
 }
 
 int convert_by_key(const ConvertFlags& flags, checker::HistoryStream& history) {
@@ -74,7 +75,7 @@ int convert_by_key(const ConvertFlags& flags, checker::HistoryStream& history) {
     return true;
   });
   files.finish();
-  for (const std::string& warning : history.warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
+  for (const std::string& warning : history.warnings()) os::log_warning("{}", warning);
   if (files.keys() == 0) {
     throw ConfigError(fmt::format("{}: no operation has a key, so the history cannot be split; remove --by-key",
                                   shown_name(flags.from)));
@@ -103,11 +104,10 @@ int convert(const ConvertFlags& flags) {
     return true;
   });
   writer->finish();
-  for (const std::string& warning : history->warnings()) fmt::print(stderr, "ordeal: warning: {}\n", warning);
+  for (const std::string& warning : history->warnings()) os::log_warning("{}", warning);
   if (format == WrittenFormat::json_lines && history->nil_reads_say_nothing() && reads_of_nil > 0) {
-    fmt::print(stderr,
-               "ordeal: warning: {}: reads of nil ({} here) can mean an unknown value in {}, but are checked in JSON "
-               "Lines; convert to binary to keep their meaning\n",
+    os::log_warning("{}: reads of nil ({} here) can mean an unknown value in {}, but are checked in JSON "
+               "Lines; convert to binary to keep their meaning",
                shown_name(flags.from), reads_of_nil, history->format());
   }
   fmt::print(stderr, "converted {} from {}\n", checker::quantity(events, "event"), history->format());

@@ -13,6 +13,7 @@
 #include "harness/run/directory/scratch_directory.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "os/process.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -54,8 +55,8 @@ int debug_replay(const RunFolder& folder, const DebugOptions& options) {
   spec.binary = options.binary;
   spec.directory = scratch.path() / "run";
   if (const Causality known = causality_in(folder); known.identical_replays == 0 || !known.divergence.empty())
-    fmt::print(stderr, "ordeal: note: only `ordeal replay` without --debug verifies that the run repeats exactly\n");
-  fmt::print(stderr, "ordeal: replaying until {}, or until {} runs again\n", moment_text(options.until), options.node);
+    os::log_info("note: only `ordeal replay` without --debug verifies that the run repeats exactly");
+  os::log_info("replaying until {}, or until {} runs again", moment_text(options.until), options.node);
   remember_interruptions();
   const os::Descriptor log = os::memory_file();
   os::Process replay({.arguments = command_line(program_file(), spec), .errors = log.get(), .dies_with_thread = true});
@@ -66,9 +67,7 @@ int debug_replay(const RunFolder& folder, const DebugOptions& options) {
     throw ConfigError(fmt::format("--debug {0}: {0} does not run at or after {1}; choose an earlier --until",
                                   options.node, duration_text(options.until)));
   }
-  fmt::print(
-      stderr,
-      "ordeal: the cluster and its time stand still whenever gdb has control of {}; `monitor time` prints the time\n",
+  os::log_info("the cluster and its time stand still whenever gdb has control of {}; `monitor time` prints the time",
       options.node);
   std::signal(SIGINT, SIG_IGN);  // Ctrl-C is for gdb
   const int status = os::Process(gdb_command(*gdb, socket, options.gdb_commands)).wait();

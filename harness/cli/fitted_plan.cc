@@ -20,6 +20,7 @@
 #include "harness/config/plan_sections.h"
 #include "harness/config/timeouts.h"
 #include "harness/run/load/run_adapter.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,7 +38,7 @@ void leave_out_cas(Plan& plan, const Target& target, const std::string& plan_fil
   const std::string why = why_not_able(target.client, "cas", "linearizable");
   if (why.empty()) return;
   registers->cas_share = 0;
-  fmt::print(stderr, "ordeal: {}: running without cas operations: the client of {} {}\n", quotable_path(plan_file),
+  os::log_info("{}: running without cas operations: the client of {} {}", quotable_path(plan_file),
              target.name, why);
 }
 
@@ -59,7 +60,7 @@ void leave_out_excluded_faults(Plan& plan, const Target& target, const std::stri
   if (std::ranges::all_of(plan.nemesis.faults, is_excluded)) return;
   for (const nemesis::FaultSpec& fault : plan.nemesis.faults) {
     if (is_excluded(fault))
-      fmt::print(stderr, "ordeal: {}: skipping a fault: {}\n", quotable_path(plan_file), why_excluded(fault, target));
+      os::log_info("{}: skipping a fault: {}", quotable_path(plan_file), why_excluded(fault, target));
   }
   std::erase_if(plan.nemesis.faults, is_excluded);
 }
@@ -89,7 +90,7 @@ FittedPlan fitted_plan(const std::filesystem::path& file, const std::vector<std:
   if (!plan.seed) plan.seed = drawn_seed();
   draw_open_choices(plan, target.target);
   if (const auto warning = impatience(fitted.open_plan)) {
-    fmt::print(stderr, "ordeal: warning: {}: {}\n", quotable_path(file), *warning);
+    os::log_warning("{}: {}", quotable_path(file), *warning);
   }
   if (is_on_another && !sets(overrides, "workload")) leave_out_cas(plan, target.target, file);
   if (is_on_another && !sets(overrides, "nemesis.faults")) leave_out_excluded_faults(plan, target.target, file);

@@ -32,6 +32,7 @@
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/script/scenario.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -190,7 +191,7 @@ void run_with_progress(std::vector<Trial>& trials, const fs::path& directory, in
 int score_mutants(const MutantsFlags& flags) {
   auto [builds, trials] = experiment_of(flags, duration_of_flag("--budget", flags.budget, "120s or 2m"));
   const fs::path directory = fs::absolute(flags.store) / fmt::format("mutants-{}", time_stamp());
-  fmt::print(stderr, "ordeal: mutants and controls: {}, seeds: {}, load per seed: up to {}; storing runs in {}\n",
+  os::log_info("mutants and controls: {}, seeds: {}, load per seed: up to {}; storing runs in {}",
              builds.size(), flags.seeds, flags.budget, as_typed(directory));
   remember_interruptions();
   outlive_readers();

@@ -15,6 +15,7 @@
 #include "harness/report/model/exit_code.h"
 #include "harness/run/before_start.h"
 #include "harness/run/directory/run_folder.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,7 +37,7 @@ int check_plans(const PlanFlags& flags) {
   if (fitted.plan.hosts.empty()) require_mechanisms(setup.mechanisms);
   fmt::print("{}", to_yaml(seed ? fitted.plan : plan));
   std::fflush(stdout);
-  fmt::print(stderr, "ordeal: {} is valid, and {}; target binary: {}\n", as_typed(file),
+  os::log_info("{} is valid, and {}; target binary: {}", as_typed(file),
              fitted.plan.hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
              fitted.binary.string());
   return static_cast<int>(ExitCode::valid);

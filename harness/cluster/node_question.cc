@@ -29,6 +29,7 @@
 #include "harness/http/http_connection.h"
 #include "os/descriptor.h"
 #include "os/process.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
@@ -160,6 +161,13 @@ asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, millis
   co_return answer;
 }
 
+// Omits the response, which an error quotes after a colon. It may contain a secret that is not yet captured.
+void log_probe(const NodeQuestion& probe, const ProbeAnswer& response) {
+  os::log_debug("probe of {}: {} -> {}", probe.node.name, as_said(probe.question),
+                response.status == 0 ? response.error.substr(0, response.error.find(": "))
+                                     : fmt::format("status {}, {} bytes", response.status, response.body.size()));
+}
+
 bool names_folder(const NodeQuestion& question) {
   return std::ranges::any_of(question.question.command, [&](const std::string& word) {
     return word.find(question.folder.native()) != std::string::npos;
@@ -195,19 +203,23 @@ void require_askable(const Question& question) {
 asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, milliseconds within,
                                  std::unique_ptr<HttpConnection>* kept) {
   ProbeAnswer answer;
+  const Question::Way way = question.question.way;
   try {
-    const Question::Way way = question.question.way;
-    if (way == Question::Way::resp) co_return co_await ask_by_protocol(Protocol::resp, question, within);
-    if (way == Question::Way::grpc) co_return co_await ask_by_protocol(Protocol::grpc, question, within);
-    if (way != Question::Way::command) {
+    if (way == Question::Way::resp || way == Question::Way::grpc) {
+      const Protocol protocol = way == Question::Way::resp ? Protocol::resp : Protocol::grpc;
+      answer = co_await ask_by_protocol(protocol, question, within);
+    } else if (way != Question::Way::command) {
       HttpAnswer response = co_await ask_by_socket(question, within, kept);
-      co_return to_probe_answer(std::move(response), within);
+      answer = to_probe_answer(std::move(response), within);
+    } else if (question.elsewhere && names_folder(question)) {
+      answer = co_await question.elsewhere(question, within);
+    } else {
+      answer = co_await ask_by_command(question, within);
     }
-    if (question.elsewhere && names_folder(question)) co_return co_await question.elsewhere(question, within);
-    co_return co_await ask_by_command(question, within);
   } catch (const std::exception& failure) {
     answer.error = failure.what();
   }
+  if (os::is_logged(os::LogLevel::debug)) log_probe(question, answer);
   co_return answer;
 }
 

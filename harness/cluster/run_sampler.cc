@@ -1,11 +1,11 @@
 #include "harness/cluster/run_sampler.h"
 
 #include <poll.h>
-#include <spdlog/spdlog.h>
 
 #include <system_error>
 
 #include "harness/cluster/node_log.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
@@ -32,7 +32,7 @@ RunSampler::RunSampler(const std::vector<SandboxNode>& nodes, const std::filesys
       receivers_.push_back(nemesis::count_packets(to.network_namespace, sources));
     }
   } catch (const std::system_error& error) {
-    spdlog::info("the report will not show packets: {}", error.what());
+    os::log_to_file(os::LogLevel::info, fmt::format("the report will not show packets: {}", error.what()));
     receivers_.clear();
     columns.resize(logs_.size());
   }

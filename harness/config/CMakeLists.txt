@@ -5,7 +5,7 @@ ordeal_library(harness_config PART_OF harness_waiting
           path_setting.cc plain_text.cc plan.cc promise_section.cc plan_yaml.cc question_section.cc reader.cc schedule_file.cc suggestion.cc behaviors_section.cc bursts.cc
           target.cc target_file.cc target_variables.cc timeouts.cc limits_section.cc pace.cc units.cc workload_section.cc
           protocol.cc responses_section.cc status_section.cc
-  LINK harness_url nemesis_plan workloads yaml-cpp Boost::json ${RE2_LIBRARY})
+  LINK harness_url nemesis_plan os workloads yaml-cpp Boost::json ${RE2_LIBRARY})
 ordeal_test(harness_config_test
   SOURCES access_section_test.cc client_abilities_test.cc condition_test.cc hosts_test.cc loopback_section_test.cc open_choices_test.cc plan_test.cc plan_yaml_test.cc
           promise_section_test.cc schedule_file_test.cc target_test.cc testdata_test.cc timeouts_test.cc units_test.cc pace_test.cc

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "harness/config/plain_text.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -17,8 +18,7 @@ void warn_of_hidden_file(const Setting& setting, const std::filesystem::path& hi
   static std::set<std::filesystem::path> reported;  // a command may read a file many times
   const std::lock_guard lock(mutex);
   if (!reported.insert(hidden).second) return;
-  fmt::print(stderr,
-             "ordeal: warning: {}: {}: using {} in the working directory, not {}; rename one of the two files\n",
+  os::log_warning("{}: {}: using {} in the working directory, not {}; rename one of the two files",
              setting.node.place.origin, setting.path, setting.node.text, hidden.string());
 }
 

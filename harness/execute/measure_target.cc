@@ -15,6 +15,7 @@
 #include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
 #include "harness/run/run_life.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -120,9 +121,8 @@ class Measurement {
     std::error_code ignored;
     if (session_.target().is_volatile || !plan_.hosts.empty()) return;
     if (!std::filesystem::is_empty(session_.cluster().data_folder("n1"), ignored)) return;
-    fmt::print(stderr,
-               "ordeal: warning: n1 wrote nothing to ${{data}}; if the target keeps nothing on disk, add `storage: "
-               "memory` to its file, or restarts will be reported as data loss\n");
+    os::log_warning("n1 wrote nothing to ${{data}}; if the target keeps nothing on disk, add `storage: "
+               "memory` to its file, or restarts will be reported as data loss");
   }
 
   const Plan& plan_;
@@ -163,7 +163,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
                    .hosts = connected.empty() ? nullptr : &connected})
           .run(result);
     } catch (const std::runtime_error& error) {
-      fmt::print(stderr, "ordeal: warning: the calibration is incomplete (logs in {}): {}\n", as_typed(directory),
+      os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory),
                  error.what());
     }
     write_file(result_file, to_yaml(result));

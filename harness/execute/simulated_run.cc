@@ -20,6 +20,7 @@
 #include "simulator/guest/guest.h"
 #include "simulator/model/random_stream.h"
 #include "simulator/supervisor/simulate.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -61,7 +62,7 @@ class SimulationRecorder {
       try {
         if (node != fixed_temporary_directory) copy_sparse(node, folder_.path() / "nodes" / node.filename());
       } catch (const std::system_error& error) {  // the verdict matters more than the data
-        fmt::print(stderr, "ordeal: warning: the data of {} was not saved: {}\n", node.filename().string(),
+        os::log_warning("the data of {} was not saved: {}", node.filename().string(),
                    error.what());
         fs::remove_all(folder_.path() / "nodes" / node.filename());
         fs::copy(node, folder_.path() / "nodes" / node.filename());  // without subdirectories

@@ -10,6 +10,7 @@
 #include "harness/config/plain_text.h"
 #include "harness/config/reader.h"
 #include "harness/mutants/scores_json.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
@@ -54,7 +55,7 @@ fs::path mutant_binary(const std::string& name, const fs::path& folder, const fs
   }
   if (std::error_code no_patch;
       fs::last_write_time(binary) < fs::last_write_time(folder / (name + ".patch"), no_patch)) {
-    fmt::print(stderr, "ordeal: warning: {} is older than its patch; rebuild it\n", binary.string());
+    os::log_warning("{} is older than its patch; rebuild it", binary.string());
   }
   return binary;
 }

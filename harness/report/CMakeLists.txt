@@ -73,7 +73,7 @@ ordeal_library(harness_report PART_OF harness_waiting
     html/witness_timeline.cc
     html/witness_cycle.cc
     text/accesses.cc
-  LINK harness_markup harness_url checker checker_formats nemesis_plan Boost::json ${RE2_LIBRARY})
+  LINK harness_markup harness_url checker checker_formats nemesis_plan os Boost::json ${RE2_LIBRARY})
 
 if(ORDEAL_TESTS)
   add_library(harness_report_testing STATIC testing/sample_runs.cc testing/well_formed.cc)

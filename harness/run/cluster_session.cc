@@ -2,7 +2,6 @@
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
@@ -32,6 +31,7 @@
 #include "harness/run/verdict/failure_evidence.h"
 #include "nemesis/plan/schedule.h"
 #include "simulator/guest/guest.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -253,7 +253,7 @@ void ClusterSession::save_observations(const RunFolder& folder, const Results& r
 }
 
 void ClusterSession::say(const std::string& line) {
-  spdlog::info("{}", line);
+  os::log_to_file(os::LogLevel::info, line);
   options_.print(fmt::format("{:8.3f} s  {}", std::chrono::duration<double>(recorder_.now()).count(), line));
 }
 
@@ -297,14 +297,14 @@ void ClusterSession::node_exited(const NodeExit& exit) {
     if (!exit.expected) require_space(options_.folder.path());
     recorder_.record(exit_event(exit));
   } catch (const std::system_error& error) {
-    spdlog::error("{}", error.what());
+    os::log_to_file(os::LogLevel::error, error.what());
     const std::lock_guard lock(cluster_failure_mutex_);
     if (!cluster_failure_) cluster_failure_ = std::current_exception();
   }
   if (exit.expected) return;
   lost_a_node_ = true;
   say(fmt::format("{} exited unexpectedly: {}", exit.node, exit.status));
-  for (const std::string& line : exit.last_lines) spdlog::warn("{} | {}", exit.node, line);
+  for (const std::string& line : exit.last_lines) os::log_to_file(os::LogLevel::warning, exit.node + " | " + line);
 }
 
 // The timeout leaves time for several reads, since one may be lost.

@@ -1,8 +1,6 @@
 #include "harness/run/run_life.h"
 
 #include <fmt/format.h>
-#include <spdlog/sinks/basic_file_sink.h>
-#include <spdlog/spdlog.h>
 
 #include <chrono>
 #include <cstdio>
@@ -15,20 +13,9 @@
 #include "harness/run/directory/small_folder.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/run/process/interruption.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
-namespace {
-
-// A log file that cannot be written (full disk) must not end the run, since the history decides.
-void log_into(const RunFolder& folder) {
-  auto logger = spdlog::basic_logger_mt("ordeal", folder.log().string());
-  logger->set_pattern("%Y-%m-%dT%H:%M:%S.%e %L %v");
-  logger->flush_on(spdlog::level::info);
-  logger->set_error_handler([](const std::string&) {});
-  spdlog::set_default_logger(logger);
-}
-
-}  // namespace
 
 RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesystem::path& store, const Plan& plan,
                          const std::string& target_yaml) {
@@ -44,7 +31,7 @@ RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesys
 int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>& story, SandboxNetwork network) {
   remember_interruptions();
   const auto inside = [&] {
-    log_into(folder);
+    os::open_log_file(folder.log());
     return story();
   };
   return run_in_guarded_sandbox(inside, network, folder.log());
@@ -57,13 +44,13 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   try {
     if (reporting.save_evidence && verdict != checker::Verdict::valid) reporting.save_evidence(judged);
   } catch (const std::system_error& error) {  // the verdict matters more
-    fmt::print(stderr, "ordeal: warning: some evidence was not saved: {}\n", error.what());
+    os::log_warning("some evidence was not saved: {}", error.what());
   }
   if (reporting.compact) make_small(input.folder, verdict);
   write_reports(judged.results, judged.history, input.folder);
   if (reporting.tell) reporting.tell(judged);
   require_agreement(judged, input.folder);
-  if (const auto log = spdlog::get("ordeal")) log->info("verdict: {}", checker::to_string(verdict));
+  os::log_to_file(os::LogLevel::info, fmt::format("verdict: {}", checker::to_string(verdict)));
   return static_cast<int>(exit_code_of(verdict));
 }
 

@@ -20,6 +20,7 @@
 
 #include "harness/sandbox/refusal.h"
 #include "os/descriptor.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -85,7 +86,7 @@ bool supervisor_is_gone(int pipe_end) {
   try {
     code = inside();
   } catch (const std::exception& error) {
-    std::fprintf(stderr, "ordeal: %s\n", error.what());
+    os::log_error("{}", error.what());
   }
   std::exit(code);
 }

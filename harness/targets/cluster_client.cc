@@ -15,6 +15,7 @@
 #include "harness/report/text/quantities.h"
 #include "harness/run/load/run_adapter.h"
 #include "workloads/workload.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
@@ -60,7 +61,7 @@ TracedOutcome ClusterClient::perform_anywhere(const workloads::Operation& operat
     const auto elapsed = std::chrono::steady_clock::now() - start;
     if (elapsed >= service_timeout_) return outcome;
     if (elapsed > 5s && !std::exchange(has_warned, true)) {
-      fmt::print(stderr, "ordeal: no {} has succeeded yet (last error: {}); retrying for up to {}\n", operation.f,
+      os::log_info("no {} has succeeded yet (last error: {}); retrying for up to {}", operation.f,
                  printable(outcome.error), duration_text(service_timeout_));
     }
     std::this_thread::sleep_for(50ms);

@@ -1,6 +1,5 @@
 #include "harness/cluster/leader/leader_tracker.h"
 
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <stdexcept>
@@ -10,6 +9,7 @@
 #include "checker/status/affected.h"
 #include "harness/cluster/leader_claims.h"
 #include "nemesis/plan/fault.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
@@ -32,7 +32,7 @@ void LeaderTracker::update(PeerPacketSource& source) {
   try {
     if (source) packets = source();
   } catch (const std::runtime_error& error) {
-    spdlog::warn("the leader cannot be inferred from traffic: {}", error.what());
+    os::log_to_file(os::LogLevel::warning, fmt::format("the leader cannot be inferred from traffic: {}", error.what()));
     source = nullptr;
   }
   std::ranges::stable_sort(packets, {}, &PeerPacket::time);

@@ -13,6 +13,7 @@
 
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -162,7 +163,7 @@ StatusDisplay::Output status_on_standard_error() {
   const char* name = std::getenv("TERM");
   const bool dumb = name == nullptr || std::string_view(name) == "dumb";
   return {.write = write_to_standard_error,
-          .terminal = ::isatty(STDERR_FILENO) == 1 && !dumb,
+          .terminal = ::isatty(STDERR_FILENO) == 1 && !dumb && !os::is_logged(os::LogLevel::debug),  // a redraw would erase messages
           .columns = columns_of_standard_error};
 }
 

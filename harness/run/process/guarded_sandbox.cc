@@ -18,6 +18,7 @@
 #include "harness/cluster/printable.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/process/failure.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -105,7 +106,7 @@ int run_in_guarded_sandbox(const std::function<int()>& inside, SandboxNetwork ne
   if (signal <= 0 || signal >= NSIG || signal == SIGINT || signal == SIGTERM || signal == SIGHUP) return code;
   const std::string message = crash_message(signal, reason.text());
   if (!log.empty()) std::ofstream(log, std::ios::app) << message << '\n';
-  fmt::print(stderr, "ordeal: error: {}\n", message);
+  os::log_error("{}", message);
   return static_cast<int>(ExitCode::harness_failure);
 }
 

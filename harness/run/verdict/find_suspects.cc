@@ -17,6 +17,7 @@
 #include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -134,7 +135,7 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
   try {
     if (exists(file)) experiments = experiments_from_json(read_file(file), file.string());
   } catch (const ConfigError& damage) {
-    fmt::print(stderr, "ordeal: warning: {}\n", damage.what());  // the verdict does not depend on the file
+    os::log_warning("{}", damage.what());  // the verdict does not depend on the file
   }
   const std::vector<std::string> voters = node_names(nodes);
   return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
