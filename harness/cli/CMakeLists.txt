@@ -32,7 +32,7 @@ ordeal_test(adapter_targets_test SOURCES adapter_targets_test.cc LINK harness_mu
 ordeal_test(broken_servers_test SOURCES broken_servers_test.cc LABELS cluster RUNS ordeal raftd)
 ordeal_test(upstream_test SOURCES upstream_test.cc LABELS cluster RUNS ordeal raftd)
 ordeal_test(deterministic_test SOURCES deterministic_test.cc LINK simulator LABELS cluster RUNS ordeal raftd)
-ordeal_test(evidence_test SOURCES evidence_test.cc LABELS cluster RUNS ordeal raftd)
+ordeal_test(evidence_test SOURCES evidence_test.cc global_flags_test.cc LABELS cluster RUNS ordeal raftd)
 
 # What earlier versions wrote.
 ordeal_test(released_test SOURCES released_test.cc LABELS cluster

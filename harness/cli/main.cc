@@ -9,6 +9,9 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include <algorithm>
+#include <cstdlib>
+#include <span>
 
 #include "harness/cli/subcommands.h"
 #include "harness/cli/unknown_word.h"
@@ -17,6 +20,11 @@
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/run/process/failure.h"
+#include "os/log.h"
+#include "nemesis/inject/network/firewall.h"
+#include "harness/cli/one_of.h"
+#include "harness/cluster/printable.h"
+#include "harness/cluster/secrets.h"
 
 namespace ordeal::harness {
 namespace {
@@ -91,6 +99,33 @@ class HelpFormatter : public CLI::Formatter {
   }
 };
 
+// A flag that every command accepts. It only sets its variable, so that child runs inherit the value.
+struct GlobalFlag {
+  const char *name, *variable, *fallback, *description;
+  std::span<const char* const> choices;
+
+  CLI::Validator validator() const { return one_of({choices.begin(), choices.end()}); }
+
+  void declare(CLI::App& app) const {
+    const auto set = [this](const std::string& value) { ::setenv(variable, value.c_str(), 1); };
+    const std::string help = fmt::format("{} (default: {}) (environment: {})", description, fallback, variable);
+    CLI::Option* option = app.add_option_function<std::string>(name, set, help)->check(validator());
+    if (app.get_parent() != nullptr) option->group("");  // only `ordeal --help` lists it
+    for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; })) declare(*command);
+  }
+
+  template <typename Choice>
+  Choice chosen() const {
+    const char* given = std::getenv(variable);
+    const std::string value = given == nullptr || *given == '\0' ? fallback : given;
+    if (const std::string error = validator()(value); !error.empty()) throw ConfigError(fmt::format("{}: {}", variable, error));
+    return static_cast<Choice>(std::find(choices.begin(), choices.end(), value) - choices.begin());
+  }
+};
+
+constexpr GlobalFlag log_level_flag{"--log-level", "ORDEAL_LOG_LEVEL", "info", "Lowest level of the diagnostics to print", os::log_level_names};
+constexpr GlobalFlag firewall_flag{"--firewall", "ORDEAL_FIREWALL", "auto", "Firewall for partitions and packet faults on this machine", nemesis::firewall_names};
+
 void limit_flags_to_one_argument(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
     if (!option->get_positional()) option->allow_extra_args(false);
@@ -113,6 +148,8 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
     CLI::App* command = app.add_subcommand(subcommand.name, subcommand.summary);
     actions.emplace_back(command, subcommand.declare(*command));
   }
+  log_level_flag.declare(app);
+  firewall_flag.declare(app);
   if (first_error) limit_flags_to_one_argument(app);
   try {
     app.parse(argc, argv);
@@ -126,6 +163,9 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
     // Arguments that only the second attempt leaves over belong to a list, so they are not the mistake.
     throw ConfigError(app.remaining_size(true) > 0 ? *first_error : message);
   }
+  os::configure_log(log_level_flag.chosen<os::LogLevel>(),
+                    [](std::string_view text) { return printable_lines(without_middle(without_credentials(text), 4000)); });
+  nemesis::chosen_firewall = firewall_flag.chosen<nemesis::FirewallChoice>();
   for (const auto& [command, action] : actions) {
     if (command->parsed()) return action();
   }

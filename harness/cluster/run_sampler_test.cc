@@ -28,7 +28,7 @@ TEST_F(RunSamplerTest, CountsSentAndDeliveredPacketsAndTheBytesOfLogs) {
     ASSERT_TRUE(testing::eventually([&] { return firewall->dropped(cut)[n1.address] >= 3; }));
     const RunSamples& samples = sampler.finish();
     EXPECT_EQ(samples.increase(log_column("n2", "stderr.log"), 0s, 1s), 6U);
-    if (firewall->name() != "nf_tables") return;
+    if (firewall->name() != "nftables") return;
     EXPECT_EQ(samples.increase(sent_column("n1", "n2"), 0s, 1s), 4U);
     EXPECT_EQ(samples.increase(delivered_column("n1", "n2"), 0s, 1s), 1U);
     EXPECT_EQ(samples.increase(delivered_column("n2", "n1"), 0s, 1s), 1U);

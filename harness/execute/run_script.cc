@@ -71,6 +71,7 @@ class SandboxedRun {
                   .folder = working,
                   .origin = run.origin,
                   .mechanisms = run.setup.mechanisms,
+                  .uses_firewall = run.setup.uses_firewall,
                   .print = [this](const std::string& line) { print(line); },
                   .hosts = run.hosts.empty() ? nullptr : &run.hosts}) {}
 

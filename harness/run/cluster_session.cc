@@ -32,6 +32,7 @@
 #include "nemesis/plan/schedule.h"
 #include "simulator/guest/guest.h"
 #include "os/log.h"
+#include "nemesis/inject/network/firewall.h"
 
 namespace ordeal::harness {
 namespace {
@@ -55,6 +56,11 @@ std::unique_ptr<Network> make_network(const SessionOptions& options) {
   if (options.hosts != nullptr) return nullptr;
   const int count = options.plan.nodes + options.plan.spares;
   return std::make_unique<Network>(count, loopback_ports(options.target.loopback, count));
+}
+
+std::string firewall_of(const Network* network) {
+  if (network == nullptr) return "iptables";  // the nodes run on remote hosts
+  return nemesis::sandbox_firewall(network->nodes().front().network_namespace)->name();
 }
 
 }  // namespace
@@ -119,7 +125,8 @@ bool ClusterSession::start() {
                        .started = started,
                        .command = command,
                        .build = build,
-                       .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now()}));
+                       .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now(),
+.firewall = options_.uses_firewall ? firewall_of(network_.get()) : ""}));
   if (network_) {
     sampler_ =
         std::make_unique<RunSampler>(network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); });

@@ -55,6 +55,7 @@ struct SessionOptions {
   const RunFolder& folder;
   RunOrigin origin;
   Mechanisms mechanisms;  // the nodes are prepared for these
+  bool uses_firewall = false;
   // Prints a line for the terminal, with its time; called from any thread.
   std::function<void(const std::string&)> print;
   const Hosts* hosts = nullptr;  // the machines of the nodes; nullptr: they run in the sandbox

@@ -19,6 +19,7 @@
 
 #include "harness/sandbox/testing/struck_network.h"
 #include "nemesis/inject/network/namespace_visit.h"
+#include "harness/sandbox/testing/each_firewall.h"
 
 namespace ordeal::harness {
 namespace {
@@ -66,8 +67,10 @@ struct PeerConnection {
   int sender = -1, receiver = -1;
 };
 
-TEST(PacketWatch, ThePacketThatWasWaitedForAndAllBehindItStandStillUntilTheWatchEnds) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+using PacketWatchTest = testing::WithEachFirewall<testing::why_no_queue>;
+INSTANTIATE_TEST_SUITE_P(Firewall, PacketWatchTest, testing::each_firewall());
+
+TEST_P(PacketWatchTest, ThePacketThatWasWaitedForAndAllBehindItStandStillUntilTheWatchEnds) {
   testing::in_network<testing::StruckNetwork>(2, [](testing::StruckNetwork& world) {
     world.links.port = 7100;
     const PeerConnection connection(world, 7100);
@@ -92,8 +95,7 @@ TEST(PacketWatch, ThePacketThatWasWaitedForAndAllBehindItStandStillUntilTheWatch
   });
 }
 
-TEST(PacketWatch, CountsTheBytesOfResponsesWithOrWithoutAPeerPortAndHoldsOnlyTheirLink) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_P(PacketWatchTest, CountsTheBytesOfResponsesWithOrWithoutAPeerPortAndHoldsOnlyTheirLink) {
   for (const bool has_port : {true, false}) {
     testing::in_network<testing::StruckNetwork>(2, [&](testing::StruckNetwork& world) {
       if (has_port) world.links.port = 7100;
@@ -118,8 +120,7 @@ TEST(PacketWatch, CountsTheBytesOfResponsesWithOrWithoutAPeerPortAndHoldsOnlyThe
   }
 }
 
-TEST(PacketWatch, WithoutThePortOfThePeersItSaysWhatIsMissing) {
-  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_queue());
+TEST_P(PacketWatchTest, WithoutThePortOfThePeersItSaysWhatIsMissing) {
   testing::in_network<testing::StruckNetwork>(2, [](testing::StruckNetwork& world) {
     const std::unique_ptr<nemesis::PacketWatch> watch = watch_packets_here(world.links);
     const nemesis::AwaitedPacket append{EventKind::append, 3, {{"n2", {"n1"}}}};

@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "harness/sandbox/testing/struck_network.h"
+#include "harness/sandbox/testing/each_firewall.h"
 
 namespace ordeal::harness {
 namespace {
@@ -61,9 +62,10 @@ Packets fault_of(PacketKind kind, int percent = 20) {
   return fault;
 }
 
-using PacketInjector = testing::SkippedFor<testing::why_no_queue>;
+using PacketInjector = testing::WithEachFirewall<testing::why_no_queue>;
+INSTANTIATE_TEST_SUITE_P(Firewall, PacketInjector, testing::each_firewall());
 
-TEST_F(PacketInjector, DelayedPacketsComeAllAndLate) {
+TEST_P(PacketInjector, DelayedPacketsComeAllAndLate) {
   in_world(2, [](World& world) {
     EXPECT_FALSE(world.strike(1, fault_of(PacketKind::delay)).effect);  // nothing was sent yet
     const auto sent = steady_clock::now();
@@ -80,7 +82,7 @@ TEST_F(PacketInjector, DelayedPacketsComeAllAndLate) {
   });
 }
 
-TEST_F(PacketInjector, WhatIsLostNeverComesAndIsCounted) {
+TEST_P(PacketInjector, WhatIsLostNeverComesAndIsCounted) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::loss, 50));
     world.send(200);
@@ -94,7 +96,7 @@ TEST_F(PacketInjector, WhatIsLostNeverComesAndIsCounted) {
   });
 }
 
-TEST_F(PacketInjector, DuplicatesComeTwice) {
+TEST_P(PacketInjector, DuplicatesComeTwice) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::duplicate, 100));
     world.send(3, 10);
@@ -105,7 +107,7 @@ TEST_F(PacketInjector, DuplicatesComeTwice) {
   });
 }
 
-TEST_F(PacketInjector, ReorderedPacketsOvertakeOthers) {
+TEST_P(PacketInjector, ReorderedPacketsOvertakeOthers) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::reorder, 50));
     world.send(200);
@@ -116,7 +118,7 @@ TEST_F(PacketInjector, ReorderedPacketsOvertakeOthers) {
   });
 }
 
-TEST_F(PacketInjector, ACorruptedPacketReachesTheProgramOnlyWithAMendedChecksum) {
+TEST_P(PacketInjector, ACorruptedPacketReachesTheProgramOnlyWithAMendedChecksum) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::corrupt, 100));
     world.send(5, 1000);
@@ -132,7 +134,7 @@ TEST_F(PacketInjector, ACorruptedPacketReachesTheProgramOnlyWithAMendedChecksum)
   });
 }
 
-TEST_F(PacketInjector, ANarrowLinkTakesItsTime) {
+TEST_P(PacketInjector, ANarrowLinkTakesItsTime) {
   in_world(2, [](World& world) {
     Packets fault = fault_of(PacketKind::rate);
     fault.settings.kbit = 64;  // that is 8000 bytes a second; a datagram has 32 bytes with its headers
@@ -145,7 +147,7 @@ TEST_F(PacketInjector, ANarrowLinkTakesItsTime) {
   });
 }
 
-TEST_F(PacketInjector, FaultsOfTheSameLinkAddUpAndHealOneByOne) {
+TEST_P(PacketInjector, FaultsOfTheSameLinkAddUpAndHealOneByOne) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::duplicate, 100));
     world.strike(2, fault_of(PacketKind::delay));
@@ -158,7 +160,7 @@ TEST_F(PacketInjector, FaultsOfTheSameLinkAddUpAndHealOneByOne) {
   });
 }
 
-TEST_F(PacketInjector, APartitionDropsWhatComesOutOfTheQueue) {
+TEST_P(PacketInjector, APartitionDropsWhatComesOutOfTheQueue) {
   in_world(2, [](World& world) {
     const auto partitions = nemesis::make_injector(world.links);
     world.strike(1, fault_of(PacketKind::delay));
@@ -170,7 +172,7 @@ TEST_F(PacketInjector, APartitionDropsWhatComesOutOfTheQueue) {
   });
 }
 
-TEST_F(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
+TEST_P(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
   in_world(2, [](World& world) {
     world.strike(1, fault_of(PacketKind::loss, 100), {{"n1", {"n2", "clients"}}, {"clients", {"n1"}}});
     world.send(5);
@@ -182,7 +184,7 @@ TEST_F(PacketInjector, StrikesOnlyTheLinkThatWasMeantAndSaysWhenNothingCame) {
   });
 }
 
-TEST_F(PacketInjector, WhatIsHeldWhenItHealsStillComes) {
+TEST_P(PacketInjector, WhatIsHeldWhenItHealsStillComes) {
   in_world(2, [](World& world) {
     Packets fault = fault_of(PacketKind::delay);
     fault.settings.delay = std::chrono::seconds(2);
@@ -198,7 +200,7 @@ TEST_F(PacketInjector, WhatIsHeldWhenItHealsStillComes) {
   });
 }
 
-TEST_F(PacketInjector, TcpSurvivesEveryKindAtOnce) {
+TEST_P(PacketInjector, TcpSurvivesEveryKindAtOnce) {
   in_world(2, [](World& world) {
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
@@ -229,7 +231,7 @@ bool was_reset(int socket) {
   return recv(socket, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET;
 }
 
-TEST_F(PacketInjector, AResetEndsAConnectionAtBothEndsAndTheNextOneLives) {
+TEST_P(PacketInjector, AResetEndsAConnectionAtBothEndsAndTheNextOneLives) {
   in_world(2, [](World& world) {
     const int listener = testing::listener_in(world.network.nodes()[1]);
     const Connection old(world, listener);
@@ -249,7 +251,7 @@ TEST_F(PacketInjector, AResetEndsAConnectionAtBothEndsAndTheNextOneLives) {
   });
 }
 
-TEST_F(PacketInjector, WhatComesLateIsOvertakenByTheNextConnection) {
+TEST_P(PacketInjector, WhatComesLateIsOvertakenByTheNextConnection) {
   in_world(2, [](World& world) {
     const int listener = testing::listener_in(world.network.nodes()[1]);
     const Connection old(world, listener);
@@ -277,7 +279,7 @@ TEST_F(PacketInjector, WhatComesLateIsOvertakenByTheNextConnection) {
   });
 }
 
-TEST_F(PacketInjector, WithoutThePortOfThePeersThatScopeIsRefused) {
+TEST_P(PacketInjector, WithoutThePortOfThePeersThatScopeIsRefused) {
   in_world(2, [](World& world) {
     Packets fault = fault_of(PacketKind::loss, 100);
     fault.scope = Scope::peers;

@@ -13,6 +13,7 @@
 #include "harness/sandbox/testing/struck_network.h"
 #include "nemesis/inject/network/firewall.h"
 #include "nemesis/inject/network/iptables.h"
+#include "harness/sandbox/testing/each_firewall.h"
 
 namespace ordeal::harness {
 namespace {
@@ -56,9 +57,10 @@ void in_world(int nodes, const std::function<void(World&)>& body) {
 
 constexpr const char* all_of_three = "n1<n2 n1<n3 n2<n1 n2<n3 n3<n1 n3<n2";
 
-using LinkInjector = testing::SkippedFor<testing::why_no_partition>;
+using LinkInjector = testing::WithEachFirewall<testing::why_no_partition>;
+INSTANTIATE_TEST_SUITE_P(Firewall, LinkInjector, testing::each_firewall());
 
-TEST_F(LinkInjector, APartitionDropsExactlyTheGrudgeAndHeals) {
+TEST_P(LinkInjector, APartitionDropsExactlyTheGrudgeAndHeals) {
   struct Case {
     const char* name;
     Grudge grudge;
@@ -88,7 +90,7 @@ TEST_F(LinkInjector, APartitionDropsExactlyTheGrudgeAndHeals) {
   });
 }
 
-TEST_F(LinkInjector, OverlappingPartitionsAreAUnionWithEvidenceOfEach) {
+TEST_P(LinkInjector, OverlappingPartitionsAreAUnionWithEvidenceOfEach) {
   in_world(3, [&](World& world) {
     world.warm_up(all_of_three);
     world.cut(1, {{"n1", {"n2"}}});
@@ -103,7 +105,7 @@ TEST_F(LinkInjector, OverlappingPartitionsAreAUnionWithEvidenceOfEach) {
   });
 }
 
-TEST_F(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
+TEST_P(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
   in_world(3, [&](World& world) {
     world.cut(1, {{"n1", {"n2"}}});
     const Evidence evidence = world.injector->heal(1);
@@ -114,7 +116,7 @@ TEST_F(LinkInjector, APartitionThatMetNoPacketHadNoEffect) {
   });
 }
 
-TEST_F(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
+TEST_P(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
   in_world(3, [&](World& world) {
     world.warm_up(all_of_three);
     world.cut(1, {{"n1", {"n2", "n3"}}});
@@ -123,7 +125,7 @@ TEST_F(LinkInjector, TheNoteNamesLinksThatDroppedNothing) {
   });
 }
 
-TEST_F(LinkInjector, TcpStopsAcrossAPartitionAndOnlyThere) {
+TEST_P(LinkInjector, TcpStopsAcrossAPartitionAndOnlyThere) {
   in_world(3, [&](World& world) {
     for (const SandboxNode& node : world.network.nodes()) testing::listener_in(node);
     const auto& nodes = world.network.nodes();
@@ -137,7 +139,7 @@ TEST_F(LinkInjector, TcpStopsAcrossAPartitionAndOnlyThere) {
   });
 }
 
-TEST_F(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
+TEST_P(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
   in_world(2, [&](World& world) {
     world.warm_up("n1<n2 n2<n1");
     std::thread([&] {
@@ -152,7 +154,7 @@ TEST_F(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
   });
 }
 
-TEST_F(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
+TEST_P(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
   in_world(2, [&](World& world) {
     world.warm_up("n1<n2 n2<n1");
     EXPECT_THAT(
@@ -166,7 +168,7 @@ TEST_F(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
   });
 }
 
-TEST_F(LinkInjector, APartitionOfTheirPortLeavesOtherPortsOpen) {
+TEST_P(LinkInjector, APartitionOfTheirPortLeavesOtherPortsOpen) {
   in_world(2, [](World& world) {
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
@@ -182,7 +184,7 @@ TEST_F(LinkInjector, APartitionOfTheirPortLeavesOtherPortsOpen) {
   });
 }
 
-TEST_F(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
+TEST_P(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
   in_world(2, [](World& world) {
     const auto& nodes = world.network.nodes();
     testing::listener_in(nodes[1]);
@@ -199,15 +201,15 @@ TEST_F(LinkInjector, APartitionOfClientsCutsTheHarnessOffFromANode) {
   });
 }
 
-TEST_F(LinkInjector, BothFirewallsCountAndRemoveExactlyTheRulesOfOneFault) {
+TEST_P(LinkInjector, TheChosenFirewallCountsAndRemovesExactlyTheRulesOfOneFault) {
   in_world(2, [](World& world) {
     world.warm_up("n1<n2 n2<n1");
     const int n1 = world.network.nodes()[0].network_namespace;
     nemesis::RuleSet one{.fault = 1}, twelve{.fault = 12, .matches = {{"10.77.0.2"}}};
     // More rules than one netlink response holds.
     for (int host = 2; host <= 120; ++host) one.matches.push_back({"10.77.0." + std::to_string(host)});
-    for (const auto& firewall : {nemesis::sandbox_firewall(n1), nemesis::iptables_firewall(n1, false)}) {
-      SCOPED_TRACE(firewall->name());
+    const auto firewall = nemesis::sandbox_firewall(n1);
+EXPECT_EQ(firewall->name(), GetParam());
       firewall->add(one);
       firewall->add(twelve);
       EXPECT_EQ(world.heard(), "n2<n1");
@@ -218,7 +220,6 @@ TEST_F(LinkInjector, BothFirewallsCountAndRemoveExactlyTheRulesOfOneFault) {
       EXPECT_EQ(firewall->dropped(twelve).at("10.77.0.2"), 2);
       firewall->remove(twelve);
       EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
-    }
   });
 }
 
@@ -233,7 +234,7 @@ TEST(Iptables, RejectedRulesNameTheProgramAndAHint) {
 }
 
 // This tests no limit: it prints how long a partition takes.
-TEST_F(LinkInjector, PrintsHowLongAPartitionOfFiveNodesTakes) {
+TEST_P(LinkInjector, PrintsHowLongAPartitionOfFiveNodesTakes) {
   in_world(5, [&](World& world) {
     using Clock = std::chrono::steady_clock;
     const auto ms = [](Clock::duration d) { return std::chrono::duration<double, std::milli>(d).count(); };

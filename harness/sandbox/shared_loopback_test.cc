@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/sandbox/testing/struck_network.h"
+#include "harness/sandbox/testing/each_firewall.h"
 
 namespace ordeal::harness {
 namespace {
@@ -58,9 +59,10 @@ struct LoopbackPair {
   std::unique_ptr<nemesis::Injector> injector = nemesis::make_injector(links);
 };
 
-using SharedLoopback = testing::SkippedFor<testing::why_no_queue>;
+using SharedLoopback = testing::WithEachFirewall<testing::why_no_queue>;
+INSTANTIATE_TEST_SUITE_P(Firewall, SharedLoopback, testing::each_firewall());
 
-TEST_F(SharedLoopback, EverybodyReachesAPortByEitherAddressAndAppearsAsLocal) {
+TEST_P(SharedLoopback, EverybodyReachesAPortByEitherAddressAndAppearsAsLocal) {
   testing::for_every_user([] {
     const LoopbackPair pair(2);
     EXPECT_EQ(pair.connect_error(pair.socket_in("n1"), pair.at(9002)), ECONNREFUSED);
@@ -80,7 +82,7 @@ TEST_F(SharedLoopback, EverybodyReachesAPortByEitherAddressAndAppearsAsLocal) {
   });
 }
 
-TEST_F(SharedLoopback, APartitionOfThePeerPortsDropsBothDirectionsUntilItHeals) {
+TEST_P(SharedLoopback, APartitionOfThePeerPortsDropsBothDirectionsUntilItHeals) {
   testing::in_network<LoopbackPair>(2, [](LoopbackPair& pair) {
     const auto [client, server] = pair.connection();
     nemesis::Partition partition;
@@ -93,7 +95,7 @@ TEST_F(SharedLoopback, APartitionOfThePeerPortsDropsBothDirectionsUntilItHeals) 
   });
 }
 
-TEST_F(SharedLoopback, AResetReachesBothEndsInEitherDirection) {
+TEST_P(SharedLoopback, AResetReachesBothEndsInEitherDirection) {
   for (const bool from_server : {false, true}) {
     testing::in_network<LoopbackPair>(2, [&](LoopbackPair& pair) {
       const auto [client, server] = pair.connection();
@@ -107,7 +109,7 @@ TEST_F(SharedLoopback, AResetReachesBothEndsInEitherDirection) {
   }
 }
 
-TEST_F(SharedLoopback, DatagramsAreDuplicatedButNotAcrossAPartition) {
+TEST_P(SharedLoopback, DatagramsAreDuplicatedButNotAcrossAPartition) {
   testing::for_every_user([] {
     const LoopbackPair pair(2);
     const int first = pair.bound("n1", SOCK_DGRAM, 9001), second = pair.bound("n2", SOCK_DGRAM, 9002);

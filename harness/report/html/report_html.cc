@@ -107,7 +107,8 @@ Markup banner(const Results& results, const HistoryDigest& history) {
                  {"seed", results.seed},
                  {"started", results.started},
                  {"load", duration_text(results.load_ended - results.load_began)},
-                 {"inferred_from", elided(fmt::to_string(fmt::join(results.leader_inferred_from, ", ")), 100)},
+                 {"firewall", elided(results.firewall, 40)},
+{"inferred_from", elided(fmt::to_string(fmt::join(results.leader_inferred_from, ", ")), 100)},
                  {"build", results.build.sha256.empty() ? "" : elided(build_text(results.build), 400)}});
 }
 

@@ -176,6 +176,7 @@ void write_run(Page& page, const Results& results) {
   page.paragraph("run", label_width,
                  fmt::format("{} on {}, {}, {} of load", results.plan, results.target, results.started, load));
   if (!results.build.sha256.empty()) page.paragraph("build", label_width, build_text(results.build));
+  if (!results.firewall.empty()) page.paragraph("firewall", label_width, results.firewall);
   if (!results.leader_inferred_from.empty()) {
     page.paragraph("leader", label_width,
                    for_terminal(fmt::format("inferred from {}", fmt::join(results.leader_inferred_from, ", "))));

@@ -113,7 +113,8 @@ Event run_began_event(const RunBegan& began) {
                                  {"started", began.started},
                                  {"command", began.command},
                                  {"build", map_of(began.build)},
-                                 {"zero_unix_ns", std::int64_t{began.zero_unix.count()}}});
+                                 {"zero_unix_ns", std::int64_t{began.zero_unix.count()}},
+{"firewall", began.firewall}});
 }
 
 Event violation_event(const SeenViolation& seen) {
@@ -219,6 +220,7 @@ std::optional<RunBegan> run_began_of(const Event& event) {
   began.command = event.value.text_at("command");
   if (const Value* build = event.value.find("build")) began.build = fields_in<Build>(*build, event.time);
   began.zero_unix = duration_at(event.value, "zero_unix_ns");
+  began.firewall = event.value.text_at("firewall");
   return began;
 }
 

@@ -10,6 +10,7 @@
 
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -40,16 +41,21 @@ struct RuleSet {
 class Firewall {
  public:
   virtual ~Firewall() = default;
-  virtual std::string name() const = 0;  // "nf_tables", "/usr/sbin/iptables-restore"
+  virtual std::string name() const = 0;  // "nftables", "iptables" or "simulator"
   // Both are atomic.
   virtual void add(const RuleSet& rules) = 0;
   virtual void remove(const RuleSet& rules) = 0;
   virtual std::map<std::string, std::int64_t> dropped(const RuleSet& rules) = 0;  // packets, by source address
 };
 
+// `automatic` uses nf_tables if the kernel supports it, which saves a child process per call, and iptables otherwise.
+enum class FirewallChoice : std::uint8_t { automatic, nftables, iptables };
+inline constexpr std::array firewall_names{"auto", "nftables", "iptables"};
+inline FirewallChoice chosen_firewall = FirewallChoice::automatic;  // set it before other threads start
+
 // The descriptor of the namespace must outlive the firewall.
 
-// Uses nf_tables directly if the kernel supports it, which saves a child process per call, and iptables otherwise.
+// Follows `chosen_firewall`, except in a simulation.
 std::unique_ptr<Firewall> sandbox_firewall(int network_namespace);
 // On a host, rules go into the chains of rules_for_host(), where its administrator can see them.
 std::unique_ptr<Firewall> iptables_firewall(int network_namespace, bool on_host);

@@ -11,6 +11,7 @@
 #include "nemesis/inject/network/iptables_rules.h"
 #include "nemesis/inject/network/namespace_visit.h"
 #include "os/process.h"
+#include "os/log.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -77,8 +78,10 @@ const IptablesPrograms& iptables() {
 
 class IptablesFirewall final : public Firewall {
  public:
-  IptablesFirewall(int network_namespace, bool on_host) : namespace_(network_namespace), on_host_(on_host) {}
-  std::string name() const override { return in_namespace(namespace_, "the node", iptables).restore_path; }
+  IptablesFirewall(int network_namespace, bool on_host) : namespace_(network_namespace), on_host_(on_host) {
+in_namespace(namespace_, "the node", iptables);  // fails early if no variant works
+}
+  std::string name() const override { return "iptables"; }
   void add(const RuleSet& rules) override { restore(rules_to_add(rules, on_host_)); }
   void remove(const RuleSet& rules) override { restore(rules_to_remove(rules, on_host_)); }
   std::map<std::string, std::int64_t> dropped(const RuleSet& rules) override {
@@ -97,6 +100,7 @@ class IptablesFirewall final : public Firewall {
 }  // namespace
 
 void iptables_restore(const std::string& rules) {
+  os::log_debug("input of iptables-restore:\n{}", rules);
   iptables().restore(rules);
 }
 

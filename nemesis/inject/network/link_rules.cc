@@ -1,8 +1,24 @@
 #include "nemesis/inject/network/link_rules.h"
 
+#include <array>
 #include <stdexcept>
 
+#include "os/log.h"
+
 namespace ordeal::nemesis {
+namespace {
+
+void log_rules(const Firewall& firewall, const Node& receiver, const char* change, const RuleSet& rules) {
+  constexpr std::array actions{"watch", "impair", "drop"};
+  for (const PacketMatch& match : rules.matches) {
+    os::log_debug("{} of {}: {} rule of fault #{}: {} packets from {}{}{}", firewall.name(), receiver, change, rules.fault,
+                  actions.at(static_cast<std::size_t>(rules.action)), match.source.empty() ? "anywhere" : match.source,
+                  match.from_port ? fmt::format(":{}", *match.from_port) : "",
+                  match.to_port ? fmt::format(" to port {}", *match.to_port) : "");
+  }
+}
+
+}  // namespace
 
 std::optional<std::uint16_t> LinkRules::port_of(const Node& node, Scope scope) const {
   if (scope != Scope::peers) return std::nullopt;
@@ -41,7 +57,10 @@ void LinkRules::add(std::uint64_t fault, ByReceiver rules) {
   try {
     for (auto& entry : rules) {
       entry.second.fault = fault;
-      at(entry.first, [&](Firewall& firewall) { firewall.add(entry.second); });
+      at(entry.first, [&](Firewall& firewall) {
+firewall.add(entry.second);
+log_rules(firewall, entry.first, "added", entry.second);
+});
       added_[fault].insert(entry);
     }
   } catch (const std::runtime_error&) {
@@ -56,6 +75,7 @@ LinkRules::Dropped LinkRules::remove(std::uint64_t fault) {
     at(entry.first, [&](Firewall& firewall) {
       if (entry.second.action == RuleSet::Action::drop) dropped[entry.first] = firewall.dropped(entry.second);
       firewall.remove(entry.second);
+log_rules(firewall, entry.first, "removed", entry.second);
     });
   }
   added_.erase(fault);

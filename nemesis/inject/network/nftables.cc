@@ -27,6 +27,7 @@
 #include "nemesis/inject/network/namespace_visit.h"
 #include "nemesis/inject/network/simulated_network.h"
 #include "os/netlink.h"
+#include "os/log.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -171,7 +172,7 @@ class Nftables final : public Firewall, NftTable {
     });
   }
 
-  std::string name() const override { return "nf_tables"; }
+  std::string name() const override { return "nftables"; }
 
   void add(const RuleSet& rules) override {
     for (const PacketMatch& match : rules.matches)
@@ -314,10 +315,14 @@ LinkCounters count_packets(int network_namespace, const std::vector<std::string>
 std::unique_ptr<Firewall> sandbox_firewall(int network_namespace) {
   if (simulator::guest::is_active) return simulated_firewall(network_namespace);
   try {
-    return in_namespace(network_namespace, "the node", [] { return std::make_unique<Nftables>(); });
-  } catch (const std::system_error&) {
-    return iptables_firewall(network_namespace, /*on_host=*/false);
+    if (chosen_firewall != FirewallChoice::iptables)
+      return in_namespace(network_namespace, "the node", [] { return std::make_unique<Nftables>(); });
+  } catch (const std::system_error& error) {
+    if (chosen_firewall == FirewallChoice::nftables)
+      throw std::runtime_error(fmt::format("nftables is unavailable: {}; try --firewall iptables", error.what()));
+    os::log_debug("using iptables, because nftables is unavailable: {}", error.what());
   }
+  return iptables_firewall(network_namespace, /*on_host=*/false);
 }
 
 }  // namespace ordeal::nemesis
