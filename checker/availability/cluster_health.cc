@@ -117,7 +117,7 @@ std::optional<Epoch> ClusterHealth::heard_by_majority_since(const std::string& n
     others.push_back(std::max(since(whole_.nodes, voter), since(whole_.links, link)));
   }
   std::ranges::sort(others);
-  const std::size_t needed = voters_.size() / 2;  // other nodes, besides itself
+  const std::size_t needed = majority_size(voters_.size()) - 1;  // other nodes, besides itself
   const Epoch all = std::max({floor_, since(whole_.nodes, itself), needed == 0 ? Epoch(0) : others[needed - 1]});
   return all == not_now ? std::nullopt : std::optional(all);
 }

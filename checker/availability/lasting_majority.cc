@@ -27,7 +27,7 @@ class MajoritySearch {
 
   std::optional<LastingMajority> run() {
     if (left_.empty()) return std::nullopt;
-    look_from(0, left_.size() - (left_.size() / 2 + 1));
+    look_from(0, left_.size() - majority_size(left_.size()));
     return best_;
   }
 

@@ -38,6 +38,10 @@ struct LastingMajority {
   bool operator==(const LastingMajority&) const = default;
 };
 
+constexpr std::size_t majority_size(std::size_t voters) {
+  return voters / 2 + 1;
+}
+
 // The majority that has been whole for longest; nullopt: none is whole now.
 std::optional<LastingMajority> lasting_majority(const Wholeness& whole, const std::vector<std::size_t>& voters);
 

@@ -17,6 +17,7 @@
 #include "harness/execute/executor.h"
 #include "harness/report/text/quantities.h"
 #include "harness/script/inference.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {
@@ -95,7 +96,7 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
 nemesis::Nodes Executor::voters() const {
   const nemesis::Roster roster = faults_.roster();
   nemesis::Nodes voters;
-  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+  for (const nemesis::Node& node : nemesis::VotingGroup::of_cluster(environment_.cluster.nodes()).voters()) {
     if (!roster.removed.contains(node) && !roster.learners.contains(node)) voters.insert(node);
   }
   return voters;

@@ -33,6 +33,7 @@
 #include "simulator/guest/guest.h"
 #include "os/log.h"
 #include "nemesis/inject/network/firewall.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {
@@ -208,7 +209,7 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
   AskOptions ask = ask_options();
   ask.timeout = std::min(ask.timeout, longest_read_after_violation);
   const RecoveryReport report =
-      harness::await_recovery(ask, probe, majority_within, recorder_, ask.endpoints.size() / 2 + 1);
+      harness::await_recovery(ask, probe, majority_within, recorder_, nemesis::VotingGroup::of_cluster(cluster_.nodes()).majority());
   next_process_ = report.next_process;
   for (const NodeRecovery& node : report.nodes) {
     if (node.after) tell(node);

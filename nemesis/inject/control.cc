@@ -1,19 +1,22 @@
 #include "nemesis/inject/control.h"
 
 #include <algorithm>
+#include <vector>
+
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::nemesis {
 
 std::size_t most_damaged(const Cluster& cluster, Control* control) {
-  std::size_t voting = cluster.nodes().size();
-  if (control != nullptr && control->tells_members()) {
-    const std::optional<Node> leader = cluster.leader();
-    const std::optional<Members> members =
-        leader ? control->members(*leader, std::chrono::milliseconds(500)) : std::nullopt;
-    if (!members) return 0;
-    voting = std::clamp<std::size_t>(voters(*members), 1, voting);
+  const std::size_t tolerated = VotingGroup::of_cluster(cluster.nodes()).tolerated_failures();
+  if (control == nullptr || !control->tells_members()) return tolerated;
+  const std::optional<Node> leader = cluster.leader();
+  if (!leader) return 0;
+  std::vector<Node> voting;
+  for (const Member& member : control->members(*leader, std::chrono::milliseconds(500)).value_or(Members())) {
+    if (member.voter) voting.push_back(member.node);
   }
-  return (voting - 1) / 2;
+  return std::min(tolerated, VotingGroup(voting).tolerated_failures());
 }
 
 }  // namespace ordeal::nemesis

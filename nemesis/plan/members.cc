@@ -4,18 +4,17 @@
 #include <cassert>
 
 #include "nemesis/plan/draw.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::nemesis {
 namespace {
 
 bool may_lose(const Nodes& nodes, const MembershipView& view) {
-  std::size_t left = 0, running = 0;
+  std::vector<Node> left;
   for (const Member& member : view.members) {
-    if (!member.voter || nodes.contains(member.node)) continue;
-    ++left;
-    if (view.running.contains(member.node)) ++running;
+    if (member.voter && !nodes.contains(member.node)) left.push_back(member.node);
   }
-  return left >= static_cast<std::size_t>(std::max(view.least_voters, 1)) && running >= left / 2 + 1;
+  return std::ssize(left) >= view.least_voters && VotingGroup(left).has_majority_in(view.running);
 }
 
 bool is_voter(const Node& node, const Members& members) {

@@ -9,13 +9,11 @@
 #include <cassert>
 
 #include "nemesis/plan/draw.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::nemesis {
 namespace {
 
-std::size_t majority(std::size_t n) {
-  return n / 2 + 1;
-}
 std::size_t minority_third(std::size_t n) {
   return n == 0 ? 0 : (n - 1) / 3;
 }
@@ -74,7 +72,7 @@ Grudge majorities_ring(const std::vector<Node>& ring) {
   if (n < 3) return {};  // the only majority consists of all nodes
   std::vector<std::vector<bool>> sees(n, std::vector<bool>(n, false));
   const auto link = [&](std::size_t a, std::size_t b) { sees[a][b] = sees[b][a] = true; };
-  const std::size_t links = majority(n) - 1;
+  const std::size_t links = VotingGroup::of_cluster(ring).majority() - 1;
   for (std::size_t i = 0; i < n; ++i) {
     for (std::size_t distance = 1; distance <= links / 2; ++distance) link(i, (i + distance) % n);
   }
@@ -245,9 +243,9 @@ Nodes resolve(const Selector& selector, const ClusterView& view, std::uint64_t d
     case NodeChoice::one:
       return first(nodes, 1);
     case NodeChoice::minority:
-      return first(nodes, majority(nodes.size()) - 1);
+      return first(nodes, VotingGroup::of_cluster(nodes).majority() - 1);
     case NodeChoice::majority:
-      return first(nodes, majority(nodes.size()));
+      return first(nodes, VotingGroup::of_cluster(nodes).majority());
     case NodeChoice::minority_third:
       return first(nodes, minority_third(nodes.size()));
     case NodeChoice::leader:

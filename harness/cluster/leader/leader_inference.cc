@@ -1,4 +1,5 @@
 #include "harness/cluster/leader/leader_inference.h"
+#include "nemesis/plan/voting_group.h"
 
 #include <algorithm>
 
@@ -70,7 +71,10 @@ void LeaderInference::rejected(const Node& node, const Node& named, Time now) {
 
 void LeaderInference::accepted_write(const Node& node, Time now) {
   if (std::exchange(writer_, node) != node) rejecters_.clear();
-  if (rejecters_.size() <= nodes_.size() / 2) return;
+  if (rejecters_.empty()) return;
+  std::vector<Node> all;
+  for (const auto& [name, state] : nodes_) all.push_back(name);
+  if (rejecters_.size() < nemesis::VotingGroup::of_cluster(all).majority()) return;
   rejecters_.insert(node);
   for (const Node& one : std::exchange(rejecters_, {})) follow(one, node, "writes", now);
 }

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 std::vector<script::Step> Generator::generate() && {
   constexpr std::size_t max_steps = 19'000;  // leaves room for the end within what a scenario file may have
   const std::vector<Activity> activities = supported_activities(target_);
-  voters_ = node_names(profile_.settings.nodes);
+  voters_ = nemesis::VotingGroup::of_cluster(node_names(profile_.settings.nodes)).voters();
   await_leader();
   commit();
   if (profile_.theme == nullptr) fill_state();

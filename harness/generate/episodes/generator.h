@@ -19,6 +19,7 @@
 #include "harness/generate/builder.h"
 #include "harness/generate/profile.h"
 #include "nemesis/plan/draw.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness::generate {
 
@@ -135,8 +136,8 @@ class Generator : Builder {
   bool one_in(std::uint64_t n) { return random_.below(n) == 0; }
   std::uint64_t up_to(std::uint64_t max) { return log_uniform(random_, 1, max); }
 
-  std::size_t majority() const { return voters_.size() / 2 + 1; }
-  std::size_t largest_minority() const { return voters_.size() - majority(); }
+  std::size_t majority() const { return nemesis::VotingGroup(voters_).majority(); }
+  std::size_t largest_minority() const { return nemesis::VotingGroup(voters_).tolerated_failures(); }
   Names members() const { return joined(voters_, learners_); }
   Names absent() const;
   Names present() const { return without(voters_, absent()); }

@@ -30,11 +30,12 @@ void Generator::change_members() {
 void Generator::maybe_change_members_during_absence() {
   if (!profile_.changes_members || one_in(4)) return;
   if (!learners_.empty()) {
-    const bool can_promote = without(members(), absent()).size() > members().size() / 2;
+    const bool can_promote = nemesis::VotingGroup(members()).has_majority_in(without(members(), absent()));
     complete(can_promote && !one_in(6) ? Change::promote : Change::remove, learners_.front());
   } else {
     if (voters_.size() <= profile_.min_voters) return;
-    const bool can_spare_one = present().size() - 1 > (voters_.size() - 1) / 2;
+    const nemesis::VotingGroup smaller(split(voters_, 1).second);
+    const bool can_spare_one = present().size() - 1 >= smaller.majority();
     complete(Change::remove, random_.one_of(can_spare_one && !one_in(3) ? present() : absent()));
   }
   settle_membership();

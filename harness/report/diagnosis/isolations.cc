@@ -1,4 +1,5 @@
 #include "harness/report/diagnosis/isolations.h"
+#include "nemesis/plan/voting_group.h"
 
 #include <algorithm>
 #include <vector>
@@ -55,8 +56,7 @@ bool Isolations::is_isolated(const std::string& node) const {
         sources.push_back(sender);
     }
   }
-  const auto votes = std::ranges::count_if(sources, [&](const std::string& one) { return voters_.contains(one); });
-  return !voters_.empty() && 2 * votes <= std::ssize(voters_);
+  return !voters_.empty() && !nemesis::VotingGroup(voters_).has_majority_in(sources);
 }
 
 bool Isolations::throughout(const std::string& node, std::chrono::nanoseconds from, std::chrono::nanoseconds to) const {

@@ -18,6 +18,7 @@
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
 #include "os/log.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {
@@ -137,7 +138,7 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
   } catch (const ConfigError& damage) {
     os::log_warning("{}", damage.what());  // the verdict does not depend on the file
   }
-  const std::vector<std::string> voters = node_names(nodes);
+  const std::vector<std::string> voters = nemesis::VotingGroup::of_cluster(node_names(nodes)).voters();
   return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
 }
 

@@ -35,6 +35,7 @@
 #include "harness/run/verdict/run_checks.h"
 #include "harness/run/verdict/run_coverage.h"
 #include "harness/run/verdict/sdk_finding.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {
@@ -90,8 +91,8 @@ class FinalCheck {
         history_(input.folder.history()),
         availability_({.name = check_name(CheckKind::availability), .event_check = [this] { return availability(); }}),
         steady_leader_(
-            checker::SteadyLeaderOptions{.nodes = node_names(plan_.nodes), .settled = settled_within(plan_)}),
-        coverage_(node_names(plan_.nodes)) {
+            checker::SteadyLeaderOptions{.nodes = group_.voters(), .settled = settled_within(plan_)}),
+        coverage_(group_.voters()) {
     for (auto& spec : history_checks(plan_.checks, promised_in(plan_, input.target))) checks_.emplace_back(spec);
   }
 
@@ -127,7 +128,7 @@ class FinalCheck {
 
   std::unique_ptr<checker::EventCheck> availability() const {
     return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
-        checker::AvailabilityOptions{.nodes = node_names(plan_.nodes), .within = plan_.availability_within});
+        checker::AvailabilityOptions{.nodes = group_.voters(), .within = plan_.availability_within});
   }
 
   void observe(const Event& event) {
@@ -252,6 +253,7 @@ class FinalCheck {
 
   const JudgeInput& input_;
   const Plan& plan_;
+  nemesis::VotingGroup group_ = nemesis::VotingGroup::of_cluster(node_names(plan_.nodes));
   RunHistory history_;
   RunStages stages_;
   ExerciseCheck exercise_{plan_, stages_};

@@ -9,6 +9,7 @@
 
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/membership/leadership_transfer.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -91,20 +92,21 @@ bool Reconfiguration::read_members(const Node& asked) {
 bool Reconfiguration::majority_agrees() {
   const Members& members = progress_.members;
   const Nodes voting = nodes_that(/*vote=*/true, members), running = cluster_.running();
+  const std::size_t majority = VotingGroup(voting).majority();
   std::size_t agreeing = voting.count(asked_), alive = agreeing;
   for (const Node& voter : voting) {
-    if (voter == asked_ || !running.contains(voter) || agreeing > voting.size() / 2) continue;
+    if (voter == asked_ || !running.contains(voter) || agreeing >= majority) continue;
     ++alive;
     const Members list = unlocked([&] { return control_.members(voter, follower_list_timeout).value_or(Members()); });
     if (find_member(list, voter) != nullptr) roster_.followers_list_members = true;
     if (std::ranges::is_permutation(list, members)) ++agreeing;
   }
-  if (agreeing > voting.size() / 2) return true;
+  if (agreeing >= majority) return true;
   // If only the leader lists the members, its responses are all the evidence that there is.
   const auto is_in_doubt = [](const auto& one) {
     return !one.second.accepted && steady_clock::now() < one.second.expected_by;
   };
-  return !roster_.followers_list_members && alive > voting.size() / 2 && cluster_.leader().value_or(asked_) == asked_ &&
+  return !roster_.followers_list_members && alive >= majority && cluster_.leader().value_or(asked_) == asked_ &&
          std::ranges::none_of(roster_.open_requests, is_in_doubt);
 }
 
