@@ -30,8 +30,8 @@ struct Loggers {
 };
 
 Loggers& loggers() {
-  static Loggers all;
-  return all;
+  static auto* const all = new Loggers;  // never destroyed, since the destructors of other static objects log
+  return *all;
 }
 
 }  // namespace

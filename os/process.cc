@@ -8,6 +8,12 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+// Boost.Process 1.81 uses these without including them.
+// clang-format off
+#include <boost/optional.hpp>
+#include <boost/type_traits.hpp>
+// clang-format on
+
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
@@ -132,12 +138,14 @@ class Launcher : bp::posix::default_launcher {
     // The parent may have ended before prctl() took effect.
     if (command_.dies_with_thread && (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent)) return {};
     reset_signals();
-    bp::process_stdio streams{stream_source(command_.input), stream_source(command_.output), stream_source(command_.errors)};
+    bp::process_stdio streams{stream_source(command_.input), stream_source(command_.output),
+                              stream_source(command_.errors)};
     if (streams.on_exec_setup(*this, program_, arguments)) return {"cannot redirect its input and output"};
     if (!command_.directory.empty() && directory_.on_exec_setup(*this, program_, arguments))
       return {"cannot change to its working directory"};
     if (const char* step = command_.before_exec ? command_.before_exec() : nullptr) return {step};
-    if (command_.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) return {"cannot be traced"};
+    if (command_.at_first_instruction && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
+      return {"cannot be traced"};
     // execvpe() would pass a binary for another architecture to the shell.
     const auto exec = std::strchr(arguments[0], '/') == nullptr ? ::execvpe : ::execve;
     exec(arguments[0], const_cast<char* const*>(arguments), const_cast<char* const*>(env));
@@ -162,26 +170,26 @@ std::shared_ptr<boost::asio::io_context> context_of_thread() {
 
 // It holds a handle, because the destructor of bp::process uses the ID even after the child was reaped.
 struct Process::Child {
-  explicit Child(pid_t pid) try : pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))),
-                                  handle(context->get_executor(), pid, pidfd.get()) {
-    pollable = pidfd.release();
+  explicit Child(pid_t pid) try : pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))) {
+    Descriptor watched(pidfd >= 0 ? pidfd : ::eventfd(0, EFD_CLOEXEC));  // a handle needs one even before Linux 5.3
+    handle.emplace(context->get_executor(), pid, watched.get());
+    watched.release();
   } catch (const boost::system::system_error& error) {
     ::kill(pid, SIGKILL);
     TEMP_FAILURE_RETRY(::waitpid(pid, nullptr, 0));
-    throw std::system_error(error.code().value(), std::generic_category(),
-                            "cannot watch a child process; this needs Linux 5.3 and free descriptors (ulimit -n)");
+    throw std::system_error(error.code().value(), std::generic_category(), "cannot watch a child process");
   }
 
   bool is_reaped() {
-const std::lock_guard lock(mutex);
-return !bp::process_is_running(status); }
+    const std::lock_guard lock(mutex);
+    return !bp::process_is_running(status);
+  }
 
   std::shared_ptr<boost::asio::io_context> context = context_of_thread();
-  Descriptor pidfd;  // until the handle owns it
-  int pollable = -1;
-  bp::process_handle handle;
+  int pidfd;  // owned by the handle
+  std::optional<bp::process_handle> handle;
   std::recursive_mutex mutex;  // guards `status`
-  int status = W_STOPCODE(0);
+  int status = W_STOPCODE(0);  // Boost.Process takes a stopped child for running
 };
 
 Process::Process(std::unique_ptr<Child> child) : child_(std::move(child)) {}
@@ -217,19 +225,19 @@ Process::~Process() {
 }
 
 pid_t Process::pid() const {
-  return child_->handle.id();
+  return child_->handle->id();
 }
 
 int Process::pollable() const {
-  return child_->pollable;
+  return child_->pidfd;
 }
 
 void Process::signal(int number) const {
   const std::lock_guard lock(child_->mutex);
   if (child_->is_reaped()) return;
   boost::system::error_code ignored;
-  if (number == SIGKILL) return child_->handle.terminate(child_->status, ignored);
-  if (number == SIGTERM) return child_->handle.request_exit(ignored);
+  if (number == SIGKILL) return child_->handle->terminate(child_->status, ignored);
+  if (number == SIGTERM) return child_->handle->request_exit(ignored);
   ::kill(pid(), number);
 }
 
@@ -240,7 +248,7 @@ void Process::kill() const {
 }
 
 bool Process::await_exit(std::chrono::milliseconds timeout) const {
-  constexpr std::chrono::milliseconds interval{250};  // the traces of stored deterministic runs contain this timeout
+  constexpr std::chrono::milliseconds interval{250};  // matters only where the kernel provides no pidfd
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (!child_->is_reaped() && !has_ended(pid())) {
     const auto now = std::chrono::steady_clock::now();
@@ -253,7 +261,7 @@ bool Process::await_exit(std::chrono::milliseconds timeout) const {
 int Process::wait() {
   const std::lock_guard lock(child_->mutex);
   boost::system::error_code error;
-  if (!child_->is_reaped()) child_->handle.wait(child_->status, error);
+  if (!child_->is_reaped()) child_->handle->wait(child_->status, error);
   if (error) child_->status = 0;  // it was reaped elsewhere
   return child_->status;
 }

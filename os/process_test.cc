@@ -2,9 +2,12 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/resource.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <stdexcept>
@@ -46,11 +49,27 @@ TEST(Process, ReportsTheSignalOfAnotherThreadAndKeepsThatStatus) {
   }
 }
 
+void make_call_fail(unsigned call, unsigned error) {
+  sock_filter code[] = {{BPF_LD | BPF_W | BPF_ABS, 0, 0, 0},
+                        {BPF_JMP | BPF_JEQ, 0, 1, call},
+                        {BPF_RET, 0, 0, SECCOMP_RET_ERRNO | error},
+                        {BPF_RET, 0, 0, SECCOMP_RET_ALLOW}};
+  const sock_fprog program{std::size(code), code};
+  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    ::_exit(9);
+}
+
+TEST(Process, RunsOnAKernelWithoutPidfds) {
+  Process parent = Process::fork([] {
+    make_call_fail(SYS_pidfd_open, ENOSYS);
+    return run(shell("echo text"), hang_limit).output == "text\n" ? 0 : 1;
+  });
+  EXPECT_EQ(parent.wait(), 0);
+}
+
 TEST(Process, LeavesNoChildBehindIfDescriptorsRunOut) {
   Process parent = Process::fork([] {
-    const auto lowest_free = static_cast<rlim_t>(open_file("/dev/null").get());
-    const rlimit limit{lowest_free, lowest_free};
-    ::setrlimit(RLIMIT_NOFILE, &limit);
+    make_call_fail(SYS_epoll_create1, EMFILE);
     try {
       Process::fork(::pause);
     } catch (const std::system_error&) {

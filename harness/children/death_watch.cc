@@ -1,10 +1,11 @@
 #include "harness/children/death_watch.h"
-#include "os/log.h"
 
 #include <signal.h>
 #include <unistd.h>
 
 #include <exception>
+
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {

@@ -30,11 +30,11 @@
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
+#include "harness/report/terminal/terminal_text.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "os/descriptor.h"
 #include "os/log.h"
-#include "harness/report/terminal/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -15,8 +15,8 @@
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/outlive_readers.h"
-#include "os/process.h"
 #include "os/log.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {

@@ -106,9 +106,10 @@ int convert(const ConvertFlags& flags) {
   writer->finish();
   for (const std::string& warning : history->warnings()) os::log_warning("{}", warning);
   if (format == WrittenFormat::json_lines && history->nil_reads_say_nothing() && reads_of_nil > 0) {
-    os::log_warning("{}: reads of nil ({} here) can mean an unknown value in {}, but are checked in JSON "
-               "Lines; convert to binary to keep their meaning",
-               shown_name(flags.from), reads_of_nil, history->format());
+    os::log_warning(
+        "{}: reads of nil ({} here) can mean an unknown value in {}, but are checked in JSON "
+        "Lines; convert to binary to keep their meaning",
+        shown_name(flags.from), reads_of_nil, history->format());
   }
   fmt::print(stderr, "converted {} from {}\n", checker::quantity(events, "event"), history->format());
   return static_cast<int>(ExitCode::valid);

@@ -12,8 +12,8 @@
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/scratch_directory.h"
 #include "harness/run/verdict/find_suspects.h"
-#include "os/process.h"
 #include "os/log.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -68,7 +68,7 @@ int debug_replay(const RunFolder& folder, const DebugOptions& options) {
                                   options.node, duration_text(options.until)));
   }
   os::log_info("the cluster and its time stand still whenever gdb has control of {}; `monitor time` prints the time",
-      options.node);
+               options.node);
   std::signal(SIGINT, SIG_IGN);  // Ctrl-C is for gdb
   const int status = os::Process(gdb_command(*gdb, socket, options.gdb_commands)).wait();
   return static_cast<int>(status == 0 ? ExitCode::valid : ExitCode::inconclusive);

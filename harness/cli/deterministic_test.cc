@@ -49,7 +49,8 @@ TEST_F(DeterministicMode, RepeatsManyKindsOfFaultByteForByteFromAnotherShell) {
   ASSERT_EQ(run.exit_code, 0) << run.out << run.err;
   EXPECT_TRUE(has_parts(run.out, {"  clock", "  io-error", "  membership", "  packets", "  power-failure", "  transfer",
                                   " --deterministic"}));
-  const Finished replay = ordeal({"replay", "run", "--pcap", "--log-level=debug", "--firewall=iptables"}, [] { return ::setenv("HOME", "/elsewhere", 1) == 0; });
+  const Finished replay = ordeal({"replay", "run", "--pcap", "--log-level=debug", "--firewall=iptables"},
+                                 [] { return ::setenv("HOME", "/elsewhere", 1) == 0; });
   ASSERT_EQ(replay.exit_code, 0) << replay.out << replay.err;
   EXPECT_TRUE(contains(replay.out, "identical    1 of 1"));
   const fs::path again = fs::directory_iterator(folder_ / "store")->path() / "1";

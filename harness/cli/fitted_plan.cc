@@ -38,8 +38,7 @@ void leave_out_cas(Plan& plan, const Target& target, const std::string& plan_fil
   const std::string why = why_not_able(target.client, "cas", "linearizable");
   if (why.empty()) return;
   registers->cas_share = 0;
-  os::log_info("{}: running without cas operations: the client of {} {}", quotable_path(plan_file),
-             target.name, why);
+  os::log_info("{}: running without cas operations: the client of {} {}", quotable_path(plan_file), target.name, why);
 }
 
 // The overrides, and those that bring the cluster to a size that the target supports. What the user has set stays.

@@ -16,7 +16,7 @@ TEST_F(OrdealRuns, TakeAGlobalFlagFromAnyPositionOrElseFromTheEnvironment) {
   };
   const Case cases[] = {
       {{"plan", "check", "short.yaml"}, "", 0, "ordeal: short.yaml is valid"},
-      {{"plan", "check", "short.yaml"}, "warning", 0, ""},
+      {{"plan", "check", "short.yaml"}, "error", 0, ""},
       {{"--log-level", "error", "plan", "check", "short.yaml"}, "info", 0, ""},
       {{"plan", "--log-level", "error", "check", "short.yaml"}, "", 0, ""},
       {{"plan", "check", "short.yaml", "--log-level=info"}, "loud", 0, "is valid"},
@@ -36,13 +36,15 @@ TEST_F(OrdealRunsOnClusters, PassTheFirewallAndTheLogLevelToChildRunsAndLogNoSec
   write_all(folder_ / "mine.yaml", R"(extends: raftd
 calibration: {startup: 50ms, failover: 400ms, rate: 2000}
 command: [sh, "${here}/start.sh", --password, "open sesame-4711", "${binary}", "--id=${id}",
-          "--cluster=1=10.77.0.1:7100,2=10.77.0.2:7100,3=10.77.0.3:7100", "--client-address=${ip}:8100", "--data=${data}"]
+          "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
 )");
   for (const std::string firewall : {"nftables", "iptables"}) {
     const Finished doctor = ordeal({"doctor", "--firewall", firewall});
     ORDEAL_SKIP_UNLESS_POSSIBLE(doctor.exit_code == 0 ? "" : doctor.out);
-    const Finished parent = ordeal({"--firewall", firewall, "compare", "short.yaml", "--targets=./mine.yaml", "--seeds=1",
-        "--log-level=debug", "--set=nemesis.faults=[{partition: {kinds: [halves]}}]", "--set=duration=3s", "--set=rate=100", "--store", firewall});
+    const Finished parent =
+        ordeal({"--firewall", firewall, "compare", "short.yaml", "--targets=./mine.yaml", "--seeds=1",
+                "--log-level=debug", "--set=nemesis.faults=[{partition: {kinds: [halves]}}]", "--set=duration=3s",
+                "--set=rate=100", "--store", firewall});
     fs::path run;
     for (const fs::path& file : fs::recursive_directory_iterator(folder_ / firewall))
       if (file.filename() == "ordeal.log") run = file.parent_path();

@@ -77,8 +77,9 @@ int write_files(const StarterOptions& options) {
     fmt::print("wrote {}\n", one.file.string());
   }
   if (!options.command.empty() && options.command.find("${") == std::string::npos && options.client != "maelstrom") {
-    os::log_warning("all nodes get the same command; use variables such as ${{id}} and ${{ip}}, "
-               "in single quotes so that the shell keeps them");
+    os::log_warning(
+        "all nodes get the same command; use variables such as ${{id}} and ${{ip}}, "
+        "in single quotes so that the shell keeps them");
   }
   fmt::print(
       "\nNext:\n  {0} targets check ./{1}.yaml    # test the target file on a small cluster\n  {0} run {1}-plan.yaml\n"

@@ -4,27 +4,27 @@
 #include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdlib>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
-#include <algorithm>
-#include <cstdlib>
-#include <span>
 
+#include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/unknown_word.h"
 #include "harness/cli/version_text.h"
+#include "harness/cluster/printable.h"
+#include "harness/cluster/secrets.h"
 #include "harness/config/config_error.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/run/process/failure.h"
-#include "os/log.h"
 #include "nemesis/inject/network/firewall.h"
-#include "harness/cli/one_of.h"
-#include "harness/cluster/printable.h"
-#include "harness/cluster/secrets.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -118,13 +118,17 @@ struct GlobalFlag {
   Choice chosen() const {
     const char* given = std::getenv(variable);
     const std::string value = given == nullptr || *given == '\0' ? fallback : given;
-    if (const std::string error = validator()(value); !error.empty()) throw ConfigError(fmt::format("{}: {}", variable, error));
+    if (const std::string error = validator()(value); !error.empty())
+      throw ConfigError(fmt::format("{}: {}", variable, error));
     return static_cast<Choice>(std::find(choices.begin(), choices.end(), value) - choices.begin());
   }
 };
 
-constexpr GlobalFlag log_level_flag{"--log-level", "ORDEAL_LOG_LEVEL", "info", "Lowest level of the diagnostics to print", os::log_level_names};
-constexpr GlobalFlag firewall_flag{"--firewall", "ORDEAL_FIREWALL", "auto", "Firewall for partitions and packet faults on this machine", nemesis::firewall_names};
+constexpr GlobalFlag log_level_flag{"--log-level", "ORDEAL_LOG_LEVEL", "info",
+                                    "Lowest level of the diagnostics to print", os::log_level_names};
+constexpr GlobalFlag firewall_flag{"--firewall", "ORDEAL_FIREWALL", "auto",
+                                   "Firewall for partitions and packet faults on this machine",
+                                   nemesis::firewall_names};
 
 void limit_flags_to_one_argument(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
@@ -163,8 +167,9 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
     // Arguments that only the second attempt leaves over belong to a list, so they are not the mistake.
     throw ConfigError(app.remaining_size(true) > 0 ? *first_error : message);
   }
-  os::configure_log(log_level_flag.chosen<os::LogLevel>(),
-                    [](std::string_view text) { return printable_lines(without_middle(without_credentials(text), 4000)); });
+  os::configure_log(log_level_flag.chosen<os::LogLevel>(), [](std::string_view text) {
+    return printable_lines(without_middle(without_credentials(text), 4000));
+  });
   nemesis::chosen_firewall = firewall_flag.chosen<nemesis::FirewallChoice>();
   for (const auto& [command, action] : actions) {
     if (command->parsed()) return action();

@@ -191,8 +191,8 @@ void run_with_progress(std::vector<Trial>& trials, const fs::path& directory, in
 int score_mutants(const MutantsFlags& flags) {
   auto [builds, trials] = experiment_of(flags, duration_of_flag("--budget", flags.budget, "120s or 2m"));
   const fs::path directory = fs::absolute(flags.store) / fmt::format("mutants-{}", time_stamp());
-  os::log_info("mutants and controls: {}, seeds: {}, load per seed: up to {}; storing runs in {}",
-             builds.size(), flags.seeds, flags.budget, as_typed(directory));
+  os::log_info("mutants and controls: {}, seeds: {}, load per seed: up to {}; storing runs in {}", builds.size(),
+               flags.seeds, flags.budget, as_typed(directory));
   remember_interruptions();
   outlive_readers();
   run_with_progress(trials, directory, flags.jobs);

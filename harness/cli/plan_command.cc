@@ -38,8 +38,8 @@ int check_plans(const PlanFlags& flags) {
   fmt::print("{}", to_yaml(seed ? fitted.plan : plan));
   std::fflush(stdout);
   os::log_info("{} is valid, and {}; target binary: {}", as_typed(file),
-             fitted.plan.hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
-             fitted.binary.string());
+               fitted.plan.hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
+               fitted.binary.string());
   return static_cast<int>(ExitCode::valid);
 }
 

@@ -45,7 +45,8 @@ void NodeProcesses::watch(Node& node, os::Process process) {
   }
   observer_->node_started(node.name());
   if (listeners_.began) listeners_.began(node.name(), pid);
-  const auto await_end = [](NodeProcesses& cluster, Node& watched, std::shared_ptr<ExitWatch> exit) -> asio::awaitable<void> {
+  const auto await_end = [](NodeProcesses& cluster, Node& watched,
+                            std::shared_ptr<ExitWatch> exit) -> asio::awaitable<void> {
     const int status = co_await exit->wait();
     cluster.record_end(watched, exit->child().pid(), status);
   };

@@ -54,7 +54,7 @@ struct NodeProcesses::Node {
   bool prepared = false;     // what its first start needs has been done
   pid_t session = 0;         // number of the started process, which leads the session; 0: no process of it is left
   std::weak_ptr<const os::Process> process{};  // the started process, until its exit is recorded
-  bool starting = false;     // true until it is known whether the start succeeded; the process may run already
+  bool starting = false;  // true until it is known whether the start succeeded; the process may run already
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;

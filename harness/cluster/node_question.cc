@@ -28,8 +28,8 @@
 #include "harness/config/protocol.h"
 #include "harness/http/http_connection.h"
 #include "os/descriptor.h"
-#include "os/process.h"
 #include "os/log.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 

@@ -19,7 +19,7 @@ void warn_of_hidden_file(const Setting& setting, const std::filesystem::path& hi
   const std::lock_guard lock(mutex);
   if (!reported.insert(hidden).second) return;
   os::log_warning("{}: {}: using {} in the working directory, not {}; rename one of the two files",
-             setting.node.place.origin, setting.path, setting.node.text, hidden.string());
+                  setting.node.place.origin, setting.path, setting.node.text, hidden.string());
 }
 
 }  // namespace

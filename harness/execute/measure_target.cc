@@ -121,8 +121,9 @@ class Measurement {
     std::error_code ignored;
     if (session_.target().is_volatile || !plan_.hosts.empty()) return;
     if (!std::filesystem::is_empty(session_.cluster().data_folder("n1"), ignored)) return;
-    os::log_warning("n1 wrote nothing to ${{data}}; if the target keeps nothing on disk, add `storage: "
-               "memory` to its file, or restarts will be reported as data loss");
+    os::log_warning(
+        "n1 wrote nothing to ${{data}}; if the target keeps nothing on disk, add `storage: "
+        "memory` to its file, or restarts will be reported as data loss");
   }
 
   const Plan& plan_;
@@ -163,8 +164,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
                    .hosts = connected.empty() ? nullptr : &connected})
           .run(result);
     } catch (const std::runtime_error& error) {
-      os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory),
-                 error.what());
+      os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory), error.what());
     }
     write_file(result_file, to_yaml(result));
     return 0;

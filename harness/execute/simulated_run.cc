@@ -17,10 +17,10 @@
 #include "harness/run/directory/sparse_file.h"
 #include "harness/run/process/failure.h"
 #include "harness/run/process/interruption.h"
+#include "os/log.h"
 #include "simulator/guest/guest.h"
 #include "simulator/model/random_stream.h"
 #include "simulator/supervisor/simulate.h"
-#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -62,8 +62,7 @@ class SimulationRecorder {
       try {
         if (node != fixed_temporary_directory) copy_sparse(node, folder_.path() / "nodes" / node.filename());
       } catch (const std::system_error& error) {  // the verdict matters more than the data
-        os::log_warning("the data of {} was not saved: {}", node.filename().string(),
-                   error.what());
+        os::log_warning("the data of {} was not saved: {}", node.filename().string(), error.what());
         fs::remove_all(folder_.path() / "nodes" / node.filename());
         fs::copy(node, folder_.path() / "nodes" / node.filename());  // without subdirectories
       }

@@ -29,11 +29,11 @@
 #include "harness/run/process/interruption.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/failure_evidence.h"
-#include "nemesis/plan/schedule.h"
-#include "simulator/guest/guest.h"
-#include "os/log.h"
 #include "nemesis/inject/network/firewall.h"
+#include "nemesis/plan/schedule.h"
 #include "nemesis/plan/voting_group.h"
+#include "os/log.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 namespace {
@@ -121,13 +121,12 @@ bool ClusterSession::start() {
   const Plan& plan = options_.plan;
   const auto& [command, started, build, wants_pcap] = options_.origin;
   ask(simulator::guest::StartClock{recorder_.now().count()});
-  recorder_.record(
-      run_began_event({.seed = plan.seed.value(),
-                       .started = started,
-                       .command = command,
-                       .build = build,
-                       .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now(),
-.firewall = options_.uses_firewall ? firewall_of(network_.get()) : ""}));
+  recorder_.record(run_began_event({.seed = plan.seed.value(),
+                                    .started = started,
+                                    .command = command,
+                                    .build = build,
+                                    .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now(),
+                                    .firewall = options_.uses_firewall ? firewall_of(network_.get()) : ""}));
   if (network_) {
     sampler_ =
         std::make_unique<RunSampler>(network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); });
@@ -208,8 +207,8 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
   next_process_ = first_process;
   AskOptions ask = ask_options();
   ask.timeout = std::min(ask.timeout, longest_read_after_violation);
-  const RecoveryReport report =
-      harness::await_recovery(ask, probe, majority_within, recorder_, nemesis::VotingGroup::of_cluster(cluster_.nodes()).majority());
+  const RecoveryReport report = harness::await_recovery(ask, probe, majority_within, recorder_,
+                                                        nemesis::VotingGroup::of_cluster(cluster_.nodes()).majority());
   next_process_ = report.next_process;
   for (const NodeRecovery& node : report.nodes) {
     if (node.after) tell(node);

@@ -17,9 +17,9 @@
 #include <string>
 #include <utility>
 
+#include "harness/sandbox/testing/each_firewall.h"
 #include "harness/sandbox/testing/struck_network.h"
 #include "nemesis/inject/network/namespace_visit.h"
-#include "harness/sandbox/testing/each_firewall.h"
 
 namespace ordeal::harness {
 namespace {

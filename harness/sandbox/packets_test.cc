@@ -13,8 +13,8 @@
 #include <string>
 #include <thread>
 
-#include "harness/sandbox/testing/struck_network.h"
 #include "harness/sandbox/testing/each_firewall.h"
+#include "harness/sandbox/testing/struck_network.h"
 
 namespace ordeal::harness {
 namespace {

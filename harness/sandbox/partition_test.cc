@@ -10,10 +10,10 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/sandbox/testing/each_firewall.h"
 #include "harness/sandbox/testing/struck_network.h"
 #include "nemesis/inject/network/firewall.h"
 #include "nemesis/inject/network/iptables.h"
-#include "harness/sandbox/testing/each_firewall.h"
 
 namespace ordeal::harness {
 namespace {
@@ -209,17 +209,17 @@ TEST_P(LinkInjector, TheChosenFirewallCountsAndRemovesExactlyTheRulesOfOneFault)
     // More rules than one netlink response holds.
     for (int host = 2; host <= 120; ++host) one.matches.push_back({"10.77.0." + std::to_string(host)});
     const auto firewall = nemesis::sandbox_firewall(n1);
-EXPECT_EQ(firewall->name(), GetParam());
-      firewall->add(one);
-      firewall->add(twelve);
-      EXPECT_EQ(world.heard(), "n2<n1");
-      EXPECT_EQ(firewall->dropped(one).at("10.77.0.2"), 1);
-      firewall->remove(one);
-      EXPECT_THROW(firewall->remove(one), std::runtime_error);
-      EXPECT_EQ(world.heard(), "n2<n1");
-      EXPECT_EQ(firewall->dropped(twelve).at("10.77.0.2"), 2);
-      firewall->remove(twelve);
-      EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
+    EXPECT_EQ(firewall->name(), GetParam());
+    firewall->add(one);
+    firewall->add(twelve);
+    EXPECT_EQ(world.heard(), "n2<n1");
+    EXPECT_EQ(firewall->dropped(one).at("10.77.0.2"), 1);
+    firewall->remove(one);
+    EXPECT_THROW(firewall->remove(one), std::runtime_error);
+    EXPECT_EQ(world.heard(), "n2<n1");
+    EXPECT_EQ(firewall->dropped(twelve).at("10.77.0.2"), 2);
+    firewall->remove(twelve);
+    EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
   });
 }
 

@@ -14,8 +14,8 @@
 #include "harness/config/plan.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/load/run_adapter.h"
-#include "workloads/workload.h"
 #include "os/log.h"
+#include "workloads/workload.h"
 
 namespace ordeal::harness {
 
@@ -62,7 +62,7 @@ TracedOutcome ClusterClient::perform_anywhere(const workloads::Operation& operat
     if (elapsed >= service_timeout_) return outcome;
     if (elapsed > 5s && !std::exchange(has_warned, true)) {
       os::log_info("no {} has succeeded yet (last error: {}); retrying for up to {}", operation.f,
-                 printable(outcome.error), duration_text(service_timeout_));
+                   printable(outcome.error), duration_text(service_timeout_));
     }
     std::this_thread::sleep_for(50ms);
   }

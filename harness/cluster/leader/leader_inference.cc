@@ -1,7 +1,8 @@
 #include "harness/cluster/leader/leader_inference.h"
-#include "nemesis/plan/voting_group.h"
 
 #include <algorithm>
+
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {

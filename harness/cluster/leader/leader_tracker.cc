@@ -1,6 +1,5 @@
 #include "harness/cluster/leader/leader_tracker.h"
 
-
 #include <algorithm>
 #include <stdexcept>
 #include <utility>

@@ -1,8 +1,9 @@
 #include "harness/report/diagnosis/isolations.h"
-#include "nemesis/plan/voting_group.h"
 
 #include <algorithm>
 #include <vector>
+
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {

@@ -108,7 +108,7 @@ Markup banner(const Results& results, const HistoryDigest& history) {
                  {"started", results.started},
                  {"load", duration_text(results.load_ended - results.load_began)},
                  {"firewall", elided(results.firewall, 40)},
-{"inferred_from", elided(fmt::to_string(fmt::join(results.leader_inferred_from, ", ")), 100)},
+                 {"inferred_from", elided(fmt::to_string(fmt::join(results.leader_inferred_from, ", ")), 100)},
                  {"build", results.build.sha256.empty() ? "" : elided(build_text(results.build), 400)}});
 }
 

@@ -163,7 +163,8 @@ StatusDisplay::Output status_on_standard_error() {
   const char* name = std::getenv("TERM");
   const bool dumb = name == nullptr || std::string_view(name) == "dumb";
   return {.write = write_to_standard_error,
-          .terminal = ::isatty(STDERR_FILENO) == 1 && !dumb && !os::is_logged(os::LogLevel::debug),  // a redraw would erase messages
+          .terminal = ::isatty(STDERR_FILENO) == 1 && !dumb &&
+                      !os::is_logged(os::LogLevel::debug),  // a redraw would erase messages
           .columns = columns_of_standard_error};
 }
 

@@ -35,7 +35,8 @@ int report_failure(const std::function<int()>& body) {
     return fail(ExitCode::usage, error);
   } catch (const std::bad_alloc&) {
     os::log_message(os::LogLevel::error,  // does not allocate
-"out of memory; give the process more memory (see ulimit -v), or lower --memory-limit so that a check stops in time");
+                    "out of memory; give the process more memory (see ulimit -v), or lower --memory-limit so that a "
+                    "check stops in time");
     return static_cast<int>(ExitCode::harness_failure);
   } catch (const std::exception& error) {
     return fail(ExitCode::harness_failure, error);

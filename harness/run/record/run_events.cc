@@ -114,7 +114,7 @@ Event run_began_event(const RunBegan& began) {
                                  {"command", began.command},
                                  {"build", map_of(began.build)},
                                  {"zero_unix_ns", std::int64_t{began.zero_unix.count()}},
-{"firewall", began.firewall}});
+                                 {"firewall", began.firewall}});
 }
 
 Event violation_event(const SeenViolation& seen) {

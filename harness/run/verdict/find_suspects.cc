@@ -17,8 +17,8 @@
 #include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
-#include "os/log.h"
 #include "nemesis/plan/voting_group.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {

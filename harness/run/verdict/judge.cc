@@ -90,8 +90,7 @@ class FinalCheck {
         plan_(input.plan),
         history_(input.folder.history()),
         availability_({.name = check_name(CheckKind::availability), .event_check = [this] { return availability(); }}),
-        steady_leader_(
-            checker::SteadyLeaderOptions{.nodes = group_.voters(), .settled = settled_within(plan_)}),
+        steady_leader_(checker::SteadyLeaderOptions{.nodes = group_.voters(), .settled = settled_within(plan_)}),
         coverage_(group_.voters()) {
     for (auto& spec : history_checks(plan_.checks, promised_in(plan_, input.target))) checks_.emplace_back(spec);
   }

@@ -23,9 +23,12 @@
 #include <exception>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <stdexcept>
 #include <system_error>
 #include <thread>
+
+#include "nemesis/inject/network/firewall.h"
 
 namespace ordeal::harness::testing {
 namespace {
@@ -65,7 +68,9 @@ int bound_socket(const SandboxNode& node, int type, int port) {
 }
 
 std::string why_not(const char* what) {
-  static const std::vector<Probe> probes = probe_machine();
+  static std::map<nemesis::FirewallChoice, std::vector<Probe>> by_firewall;
+  std::vector<Probe>& probes = by_firewall[nemesis::chosen_firewall];
+  if (probes.empty()) probes = probe_machine();
   for (const Probe& probe : probes) EXPECT_FALSE(probe.crashed) << probe.what << ": " << probe.detail;
   for (const Probe& probe : probes)
     if (probe.what == what && !probe.works) return probe.detail + "; " + probe.cure;

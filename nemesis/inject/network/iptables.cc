@@ -10,8 +10,8 @@
 #include <exception>
 #include "nemesis/inject/network/iptables_rules.h"
 #include "nemesis/inject/network/namespace_visit.h"
-#include "os/process.h"
 #include "os/log.h"
+#include "os/process.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -79,8 +79,8 @@ const IptablesPrograms& iptables() {
 class IptablesFirewall final : public Firewall {
  public:
   IptablesFirewall(int network_namespace, bool on_host) : namespace_(network_namespace), on_host_(on_host) {
-in_namespace(namespace_, "the node", iptables);  // fails early if no variant works
-}
+    in_namespace(namespace_, "the node", iptables);  // fails early if no variant works
+  }
   std::string name() const override { return "iptables"; }
   void add(const RuleSet& rules) override { restore(rules_to_add(rules, on_host_)); }
   void remove(const RuleSet& rules) override { restore(rules_to_remove(rules, on_host_)); }

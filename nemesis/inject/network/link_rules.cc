@@ -11,8 +11,9 @@ namespace {
 void log_rules(const Firewall& firewall, const Node& receiver, const char* change, const RuleSet& rules) {
   constexpr std::array actions{"watch", "impair", "drop"};
   for (const PacketMatch& match : rules.matches) {
-    os::log_debug("{} of {}: {} rule of fault #{}: {} packets from {}{}{}", firewall.name(), receiver, change, rules.fault,
-                  actions.at(static_cast<std::size_t>(rules.action)), match.source.empty() ? "anywhere" : match.source,
+    os::log_debug("{} of {}: {} rule of fault #{}: {} packets from {}{}{}", firewall.name(), receiver, change,
+                  rules.fault, actions.at(static_cast<std::size_t>(rules.action)),
+                  match.source.empty() ? "anywhere" : match.source,
                   match.from_port ? fmt::format(":{}", *match.from_port) : "",
                   match.to_port ? fmt::format(" to port {}", *match.to_port) : "");
   }
@@ -58,9 +59,9 @@ void LinkRules::add(std::uint64_t fault, ByReceiver rules) {
     for (auto& entry : rules) {
       entry.second.fault = fault;
       at(entry.first, [&](Firewall& firewall) {
-firewall.add(entry.second);
-log_rules(firewall, entry.first, "added", entry.second);
-});
+        firewall.add(entry.second);
+        log_rules(firewall, entry.first, "added", entry.second);
+      });
       added_[fault].insert(entry);
     }
   } catch (const std::runtime_error&) {
@@ -75,7 +76,7 @@ LinkRules::Dropped LinkRules::remove(std::uint64_t fault) {
     at(entry.first, [&](Firewall& firewall) {
       if (entry.second.action == RuleSet::Action::drop) dropped[entry.first] = firewall.dropped(entry.second);
       firewall.remove(entry.second);
-log_rules(firewall, entry.first, "removed", entry.second);
+      log_rules(firewall, entry.first, "removed", entry.second);
     });
   }
   added_.erase(fault);

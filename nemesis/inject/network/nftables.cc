@@ -26,8 +26,8 @@
 #include "nemesis/inject/network/link_counters.h"
 #include "nemesis/inject/network/namespace_visit.h"
 #include "nemesis/inject/network/simulated_network.h"
-#include "os/netlink.h"
 #include "os/log.h"
+#include "os/netlink.h"
 
 namespace ordeal::nemesis {
 namespace {
