@@ -212,6 +212,7 @@ Process Process::fork(const std::function<int()>& main) {
   if (child < 0) throw std::system_error(errno, std::generic_category(), "cannot fork");
   const auto without_unwinding = [&]() noexcept { return main(); };  // the callers' frames belong to the parent
   if (child == 0) ::_exit(without_unwinding());
+  log_debug("process {} started as a copy of ordeal", child);
   return Process(std::make_unique<Child>(child));
 }
 

@@ -73,6 +73,11 @@ class HelpFormatter : public CLI::Formatter {
   }
 #endif
 
+  // Hides a flag that has no description. A hidden group would leave an empty line.
+  std::string make_option(const CLI::Option* option, bool is_positional) const override {
+    return option->get_description().empty() ? "" : CLI::Formatter::make_option(option, is_positional);
+  }
+
   std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
     const std::vector<std::string>& names = option->get_lnames();
     return names.size() > 1 ? "--" + names.front() : CLI::Formatter::make_option_name(option, is_positional);
@@ -109,8 +114,8 @@ struct GlobalFlag {
   void declare(CLI::App& app) const {
     const auto set = [this](const std::string& value) { ::setenv(variable, value.c_str(), 1); };
     const std::string help = fmt::format("{} (default: {}) (environment: {})", description, fallback, variable);
-    CLI::Option* option = app.add_option_function<std::string>(name, set, help)->check(validator());
-    if (app.get_parent() != nullptr) option->group("");  // only `ordeal --help` lists it
+    const bool is_listed = app.get_parent() == nullptr;
+    app.add_option_function<std::string>(name, set, is_listed ? help : "")->check(validator());
     for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; })) declare(*command);
   }
 
