@@ -9,7 +9,7 @@ ordeal_library(harness_cluster PART_OF harness_waiting
           cluster_observer.cc node_probes.cc probe_cache.cc probe_result.cc process_table.cc
           leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
           target_control.cc reported_status.cc resource_usage.cc sha256.cc traffic_capture.cc version.cc
-  LINK checker harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json spdlog::spdlog ${RE2_LIBRARY} OpenSSL::Crypto)
+  LINK checker harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json ${RE2_LIBRARY} OpenSSL::Crypto)
 
 # A server that misbehaves as written; only tests link it.
 ordeal_library(harness_cluster_testing

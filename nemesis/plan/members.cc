@@ -56,10 +56,6 @@ Struck choose_two(const std::vector<Node>& followers, const MembershipView& view
 
 }  // namespace
 
-std::size_t voters(const Members& members) {
-  return static_cast<std::size_t>(std::ranges::count_if(members, &Member::voter));
-}
-
 const Member* find_member(const Members& members, const Node& node) {
   const auto found = std::ranges::find(members, node, &Member::node);
   return found == members.end() ? nullptr : &*found;

@@ -36,7 +36,6 @@ struct MembershipView {
   int least_voters = 3;
 };
 
-std::size_t voters(const Members& members);
 const Member* find_member(const Members& members, const Node& node);  // nullptr: it is not listed
 std::string describe_members(const Members& members);                 // "voters n1=1, n2=2; learners n3=4"
 

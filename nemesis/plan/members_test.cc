@@ -10,6 +10,10 @@
 namespace ordeal::nemesis {
 namespace {
 
+std::size_t voter_count(const Members& members) {
+  return static_cast<std::size_t>(std::ranges::count_if(members, &Member::voter));
+}
+
 // "n1=1 n2=2 n3=3L": servers 1 and 2 are voters, and server 3 is a learner.
 Members members(const std::string& text) {
   Members list;
@@ -137,7 +141,7 @@ class Simulation {
     }
     view_.spares = {"s1", "s2"};
     view_.running = all_;
-    view_.least_voters = 1 + static_cast<int>(draw_.below(voters(view_.members)));
+    view_.least_voters = 1 + static_cast<int>(draw_.below(voter_count(view_.members)));
     next_ = static_cast<int>(nodes) + 1;
   }
 
@@ -170,7 +174,7 @@ class Simulation {
     return is == home_ && is.size() == view_.members.size();
   }
   std::string check() const {
-    const std::size_t count = voters(view_.members);
+    const std::size_t count = voter_count(view_.members);
     const auto run = static_cast<std::size_t>(std::ranges::count_if(
         view_.members, [&](const Member& m) { return m.voter && view_.running.contains(m.node); }));
     if (removed_ && count < static_cast<std::size_t>(view_.least_voters)) return fmt::format("{} voters", count);
