@@ -3,6 +3,7 @@
 #   bin/ordeal, bin/raftd
 #   share/ordeal/configs    plans, targets with their adapters, scenarios
 #   share/ordeal/mutants    the planted bugs of raftd, as patches
+#   share/ordeal/schemas    JSON Schemas of the YAML files
 #   share/doc/ordeal, share/man, and completion for bash, zsh and fish
 #
 # The program looks for share/ordeal beside its own folder (harness/cli/program.h), so that all of it can be moved. The
@@ -26,6 +27,8 @@ install(FILES harness/cli/completion/ordeal.fish DESTINATION share/fish/vendor_c
 
 install(FILES README.md CHANGELOG.md CONTRIBUTING.md DESTINATION share/doc/ordeal)
 install(DIRECTORY docs DESTINATION share/doc/ordeal USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
+
+install(SCRIPT cmake/schemas.cmake)
 
 # Man pages, made from the --help of the programs.
 find_program(HELP2MAN help2man)

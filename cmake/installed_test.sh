@@ -34,6 +34,7 @@ for list in plans targets scenarios mutants; do
   [ -s "$list.txt" ] || fail "ordeal list $list: says nothing"
 done
 grep -v -F "($folder/moved there/share/ordeal/configs/targets/" targets.txt && fail "that target is not of the installation"
+"$ordeal" schema target | cmp - "$folder/moved there/share/ordeal/schemas/target.schema.json" || fail "no schema"
 
 for type in invoke ok; do echo "{\"process\":0,\"type\":\"$type\",\"f\":\"write\",\"value\":1}"; done >history.jsonl
 "$ordeal" check history.jsonl >check.txt || fail "a correct history is not valid: $(cat check.txt)"

@@ -16,7 +16,7 @@ arch_packages=(gcc cmake ninja python boost zlib zstd sqlite yaml-cpp re2 spdlog
   libarchive iptables help2man)
 install_packages=(help2man)  # writes the man pages
 grpc_packages=(python3-h2 python3-protobuf protobuf-compiler)
-test_packages=("${grpc_packages[@]}" python3-grpcio
+test_packages=("${grpc_packages[@]}" python3-grpcio python3-jsonschema python3-yaml
   libgtest-dev libgmock-dev gdb patch dpkg-dev file mkdocs "${install_packages[@]}")
 lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
 target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server openvswitch-common

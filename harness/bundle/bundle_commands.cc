@@ -5,6 +5,7 @@
 #include "harness/config/aliases.h"
 #include "harness/config/shell_word.h"
 #include "harness/config/target.h"
+#include "harness/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {
@@ -30,10 +31,10 @@ void list_commands(const YamlNode& node, const std::string& path, std::vector<st
 std::vector<std::string> bundle_commands(const RunFolder& unpacked) {
   std::vector<std::string> lines;
   const std::string target = load_target_file(unpacked.target(), {}).yaml;
-  list_commands(with_current_names(parse_document(target, unpacked.target()), AliasScope::target), "", lines);
+  list_commands(with_current_names(parse_document(target, unpacked.target()), target_shape()), "", lines);
   for (const std::filesystem::path& file : {unpacked.path() / "scenario.yaml", unpacked.shrunk_scenario()}) {
     if (std::filesystem::exists(file))
-      list_commands(with_current_names(parse_document(read_file(file), file), AliasScope::scenario), file.stem(),
+      list_commands(with_current_names(parse_document(read_file(file), file), script::scenario_shape()), file.stem(),
                     lines);
   }
   return lines;

@@ -11,6 +11,7 @@
 #include "harness/cluster/credentials.h"
 #include "harness/config/aliases.h"
 #include "harness/config/document_yaml.h"
+#include "harness/config/target.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -242,7 +243,7 @@ void name_program(YamlNode& root, const fs::path& program, const LocalPaths& pat
 
 PortableTarget portable_target(const std::string& yaml, const fs::path& program, const std::vector<fs::path>& extra,
                                LocalPaths& paths) {
-  YamlNode root = with_current_names(parse_document(yaml, "target.yaml"), AliasScope::target);
+  YamlNode root = with_current_names(parse_document(yaml, "target.yaml"), target_shape());
   for (const fs::path& path : extra) {
     if (paths.root_of(path.string()).empty()) paths.add_root(path);
   }

@@ -6,9 +6,9 @@
 
 #include "harness/config/aliases.h"
 #include "harness/config/input_file.h"
+#include "harness/config/keys.h"
 #include "harness/config/path_setting.h"
 #include "harness/config/plan.h"
-#include "harness/config/reader.h"
 #include "harness/config/suggestion.h"
 #include "harness/config/target.h"
 
@@ -30,12 +30,6 @@ fs::path file_of(const Setting& setting, const fs::path& folder, const char* nou
   const std::vector<std::string> known = yaml_files(folder);
   refuse(setting, fmt::format("{} is not a {} in {}; {}", described(setting), noun, folder.string(),
                               suggestion(name, {known.begin(), known.end()})));
-}
-
-std::vector<std::string> texts_of(const Setting& setting, std::string_view example) {
-  std::vector<std::string> texts;
-  for (const Setting& item : items_of(setting, example)) texts.push_back(text_of(item));
-  return texts;
 }
 
 // All scenarios together come as often as a single plan with that weight, and each of them at most so many times.
@@ -78,97 +72,128 @@ void add_each_fault(const CampaignPlan& plan, const fs::path& configs, std::vect
   }
 }
 
-void add_plans(const Setting& item, const fs::path& configs, std::vector<CampaignPlan>& plans) {
-  if (item.node.kind == YamlNode::Kind::scalar) {
-    const fs::path file = file_of(item, configs, "plan");
-    plans.push_back({.name = file.stem().string(), .file = file});
-    return;
-  }
-  const Section section(item, {"plan", "scenario", "name", "weight", "times", "set", "each-fault"});
-  const auto weight = section.find("weight");
-  const double share = weight ? rate_of(*weight) : 1;
-  if (share <= 0) refuse(*weight, "must be greater than 0; remove the entry to disable it");
-  const auto limit = section.find("times");
-  const int times = limit ? static_cast<int>(whole_number_of(*limit, 1, 1'000'000)) : 0;
-  if (const auto scenario = section.find("scenario")) {
-    for (const char* key : {"plan", "name", "set", "each-fault"}) {
-      if (const auto other = section.find(key))
-        refuse(*other, "applies only to plans, but this entry is a scenario; remove the key");
-    }
-    return add_scenarios(*scenario, share, times, configs / "scenarios", plans);
-  }
-  const Setting named =
-      section.require("plan", "specify a plan or a scenario, such as {plan: quickstart} or {scenario: all}");
-  CampaignPlan plan{.name = {}, .file = file_of(named, configs, "plan"), .weight = share, .times = times};
-  const auto name = section.find("name");
-  plan.name = name ? text_of(*name) : plan.file.stem().string();
-  if (const auto set = section.find("set")) plan.set = texts_of(*set, "[nodes=3, duration=30s]");
-  const auto each_fault = section.find("each-fault");
-  if (each_fault && truth_of(*each_fault)) return add_each_fault(plan, configs, plans);
+// Appends the plans that one entry of `plans` stands for.
+void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<CampaignPlan>& plans) {
+  CampaignPlan plan;
+  bool each_fault = false;
+  const Given file = keys.add("plan", a_string(), "Name or path of a [plan](plan.md)", {.shorthand = true});
+  const Given scenario =
+      keys.add("scenario", a_string(),
+               "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random` for generated "
+               "scenarios; `varied` for random variations of shipped scenarios; `growth` for the search for [resource "
+               "leaks](shipped-scenarios.md#growth-scenarios)");
+  if (scenario)
+    keys.reject({"plan", "name", "set", "each-fault"},
+                "applies only to plans, but this entry is a scenario; remove the key");
+  keys.add("name", plan.name, a_string(), "Name of a plan in reports", {.by_default = "the file name"});
+  keys.add("weight", plan.weight, a_number(), "How often this entry runs, relative to the other entries");
+  keys.reject_key_if(plan.weight <= 0, "must be greater than 0; remove the entry to disable it");
+  keys.add("times", plan.times, an_integer(1, 1'000'000),
+           "Maximum number of runs per build. With `all` or `each-fault`, the limit applies to each scenario or fault",
+           {.by_default = "unlimited"});
+  keys.add("set", plan.set, a_list(a_string(), "[nodes=3, duration=30s]"),
+           "Overrides for a plan, as for `ordeal run --set`, such as `[nodes=3, duration=30s]`");
+  keys.add("each-fault", each_fault, a_boolean(),
+           "Expand the plan into one plan per kind of fault that the target supports. These plans share the weight");
+  if (scenario) return add_scenarios(*scenario, plan.weight, plan.times, configs / "scenarios", plans);
+  if (!file) return keys.require("plan", "specify a plan or a scenario, such as {plan: quickstart} or {scenario: all}");
+  plan.file = file_of(*file, configs, "plan");
+  if (plan.name.empty()) plan.name = plan.file.stem().string();
+  if (each_fault) return add_each_fault(plan, configs, plans);
   plans.push_back(std::move(plan));
 }
 
-CampaignBuild build_of(const Setting& item) {
-  if (item.node.kind == YamlNode::Kind::scalar) {
-    const std::string binary = text_of(item);
-    return {.name = fs::path(binary).filename().string(), .binary = binary};
-  }
-  const Section section(item, {"name", "target", "binary", "command", "repository", "revision"});
-  const auto text = [&](const char* key) {
-    const auto found = section.find(key);
-    return found ? text_of(*found) : std::string();
-  };
-  const auto target = section.find("target");
-  CampaignBuild build{
-      .name = text_of(section.require("name", "add the name that reports show for this build, such as name: main")),
-      .target = target ? name_or_path_of(*target) : "",
-      .binary = text("binary"),
-      .command = text("command"),
-      .repository = text("repository"),
-      .revision = text("revision")};
-  if (build.revision.empty() != build.repository.empty()) {
-    refuse(item, "sets only one of `repository` and `revision`; set both or neither");
-  }
-  if (build.binary.empty() && (!build.command.empty() || !build.revision.empty())) {
-    refuse(item, "does not specify which binary the build produces; add binary: PATH");
-  }
-  return build;
+void describe_build(Keys& keys, CampaignBuild& build) {
+  keys.add("name", build.name, a_string(), "Unique name in reports",
+           {.hint = "add the name that reports show for this build, such as name: main", .required = true});
+  keys.add("target", build.target, a_string(name_or_path_of),
+           "Name or path of the [target](target.md); overrides the target of each plan");
+  keys.add("binary", build.binary, a_string(),
+           "Path of the binary, relative to the working directory or, with `revision`, to the checkout. Required with "
+           "`command` or `revision`",
+           {.shorthand = true});
+  if (keys.is_bare()) build.name = fs::path(build.binary).filename().string();
+  keys.add("command", build.command, a_string(),
+           "Shell command that builds the binary before the first run. It may take up to two hours. Its output is in "
+           "`builds/NAME.log` in the store");
+  keys.add("repository", build.repository, a_string(), "Path of a local Git repository; requires `revision`");
+  keys.add(
+      "revision", build.revision, a_string(),
+      "Branch, tag or commit of `repository`. It is cloned into `builds/` in the store, once per commit and `command`");
+  keys.reject_map_if(build.revision.empty() != build.repository.empty(),
+                     "sets only one of `repository` and `revision`; set both or neither");
+  keys.reject_map_if(build.binary.empty() && (!build.command.empty() || !build.revision.empty()),
+                     "does not specify which binary the build produces; add binary: PATH");
 }
 
-std::vector<CampaignBuild> builds_of(const Section& section) {
-  const auto builds = section.find("builds"), targets = section.find("targets");
-  if (builds && targets)
-    refuse(*targets, "cannot be combined with `builds`; add {name: ..., target: ...} entries to `builds` instead");
-  std::vector<CampaignBuild> all;
-  if (builds) {
-    for (const Setting& item : items_of(*builds, "[{name: main, binary: main/raftd}]")) all.push_back(build_of(item));
-  } else if (targets) {
-    for (const Setting& item : items_of(*targets, "[raftd, etcd]")) {
-      const std::string name = name_or_path_of(item);
-      all.push_back({.name = is_path(name) ? fs::path(name).stem().string() : name, .target = name});
-    }
-  } else {
-    all.push_back({.name = "as installed"});
+void describe_builds(Keys& keys, std::vector<CampaignBuild>& all) {
+  keys.add("builds", all, a_list(a_section<CampaignBuild>(describe_build), "[{name: main, binary: main/raftd}]"),
+           "The [builds](#builds) to compare", {.by_default = "the target's binary"});
+  std::vector<std::string> targets;
+  keys.add("targets", targets, a_list(a_string(name_or_path_of), "[raftd, etcd]"),
+           "Instead of `builds` that differ only in their target, such as `[raftd, etcd]`",
+           {.by_default = "each plan's target"});
+  keys.reject_key_if(!all.empty(),
+                     "cannot be combined with `builds`; add {name: ..., target: ...} entries to `builds` instead");
+  for (const std::string& name : targets)
+    all.push_back({.name = is_path(name) ? fs::path(name).stem().string() : name, .target = name});
+  if (keys.is_reading() && all.empty()) all.push_back({.name = "as installed"});
+  for (const CampaignBuild& build : all) {
+    if (std::ranges::count(all, build.name, &CampaignBuild::name) > 1)
+      keys.reject({"builds", "targets"},
+                  fmt::format("duplicate name \"{}\"; give each entry a unique name", build.name));
   }
-  for (auto one = all.begin(); one != all.end(); ++one) {
-    if (std::any_of(all.begin(), one, [&](const CampaignBuild& other) { return other.name == one->name; })) {
-      refuse(builds ? *builds : *targets,
-             fmt::format("duplicate name \"{}\"; give each entry a unique name", one->name));
-    }
-  }
-  return all;
 }
 
-KeepRules keep_rules(const Setting& setting) {
-  const Section section(setting, {"failures", "age", "size", "free"});
-  KeepRules keep;
-  if (const auto failures = section.find("failures")) {
-    keep.failures = static_cast<int>(whole_number_of(*failures, 1, 1'000'000));
+void describe_retention(Keys& keys, KeepRules& keep) {
+  keys.add("failures", keep.failures, an_integer(1, 1'000'000),
+           "For each fingerprint, this many of the newest runs and this many of the smallest runs keep all files. "
+           "Other runs lose their history and node files");
+  keys.add("age", keep.age, a_duration(), "Older run directories are deleted");
+  keys.add("size", keep.size, a_size(),
+           "Above this total, runs over 256 MiB lose their history and node files, and then the oldest run directories "
+           "are deleted. The newest complete run of each fingerprint stays");
+  keys.add("free", keep.free, a_size(),
+           "No run starts if less disk space than this would remain. The campaign ends if that still holds when no run "
+           "is left");
+}
+
+void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) {
+  const Given name = keys.add("name", campaign.name, a_string(),
+                              "Name of the campaign's directory. Reports compare campaigns that have the same name",
+                              {.hint = "add a name for the campaign, such as name: nightly", .required = true});
+  if (name && (campaign.name.find_first_of("/\n") != std::string::npos || campaign.name.front() == '.'))
+    refuse(*name, fmt::format("{} cannot be used as a directory name; use a name such as nightly", described(*name)));
+  const Describe entry = [&](Keys& inner) { describe_plan_entry(inner, configs, campaign.plans); };
+  if (const Given plans =
+          keys.add("plans", list_shape(section_shape(entry)), "The [plans and scenarios](#plans) to run",
+                   {.hint = "list the plans to run, such as plans: [swarm, quickstart]", .required = true})) {
+    for (const Setting& item : items_of(*plans, "[swarm, {scenario: all}]")) Keys::read(item, entry);
   }
-  if (const auto age = section.find("age")) keep.age = duration_of(*age);
-  if (const auto size = section.find("size")) keep.size = size_of(*size);
-  if (const auto free = section.find("free")) keep.free = size_of(*free);
-  return keep;
+  describe_builds(keys, campaign.builds);
+  keys.add("seeds", campaign.seeds, a_list(a_seed(), "[1, 2, 3]"),
+           "Run seeds. Each plan runs once per seed and build, within the budget; `weight` and `times` are ignored");
+  keys.add("seed", campaign.seed, a_seed(), "Seed for the order of the runs and their seeds", {.by_default = "random"});
+  keys.add("budget", campaign.budget, a_duration(),
+           "Time in which runs are started. No run starts when less time remains than an average run takes, and "
+           "generated scenarios [end early](#long-and-heavy-runs)");
+  keys.add("jobs", campaign.jobs, an_integer(1, 1000), "Number of [runs in parallel](#parallel-runs)",
+           {.by_default = "`auto`", .former = "at-once", .word = "auto"});
+  keys.add("replays", campaign.replays, an_integer(0, 1000),
+           "Number of times that each new failure is replayed after the budget. A deterministic campaign makes these "
+           "replays in real time, and takes 0 to mean 4");
+  keys.add("explain", campaign.explain, a_duration(),
+           "Total time for [experiments](../guides/find-the-cause.md) on new failures after the budget",
+           {.by_default = "a fifth of the time spent, at most `10m`; none if under 50 s were spent", .word = "no"});
+  if (keys.has_word()) campaign.explain.emplace(0);
+  keys.add("shrink", campaign.shrink, a_duration(),
+           "Total time for [shrinking](../guides/replay-and-shrink.md) one run of each new failure, after the replays",
+           {.by_default = "none"});
+  keys.add_section("keep", bound_to(describe_retention, campaign.keep),
+                   "[Limits](#retention) on the disk space of run directories");
+  keys.add("known", campaign.known, a_string(file_path_of), "Path of a file of [known failures](#known-failures)");
+  keys.add("deterministic", campaign.deterministic, a_boolean(),
+           "Use [deterministic mode](../guides/deterministic-mode.md#campaigns), and skip the scenario `growth`");
 }
 
 }  // namespace
@@ -180,43 +205,20 @@ std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::d
 }
 
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_folder) {
-  const YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::campaign);
+  const YamlNode root = with_current_names(parse_document(yaml, file), campaign_shape());
   if (find(root, "nemesis") != nullptr) {
     refuse({file, 0, 0}, "",
            "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
   }
-  const Section section({root, ""}, {"name", "plans", "builds", "targets", "seeds", "seed", "budget", "jobs", "replays",
-                                     "explain", "shrink", "keep", "known", "deterministic"});
   Campaign campaign;
-  const Setting name = section.require("name", "add a name for the campaign, such as name: nightly");
-  campaign.name = text_of(name);
-  if (campaign.name.find_first_of("/\n") != std::string::npos || campaign.name.front() == '.') {
-    refuse(name, fmt::format("{} cannot be used as a directory name; use a name such as nightly", described(name)));
-  }
-  const Setting plans = section.require("plans", "list the plans to run, such as plans: [swarm, quickstart]");
-  for (const Setting& item : items_of(plans, "[swarm, {scenario: all}]")) {
-    add_plans(item, config_folder, campaign.plans);
-  }
-  campaign.builds = builds_of(section);
-  if (const auto seeds = section.find("seeds")) {
-    for (const Setting& item : items_of(*seeds, "[1, 2, 3]")) campaign.seeds.push_back(seed_of(item));
-  }
-  if (const auto seed = section.find("seed")) campaign.seed = seed_of(*seed);
-  if (const auto budget = section.find("budget")) campaign.budget = duration_of(*budget);
-  const auto jobs = section.find("jobs");
-  if (jobs && jobs->node.text != "auto") {
-    campaign.jobs = static_cast<int>(whole_number_of(*jobs, 1, 1000));
-  }
-  if (const auto replays = section.find("replays")) {
-    campaign.replays = static_cast<int>(whole_number_of(*replays, 0, 1000));
-  }
-  if (const auto explain = section.find("explain"))
-    campaign.explain = is_the_word(*explain, "no") ? std::chrono::seconds(0) : duration_of(*explain);
-  if (const auto shrink = section.find("shrink")) campaign.shrink = duration_of(*shrink);
-  if (const auto deterministic = section.find("deterministic")) campaign.deterministic = truth_of(*deterministic);
-  if (const auto keep = section.find("keep")) campaign.keep = keep_rules(*keep);
-  if (const auto known = section.find("known")) campaign.known = file_path_of(*known);
+  Keys::read({root, ""}, [&](Keys& keys) { describe_campaign(keys, campaign, config_folder); });
   return campaign;
+}
+
+const Shape& campaign_shape() {
+  static const Shape shape = Keys::expand(
+      section_shape([campaign = Campaign()](Keys& keys) mutable { describe_campaign(keys, campaign, ""); }));
+  return shape;
 }
 
 }  // namespace ordeal::harness

@@ -83,4 +83,7 @@ std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::d
 // contains the plans and scenarios that are named without a path.
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const std::filesystem::path& config_folder);
 
+struct Shape;
+const Shape& campaign_shape();  // the keys of a campaign file (config/shape.h)
+
 }  // namespace ordeal::harness

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/config/reader.h"
+#include "harness/config/keys.h"
 
 namespace ordeal::harness {
 namespace {
@@ -17,20 +17,27 @@ std::string day_of(const Setting& setting) {
   return day;
 }
 
+ValueType<std::vector<KnownFailure>> a_known_failure_list() {
+  const auto entry = a_section<KnownFailure>([](Keys& keys, KnownFailure& known) {
+    keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
+             {.hint = "add the fingerprint of the known failure", .required = true});
+    keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
+    keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");
+  });
+  return a_list(entry, "[{failure: linearizable/stale/links, link: ...}]");
+}
+
 }  // namespace
 
 std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std::string& file) {
   const YamlNode root = parse_document(yaml, file);
-  std::vector<KnownFailure> all;
-  if (root.kind == YamlNode::Kind::null) return all;
-  for (const Setting& item : items_of({root, ""}, "[{failure: linearizable/stale/links, link: ...}]")) {
-    const Section section(item, {"failure", "link", "until"});
-    KnownFailure known{.failure = text_of(section.require("failure", "add the fingerprint of the known failure"))};
-    if (const auto link = section.find("link")) known.link = text_of(*link);
-    if (const auto until = section.find("until")) known.until = day_of(*until);
-    all.push_back(std::move(known));
-  }
-  return all;
+  if (root.kind == YamlNode::Kind::null) return {};
+  return a_known_failure_list().read({root, ""});
+}
+
+const Shape& known_failures_shape() {
+  static const Shape shape = Keys::expand(a_known_failure_list());
+  return shape;
 }
 
 bool matches(const KnownFailure& known, std::string_view fingerprint) {

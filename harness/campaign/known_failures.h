@@ -23,6 +23,9 @@ struct KnownFailure {
 // Throws ConfigError with place and cure.
 std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std::string& file);
 
+struct Shape;
+const Shape& known_failures_shape();  // see config/shape.h
+
 // The entry that covers this failure on that day; nullptr: it is new.
 const KnownFailure* find_known(const std::vector<KnownFailure>& known, std::string_view fingerprint,
                                std::string_view today);

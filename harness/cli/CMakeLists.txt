@@ -4,7 +4,7 @@ ordeal_program(ordeal
     main.cc program.cc adapter_command.cc agent_command.cc campaign_command.cc campaign_flags.cc campaign_report.cc fitted_plan.cc given_path.cc run_command.cc check_command.cc
     check_history.cc client_names.cc check_flags.cc compare_command.cc convert_command.cc report_command.cc replay_command.cc
     explain_command.cc shrink_command.cc study_failures.cc doctor_command.cc complete_command.cc help_command.cc init_command.cc one_of.cc plan_command.cc
-    run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc plan_keys.cc playable_scenarios.cc
+    run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc schema_command.cc playable_scenarios.cc
     scenario_command.cc calibrator.cc debug_replay.cc fitted_campaign.cc
     bisect_command.cc target_binary.cc targets_command.cc
   LINK harness_agent harness_run harness_history harness_check harness_campaign harness_serve harness_shrink harness_mutants harness_execute harness_generate harness_targets CLI11::CLI11
@@ -61,5 +61,9 @@ ordeal_test(check_history_test SOURCES check_history_test.cc LINK fmt::fmt RUNS 
 # These cover the readers of all kinds of files.
 ordeal_test(harness_config_names_test
   DEFINE CONFIG_TESTDATA="${PROJECT_SOURCE_DIR}/harness/config/testdata"
-  SOURCES aliases_test.cc reference_test.cc
+  SOURCES aliases_test.cc
   LINK harness_config harness_script harness_campaign)
+if(ORDEAL_TESTS)
+  add_test(NAME Schemas.AcceptShippedFilesAndRejectMistakes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/schema_test.py $<TARGET_FILE:ordeal>)
+  set_tests_properties(Schemas.AcceptShippedFilesAndRejectMistakes PROPERTIES SKIP_RETURN_CODE 77)
+endif()

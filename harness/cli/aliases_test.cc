@@ -10,6 +10,7 @@
 #include <set>
 
 #include "harness/campaign/campaign.h"
+#include "harness/cli/file_kinds.h"
 #include "harness/config/input_file.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
@@ -41,8 +42,8 @@ std::string as_written(const std::string& yaml) {
   return flow_yaml(parse_document(yaml, "x.yaml"));
 }
 
-std::string as_renamed(const std::string& yaml, AliasScope scope) {
-  return flow_yaml(with_current_names(parse_document(yaml, "x.yaml"), scope));
+std::string as_renamed(const std::string& yaml, const Shape& shape) {
+  return flow_yaml(with_current_names(parse_document(yaml, "x.yaml"), shape));
 }
 
 class OldNames : public testing::Test {
@@ -61,12 +62,14 @@ class OldNames : public testing::Test {
 
 TEST_F(OldNames, AllOccurInTheExamplesOfTheseTests) {
   std::multiset<std::pair<std::string_view, std::string_view>> listed, tested;
-  for (const Alias& alias : aliases()) {
-    if (alias.scope != AliasScope::flag) listed.emplace(alias.old_name, alias.name);
+  for (const OldName& alias : old_names(file_kinds)) {
+    if (!alias.where.starts_with("flag")) listed.emplace(alias.old_name, alias.name);
   }
-  for (const auto example : {renamed_plan, renamed_counter_plan, renamed_target, renamed_scenario, renamed_campaign}) {
+  for (const auto example : {renamed_plan, renamed_counter_plan, renamed_target, renamed_scenario,
+                             renamed_load_scenario, renamed_campaign}) {
     spelled(example, [&](auto old_name, auto name) { return tested.emplace(old_name, name)->second; });
   }
+  listed.emplace("retry_at", "retry-at");  // `invoke` and `send` share a row
   EXPECT_EQ(listed, tested);
 }
 
@@ -74,7 +77,7 @@ TEST_F(OldNames, GiveTheSamePlanWhichIsWrittenWithCurrentNames) {
   for (const auto example : {renamed_plan, renamed_counter_plan}) {
     const Plan expected = parse_plan(in_current_names(example), "x.yaml", {});
     for (const std::string& yaml : old_spellings(example)) EXPECT_EQ(parse_plan(yaml, "x.yaml", {}), expected) << yaml;
-    EXPECT_EQ(as_renamed(to_yaml(expected), AliasScope::plan), as_written(to_yaml(expected)));
+    EXPECT_EQ(as_renamed(to_yaml(expected), plan_shape()), as_written(to_yaml(expected)));
   }
 }
 
@@ -91,9 +94,11 @@ TEST_F(OldNames, AreAcceptedInTheTargetOfAStoredRun) {
 TEST_F(OldNames, GiveTheSameScenarioAlsoInNestedSteps) {
   const std::string current = in_current_names(renamed_scenario);
   for (const std::string& yaml : old_spellings(renamed_scenario)) {
-    EXPECT_EQ(as_renamed(yaml, AliasScope::scenario), as_written(current));
+    EXPECT_EQ(as_renamed(yaml, script::scenario_shape()), as_written(current));
     EXPECT_EQ(script::parse_scenario(yaml, "x.yaml", "raftd").script.steps.size(), 14U);
   }
+  EXPECT_EQ(as_renamed(in_old_names(renamed_load_scenario), script::scenario_shape()),
+            as_written(in_current_names(renamed_load_scenario)));
 }
 
 TEST_F(OldNames, GiveTheSameCampaign) {
@@ -166,19 +171,19 @@ TEST_F(OldNames, AreUnknownWhereTheyNeverExisted) {
 }
 
 TEST_F(OldNames, AreNotReplacedInKeysAndValuesThatTheUserChooses) {
-  const std::pair<AliasScope, std::string_view> places[] = {
-      {AliasScope::plan, "knobs: <|>"},
-      {AliasScope::target, "{environment: <|>, upgrade: {environment: <|>}, files: <|>, programs: <|>}"},
-      {AliasScope::target, "{knobs: <|>, election-timeout: <|>, http: {headers: <|>, read: {headers: <|>}}}"},
-      {AliasScope::target, "{knobs: {disk: <|>, upgrade: <|>}, log-alarms: ['${folder}']}"},
-      {AliasScope::scenario, "{knobs: <|>, extra-args: <|>, join-args: <|>, fallback: {knobs: <|>}}"},
-      {AliasScope::scenario, "steps: [{note: <|>}, {repeat: {steps: [{report: <|>}]}}]"},
+  const std::pair<const Shape&, std::string_view> places[] = {
+      {plan_shape(), "knobs: <|>"},
+      {target_shape(), "{environment: <|>, upgrade: {environment: <|>}, files: <|>, programs: <|>}"},
+      {target_shape(), "{knobs: <|>, election-timeout: <|>, http: {headers: <|>, read: {headers: <|>}}}"},
+      {target_shape(), "{knobs: {disk: <|>, upgrade: <|>}, log-alarms: ['${folder}']}"},
+      {script::scenario_shape(), "{knobs: <|>, extra-args: <|>, join-args: <|>, fallback: {knobs: <|>}}"},
+      {script::scenario_shape(), "steps: [{note: <|>}, {repeat: {steps: [{report: <|>}]}}]"},
   };
-  for (const Alias& alias : aliases()) {
+  for (const OldName& alias : old_names(file_kinds)) {
     const std::string name(alias.old_name);
-    for (const auto& [scope, place] : places) {
+    for (const auto& [shape, place] : places) {
       const std::string yaml = spelled(place, [&](auto, auto) { return fmt::format("{{'{0}': '{0}'}}", name); });
-      EXPECT_EQ(as_renamed(yaml, scope), as_written(yaml));
+      EXPECT_EQ(as_renamed(yaml, shape), as_written(yaml));
     }
     EXPECT_EQ(parse_plan("name: x", "x.yaml", {fmt::format("knobs.{0}={0}", name)}).knobs.at(name), name);
   }
@@ -193,14 +198,14 @@ TEST_F(OldNames, DoNotOccurInShippedFiles) {
     std::string yaml = read_input_file(file.path(), "file");
     std::erase(yaml, '@');  // around the placeholders of `ordeal init`
     EXPECT_EQ(with_current_variables(yaml), yaml);
-    for (const AliasScope scope : {AliasScope::plan, AliasScope::target, AliasScope::scenario, AliasScope::campaign}) {
-      EXPECT_EQ(as_renamed(yaml, scope), as_written(yaml));
+    for (const FileKind& kind : file_kinds) {
+      EXPECT_EQ(as_renamed(yaml, kind.shape()), as_written(yaml));
     }
     if (find(parse_document(yaml, "x.yaml"), "plans") == nullptr) continue;
     for (const CampaignPlan& plan : parse_campaign(yaml, file.path(), ORDEAL_CONFIGS).plans) {
       EXPECT_EQ(current_name(AliasScope::scenario_name, "", plan.name), plan.name);
-      for (const Alias& alias : aliases()) {
-        if (alias.scope != AliasScope::plan) continue;
+      for (const OldName& alias : old_names(file_kinds)) {
+        if (!alias.where.starts_with("plan")) continue;
         EXPECT_THAT(plan.set, testing::Not(testing::Contains(HasSubstr(std::string(alias.old_name)))));
       }
     }

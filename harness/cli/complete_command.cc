@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/plan_keys.h"
+#include "harness/cli/fault_list.h"
 #include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/input_file.h"

@@ -2,92 +2,90 @@
 
 #include <fmt/format.h>
 
-#include <functional>
+#include <span>
 
 #include "harness/config/fault_values.h"
-#include "harness/config/units.h"
-#include "nemesis/plan/fault.h"
+#include "harness/config/plan.h"
 
 namespace ordeal::harness {
 namespace {
 
-using nemesis::About;
 using Rows = std::vector<ListRow>;
 
-template <nemesis::HasWords T>
-void add_words(Rows& rows, const std::string& group) {
-  for (const nemesis::Word<T>& word : nemesis::words(T{})) {
-    rows.push_back({group, std::string(word.name), std::string(word.description)});
+// Looks through lists and alternatives; nullptr: there is no such part.
+const Shape* part_of_kind(const Shape& shape, Shape::Kind kind) {
+  for (const Shape& part : shape.parts) {
+    if (const Shape* found = part_of_kind(part, kind)) return found;
+  }
+  return shape.kind == kind ? &shape : nullptr;
+}
+
+std::vector<KeyInfo> keys_below(const KeyInfo& key) {
+  const Shape* section = part_of_kind(key.shape, Shape::Kind::section);
+  return section == nullptr ? std::vector<KeyInfo>() : section->keys;
+}
+
+void add_words(Rows& rows, const std::string& group, const Shape& shape) {
+  if (const Shape* words = part_of_kind(shape, Shape::Kind::keyword)) {
+    for (const Keyword& word : words->keywords) rows.push_back({group, std::string(word.name), std::string(word.help)});
   }
 }
 
-// Lists the settings of a kind of fault with their defaults, after the words that they may contain.
-template <typename Spec>
-struct SettingRows {
-  Rows& rows;
-  Rows settings{};
-  const Spec defaults{};
-
-  void choice(const About& about, auto list, auto) { add(about, std::invoke(list, defaults)); }
-  void drawn(const About& about, auto range, auto) {
-    add_setting(about, plan_text(std::invoke(range, defaults)) + ", chosen for each fault");
-  }
-  void same(const About& about, auto value, auto) { add(about, std::invoke(value, defaults)); }
-  void plan_only(const About& about, auto) {
-    add_setting({.name = about.name, .help = "Replace one long fault with up to this many short faults in a row"}, "1");
-    add_setting(
-        {.name = "down, up", .help = "With `repeat`: duration of each short fault, and the gap before the next"},
-        fmt::format("{}, {}", plan_text(defaults.repeat.down), plan_text(defaults.repeat.up)));
-  }
-
- private:
-  template <typename T>
-  void add(const About& about, const std::vector<T>& list) {
-    if constexpr (nemesis::HasWords<T>) add_words<T>(rows, group_of(about));
-    add_setting(about, list.empty() ? "none" : plan_text(list));
-  }
-  template <typename T>
-  void add(const About& about, const T& value) {
-    if constexpr (nemesis::HasWords<T>) add_words<T>(rows, group_of(about));
-    add_setting(about, plan_text(value));
-  }
-
-  static std::string group_of(const About& about) {
-    return fmt::format("values of `{}.{}`", Spec::Fault::name, about.name);
-  }
-  void add_setting(const About& about, const std::string& usual) {
-    settings.push_back({fmt::format("{} settings", Spec::Fault::name), std::string(about.name),
-                        fmt::format("{}{}(default: {})", about.help, about.help.empty() ? "" : " ", usual)});
-  }
-};
-
-// The events for which any fault may wait instead of a time.
-void add_events(Rows& rows) {
-  add_words<nemesis::EventKind>(rows, "events for `when`");
-  add_words<nemesis::Place>(rows, "values of `at` in an event");
-  const std::string group = "settings of event-triggered faults";
-  rows.push_back({group, "when", "Inject the fault after this event, or after a list of events in order"});
-  rows.push_back(
-      {group, "within",
-       fmt::format("Maximum time to wait for the event (default: {})", plan_duration(nemesis::Trigger().within))});
-  rows.push_back({group, "hold",
-                  "Delay between the event and the injection; a blocked sync or packet stays blocked (default: 0s)"});
+ListRow key_row(const std::string& group, const KeyInfo& key) {
+  const std::string initial =
+      key.initial.empty() || key.initial == "[]" || key.initial == "\"\"" ? "none" : key.initial;
+  return {group, std::string(key.name), fmt::format("{} (default: {})", without_links(key.help), initial)};
 }
 
 }  // namespace
 
-Rows fault_rows() {
+Rows plan_rows() {
   Rows rows;
-  nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    rows.push_back({"fault", std::string(Spec::Fault::name), std::string(Spec::Fault::description)});
+  for (const KeyInfo& key : plan_shape().keys) {
+    if (!key.options.block) rows.push_back({"", std::string(key.name), without_links(key.description())});
+    for (const KeyInfo& inner : keys_below(key)) {
+      if (key.name == "workload" && inner.name != "name") continue;
+      rows.push_back({"", fmt::format("{}.{}", key.name, inner.name), without_links(inner.description())});
+    }
+  }
+  return rows;
+}
+
+Rows fault_rows() {
+  const std::vector<KeyInfo> faults = keys_below(plan_shape().key("nemesis").shape.key("faults"));
+  Rows rows;
+  for (const KeyInfo& fault : faults) rows.push_back({"fault", std::string(fault.name), std::string(fault.help)});
+  for (const KeyInfo& fault : faults) {
+    const std::span own(fault.shape.keys.data(), &fault.shape.key("duration"));  // all faults have the other keys
+    for (const KeyInfo& key : own) {
+      if (key.name != "targets") add_words(rows, fmt::format("values of `{}.{}`", fault.name, key.name), key.shape);
+    }
+    for (const KeyInfo& key : own) rows.push_back(key_row(fmt::format("{} settings", fault.name), key));
+  }
+  const Shape& any = faults.front().shape;
+  for (const char* name : {"duration", "at"}) rows.push_back(key_row("settings of all faults", any.key(name)));
+  add_words(rows, "values of `targets`", an_enum<nemesis::NodeChoice>(""));
+  for (const KeyInfo& key : keys_below(any.key("when"))) {
+    const bool is_event = nemesis::value_named<nemesis::EventKind>(key.name).has_value();
+    rows.push_back(
+        {is_event ? "events for `when`" : "settings of an event", std::string(key.name), std::string(key.help)});
+  }
+  add_words(rows, "values of `at` in an event", an_enum<nemesis::Place>(""));
+  for (const char* name : {"when", "within", "hold"})
+    rows.push_back(key_row("settings of event-triggered faults", any.key(name)));
+  return rows;
+}
+
+Rows workload_rows() {
+  Rows rows;
+  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    rows.push_back({"", std::string(Spec::name), std::string(Spec::description)});
   });
-  nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    SettingRows<Spec> of_kind{rows};
-    Spec::describe(of_kind);
-    rows.insert(rows.end(), of_kind.settings.begin(), of_kind.settings.end());
-  });
-  add_words<nemesis::NodeChoice>(rows, "values of `targets`");
-  add_events(rows);
+  for (const Shape& workload : plan_shape().key("workload").shape.parts) {
+    for (const KeyInfo& key : workload.keys) {
+      if (key.name != "name") rows.push_back(key_row("options of " + workload.key("name").initial, key));
+    }
+  }
   return rows;
 }
 

@@ -1,5 +1,4 @@
-// The content of `ordeal list faults`: every kind of fault, its words and its settings, taken from their own
-// descriptions. Any thread.
+// The content of `ordeal list plan`, `faults` and `workloads`, taken from the shape of a plan file. Any thread.
 
 #pragma once
 
@@ -14,6 +13,8 @@ struct ListRow {
   std::string description;
 };
 
+std::vector<ListRow> plan_rows();
 std::vector<ListRow> fault_rows();
+std::vector<ListRow> workload_rows();
 
 }  // namespace ordeal::harness

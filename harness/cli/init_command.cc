@@ -15,12 +15,14 @@
 #include <utility>
 #include <vector>
 
+#include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/plan.h"
+#include "harness/config/shape.h"
 #include "harness/config/target.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/directory/run_folder.h"
@@ -44,6 +46,15 @@ void ask(const std::string& question, std::string& answer) {
   if (std::getline(std::cin, line) && !line.empty()) answer = line;
 }
 
+// The schemas are copies beside the files, so that editors find them offline and on every machine.
+std::string schema_path(std::string_view kind) {
+  return fmt::format("./.ordeal/{}.schema.json", kind);
+}
+
+std::string with_schema_line(std::string_view kind, const std::string& yaml) {
+  return fmt::format("# yaml-language-server: $schema={}\n{}", schema_path(kind), yaml);
+}
+
 std::vector<Written> files_for(const StarterOptions& options) {
   const auto filled = [&](const std::string& file) {
     return fill_starter_file(read_file(config_folder() / "templates" / file), options);
@@ -52,7 +63,8 @@ std::vector<Written> files_for(const StarterOptions& options) {
       options.client == "maelstrom"
           ? filled("maelstrom.yaml")
           : filled("server.yaml") + filled(options.client == "adapter" ? "adapter.yaml" : "requests.yaml");
-  std::vector<Written> files{{options.name + ".yaml", target}, {options.name + "-plan.yaml", filled("plan.yaml")}};
+  std::vector<Written> files{{options.name + ".yaml", with_schema_line("target", target)},
+                             {options.name + "-plan.yaml", with_schema_line("plan", filled("plan.yaml"))}};
   if (options.client == "adapter") {
     files.push_back({options.name + "-adapter.py", filled("adapter_of_yours.py")});
     files.push_back({"ordeal_adapter.py", read_file(config_folder() / "targets/adapters/ordeal_adapter.py")});
@@ -76,6 +88,9 @@ int write_files(const StarterOptions& options) {
     write_file(one.file, one.text);
     fmt::print("wrote {}\n", one.file.string());
   }
+  fs::create_directories(fs::path(schema_path("*")).parent_path());
+  for (const FileKind& kind : file_kinds) write_file(schema_path(kind.name), json_schema(kind.shape(), kind.name));
+  fmt::print("wrote {}, for completion in editors\n", schema_path("*"));
   if (!options.command.empty() && options.command.find("${") == std::string::npos && options.client != "maelstrom") {
     os::log_warning(
         "all nodes get the same command; use variables such as ${{id}} and ${{ip}}, "

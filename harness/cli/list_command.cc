@@ -14,8 +14,8 @@
 
 #include "checker/pipeline/catalogue.h"
 #include "harness/cli/fault_list.h"
+#include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
-#include "harness/cli/plan_keys.h"
 #include "harness/cli/playable_scenarios.h"
 #include "harness/cli/program.h"
 #include "harness/cli/subcommands.h"
@@ -23,12 +23,10 @@
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/target.h"
-#include "harness/config/workload_section.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/mutants/scores_table.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/script/scenario.h"
-#include "workloads/workload.h"
 
 namespace ordeal::harness {
 namespace {
@@ -69,18 +67,6 @@ std::vector<ListRow> target_rows() {
   std::vector<ListRow> rows;
   for (const auto& [name, file] : files_by_name("targets")) {
     rows.push_back({"", name, fmt::format("{} ({})", load_target(file, config_folder()).binary, file.string())});
-  }
-  return rows;
-}
-
-std::vector<ListRow> workloads() {
-  std::vector<ListRow> rows;
-  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    rows.push_back({"", std::string(Spec::name), std::string(Spec::description)});
-  });
-  for (const WorkloadOption& option : workload_options()) {
-    rows.push_back(
-        {"options of " + option.workload, option.name, fmt::format("{} (default: {})", option.help, option.usual)});
   }
   return rows;
 }
@@ -141,8 +127,8 @@ int list_aliases(bool json, bool markdown) {
   boost::json::array list;
   std::string text = markdown ? "| Used as | Old name | Current name |\n|---|---|---|\n"
                               : fmt::format("{:<20} {:<22} {}\n", "OLD NAME", "CURRENT NAME", "USED AS");
-  for (const Alias& alias : aliases()) {
-    const std::string where = where_used(alias), old_name(alias.old_name), name(alias.name);
+  for (const OldName& alias : old_names(file_kinds)) {
+    const std::string where = alias.where, old_name(alias.old_name), name(alias.name);
     list.push_back(boost::json::object{{"where", where}, {"old_name", old_name}, {"name", name}});
     text += markdown ? fmt::format("| {} | `{}` | `{}` |\n", where, old_name, name)
                      : fmt::format("{:<20} {:<22} {}\n", old_name, name, where);
@@ -183,7 +169,7 @@ int list_mutants(bool json) {
 
 Action declare_list(CLI::App& app) {
   static const std::map<std::string, std::vector<ListRow> (*)()> lists{
-      {"plan", plan_rows},    {"plans", shipped_plan_rows}, {"targets", target_rows}, {"workloads", workloads},
+      {"plan", plan_rows},    {"plans", shipped_plan_rows}, {"targets", target_rows}, {"workloads", workload_rows},
       {"faults", fault_rows}, {"scenarios", scenario_rows}, {"models", models}};
   auto what = std::make_shared<std::string>();
   auto json = std::make_shared<bool>(false);

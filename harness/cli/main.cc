@@ -48,6 +48,7 @@ constexpr Subcommand subcommands[] = {
     {"adapter", "Test that an adapter follows the adapter protocol", declare_adapter},
     {"list", "List plans, targets, workloads, faults, scenarios and more", declare_list},
     {"plan", "Validate a plan without running it", declare_plan},
+    {"schema", "Print the JSON Schema of a kind of YAML file", declare_schema},
     {"init", "Create a target file and a plan for your own system", declare_init},
     {"help", "Print the help of a command", declare_help},
     {"complete", "", declare_complete},

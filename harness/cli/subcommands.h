@@ -38,6 +38,7 @@ Action declare_scenario(CLI::App& app);
 Action declare_compare(CLI::App& app);
 Action declare_targets(CLI::App& app);
 Action declare_plan(CLI::App& app);
+Action declare_schema(CLI::App& app);
 Action declare_init(CLI::App& app);
 Action declare_help(CLI::App& app);
 Action declare_complete(CLI::App& app);

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/cli/plan_keys.h"
+#include "harness/cli/fault_list.h"
 #include "harness/config/suggestion.h"
 
 namespace ordeal::harness {

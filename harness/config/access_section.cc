@@ -1,35 +1,23 @@
-#include "harness/config/access_section.h"
+// A target's endpoint, TLS settings, headers and authentication.
 
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "harness/config/target_sections.h"
+
 namespace ordeal::harness {
 namespace {
 
-HeaderTemplate authorization_of(const Setting& setting, const Allowed& allowed) {
-  const Section section(setting, {"user", "password", "bearer"});
-  if (const auto bearer = section.find("bearer")) {
-    if (section.find("user") || section.find("password")) {
-      refuse(*bearer, "cannot be combined with user and password; remove one kind of authentication");
-    }
-    return {"Authorization", "Bearer " + template_of(*bearer, allowed)};
-  }
-  const std::string user = template_of(section.require("user", "specify user and password, or bearer"), allowed);
-  const auto password = section.find("password");
-  return {"Authorization", "Basic ", user + ":" + (password ? template_of(*password, allowed) : "")};
-}
-
-// A replay reads the copy of the target file in the run directory, where a relative path would mean another file.
-std::string pem_path_of(const Section& section, std::string_view key, bool generates) {
-  const auto setting = section.find(key);
-  if (!setting) return "";
-  if (generates) refuse(*setting, "cannot be combined with generate, which also creates the clients' files; remove it");
-  std::string path = template_of(*setting, of_no_node);
-  if (!path.starts_with('/')) {
-    refuse(*setting,
-           fmt::format("{} is not an absolute path; use a path such as ${{here}}/{}.pem", described(*setting), key));
-  }
-  return path;
+void describe_auth(Keys& keys, std::vector<HeaderTemplate>& headers, const Allowed& allowed) {
+  std::string user, password, token;
+  keys.add("user", user, a_template(allowed), "User for `Authorization: Basic`",
+           {.hint = "specify user and password, or bearer", .needed = !keys.has("bearer")});
+  keys.add("password", password, a_template(allowed), "Password for `Authorization: Basic`");
+  keys.add("bearer", token, a_template(allowed), "Token for `Authorization: Bearer`, such as `${token}`");
+  keys.reject_key_if(!user.empty() || !password.empty(),
+                     "cannot be combined with user and password; remove one kind of authentication");
+  if (!user.empty()) headers.push_back({"Authorization", "Basic ", user + ":" + password});
+  if (!token.empty()) headers.push_back({"Authorization", "Bearer " + token});
 }
 
 std::string dns_name_of(const Setting& setting) {
@@ -40,23 +28,31 @@ std::string dns_name_of(const Setting& setting) {
   return name;
 }
 
-TlsSpec tls_spec_of(const Setting& setting) {
-  const Section section(setting, {"generate", "names", "ca", "cert", "key", "verify", "server-name"});
-  TlsSpec tls;
-  if (const auto generate = section.find("generate")) tls.generate = truth_of(*generate);
-  if (const auto verify = section.find("verify")) tls.verify = truth_of(*verify);
-  if (const auto name = section.find("server-name")) tls.server_name = dns_name_of(*name);
-  if (const auto names = section.find("names")) {
-    if (!tls.generate) refuse(*names, "applies only to generated certificates; add generate: true, or use server-name");
-    for (const Setting& name : one_or_list_of(*names, "[server.example]")) tls.names.push_back(dns_name_of(name));
-  }
-  tls.files.ca = pem_path_of(section, "ca", tls.generate);
-  tls.files.cert = pem_path_of(section, "cert", tls.generate);
-  tls.files.key = pem_path_of(section, "key", tls.generate);
-  if (tls.files.cert.empty() != tls.files.key.empty()) {
-    refuse(setting, "a client certificate needs both cert and key; add the missing file");
-  }
-  return tls;
+void describe_tls(Keys& keys, TlsSpec& tls) {
+  keys.add("generate", tls.generate, a_boolean(),
+           "Create a CA and certificates for each run. Clients and probes trust this CA, and present a certificate "
+           "with the common name `ordeal`");
+  keys.add("names", tls.names, a_list(a_string(dns_name_of), "[server.example]", Items::one_or_list),
+           "Additional DNS names for the nodes' generated certificates");
+  keys.reject_key_if(!tls.generate, "applies only to generated certificates; add generate: true, or use server-name");
+  const auto add_file = [&](std::string_view name, std::string& path, std::string_view help) {
+    const Given given = keys.add(name, path, a_template(of_no_node), help);
+    keys.reject_key_if(tls.generate,
+                       "cannot be combined with generate, which also creates the clients' files; remove it");
+    // A replay reads the copy of the target file in the run directory, where a relative path would mean another file.
+    if (!given || path.starts_with('/')) return;
+    refuse(*given,
+           fmt::format("{} is not an absolute path; use a path such as ${{here}}/{}.pem", described(*given), name));
+  };
+  add_file("ca", tls.files.ca, "Without `generate`: absolute path of a PEM file that replaces the system's CAs");
+  add_file("cert", tls.files.cert, "Without `generate`: absolute path of a client certificate");
+  add_file("key", tls.files.key, "Absolute path of the unencrypted private key of `cert`");
+  keys.reject_map_if(tls.files.cert.empty() != tls.files.key.empty(),
+                     "a client certificate needs both cert and key; add the missing file");
+  keys.add("verify", tls.verify, a_boolean(), "`false` accepts any server certificate");
+  keys.add("server-name", tls.server_name, a_string(dns_name_of),
+           "Name that the server's certificate must contain; also sent as SNI",
+           {.by_default = "the node's IP address"});
 }
 
 void read_endpoint(const Setting& setting, Target& target) {
@@ -74,9 +70,8 @@ void read_endpoint(const Setting& setting, Target& target) {
 
 }  // namespace
 
-std::vector<HeaderTemplate> request_headers_of(const Section& section, const Allowed& allowed) {
-  std::vector<HeaderTemplate> headers;
-  if (const auto map = section.find("headers")) {
+void describe_headers(Keys& keys, std::vector<HeaderTemplate>& headers, const Allowed& allowed) {
+  if (const Given map = keys.add("headers", map_shape(a_string()), "[Headers](#authentication) for HTTP and gRPC")) {
     for (const Entry& entry : entries_of(*map, "specify names and values, such as Accept: text/plain")) {
       const Setting value = setting_of(*map, entry);
       if (!re2::RE2::FullMatch(entry.key, R"([\w.-]+)"))
@@ -84,15 +79,20 @@ std::vector<HeaderTemplate> request_headers_of(const Section& section, const All
       headers.push_back({entry.key, template_of(value, allowed)});
     }
   }
-  if (const auto auth = section.find("auth")) headers.push_back(authorization_of(*auth, allowed));
-  return headers;
+  const auto auth = [&](Keys& inner) { describe_auth(inner, headers, allowed); };
+  keys.add_section("auth", auth, "[Credentials](#authentication) for HTTP and gRPC");
 }
 
-void read_access(const Section& section, Target& target) {
-  if (const auto tls = section.find("tls")) target.tls = tls_spec_of(*tls);
-  read_endpoint(section.require("endpoint", "specify the address that clients connect to, such as ${ip}:8100"), target);
-  target.headers = request_headers_of(section, {.names = {}, .captured = true});
-  if (const auto encrypted = section.find("peers-encrypted")) target.peers_encrypted = truth_of(*encrypted);
+void describe_access(Keys& keys, Target& target) {
+  keys.add("tls", target.tls, a_section<TlsSpec>(describe_tls), "[Certificates](#tls) for clients and probes");
+  const Given endpoint =
+      keys.add("endpoint", a_string(),
+               "Address that clients connect to, such as `${ip}:8100`; `https://` or `tls://` selects [TLS](#tls)",
+               {.required = true});
+  if (endpoint) read_endpoint(*endpoint, target);
+  describe_headers(keys, target.headers, {.names = {}, .captured = true});
+  keys.add("peers-encrypted", target.peers_encrypted, a_boolean(),
+           "Whether the nodes [encrypt their own traffic](#tls)");
 }
 
 void reject_tls_variables(const YamlNode& node) {

@@ -2,38 +2,26 @@
 
 #include <fmt/format.h>
 
-#include <initializer_list>
-#include <string_view>
-#include <utility>
-#include <vector>
-
-#include "harness/config/plain_text.h"
+#include "harness/config/plan_sections.h"
 
 namespace ordeal::harness {
-namespace {
 
-const std::initializer_list<std::pair<std::string_view, bool ClientBehaviors::*>> behavior_names{
-    {"retry", &ClientBehaviors::retry},
-    {"pipeline", &ClientBehaviors::pipeline},
-    {"abandon", &ClientBehaviors::abandon}};
-
-}  // namespace
-
-std::optional<ClientBehaviors> behaviors_of(const Setting& setting) {
-  if (is_the_word(setting, "auto")) return std::nullopt;
-  ClientBehaviors behaviors;
-  for (const Setting& item : items_or_none_of(setting, "[retry, pipeline, abandon]"))
-    behaviors.*choice_of(item, "client behavior", behavior_names) = true;
-  return behaviors;
-}
-
-std::string behaviors_text(const std::optional<ClientBehaviors>& behaviors) {
-  if (!behaviors) return "auto";
-  std::vector<std::string> names;
-  for (const auto& [name, flag] : behavior_names) {
-    if ((*behaviors).*flag) names.emplace_back(name);
-  }
-  return yaml_list(names);
+ValueType<ClientBehaviors> a_behavior_list() {
+  static constexpr bool ClientBehaviors::*flags[] = {&ClientBehaviors::retry, &ClientBehaviors::pipeline,
+                                                     &ClientBehaviors::abandon};
+  static const auto indexes = a_list(a_choice("client behavior", {{"retry", 0}, {"pipeline", 1}, {"abandon", 2}}),
+                                     "[retry, pipeline, abandon]", Items::any_number);
+  const auto read = [](const Setting& setting) {
+    ClientBehaviors behaviors;
+    for (const std::int64_t index : indexes.read(setting)) behaviors.*flags[index] = true;
+    return behaviors;
+  };
+  const auto print = [](const ClientBehaviors& behaviors) {
+    std::vector<std::int64_t> enabled{0, 1, 2};
+    std::erase_if(enabled, [&](std::int64_t index) { return !(behaviors.*flags[index]); });
+    return indexes.print(enabled);
+  };
+  return {indexes, read, print};
 }
 
 std::string why_behaviors_unsupported(const std::optional<ClientBehaviors>& behaviors, const Target& target) {

@@ -3,10 +3,7 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
-#include <string>
 
-#include "harness/config/reader.h"
 #include "nemesis/plan/range.h"
 
 namespace ordeal::harness {
@@ -16,9 +13,5 @@ struct Bursts {
   nemesis::DurationRange apart{std::chrono::milliseconds(200), std::chrono::seconds(2)};  // how long all clients rest
   bool operator==(const Bursts&) const = default;
 };
-
-// `none`, or {duration: 500ms..3s, gap: 200ms..2s}. Throws ConfigError.
-std::optional<Bursts> bursts_of(const Setting& setting);
-std::string bursts_text(const std::optional<Bursts>& bursts);  // can be read back
 
 }  // namespace ordeal::harness

@@ -1,4 +1,4 @@
-#include "harness/config/capture_section.h"
+// The values that setup steps capture, and their names.
 
 #include <fmt/format.h>
 #include <re2/re2.h>
@@ -8,7 +8,7 @@
 
 #include "harness/config/aliases.h"
 #include "harness/config/plain_text.h"
-#include "harness/config/question_section.h"
+#include "harness/config/target_sections.h"
 
 namespace ordeal::harness {
 namespace {
@@ -56,26 +56,23 @@ void qualify_captures(YamlNode& node, const CaptureNames& names, const CaptureNa
   for (Entry& entry : node.entries) qualify_captures(entry.value, names, shadowed);
 }
 
+void describe_capture(Keys& keys, Capture& capture) {
+  keys.add("field", capture.field, a_string(), "JSON field or pointer", {.shorthand = true});
+  keys.add("matches", capture.matches, a_pattern_with_group(),
+           "Alternative to `field`: a regular expression whose first group is the value");
+  keys.add("secret", capture.secret, a_boolean(), "Whether the value is a [secret](#secrets)");
+  keys.reject_map_if(capture.field.empty() == capture.matches.empty(),
+                     "the location of the value is missing or ambiguous; specify either field or matches");
+}
+
 }  // namespace
 
-std::vector<Capture> captures_of(const Setting& setting) {
-  std::vector<Capture> captures;
-  for (const Entry& entry : entries_of(setting, "specify names and JSON fields, such as token: /auth/token")) {
-    const Setting value = setting_of(setting, entry);
-    Capture& capture = captures.emplace_back(Capture{.name = entry.key});
-    if (value.node.kind != YamlNode::Kind::map) {
-      capture.field = text_of(value);
-      continue;
-    }
-    const Section section(value, {"field", "matches", "secret"});
-    if (const auto field = section.find("field")) capture.field = text_of(*field);
-    if (const auto matches = section.find("matches")) capture.matches = pattern_with_group_of(*matches);
-    if (const auto secret = section.find("secret")) capture.secret = truth_of(*secret);
-    if (capture.field.empty() == capture.matches.empty()) {
-      refuse(value, "the location of the value is missing or ambiguous; specify either field or matches");
-    }
-  }
-  return captures;
+void describe_captures(Keys& keys, std::vector<Capture>& captures) {
+  const auto capture = a_section<Capture>(describe_capture);
+  const Given map = keys.add("capture", map_shape(capture), "[Values](#captured-values) to take from the response");
+  if (!map) return;
+  for (const Entry& entry : entries_of(*map, "specify names and JSON fields, such as token: /auth/token"))
+    captures.emplace_back(capture.read(setting_of(*map, entry))).name = entry.key;
 }
 
 YamlNode with_qualified_captures(YamlNode target) {

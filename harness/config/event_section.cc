@@ -37,47 +37,41 @@ std::int64_t event_count_of(const Setting& setting, EventKind kind) {
   return static_cast<std::int64_t>(std::min<std::uint64_t>(size_of(setting), most_events));
 }
 
-nemesis::Event event_of(const Setting& setting, std::optional<int> nodes) {
-  std::vector<std::string_view> keys{"at", "file", "count"};
-  for (const auto& kind : words(EventKind{})) keys.push_back(kind.name);
-  const Section section(setting, keys);
-  std::optional<nemesis::Event> event;
-  for (const auto& kind : words(EventKind{})) {
-    const auto given = section.find(kind.name);
-    if (!given) continue;
-    if (event) refuse(*given, "only one event is allowed per entry; use a list for a sequence of events");
-    event = nemesis::Event{.kind = kind.value};
-    if (has_count(kind.value)) {
-      event->count = event_count_of(*given, kind.value);
-    } else if (kind.value != EventKind::line || !is_the_word(*given, "")) {
-      event->text = event_text_of(*given, kind.value, nodes);
-    }
-  }
-  if (!event) refuse(setting, "no event is specified; add one, such as {elected: 1} (see `ordeal list faults`)");
-  if (const auto at = section.find("at")) {
-    if (!has_place(event->kind)) {
-      refuse(*at, fmt::format("does not apply to the {} event; remove it", nemesis::name_of(event->kind)));
-    }
-    read_place(*at, nodes, *event);
-  }
-  if (const auto file = section.find("file")) {
-    if (!has_file(event->kind)) refuse(*file, "applies only to the fsync and synced events; remove it");
-    event->text = event_text_of(*file, event->kind, nodes);
-  }
-  if (const auto count = section.find("count")) {
-    if (event->kind != EventKind::line) refuse(*count, "applies only to the line event; remove it");
-    event->count = event_count_of(*count, event->kind);
-  }
-  return *event;
-}
+constexpr std::string_view needs_trigger =
+    "requires a trigger; add one, such as when: {elected: 1}, or remove this key";
 
-std::string event_yaml(const nemesis::Event& event) {
-  std::string text = fmt::format("{}: {}", nemesis::name_of(event.kind),
-                                 has_count(event.kind) ? std::to_string(event.count) : yaml_scalar(event.text));
-  if (event.kind == EventKind::line && event.count > 1) text += fmt::format(", count: {}", event.count);
-  if (event.at != nemesis::Place::any) text += ", at: " + nemesis::place_of(event);
-  if (has_file(event.kind) && !event.text.empty()) text += ", file: " + yaml_scalar(event.text);
-  return "{" + text + "}";
+void describe_event(Keys& keys, nemesis::Event& event, std::optional<int> nodes) {
+  static const Shape count = an_integer(1, most_events), bytes = count | a_size(), text = a_string();
+  bool is_known = false;
+  for (const auto& kind : words(EventKind{})) {
+    const Shape& shape = kind.value == EventKind::received_bytes ? bytes : has_count(kind.value) ? count : text;
+    const Given given = keys.add(kind.name, shape, kind.description, {.hidden = event.kind != kind.value});
+    if (keys.is_printing()) keys.show(has_count(event.kind) ? std::to_string(event.count) : yaml_scalar(event.text));
+    if (!given) continue;
+    keys.reject_key_if(std::exchange(is_known, true),
+                       "only one event is allowed per entry; use a list for a sequence of events");
+    event.kind = kind.value;
+    if (has_count(kind.value)) {
+      event.count = event_count_of(*given, kind.value);
+    } else if (kind.value != EventKind::line || !is_the_word(*given, "")) {
+      event.text = event_text_of(*given, kind.value, nodes);
+    }
+  }
+  keys.reject_map_if(!is_known, "no event is specified; add one, such as {elected: 1} (see `ordeal list faults`)");
+  const bool is_line = event.kind == EventKind::line;
+  keys.add("count", event.count, an_integer(1, most_events), "For `line`: number of lines to wait for",
+           {.applies = is_line, .hidden = event.count <= 1});
+  keys.reject_key_if(!is_line, "applies only to the line event; remove it");
+  const Given at =
+      keys.add("at", text, "Node or role at which the event happens", {.hidden = event.at == nemesis::Place::any});
+  keys.show(nemesis::place_of(event));
+  keys.reject_key_if(!has_place(event.kind),
+                     fmt::format("does not apply to the {} event; remove it", nemesis::name_of(event.kind)));
+  if (at) read_place(*at, nodes, event);
+  keys.add("file", event.text, a_string([&](const Setting& file) { return event_text_of(file, event.kind, nodes); }),
+           "For `fsync` and `synced`: part of the file's path",
+           {.applies = has_file(event.kind), .hidden = event.text.empty()});
+  keys.reject_key_if(!has_file(event.kind), "applies only to the fsync and synced events; remove it");
 }
 
 }  // namespace
@@ -116,37 +110,30 @@ Mentioned mentioned_in(const nemesis::Event& event) {
   return mentioned_in(std::get<Condition>(parse_condition(event.text)));
 }
 
-std::optional<nemesis::Trigger> read_trigger(const Section& section, std::optional<int> nodes) {
-  const auto when = section.find("when");
-  const auto hold = section.find("hold"), within = section.find("within");
-  if (!when) {
-    for (const auto& alone : {hold, within}) {
-      if (alone) refuse(*alone, "requires a trigger; add one, such as when: {elected: 1}, or remove this key");
-    }
-    return std::nullopt;
-  }
-  nemesis::Trigger trigger;
-  for (const Setting& item : one_or_list_of(*when, "[{elected: 1}, {append: 2}]")) {
-    trigger.events.push_back(event_of(item, nodes));
-  }
-  if (trigger.events.size() > longest_chain) {
-    refuse(*when, fmt::format("a trigger can have at most {} events; remove some", longest_chain));
-  }
-  if (hold) trigger.hold = duration_of(*hold);
-  if (trigger.hold > longest_hold) {
-    refuse(*hold, fmt::format("must be at most {}, because the target is blocked during the hold",
-                              plan_duration(longest_hold)));
-  }
-  if (within) trigger.within = duration_of(*within);
-  return trigger;
+void describe_events(Keys& keys, nemesis::Trigger& trigger, std::optional<int> nodes, bool applies) {
+  const auto event =
+      a_section<nemesis::Event>([=](Keys& inner, nemesis::Event& one) { describe_event(inner, one, nodes); });
+  keys.add("when", trigger.events,
+           a_list(event, "[{elected: 1}, {append: 2}]", keys.is_printing() ? Items::at_least_one : Items::one_or_list),
+           "[Event](faults.md) to wait for, or a list of events in order",
+           {.applies = applies, .hidden = trigger.events.empty()});
+  keys.reject_key_if(trigger.events.size() > longest_chain,
+                     fmt::format("a trigger can have at most {} events; remove some", longest_chain));
+  keys.add("hold", trigger.hold, a_duration(), "Delay after the last event; a blocked sync or packet stays blocked",
+           {.applies = applies, .hidden = trigger.hold.count() == 0});
+  keys.reject_key_if(applies && trigger.events.empty(), needs_trigger);
+  keys.reject_key_if(
+      trigger.hold > longest_hold,
+      fmt::format("must be at most {}, because the target is blocked during the hold", plan_duration(longest_hold)));
 }
 
-std::string trigger_yaml(const nemesis::Trigger& trigger) {
-  std::string events;
-  for (const nemesis::Event& event : trigger.events) events += (events.empty() ? "" : ", ") + event_yaml(event);
-  std::string text = fmt::format("when: [{}]", events);
-  if (trigger.hold.count() > 0) text += fmt::format(", hold: {}", plan_duration(trigger.hold));
-  return text + fmt::format(", within: {}", plan_duration(trigger.within));
+void describe_trigger(Keys& keys, std::optional<nemesis::Trigger>& when, std::optional<int> nodes) {
+  nemesis::Trigger trigger = when.value_or(nemesis::Trigger());
+  describe_events(keys, trigger, nodes, true);
+  keys.add("within", trigger.within, a_duration(), "Maximum time to wait for the event",
+           {.always = true, .hidden = !when});
+  keys.reject_key_if(trigger.events.empty(), needs_trigger);
+  if (!trigger.events.empty()) when = trigger;
 }
 
 }  // namespace ordeal::harness

@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cmath>
-#include <utility>
 
 #include "harness/config/nemesis_section.h"
 #include "harness/config/units.h"
@@ -12,7 +10,6 @@
 namespace ordeal::harness {
 namespace {
 
-using nemesis::About;
 using nemesis::ClockRate;
 using nemesis::DurationRange;
 using nemesis::Range;
@@ -48,111 +45,85 @@ ClockRate rate_in(const Setting& setting, std::string_view text) {
   return {std::llround(*rate * one_rate_ppm)};
 }
 
-template <typename T>
-std::string range_of(const Range<T>& range, const auto& text_of_one) {
-  const std::string least = text_of_one(range.least), most = text_of_one(range.most);
+std::string joined_ends(const std::string& least, const std::string& most) {
   return least == most ? least : least + ".." + most;
+}
+
+std::string clock_rate_text(std::int64_t ppm) {
+  return fmt::format("{}", static_cast<double>(ppm) / one_rate_ppm);
 }
 
 }  // namespace
 
-void read_value(const Setting& setting, const About& about, int nodes, Selector& value) {
-  if (setting.node.kind == YamlNode::Kind::list) {
-    value = named_nodes_of(setting, nodes);
-    return;
-  }
-  if (setting.node.text.starts_with('n') && parse_decimal<int>(setting.node.text.substr(1))) {
-    refuse(setting,
-           fmt::format("the node name {} must be in a nested list; use [{}]", described(setting), setting.node.text));
-  }
-  value = {};
-  read_value(setting, about, nodes, value.target);
+ValueType<Range<int>> an_integer_range(std::string_view noun, std::int64_t least, std::int64_t most) {
+  const auto read = [=](const Setting& setting) {
+    const auto [first, last] = ends_of(text_of(setting));
+    const std::optional<int> from = parse_decimal<int>(first), to = parse_decimal<int>(last);
+    const std::string hint = fmt::format("use a value from {} to {}, or a range such as 2..6", least, most);
+    if (!from || !to) refuse(setting, fmt::format("invalid {} {}; {}", noun, described(setting), hint));
+    if (*from < least || *to > most || *from > *to)
+      refuse(setting, fmt::format("{} is out of range or reversed; {}", described(setting), hint));
+    return Range<int>{*from, *to};
+  };
+  const Shape range(Shape::Kind::scalar, "range", R"("type":"string","pattern":"^[0-9]+[.][.][0-9]+$")");
+  return {an_integer(least, most) | range, read, [](const Range<int>& value) { return plan_text(value); }};
 }
 
-void read_value(const Setting& setting, const About& about, int, std::string& value) {
-  value = text_of(setting);
-  if (nemesis::is_program_name(value)) return;
-  refuse(setting, fmt::format("invalid {1} name {0}; use letters and digits", described(setting), about.noun));
+ValueType<std::int64_t> a_clock_rate() {
+  return {a_number(), [](const Setting& setting) { return rate_in(setting, text_of(setting)).ppm; }, clock_rate_text};
 }
 
-void read_value(const Setting& setting, const About&, int, bool& value) {
-  value = truth_of(setting);
+ValueType<Selector> SettingTypes::of(const Selector&) const {
+  const auto choice = an_enum<nemesis::NodeChoice>(about.noun);
+  const auto read = [count = nodes, read_choice = choice.read](const Setting& setting) {
+    if (setting.node.kind == YamlNode::Kind::list) return named_nodes_of(setting, count);
+    if (setting.node.text.starts_with('n') && parse_decimal<int>(setting.node.text.substr(1))) {
+      refuse(setting,
+             fmt::format("the node name {} must be in a nested list; use [{}]", described(setting), setting.node.text));
+    }
+    return Selector{read_choice(setting)};
+  };
+  return {choice | list_shape(a_string()), read, [](const Selector& value) { return to_string(value); }};
 }
 
-void read_value(const Setting& setting, const About& about, int, int& value) {
-  value = static_cast<int>(whole_number_of(setting, about.least, about.most, about.why_most));
+ValueType<std::string> SettingTypes::of(const std::string&) const {
+  return a_string([noun = about.noun](const Setting& setting) {
+    if (nemesis::is_program_name(text_of(setting))) return setting.node.text;
+    refuse(setting, fmt::format("invalid {} name {}; use letters and digits", noun, described(setting)));
+  });
 }
 
-void read_value(const Setting& setting, const About& about, int, std::uint64_t& value) {
-  value = static_cast<std::uint64_t>(whole_number_of(setting, about.least, about.most, about.why_most));
+ValueType<DurationRange> SettingTypes::of(DurationRange) const {
+  return a_duration_range().read_by([limits = about](const Setting& setting) {
+    const DurationRange value = duration_range_of(setting);
+    const auto reject = [&](std::string_view how, std::chrono::nanoseconds limit, std::string_view why) {
+      refuse(setting, fmt::format("{} {} of {} ({})", plan_text(value), how, plan_duration(limit), why));
+    };
+    const std::chrono::nanoseconds least(limits.least), most(limits.most);
+    if (value.most > most) reject("exceeds the maximum", most, limits.why_most);
+    if (value.least < least) reject("is below the minimum", least, limits.why_least);
+    return value;
+  });
 }
 
-void read_value(const Setting& setting, const About&, int, std::chrono::nanoseconds& value) {
-  value = duration_of(setting);
-}
-
-void read_value(const Setting& setting, const About& about, int, DurationRange& value) {
-  value = duration_range_of(setting);
-  const std::chrono::nanoseconds least(about.least), most(about.most);
-  if (value.most > most) {
-    refuse(setting,
-           fmt::format("{} exceeds the maximum of {} ({})", plan_text(value), plan_duration(most), about.why_most));
-  }
-  if (value.least < least) {
-    refuse(setting,
-           fmt::format("{} is below the minimum of {} ({})", plan_text(value), plan_duration(least), about.why_least));
-  }
-}
-
-void read_value(const Setting& setting, const About& about, int, Range<int>& value) {
-  const auto [first, last] = ends_of(text_of(setting));
-  const std::optional<int> least = parse_decimal<int>(first), most = parse_decimal<int>(last);
-  const std::string cure = fmt::format("use a value from {} to {}, or a range such as 2..6", about.least, about.most);
-  if (!least || !most) refuse(setting, fmt::format("invalid {1} {0}; {2}", described(setting), about.noun, cure));
-  if (*least < about.least || *most > about.most || *least > *most) {
-    refuse(setting, fmt::format("{} is out of range or reversed; {}", described(setting), cure));
-  }
-  value = {*least, *most};
-}
-
-void read_value(const Setting& setting, const About&, int, Range<ClockRate>& value) {
-  const auto [first, last] = ends_of(text_of(setting));
-  value = {rate_in(setting, first), rate_in(setting, last)};
-  if (value.least.ppm > value.most.ppm) {
+ValueType<Range<ClockRate>> SettingTypes::of(Range<ClockRate>) const {
+  const auto read = [](const Setting& setting) {
+    const auto [first, last] = ends_of(text_of(setting));
+    const Range<ClockRate> value{rate_in(setting, first), rate_in(setting, last)};
+    if (value.least.ppm <= value.most.ppm) return value;
     refuse(setting, fmt::format("the range {} is reversed; {}", described(setting), rate_cure));
-  }
+  };
+  return {a_number(), read, [](const Range<ClockRate>& value) {
+            return joined_ends(clock_rate_text(value.least.ppm), clock_rate_text(value.most.ppm));
+          }};
 }
 
-ClockRate clock_rate_of(const Setting& setting) {
-  return rate_in(setting, text_of(setting));
-}
-
-std::string plan_text(const Selector& value) {
-  return to_string(value);
-}
-std::string plan_text(const std::string& value) {
-  return value;
-}
-std::string plan_text(bool value) {
-  return value ? "true" : "false";
-}
-std::string plan_text(int value) {
-  return std::to_string(value);
-}
-std::string plan_text(std::uint64_t value) {
-  return std::to_string(value);
-}
-std::string plan_text(std::chrono::nanoseconds value) {
-  return plan_duration(value);
-}
 std::string plan_text(const DurationRange& value) {
-  return range_of(value, plan_duration);
+  return joined_ends(plan_duration(value.least), plan_duration(value.most));
 }
+
 std::string plan_text(const Range<int>& value) {
-  return range_of(value, [](int one) { return std::to_string(one); });
-}
-std::string plan_text(const Range<ClockRate>& value) {
-  return range_of(value, [](ClockRate one) { return fmt::format("{}", static_cast<double>(one.ppm) / one_rate_ppm); });
+  return joined_ends(std::to_string(value.least), std::to_string(value.most));
 }
 
 }  // namespace ordeal::harness

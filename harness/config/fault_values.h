@@ -1,62 +1,63 @@
-// Reads and writes the values of a fault's settings. Each function throws ConfigError if the value does not fit the
-// setting's description (nemesis/plan/description.h). Any thread.
+// The types of a fault's settings, by their description (nemesis/plan/description.h). Pure; any thread.
 
 #pragma once
 
+#include <chrono>
+#include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "harness/config/reader.h"
+#include "harness/config/keys.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
 
-// `nodes`: the number of nodes in the plan.
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, nemesis::Selector& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, std::string& value);  // a name
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, bool& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, int& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, std::uint64_t& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, std::chrono::nanoseconds& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, nemesis::DurationRange& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, nemesis::Range<int>& value);
-void read_value(const Setting& setting, const nemesis::About& about, int nodes,
-                nemesis::Range<nemesis::ClockRate>& value);
-
 template <nemesis::HasWords T>
-void read_value(const Setting& setting, const nemesis::About& about, int, T& value) {
-  value = *nemesis::value_named<T>(one_of(setting, about.noun, nemesis::names_of<T>()));
+ValueType<T> an_enum(std::string_view noun) {
+  Shape shape(Shape::Kind::keyword);
+  for (const auto& word : words(T{}))
+    shape.keywords.emplace_back(word.name, word.value, word.former).help = word.description;
+  return {shape,
+          [noun](const Setting& setting) {
+            return *nemesis::value_named<T>(one_of(setting, noun, nemesis::names_of<T>()));
+          },
+          [](T value) { return std::string(nemesis::name_of(value)); }};
 }
 
-template <typename T>
-void read_value(const Setting& setting, const nemesis::About& about, int nodes, std::vector<T>& values) {
-  values.clear();
-  for (const Setting& item : items_of(setting, about.example)) read_value(item, about, nodes, values.emplace_back());
-}
+ValueType<nemesis::Range<int>> an_integer_range(std::string_view noun, std::int64_t least, std::int64_t most);
+ValueType<std::int64_t> a_clock_rate();  // 0.5 is 500,000 ppm
 
-// The rate of a clock, such as 0.5.
-nemesis::ClockRate clock_rate_of(const Setting& setting);
+// The argument of of() only selects the type.
+struct SettingTypes {
+  const nemesis::About& about;
+  int nodes;  // the size of the cluster
 
-std::string plan_text(const nemesis::Selector& value);
-std::string plan_text(const std::string& value);
-std::string plan_text(bool value);
-std::string plan_text(int value);
-std::string plan_text(std::uint64_t value);
-std::string plan_text(std::chrono::nanoseconds value);
+  ValueType<nemesis::Selector> of(const nemesis::Selector&) const;
+  ValueType<std::string> of(const std::string&) const;  // the name of a program
+  ValueType<nemesis::DurationRange> of(nemesis::DurationRange) const;
+  ValueType<nemesis::Range<nemesis::ClockRate>> of(nemesis::Range<nemesis::ClockRate>) const;
+  auto of(bool) const { return a_boolean(); }
+  auto of(int) const { return an_integer(about.least, about.most, about.why_most); }
+  auto of(std::uint64_t) const { return of(0); }
+  auto of(std::chrono::nanoseconds) const { return a_duration(); }
+  auto of(nemesis::Range<int>) const { return an_integer_range(about.noun, about.least, about.most); }
+  auto of(nemesis::HasWords auto word) const { return an_enum<decltype(word)>(about.noun); }
+
+  template <typename T>
+  ValueType<std::vector<T>> of(const std::vector<T>&) const {
+    const auto item = of(T{});
+    if constexpr (std::is_integral_v<T>) {
+      return a_list<T>({item, [item](const Setting& setting) { return static_cast<T>(item.read(setting)); },
+                        [](T value) { return std::to_string(value); }},
+                       about.example);
+    } else {
+      return a_list(item, about.example);
+    }
+  }
+};
+
 std::string plan_text(const nemesis::DurationRange& value);  // "1s..8s", or "3s" if both ends are the same
 std::string plan_text(const nemesis::Range<int>& value);
-std::string plan_text(const nemesis::Range<nemesis::ClockRate>& value);
-
-template <nemesis::HasWords T>
-std::string plan_text(T value) {
-  return std::string(nemesis::name_of(value));
-}
-
-template <typename T>
-std::string plan_text(const std::vector<T>& values) {
-  std::string text;
-  for (const T& value : values) text += (text.empty() ? "" : ", ") + plan_text(value);
-  return "[" + text + "]";
-}
 
 }  // namespace ordeal::harness

@@ -1,15 +1,12 @@
 #include "harness/config/limits_section.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 
 #include "harness/config/fault_values.h"
 #include "harness/config/pace.h"
 #include "harness/config/plan_sections.h"
+#include "harness/config/target_sections.h"
 #include "harness/config/units.h"
-#include "workloads/workload.h"
 
 namespace ordeal::harness {
 namespace {
@@ -17,44 +14,39 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::nanoseconds;
 
-Calibration calibration_of(const Setting& setting) {
-  Calibration calibration;
-  if (is_the_word(setting, "off")) return calibration;
-  const Section section(setting, {"startup", "failover", "rate"});
-  const auto time_of = [&](std::string_view key) {
-    const auto value = section.find(key);
-    const nanoseconds time = value ? duration_of(*value) : 0s;
-    if (time > 1h) refuse(*value, "the time is out of range; use at most 1h");
-    return time;
+void describe_calibration(Keys& keys, Calibration& calibration) {
+  const auto add_time = [&](std::string_view name, nanoseconds& time, std::string_view help) {
+    keys.add(name, time, a_duration(), help, {.by_default = "unknown", .hidden = time <= 0s});
+    keys.reject_key_if(time > 1h, "the time is out of range; use at most 1h");
   };
-  calibration.startup = time_of("startup");
-  calibration.failover = time_of("failover");
-  if (const auto rate = section.find("rate")) {
-    calibration.rate = rate_of(*rate);
-    if (calibration.rate < 1) refuse(*rate, "the rate is out of range; use at least 1 write per second");
-  }
-  return calibration;
+  add_time("startup", calibration.startup, "Time until all nodes are ready and `setup` has finished");
+  add_time("failover", calibration.failover, "Time from pausing the leader to the next successful write");
+  keys.add("rate", calibration.rate, a_number(), "Successful writes per second from ten clients",
+           {.by_default = "unknown", .hidden = calibration.rate <= 0});
+  keys.reject_key_if(calibration.rate < 1, "the rate is out of range; use at least 1 write per second");
 }
 
-void read_unsupported(const Setting& setting, Target& target) {
-  const Section section(setting, {"workloads", "faults"});
-  if (const auto list = section.find("workloads")) {
-    std::vector<std::string_view> known;
-    workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) { known.push_back(Spec::name); });
-    for (const Setting& item : items_or_none_of(*list, "[set, queue]"))
-      target.unsupported_workloads.push_back(one_of(item, "workload", known));
-  }
-  const auto list = section.find("faults");
-  if (!list) return;
-  for (const Setting& item : items_or_none_of(*list, "[io-error, disk-full]")) {
-    const std::string kind = one_of(item, "fault", nemesis::kinds_of_faults());
-    if (kind == "kill") refuse(item, "kill cannot be excluded; if nodes cannot restart, declare storage: memory");
-    if (kind == "pause" || kind == "partition" || kind == "packets")
-      refuse(item, kind + " cannot be excluded, because generated scenarios need it; write a plan without it instead");
-    if (kind == "transfer" || kind == "membership")
-      refuse(item, kind + " cannot be excluded here; remove its requests from the target file instead");
-    target.unsupported_faults.push_back(kind);
-  }
+Calibration calibration_of(const Setting& setting) {
+  return is_the_word(setting, "off") ? Calibration() : a_section<Calibration>(describe_calibration).read(setting);
+}
+
+std::string excluded_fault_of(const Setting& item) {
+  std::string kind = one_of(item, "fault", nemesis::kinds_of_faults());
+  if (kind == "kill") refuse(item, "kill cannot be excluded; if nodes cannot restart, declare storage: memory");
+  if (kind == "pause" || kind == "partition" || kind == "packets")
+    refuse(item, kind + " cannot be excluded, because generated scenarios need it; write a plan without it instead");
+  if (kind == "transfer" || kind == "membership")
+    refuse(item, kind + " cannot be excluded here; remove its requests from the target file instead");
+  return kind;
+}
+
+void describe_unsupported(Keys& keys, Target& target) {
+  keys.add("workloads", target.unsupported_workloads, a_list(a_workload_name(), "[set, queue]", Items::any_number),
+           "[Workloads](workloads.md) that the system cannot run, alone or in a mix");
+  const auto fault = a_word("fault", nemesis::kinds_of_faults()).read_by(excluded_fault_of);
+  keys.add(
+      "faults", target.unsupported_faults, a_list(fault, "[io-error, disk-full]", Items::any_number),
+      "[Faults](faults.md) to leave out, except `kill`, `pause`, `partition`, `packets`, `transfer` and `membership`");
 }
 
 std::uint64_t byte_count_of(const Setting& setting) {
@@ -62,17 +54,14 @@ std::uint64_t byte_count_of(const Setting& setting) {
   return plain ? *plain : size_of(setting);
 }
 
-void read_sizes(const Setting& setting, Target& target) {
-  const Section section(setting, {"value-bytes", "state-bytes"});
+void describe_sizes(Keys& keys, Target& target) {
+  const ValueType<std::uint64_t> bytes{a_size() | a_seed(), byte_count_of, size_text};
   Limits& limits = target.limits;
-  if (const auto value = section.find("value-bytes")) {
-    limits.value_bytes = byte_count_of(*value);
-    if (target.client.kind != ClientKind::adapter) target.client.declares_padding = true;
-  }
-  if (const auto state = section.find("state-bytes")) {
-    limits.state_bytes = byte_count_of(*state);
-    if (limits.state_bytes < 64 << 10) refuse(*state, "the size is out of range; use at least 64KiB");
-  }
+  if (keys.add("value-bytes", limits.value_bytes, bytes,
+               "Largest value that the system accepts; ordeal uses at most 8 MiB. `0` turns padding off"))
+    target.client.declares_padding = target.client.kind != ClientKind::adapter;
+  keys.add("state-bytes", limits.state_bytes, bytes, "Largest total size of all live values; at least `64KiB`");
+  keys.reject_key_if(limits.state_bytes < 64 << 10, "the size is out of range; use at least 64KiB");
   limits.value_bytes = std::min({limits.value_bytes, limits.state_bytes, Limits::largest_value});
 }
 
@@ -81,22 +70,18 @@ bool matches_responses_by_position(const ClientSpec& client) {
   return templates.protocol != Protocol::grpc && templates.protocol != Protocol::cli && !templates.reconnect;
 }
 
-void read_growth(const Setting& setting, GrowthAllowance& growth) {
-  const Section section(
-      setting, {"disk", "memory", "descriptors", "threads", "amplification", "released-within", "ignore-files"});
-  const auto read_count = [&](std::string_view key, std::uint64_t& count) {
-    if (const auto value = section.find(key)) count = static_cast<std::uint64_t>(whole_number_of(*value, 0, 1'000'000));
-  };
-  if (const auto disk = section.find("disk")) growth.disk = size_of(*disk);
-  if (const auto memory = section.find("memory")) growth.memory = size_of(*memory);
-  read_count("descriptors", growth.descriptors);
-  read_count("threads", growth.threads);
-  read_count("amplification", growth.amplification);
-  if (const auto within = section.find("released-within")) growth.released_within = duration_of(*within);
-  if (const auto files = section.find("ignore-files")) {
-    for (const Setting& item : items_or_none_of(*files, "[logs, \"*.old\"]"))
-      growth.ignored_files.push_back(text_of(item));
-  }
+void describe_growth(Keys& keys, GrowthAllowance& growth) {
+  const auto count = an_integer(0, 1'000'000);
+  keys.add("disk", growth.disk, a_size(), "Growth of the data directory beyond what `amplification` allows");
+  keys.add("memory", growth.memory, a_size(), "Growth of memory beyond what `amplification` allows");
+  keys.add("descriptors", growth.descriptors, count, "Growth of the number of file descriptors");
+  keys.add("threads", growth.threads, count, "Growth of the number of threads");
+  keys.add("amplification", growth.amplification, count,
+           "Bytes of disk and memory that each byte of a request may occupy");
+  keys.add("released-within", growth.released_within, a_duration(),
+           "How long an idle node may take to release what it no longer needs");
+  keys.add("ignore-files", growth.ignored_files, a_list(a_string(), "[logs, \"*.old\"]", Items::any_number),
+           "Glob patterns, relative to `${data}`, for files and directories that do not count");
 }
 
 // A measurement only ever lengthens a default bound, so that a lucky one cannot cause a false alarm.
@@ -113,17 +98,23 @@ void derive_timeouts(const YamlNode& root, const Calibration& measured, Target& 
 
 }  // namespace
 
-void read_limits(const Section& section, Target& target) {
-  if (const auto nodes = section.find("nodes"))
-    read_value(*nodes, {.name = "nodes", .noun = "number of nodes", .most = most_nodes}, 0, target.nodes);
-  if (const auto growth = section.find("growth")) read_growth(*growth, target.growth);
-  if (const auto storage = section.find("storage"))
-    target.is_volatile = one_of(*storage, "storage", {"disk", "memory"}) == "memory";
-  if (const auto unsupported = section.find("unsupported")) read_unsupported(*unsupported, target);
-  if (const auto limits = section.find("limits")) read_sizes(*limits, target);
+void describe_limits(Keys& keys, Target& target) {
+  keys.add("nodes", target.nodes, an_integer_range("number of nodes", 1, most_nodes),
+           "[Cluster sizes](#limits) that work, including spares, such as `3` or `3..5`");
+  keys.add("growth", target.growth, a_section<GrowthAllowance>(describe_growth),
+           "[How much resources may grow](#growth-allowances)");
+  keys.add("storage", target.is_volatile, a_choice("storage", {{"disk", false}, {"memory", true}}),
+           "With `memory`, the system [keeps nothing on disk](#limits)");
+  keys.add_section("unsupported", bound_to(describe_unsupported, target), "[What the system cannot do](#limits)");
+  keys.add_section("limits", bound_to(describe_sizes, target),
+                   "[How much data](#value-and-state-sizes) generated tests store");
+  keys.add("pipelining", target.client.pipelining, a_boolean(),
+           "Whether a connection can carry [several requests at a time](#pipelining)");
   // With another client this is no error, because a file may inherit the key and replace the client.
-  if (const auto pipelining = section.find("pipelining"))
-    target.client.pipelining = truth_of(*pipelining) && matches_responses_by_position(target.client);
+  target.client.pipelining &= matches_responses_by_position(target.client);
+  if (keys.add("calibration", a_section<Calibration>(describe_calibration), "[Speed of the system](#calibration)",
+               {.by_default = "measured", .word = "off"}))
+    read_timing(keys.map().node, target);
 }
 
 void read_timing(const YamlNode& root, Target& target) {
@@ -134,11 +125,8 @@ void read_timing(const YamlNode& root, Target& target) {
 }
 
 std::string to_yaml(const Calibration& calibration) {
-  std::vector<std::string> known;
-  if (calibration.startup > 0s) known.push_back("startup: " + plan_duration(calibration.startup));
-  if (calibration.failover > 0s) known.push_back("failover: " + plan_duration(calibration.failover));
-  if (calibration.rate > 0) known.push_back(fmt::format("rate: {}", calibration.rate));
-  return known.empty() ? "off" : fmt::format("{{{}}}", fmt::join(known, ", "));
+  const std::string known = a_section<Calibration>(describe_calibration).print(calibration);
+  return known == "{}" ? "off" : known;
 }
 
 Calibration parse_calibration(const std::string& yaml, const std::string& origin) {

@@ -1,5 +1,4 @@
-// Reads what a target cannot do, and how fast it is: `nodes`, `storage`, `unsupported`, `limits`, `growth`,
-// `pipelining` and `calibration`. The readers throw ConfigError. Pure; any thread.
+// A target's `calibration`. The readers throw ConfigError. Pure; any thread.
 
 #pragma once
 
@@ -10,8 +9,6 @@
 
 namespace ordeal::harness {
 
-// The client must have been read.
-void read_limits(const Section& section, Target& target);
 // Reads `calibration`, and derives the timeouts that the file does not declare. Those that it does must have been read.
 void read_timing(const YamlNode& root, Target& target);
 

@@ -8,6 +8,7 @@
 
 #include "harness/config/config_error.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/target_sections.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -56,11 +57,19 @@ int port_at(const std::vector<int>& listed, std::size_t index) {
 
 }  // namespace
 
-void read_ports(const Setting& root, const Section& section, Target& target) {
+void describe_ports(Keys& keys, Target& target) {
   Loopback& loopback = target.loopback;
-  if (const auto setting = section.find("loopback")) loopback = loopback_of(*setting);
-  require_declared_ports(root, loopback);
-  const auto declared = section.find("peer-port");
+  const Shape port = an_integer(1, highest_port);
+  const Shape variable(Shape::Kind::scalar, "variable", R"("type":"string","pattern":"[$][{]port[.]")");
+  const Given given =
+      keys.add("loopback", map_shape(port | list_shape(port)), "[Ports of nodes that use 127.0.0.1](#loopback)");
+  const Given declared =
+      keys.add("peer-port", port | variable,
+               "TCP port for traffic between nodes; faults with `scope: peers` affect only this port",
+               {.by_default = "port at the end of `member`, if any", .former = "peer_port"});
+  if (!keys.is_reading()) return;
+  if (given) loopback = loopback_of(*given);
+  require_declared_ports(keys.map(), loopback);
   const std::string& text = declared ? declared->node.text : target.member;
   if (!re2::RE2::PartialMatch(text, R"(\$\{port\.([^}]*)\}$)", &loopback.peer_port)) {
     target.peer_port =

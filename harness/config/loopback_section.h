@@ -6,14 +6,9 @@
 #include <map>
 #include <string>
 
-#include "harness/config/reader.h"
 #include "harness/config/target.h"
 
 namespace ordeal::harness {
-
-// Reads `loopback` and `peer-port`, and rejects ${port.NAME} anywhere in `root` unless it is declared. The target's
-// `member` must have been read.
-void read_ports(const Setting& root, const Section& section, Target& target);
 
 // The ports of n1 to nCOUNT, by node and name. Empty for a target without `loopback`.
 std::map<std::string, std::map<std::string, std::uint16_t>> loopback_ports(const Loopback& loopback, int node_count);

@@ -1,18 +1,20 @@
-#include "harness/config/members_section.h"
+// How a target lists, adds and removes its members.
 
 #include <fmt/format.h>
 #include <re2/re2.h>
 
-#include "harness/config/question_section.h"
+#include "harness/config/target_sections.h"
 
 namespace ordeal::harness {
 namespace {
 
-constexpr const char* example_of_member = "'(?P<id>\\d+)=(?P<node>\\S+)'";
+constexpr std::string_view example_of_member = R"('(?P<id>\d+)=(?P<node>\S+)')";
+constexpr std::string_view member_request_hint =
+    "specify the request's URL (${ip} is the leader's address), or use tcp or command";
 
 // A pattern with groups named id, node and, if there are learners, learner.
 std::string member_pattern_of(const Setting& setting) {
-  const std::string pattern = pattern_with_group_of(setting);
+  const std::string pattern = a_pattern_with_group().read(setting);
   const re2::RE2 compiled(pattern, re2::RE2::Quiet);
   const auto& groups = compiled.NamedCapturingGroups();
   for (const char* name : {"id", "node"}) {
@@ -25,81 +27,75 @@ std::string member_pattern_of(const Setting& setting) {
   return pattern;
 }
 
-// The answer is plain text.
-MemberList listed_in_text(const Section& section, const Setting& matches) {
-  MemberList list;
-  list.matches = member_pattern_of(matches);
-  for (const char* key : {"items", "id", "learner"}) {
-    if (const auto found = section.find(key)) refuse(*found, "cannot be combined with matches; remove one of them");
-  }
-  const Section node(
-      section.require("node",
-                      "specify the expected value of the group named node, such as {equals: \"${member.ip}:7100\"}"),
-      {"equals"});
-  list.equals = template_of(
-      node.require("equals", "specify the expected value of the group named node, such as ${member.ip}:7100"),
-      of_node_and_member);
-  return list;
-}
-
-// The answer is JSON.
-MemberList listed_in_fields(const Section& section) {
-  MemberList list;
-  if (const auto items = section.find("items")) list.items = text_of(*items);
-  list.id = text_of(section.require(
-      "id",
+void describe_member_list(Keys& keys, MemberList& list) {
+  static const std::string id_hint =
       fmt::format("specify the JSON field that contains a member's ID, or for a plain-text response use matches: {}",
-                  example_of_member)));
-  const Section node(
-      section.require(
-          "node", "specify how to match a member to a node, such as {field: address, equals: \"${member.ip}:7100\"}"),
-      {"field", "equals"});
-  list.field = text_of(node.require("field", "specify the JSON field that identifies a member's node"));
-  list.equals = template_of(node.require("equals", "specify the field's expected value, such as ${member.ip}:7100"),
-                            of_node_and_member);
-  if (const auto found = section.find("learner")) {
-    const Section learner(*found, {"field", "equals"});
-    list.learner_field = text_of(learner.require("field", "specify the JSON field that marks a member as a learner"));
-    list.learner_equals = text_of(learner.require("equals", "specify the field's value for a learner, such as true"));
-  }
-  return list;
-}
-
-MemberList member_list_of(const Setting& setting) {
-  const Section section(setting, with_question_keys({"matches", "items", "id", "node", "learner"}));
-  const Question question = question_about_member(section, "GET");
-  const auto matches = section.find("matches");
-  MemberList list = matches ? listed_in_text(section, *matches) : listed_in_fields(section);
-  list.question = question;
-  return list;
+                  example_of_member);
+  constexpr std::string_view conflict = "cannot be combined with matches; remove one of them";
+  describe_probe(keys, list.question, member_request_hint, "GET", of_node_and_member);
+  const bool is_json = !keys.add("matches", list.matches, a_string(member_pattern_of),
+                                 "For a plain-text response: regular expression that matches one member");
+  if (!is_json) keys.reject({"items", "id", "learner"}, conflict);
+  keys.add("items", list.items, a_string(), "Field with the array of members", {.by_default = "whole response"});
+  keys.add("id", list.id, a_string(), "Field with a member's ID or name; required for JSON",
+           {.hint = id_hint, .needed = is_json});
+  const auto node = [&](Keys& inner) {
+    inner.add("field", list.field, a_string(), "JSON field that identifies a member's node", {.needed = is_json});
+    inner.reject_key_if(!is_json, conflict);
+    inner.add("equals", list.equals, a_template(of_node_and_member),
+              "Expected value of the field or of the group named node, such as `${member.ip}:7100`",
+              {.required = true});
+  };
+  const std::string_view node_hint =
+      is_json ? R"(specify how to match a member to a node, such as {field: address, equals: "${member.ip}:7100"})"
+              : R"(specify the expected value of the group named node, such as {equals: "${member.ip}:7100"})";
+  keys.add_section("node", node, "How to match a member to a node", {.hint = node_hint, .required = true});
+  const auto learner = [&](Keys& inner) {
+    inner.add("field", list.learner_field, a_string(), "JSON field that marks a member as a learner",
+              {.required = true});
+    inner.add("equals", list.learner_equals, a_string(), "Field's value for a learner, such as `true`",
+              {.required = true});
+  };
+  keys.add_section("learner", learner, "How to identify non-voting members", {.by_default = "all members vote"});
 }
 
 }  // namespace
 
-MemberRequests members_of(const Setting& setting) {
-  const Section section(
-      setting, {"list", "add", "promote", "remove", "removed", "join", "start", "joins-within", "leader-removable"});
-  MemberRequests members;
-  members.list = member_list_of(section.require("list", "specify the request that lists the members"));
-  if (const auto add = section.find("add")) members.add = change_request_of(*add);
-  members.starts_before_add = !members.add;
-  if (const auto start = section.find("start")) {
-    if (!members.add)
-      refuse(*start, "has no meaning without add; specify the request that adds a member, or remove start");
-    members.starts_before_add =
-        one_of(*start, "time to start a new server", {"after-add", "before-add"}) == "before-add";
-  }
-  if (const auto within = section.find("joins-within")) members.joins_within = duration_of(*within);
-  if (const auto removable = section.find("leader-removable")) members.leader_removable = truth_of(*removable);
-  members.remove = change_request_of(section.require("remove", "specify the request that removes a member"));
-  if (const auto promote = section.find("promote")) members.promote = change_request_of(*promote);
-  if (const auto removed = section.find("removed")) {
-    const std::string behavior = one_of(*removed, "behavior of a removed member", {"runs", "exits", "rejoins"});
-    members.removed_ends = behavior == "exits";
-    members.removed_rejoins = behavior == "rejoins";
-  }
-  if (const auto join = section.find("join")) members.join = words_of(*join, "[--join]");
-  return members;
+void describe_change(Keys& keys, ChangeRequest& request) {
+  describe_probe(keys, request.question, member_request_hint, "POST", of_node_and_member);
+  keys.add("matches", request.matches, a_node_pattern(), "Regular expression that the response must match");
+}
+
+void describe_members(Keys& keys, MemberRequests& members) {
+  const auto change = a_section<ChangeRequest>(describe_change);
+  keys.add("list", members.list, a_section<MemberList>(describe_member_list), "Request that lists the members",
+           {.required = true});
+  keys.add(
+      "add", members.add, change,
+      "Request that adds a member, with an unused number as `${member.id}`; omit it if a new server joins by itself");
+  if (keys.is_reading()) members.starts_before_add = !members.add;
+  keys.add("start", members.starts_before_add,
+           a_choice("time to start a new server", {{"after-add", false}, {"before-add", true}}),
+           "When a new server starts");
+  keys.reject_key_if(!members.add,
+                     "has no meaning without add; specify the request that adds a member, or remove start");
+  keys.add("remove", members.remove, change, "Request that removes a member; `${member.id}` is its ID from `list`",
+           {.required = true});
+  keys.add("promote", members.promote, change,
+           "Request that promotes a learner; omit it if new members vote immediately, or if the cluster promotes them");
+  keys.add("join", members.join, an_argument_list("[--join]"), "Arguments to append to the command of an added server");
+  enum { runs, exits, rejoins } removed = runs;
+  keys.add(
+      "removed", removed,
+      a_choice("behavior of a removed member", {{"runs", runs}, {"exits", exits, "ends"}, {"rejoins", rejoins}}),
+      "Whether a removed server keeps running, shuts itself down, or would join again, so that ordeal must kill it");
+  members.removed_ends = removed == exits;
+  members.removed_rejoins = removed == rejoins;
+  keys.add("joins-within", members.joins_within, a_duration(),
+           "Time for a new server to join and be promoted by itself. After that, ordeal removes it and starts over");
+  keys.add("leader-removable", members.leader_removable, a_boolean(),
+           "With `false`, ordeal deposes a leader before removing it: by `transfer`, or else by a pause. With `true`, "
+           "it does so after the leader has rejected its removal for a second");
 }
 
 }  // namespace ordeal::harness

@@ -4,113 +4,82 @@
 
 #include <algorithm>
 
-#include "harness/config/fault_section.h"
 #include "harness/config/fault_values.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/plan_sections.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
 namespace {
 
-using nemesis::FaultSpec;
-using nemesis::NemesisSpec;
-using nemesis::RunSize;
-using std::chrono::nanoseconds;
-
 constexpr std::int64_t most_faults = 1'000'000;  // in one schedule, which is kept in memory
 
-std::vector<FaultSpec> faults_of(const Setting& setting, const RunSize& size) {
-  std::vector<FaultSpec> faults;
-  for (const Setting& item : items_or_none_of(setting, "[{kill: {targets: [leader]}}]")) {
-    faults.push_back(read_fault(item, size));
-  }
-  if (faults.empty()) return faults;  // which turns the nemesis off
-  if (nemesis::feasible({.faults = faults}, node_names(size.nodes)).faults.empty()) {
-    refuse(setting,
+void describe_episodes(Keys& keys, nemesis::Episodes& episodes) {
+  keys.add("faults", episodes.faults, an_integer_range("number of faults", 1, 1000), "Number of faults in an episode");
+  keys.add("spacing", episodes.apart, a_duration_range(), "Time from the start of one fault to the start of the next",
+           {.former = "apart"});
+  keys.add("cooldown", episodes.calm, a_duration_range(),
+           "Time without faults after the episode's last fault is healed", {.former = "calm"});
+}
+
+void validate_nemesis(const Keys& keys, const nemesis::NemesisSpec& spec, const nemesis::RunSize& size) {
+  const std::chrono::nanoseconds duration = size.duration;
+  const auto at = [&](const std::string& key) {
+    return keys.find(key).value_or(Setting{keys.map().node, "nemesis." + key});
+  };
+  if (!spec.faults.empty() && nemesis::feasible({.faults = spec.faults}, node_names(size.nodes)).faults.empty()) {
+    refuse(at("faults"),
            fmt::format(
                "none of these faults can be injected into a cluster of {} node{}; choose other faults, or add nodes",
                size.nodes, size.nodes == 1 ? "" : "s"));
   }
-  return faults;
-}
-
-// nullopt for `none`.
-std::optional<nemesis::Episodes> episodes_of(const Setting& setting) {
-  if (is_the_word(setting, "none")) return std::nullopt;
-  constexpr nemesis::About number{.name = "faults", .noun = "number of faults", .most = 1000};
-  const Section section(setting, {"faults", "spacing", "cooldown"});
-  nemesis::Episodes episodes;
-  if (const auto faults = section.find("faults")) read_value(*faults, number, 0, episodes.faults);
-  if (const auto apart = section.find("spacing")) episodes.apart = duration_range_of(*apart);
-  if (const auto calm = section.find("cooldown")) episodes.calm = duration_range_of(*calm);
-  return episodes;
-}
-
-std::string episodes_text(const std::optional<nemesis::Episodes>& episodes) {
-  if (!episodes) return "none";
-  return fmt::format("{{faults: {}, spacing: {}, cooldown: {}}}", plan_text(episodes->faults),
-                     plan_text(episodes->apart), plan_text(episodes->calm));
-}
-
-// In a swarm everything else is drawn later, when the seed and the target are known.
-NemesisSpec swarm_of(const Section& section) {
-  for (const std::string_view key : {"interval", "duration", "max-concurrent", "episodes"}) {
-    if (const auto given = section.find(key))
-      refuse(*given, "cannot be combined with faults: swarm, which chooses this setting at random; remove it");
+  const auto inherits = [](const nemesis::FaultSpec& fault) { return !fault.lasting.has_value(); };
+  if (std::ranges::any_of(spec.faults, inherits)) refuse_too_long(at("duration"), spec.lasting, duration);
+  if (spec.episodes && duration / spec.episodes->calm.least > most_faults / spec.episodes->faults.most) {
+    refuse(at("episodes"), fmt::format("could generate more than {} faults in {}; increase cooldown", most_faults,
+                                       plan_duration(duration)));
   }
-  NemesisSpec spec;
-  spec.swarm = true;
-  return spec;
+  if (!spec.episodes && !spec.faults.empty() && duration / spec.interval > most_faults) {
+    refuse(at("interval"),
+           fmt::format("one fault every {} for {} would generate {} faults, but the limit is {}; increase the interval",
+                       plan_duration(spec.interval), plan_duration(duration), duration / spec.interval, most_faults));
+  }
 }
 
 }  // namespace
 
-NemesisSpec read_nemesis(const Setting& setting, const RunSize& size) {
-  const nanoseconds duration = size.duration;
-  const int nodes = size.nodes;
-  const Section section(setting, {"interval", "duration", "max-concurrent", "episodes", "faults"});
-  const std::optional<Setting> interval = section.find("interval");
-  const std::optional<Setting> lasting = section.find("duration");
-  NemesisSpec spec;
-  const std::optional<Setting> faults = section.find("faults");
-  if (faults && is_the_word(*faults, "swarm")) return swarm_of(section);
-  if (interval) spec.interval = duration_of(*interval);
-  if (lasting) spec.lasting = duration_range_of(*lasting);
-  if (const auto at_once = section.find("max-concurrent")) {
-    const std::string why_most = fmt::format("the limit is the number of nodes, {}", nodes);
-    spec.at_once = static_cast<int>(whole_number_of(*at_once, 1, nodes, why_most));
+void describe_nemesis(Keys& keys, nemesis::NemesisSpec& spec, const nemesis::RunSize& size) {
+  if (const Given faults = keys.find("faults"); faults && is_the_word(*faults, "swarm")) {
+    spec.swarm = true;
+    keys.reject({"interval", "duration", "max-concurrent", "episodes"},
+                "cannot be combined with faults: swarm, which chooses this setting at random; remove it");
   }
-  if (const auto episodes = section.find("episodes")) spec.episodes = episodes_of(*episodes);
-  for (const std::string_view key : {"interval", "max-concurrent"}) {
-    const auto given = section.find(key);
-    if (given && spec.episodes) refuse(*given, "cannot be combined with episodes; remove one of them");
-  }
-  if (faults) spec.faults = faults_of(*faults, size);
-  const auto inherits = [](const FaultSpec& fault) { return !fault.lasting.has_value(); };
-  if (std::ranges::any_of(spec.faults, inherits)) {
-    refuse_too_long(lasting ? *lasting : Setting{setting.node, "nemesis.duration"}, spec.lasting, duration);
-  }
-  if (spec.episodes && duration / spec.episodes->calm.least > most_faults / spec.episodes->faults.most) {
-    refuse(*section.find("episodes"), fmt::format("could generate more than {} faults in {}; increase cooldown",
-                                                  most_faults, plan_duration(duration)));
-  }
-  if (!spec.episodes && !spec.faults.empty() && duration / spec.interval > most_faults) {
-    refuse(interval ? *interval : Setting{setting.node, "nemesis.interval"},
-           fmt::format("one fault every {} for {} would generate {} faults, but the limit is {}; increase the interval",
-                       plan_duration(spec.interval), plan_duration(duration), duration / spec.interval, most_faults));
-  }
-  return spec;
-}
-
-std::string nemesis_yaml(const NemesisSpec& spec) {
-  if (spec.swarm) return "nemesis:\n  faults: swarm\n";
-  std::string text = "nemesis:\n";
-  if (!spec.episodes) text += fmt::format("  interval: {}\n", plan_duration(spec.interval));
-  text += fmt::format("  duration: {}\n", plan_text(spec.lasting));
-  if (!spec.episodes) text += fmt::format("  max-concurrent: {}\n", spec.at_once);
-  text += fmt::format("  episodes: {}\n  faults:{}\n", episodes_text(spec.episodes), spec.faults.empty() ? " []" : "");
-  for (const FaultSpec& fault : spec.faults) text += fmt::format("    - {}\n", fault_yaml(fault));
-  return text;
+  keys.add("interval", spec.interval, a_duration(),
+           "Mean time between fault injections; a fault also waits while `max-concurrent` others are active",
+           {.hidden = spec.swarm || spec.episodes});
+  keys.add("duration", spec.lasting, a_duration_range(), "Duration of faults that do not set their own",
+           {.former = "lasting", .hidden = spec.swarm});
+  const std::string why_most = fmt::format("the limit is the number of nodes, {}", size.nodes);
+  keys.add("max-concurrent", spec.at_once, an_integer(1, keys.is_reading() ? size.nodes : most_nodes, why_most),
+           "Maximum number of concurrent faults, up to the number of nodes",
+           {.former = "at-once", .hidden = spec.swarm || spec.episodes});
+  keys.add("episodes", spec.episodes, a_section<nemesis::Episodes>(describe_episodes),
+           "Inject faults in [groups](#fault-timing); replaces `interval` and `max-concurrent`",
+           {.hidden = spec.swarm, .word = "none"});
+  if (spec.episodes)
+    keys.reject({"interval", "max-concurrent"}, "cannot be combined with episodes; remove one of them");
+  const auto fault = a_fault(size);
+  auto faults = a_list(fault, "[{kill: {targets: [leader]}}]", Items::any_number);
+  faults.print = [&](const std::vector<nemesis::FaultSpec>& all) {
+    YamlEntries lines;
+    for (const nemesis::FaultSpec& one : all) lines.push_back(fault.print(one));
+    return spec.swarm ? "swarm" : all.empty() ? "[]" : yaml_block(lines, "- ");
+  };
+  keys.add("faults", spec.faults, faults,
+           "Faults from `ordeal list faults`, each injected equally often, or `swarm` to let the seed choose faults "
+           "and timing",
+           {.word = "swarm"});
+  if (keys.is_reading()) validate_nemesis(keys, spec, size);
 }
 
 std::vector<nemesis::Node> node_names(int nodes) {

@@ -8,6 +8,7 @@
 #include "harness/config/behaviors_section.h"
 #include "harness/config/client_abilities.h"
 #include "harness/config/config_error.h"
+#include "harness/config/plan_sections.h"
 #include "harness/config/testing/refusal.h"
 
 namespace ordeal::harness {
@@ -276,7 +277,7 @@ TEST(OpenChoices, AnyWorkloadChoosesAmongTheClientBehaviorsThatThePlanAndTheTarg
       plan.seed = seed;
       draw_open_choices(plan, target);
       EXPECT_EQ(why_behaviors_unsupported(plan.behaviors, target), "");
-      seen.insert(behaviors_text(plan.behaviors));
+      seen.insert(plan.behaviors ? a_behavior_list().print(*plan.behaviors) : "auto");
     }
     return seen;
   };

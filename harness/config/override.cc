@@ -7,6 +7,7 @@
 #include "harness/config/aliases.h"
 #include "harness/config/document.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/plan.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -71,16 +72,13 @@ void apply_override(YamlNode& root, const std::string& path_and_value) {
   Path path = split(std::string_view(path_and_value).substr(0, equals), place);
   YamlNode value = parse_document(std::string_view(path_and_value).substr(equals + 1), place.origin);
   YamlNode* node = &root;
-  std::string keys;  // the path so far, without list indexes
+  ShapeCursor cursor(plan_shape());
   for (std::size_t depth = 0; depth < path.segments.size(); ++depth) {
-    if (node->kind != YamlNode::Kind::list) {
-      std::string& key = path.segments[depth];
-      key = std::string(current_name(AliasScope::plan, keys, key));
-      keys = alias_path(keys, key);
-    }
+    if (node->kind != YamlNode::Kind::list) cursor = cursor.enter(path.segments[depth]);
     node = &child(*node, path, depth, place);
   }
-  *node = with_current_names(std::move(value), AliasScope::plan, keys);
+  cursor.rename(value);
+  *node = std::move(value);
 }
 
 }  // namespace ordeal::harness

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "harness/config/aliases.h"
-#include "harness/config/behaviors_section.h"
 #include "harness/config/fault_values.h"
 #include "harness/config/input_file.h"
 #include "harness/config/nemesis_section.h"
@@ -14,9 +14,7 @@
 #include "harness/config/plain_text.h"
 #include "harness/config/plan_sections.h"
 #include "harness/config/promise_section.h"
-#include "harness/config/reader.h"
 #include "harness/config/timeouts.h"
-#include "harness/config/workload_section.h"
 
 namespace ordeal::harness {
 namespace {
@@ -30,7 +28,6 @@ constexpr const char* steady_leader = "steady-leader";  // a check that affects 
 
 // Accepts [user@a, b, "ssh://c:2222"]: any destinations of ssh, each only once.
 std::vector<std::string> hosts_of(const Setting& setting) {
-  if (setting.node.kind == YamlNode::Kind::null) return {};
   constexpr std::string_view allowed =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@:/%[]+";  // nothing that is special to a shell
   std::vector<std::string> hosts;
@@ -48,19 +45,24 @@ std::vector<std::string> hosts_of(const Setting& setting) {
   return hosts;
 }
 
-// Accepts 5, or 3..5.
-void read_nodes(const Setting& setting, Plan& plan) {
-  if (setting.node.text.find("..") == std::string::npos) {
-    plan.nodes = static_cast<int>(whole_number_of(setting, 1, most_nodes));
-    return;
-  }
-  nemesis::Range<int> range;
-  read_value(setting, {.name = "nodes", .noun = "number of nodes", .most = most_nodes}, 0, range);
-  plan.nodes = range.least;
-  if (range.most > range.least) plan.most_nodes = range.most;
+void describe_bursts(Keys& keys, Bursts& bursts) {
+  keys.add("duration", bursts.lasting, a_duration_range(), "How long the clients send requests", {.former = "lasting"});
+  keys.add("gap", bursts.apart, a_duration_range(), "How long all clients are idle before they resume together",
+           {.former = "apart"});
 }
 
-std::vector<std::string> checks_of(const Setting& setting, const std::vector<std::string>& known) {
+Shape any_check() {
+  static const std::set<std::string> names = [] {
+    std::set<std::string> all{steady_leader};
+    const auto add = [&](const std::vector<std::string>& checks) { all.insert(checks.begin(), checks.end()); };
+    workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) { add(workloads::checks_of(Spec())); });
+    return all;
+  }();
+  return a_word("check", {names.begin(), names.end()});
+}
+
+std::vector<std::string> checks_of(const Setting& setting, std::vector<std::string> known) {
+  known.emplace_back(steady_leader);
   std::vector<std::string> checks;
   for (const Setting& item : items_of(setting, "[linearizable, liveness]")) {
     const std::string check = one_of(item, "check", {known.begin(), known.end()});
@@ -81,9 +83,8 @@ int clients_of(const Setting& setting, int nodes) {
   return factor * static_cast<int>(whole_number_of({number, setting.path}, 1, most_clients / factor));
 }
 
-std::map<std::string, std::string> knobs_of(const Setting& setting) {
+std::map<std::string, std::string> knob_choices_of(const Setting& setting) {
   std::map<std::string, std::string> knobs;
-  if (setting.node.kind == YamlNode::Kind::null) return knobs;
   if (setting.node.kind != YamlNode::Kind::map)
     refuse(setting, "expected a map from the target's knobs to choices, such as {snapshots: often}");
   for (const Entry& entry : setting.node.entries) knobs[entry.key] = text_of(setting_of(setting, entry));
@@ -108,34 +109,35 @@ void scale_to_pace(const YamlNode& root, const Pace& pace, Plan& plan) {
   if (is_open({"recovery", "within"})) plan.recovery_within = std::max(plan.recovery_within, pace.recovery);
 }
 
-Plan read_plan(const Setting& setting, const Pace& pace) {
-  const Section section(setting,
-                        {"name",        "target",       "hosts",    "nodes",   "spares",      "duration",
-                         "seed",        "clients",      "rate",     "bursts",  "value-bytes", "client-behaviors",
-                         "timeout",     "pin",          "workload", "nemesis", "knobs",       "checks",
-                         "consistency", "availability", "recovery", "check"});
-  Plan plan;
-  plan.name = run_name_of(
-      section.require("name", "specify a name for the plan's directory in the store, such as name: quickstart"));
-  if (const auto target = section.find("target")) plan.target = name_or_path_of(*target);
-  read_cluster(section, plan);
-  if (const auto duration = section.find("duration"))
-    plan.duration = is_the_word(*duration, "auto") ? pace.load_duration(auto_duration) : duration_of(*duration);
-  if (const auto seed = section.find("seed")) plan.seed = seed_of(*seed);
-  read_load(section, plan);
-  const auto nemesis = section.find("nemesis");
-  if (nemesis && nemesis->node.kind != YamlNode::Kind::null) {
-    plan.nemesis = read_nemesis(*nemesis, {plan.duration, plan.nodes, plan.spares});
+void describe_plan(Keys& keys, Plan& plan, const Pace& pace) {
+  keys.add(
+      "name", plan.name, a_string(run_name_of),
+      "Name of the plan's directory in the store: letters, digits, `-`, `_` and `.`",
+      {.hint = "specify a name for the plan's directory in the store, such as name: quickstart", .required = true});
+  keys.add("target", plan.target, a_string(name_or_path_of),
+           "System under test: a name from `ordeal list targets`, or a path that contains a slash or ends in .yaml");
+  describe_cluster(keys, plan);
+  keys.add("duration", plan.duration, a_duration(),
+           "How long the workload runs while faults are injected; `auto` is 10s, or longer on a slow target",
+           {.word = "auto"});
+  if (keys.has_word()) plan.duration = pace.load_duration(auto_duration);
+  keys.add("seed", plan.seed, a_seed(), "Seed for the fault schedule and the workload",
+           {.by_default = "random, and printed"});
+  describe_load(keys, plan);
+  const auto faults = [&](Keys& inner) {
+    describe_nemesis(inner, plan.nemesis, {plan.duration, plan.nodes, plan.spares});
+  };
+  if (const Given given =
+          keys.add_section("nemesis", faults, "Faults and their timing", {.block = true, .nullable = true})) {
+    for (const nemesis::FaultSpec& fault : plan.nemesis.faults) require_sound_leases(*given, plan, fault);
   }
-  if (!section.find("timeout")) {
-    const std::chrono::nanoseconds usual = usual_timeout(plan.nemesis);
-    plan.timeout = {usual, usual};
-  }
-  if (const auto knobs = section.find("knobs")) plan.knobs = knobs_of(*knobs);
-  for (const nemesis::FaultSpec& fault : plan.nemesis.faults) require_sound_leases(*nemesis, plan, fault);
-  read_checks(section, plan);
-  scale_to_pace(setting.node, pace, plan);
-  return plan;
+  if (keys.is_reading() && !keys.has("timeout")) plan.timeout.least = plan.timeout.most = usual_timeout(plan.nemesis);
+  const Given knobs =
+      keys.add("knobs", map_shape(a_string()),
+               "Choices for the knobs that the target file defines, such as `{timing: fast}`", {.nullable = true});
+  if (knobs) plan.knobs = knob_choices_of(*knobs);
+  keys.show(plan.knobs.empty() ? "{}" : yaml_block(knob_entries(plan)));
+  describe_checks(keys, plan);
 }
 
 // Recognises other kinds of files by a key that only they have, to say so.
@@ -171,77 +173,103 @@ std::string run_name_of(const Setting& setting) {
   return name;
 }
 
-void read_cluster(const Section& section, Plan& plan) {
-  const auto hosts = section.find("hosts"), nodes = section.find("nodes"), spares = section.find("spares");
-  if (hosts) plan.hosts = hosts_of(*hosts);
-  if (nodes) read_nodes(*nodes, plan);
-  const int count = static_cast<int>(plan.hosts.size());
-  const bool by_hosts = count > 0 && !nodes;
-  if (spares) {
-    const std::string why_most = by_hosts ? "at least one host must run a regular node"
-                                          : fmt::format("nodes and spares together are limited to {}", most_nodes);
-    const int most = by_hosts ? count - 1 : most_nodes - plan.most_nodes.value_or(plan.nodes);
-    plan.spares = static_cast<int>(whole_number_of(*spares, 0, most, why_most));
+YamlEntries knob_entries(const Plan& plan) {
+  YamlEntries entries;
+  for (const auto& [knob, choice] : plan.knobs) entries.push_back(yaml_scalar(knob) + ": " + yaml_scalar(choice));
+  return entries;
+}
+
+void describe_cluster(Keys& keys, Plan& plan) {
+  keys.add("hosts", plan.hosts, a_list(a_string(), "", Items::any_number).read_by(hosts_of),
+           "SSH destinations, one per node, such as `[user@a, user@b, user@c]`; if empty, all nodes run locally",
+           {.nullable = true});
+  const auto range = an_integer_range("number of nodes", 1, most_nodes);
+  if (const Given nodes = keys.add(
+          "nodes", range, "Number of nodes, named n1, n2, ...; in a plan, a range such as 3..5 lets the seed choose",
+          {.always = true})) {
+    if (nodes->node.text.find("..") == std::string::npos) whole_number_of(*nodes, 1, most_nodes);  // for its messages
+    const auto [least, most] = range.read(*nodes);
+    plan.nodes = least;
+    if (most > least) plan.most_nodes = most;
   }
+  const int count = static_cast<int>(plan.hosts.size()), largest = plan.most_nodes.value_or(plan.nodes);
+  keys.show(range.print({plan.nodes, largest}));
+  const bool by_hosts = keys.is_reading() && count > 0 && !keys.has("nodes");
+  const std::string why_most = by_hosts ? "at least one host must run a regular node"
+                                        : fmt::format("nodes and spares together are limited to {}", most_nodes);
+  const int most_spares = by_hosts ? count - 1 : most_nodes - (keys.is_reading() ? largest : 1);
+  keys.add("spares", plan.spares, an_integer(0, most_spares, why_most),
+           "Number of extra nodes that start only when a membership change adds them");
   if (by_hosts) plan.nodes = count - plan.spares;
   // A host runs one node, since all nodes use the same ports.
-  const int needed = plan.most_nodes.value_or(plan.nodes) + plan.spares;
-  if (count == 0 || needed <= count) return;
-  refuse(*nodes,
-         fmt::format("{} nodes{} need one host each, but the plan lists only {}; set nodes: {}, or add hosts", needed,
-                     plan.spares > 0 ? " (including spares)" : "", count, std::max(count - plan.spares, 1)));
+  if (count == 0 || largest + plan.spares <= count) return;
+  keys.reject({"nodes"},
+              fmt::format("{} nodes{} need one host each, but the plan lists only {}; set nodes: {}, or add hosts",
+                          largest + plan.spares, plan.spares > 0 ? " (including spares)" : "", count,
+                          std::max(count - plan.spares, 1)));
 }
 
-void read_load(const Section& section, Plan& plan) {
-  if (const auto clients = section.find("clients")) plan.clients = clients_of(*clients, plan.nodes);
-  if (const auto rate = section.find("rate")) plan.rate = rate_of(*rate);
-  if (const auto bursts = section.find("bursts")) plan.bursts = bursts_of(*bursts);
-  if (const auto bytes = section.find("value-bytes")) {
-    plan.value_bytes = static_cast<std::uint64_t>(whole_number_of(*bytes, 0, most_value_bytes));
-  }
-  if (const auto behaviors = section.find("client-behaviors")) plan.behaviors = behaviors_of(*behaviors);
-  if (const auto timeout = section.find("timeout"))
-    plan.timeout = is_the_word(*timeout, "auto") ? auto_timeout : duration_range_of(*timeout);
-  const auto pin = section.find("pin");
-  // null or an empty text: the clients are spread over all nodes.
-  const bool spread = !pin || pin->node.kind == YamlNode::Kind::null || is_the_word(*pin, "");
-  if (!spread) plan.pin = is_the_word(*pin, pin_to_leader) ? pin_to_leader : node_of(*pin, plan.nodes);
-  if (const auto workload = section.find("workload")) {
-    plan.any_workload = is_any_workload(*workload);
-    if (!plan.any_workload) plan.workload = read_workload(*workload, plan.clients);
-  }
+void describe_load(Keys& keys, Plan& plan) {
+  const Shape per_node(Shape::Kind::scalar, "number per node", R"("type":"string","pattern":"^[0-9]+n$")");
+  const Given clients = keys.add("clients", an_integer(1, most_clients) | per_node,
+                                 "Number of clients, each running one operation at a time; 2n means two per node");
+  if (clients) plan.clients = clients_of(*clients, plan.nodes);
+  keys.show(std::to_string(plan.clients));
+  keys.add("rate", plan.rate, a_number(), "Total operations per second across all clients; 0 means no limit");
+  keys.add("bursts", plan.bursts, a_section<Bursts>(describe_bursts),
+           "Alternate between [load and idle time](plan.md#shaping-the-load)", {.word = "none"});
+  keys.add("value-bytes", plan.value_bytes, an_integer(0, most_value_bytes),
+           "Pad written values with zeros to this length; an adapter must declare `padding`");
+  keys.add("client-behaviors", plan.behaviors, a_behavior_list(),
+           "List of `retry`, `pipeline` and `abandon`; `auto` is none, or a random choice if the workload is `any`",
+           {.word = "auto"});
+  keys.add("timeout", plan.timeout, a_duration_range(),
+           "Request timeout; a range such as 100ms..3s gives each client its own. If unset, it grows to outlast the "
+           "plan's longest pause, up to 10s",
+           {.word = "auto"});
+  if (keys.has_word()) plan.timeout = auto_timeout;
+  const auto pin_of = [&](const Setting& pin) {
+    return is_the_word(pin, "") || is_the_word(pin, pin_to_leader) ? pin.node.text : node_of(pin, plan.nodes);
+  };
+  keys.add("pin", plan.pin, a_string(pin_of),
+           "Send all requests to this node, or with `leader` to the nodes that claim to lead, instead of to all nodes",
+           {.nullable = true});
+  describe_workload(keys, plan);
 }
 
-void read_checks(const Section& section, Plan& plan) {
-  plan.checks = workloads::checks_of(plan.workload);
-  if (const auto checks = section.find("checks")) {
-    std::vector<std::string> known = plan.checks;
-    known.emplace_back(steady_leader);
-    plan.checks = checks_of(*checks, known);
+void describe_checks(Keys& keys, Plan& plan) {
+  if (keys.is_reading()) plan.checks = workloads::checks_of(plan.workload);
+  const Given checks = keys.add("checks", list_shape(any_check()), "Checks to run",
+                                {.by_default = "all standard checks for the workload"});
+  if (checks) plan.checks = checks_of(*checks, plan.checks);
+  keys.show(yaml_list(plan.checks));
+  keys.add("consistency", plan.promises, a_consistency(),
+           "Consistency models to check, such as sequential or snapshot-isolation; if empty, the target file decides",
+           {.former = "promises"});
+  for (const std::string& promise : plan.promises) {
+    const std::string why = why_meaningless(promise, plan);
+    keys.reject_key_if(!why.empty() && !plan.any_workload, why);
   }
-  if (const auto promises = section.find("consistency")) {
-    plan.promises = promises_of(*promises);
-    for (const std::string& promise : plan.promises) {
-      const std::string why = why_meaningless(promise, plan);
-      if (!why.empty() && !plan.any_workload) refuse(*promises, why);
-    }
-  }
-  if (const auto availability = section.find("availability")) {
-    const Section within(*availability, {"within"});
-    const auto bound = within.find("within");
-    plan.any_availability = bound && bound->node.text == "any";
-    if (bound && !plan.any_availability) plan.availability_within = duration_of(*bound);
-  }
-  if (const auto recovery = section.find("recovery")) {
-    const Section within(*recovery, {"within"});
-    if (const auto bound = within.find("within"))
-      plan.recovery_within = is_the_word(*bound, "auto") ? auto_recovery : duration_of(*bound);
-  }
-  if (const auto check = section.find("check")) {
-    const Section limits(*check, {"time-limit", "memory-limit"});
-    if (const auto time = limits.find("time-limit")) plan.check_time_limit = duration_of(*time);
-    if (const auto memory = limits.find("memory-limit")) plan.check_memory_limit = size_of(*memory);
-  }
+  const auto availability = [&](Keys& inner) {
+    inner.add("within", plan.availability_within, a_duration(),
+              "How long writes may keep failing while a majority is connected. Use several election timeouts, or `any` "
+              "for the target's `elects-within`",
+              {.word = "any"});
+    plan.any_availability |= inner.has_word();
+    if (plan.any_availability) inner.show("any");
+  };
+  keys.add_section("availability", availability, "[Bound](plan.md#checks-and-limits) of the availability check");
+  const auto recovery = [&](Keys& inner) {
+    inner.add("within", plan.recovery_within, a_duration(),
+              "How soon every node must serve a read after all faults are healed", {.word = "auto"});
+    if (inner.has_word()) plan.recovery_within = auto_recovery;
+  };
+  keys.add_section("recovery", recovery, "[Bound](plan.md#checks-and-limits) of the liveness check");
+  const auto limits = [&](Keys& inner) {
+    inner.add("time-limit", plan.check_time_limit, a_duration(), "Time limit of the checker");
+    inner.add("memory-limit", plan.check_memory_limit, a_size(), "Memory limit of the checker");
+  };
+  keys.add_section("check", limits, "Time and memory limits of the checker; if it exceeds one, the verdict is unknown");
 }
 
 void require_sound_leases(const Setting& setting, const Plan& plan, const nemesis::FaultSpec& fault) {
@@ -260,7 +288,7 @@ Plan parse_plan(std::string_view yaml, const std::string& file, const std::vecto
 
 Plan parse_plan(std::string_view yaml, const std::string& file, const std::vector<std::string>& overrides,
                 const Pace& pace) {
-  YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::plan);
+  YamlNode root = with_current_names(parse_document(yaml, file), plan_shape());
   if (root.kind == YamlNode::Kind::null)
     refuse(root.place, "", "the file is empty; a plan needs at least a name, such as name: quickstart");
   if (root.kind != YamlNode::Kind::map) {
@@ -269,7 +297,21 @@ Plan parse_plan(std::string_view yaml, const std::string& file, const std::vecto
   }
   refuse_other_files(root, file);
   for (const std::string& path_and_value : overrides) apply_override(root, path_and_value);
-  return read_plan({root, ""}, pace);
+  Plan plan;
+  Keys::read({root, ""}, [&](Keys& keys) { describe_plan(keys, plan, pace); });
+  scale_to_pace(root, pace, plan);
+  return plan;
+}
+
+std::string to_yaml(const Plan& plan) {
+  return fmt::format(
+      "{}\n", fmt::join(Keys::print([copy = plan](Keys& keys) mutable { describe_plan(keys, copy, Pace()); }), "\n"));
+}
+
+const Shape& plan_shape() {
+  static const Shape shape =
+      Keys::expand(section_shape([plan = Plan()](Keys& keys) mutable { describe_plan(keys, plan, Pace()); }));
+  return shape;
 }
 
 Plan load_plan(const std::filesystem::path& file, const std::vector<std::string>& overrides) {

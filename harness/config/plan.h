@@ -67,4 +67,7 @@ std::filesystem::path find_plan(const std::string& name, const std::filesystem::
 // Writes the complete plan with all defaults. parse_plan() gives the same plan again.
 std::string to_yaml(const Plan& plan);
 
+struct Shape;
+const Shape& plan_shape();  // the keys of a plan file (shape.h)
+
 }  // namespace ordeal::harness

@@ -6,7 +6,8 @@
 
 #include "checker/sessions/promises.h"
 #include "checker/transactions/consistency.h"
-#include "harness/config/plan.h"
+#include "harness/config/plain_text.h"
+#include "harness/config/plan_sections.h"
 #include "harness/config/target.h"
 
 namespace ordeal::harness {
@@ -44,34 +45,27 @@ std::vector<std::string> promised_for_registers(const Target& target, const std:
 
 }  // namespace
 
-std::vector<std::string> promises_of(const Setting& setting) {
+ValueType<std::vector<std::string>> a_consistency() {
   std::vector<std::string_view> known{strongest};
   for (const checker::SessionPromise& promise : checker::session_promises()) known.push_back(promise.name);
   for (const std::string_view model : checker::consistency_names()) known.push_back(model);
-  if (setting.node.kind == YamlNode::Kind::scalar) return {one_of(setting, "consistency model", known)};
-  std::vector<std::string> promises;
-  for (const Setting& item : items_or_none_of(setting, "[read-your-writes, monotonic-reads]")) {
-    const std::string promise = one_of(item, "consistency model", known);
-    if (std::ranges::find(promises, promise) != promises.end()) {
-      refuse(item, fmt::format("duplicate entry \"{}\"; remove one of them", promise));
+  const auto name = a_word("consistency model", known);
+  const auto read = [name](const Setting& setting) -> std::vector<std::string> {
+    if (setting.node.kind == YamlNode::Kind::scalar) return {name.read(setting)};
+    std::vector<std::string> promises;
+    for (const Setting& item : items_or_none_of(setting, "[read-your-writes, monotonic-reads]")) {
+      const std::string promise = name.read(item);
+      if (std::ranges::find(promises, promise) != promises.end()) {
+        refuse(item, fmt::format("duplicate entry \"{}\"; remove one of them", promise));
+      }
+      if (is_of_transactions(promise) && std::ranges::any_of(promises, is_of_transactions)) {
+        refuse(item, "only one transactional model is allowed; keep the strongest one that the target guarantees");
+      }
+      promises.push_back(promise);
     }
-    if (is_of_transactions(promise) && std::ranges::any_of(promises, is_of_transactions)) {
-      refuse(item, "only one transactional model is allowed; keep the strongest one that the target guarantees");
-    }
-    promises.push_back(promise);
-  }
-  return promises;
-}
-
-PromisesByRead promises_by_read_of(const Setting& setting) {
-  if (setting.node.kind != YamlNode::Kind::map) return {{"", promises_of(setting)}};
-  const std::vector<std::string>& modes = workloads::read_modes();
-  const Section section(setting, {modes.begin(), modes.end()});
-  PromisesByRead promises;
-  for (const std::string& mode : modes) {
-    if (const auto of_mode = section.find(mode)) promises[mode] = promises_of(*of_mode);
-  }
-  return promises;
+    return promises;
+  };
+  return {name | list_shape(name, true), read, yaml_list};
 }
 
 std::string why_meaningless(const std::string& promise, const Plan& plan) {

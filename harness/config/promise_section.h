@@ -13,15 +13,9 @@ namespace ordeal::harness {
 struct Plan;
 struct Target;
 
-// `sequential`, or [read-your-writes, snapshot-isolation]. Of registers: names from checker/sessions/promises.h, or
-// `linearizable`, which implies all of them. Of transactions: one name from checker/transactions/consistency.h. Throws
-// ConfigError.
-std::vector<std::string> promises_of(const Setting& setting);
-
-// The same for a target: either for all reads, with the key "", or by the read mode that a plan may choose:
-// {local: sequential}.
+// The consistency models of a target: either for all reads, with the key "", or by the read mode that a plan may
+// choose: {local: sequential}.
 using PromisesByRead = std::map<std::string, std::vector<std::string>>;
-PromisesByRead promises_by_read_of(const Setting& setting);
 
 // Why this promise says nothing about the plan's workload, with the cure; empty: it does.
 std::string why_meaningless(const std::string& promise, const Plan& plan);

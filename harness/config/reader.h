@@ -60,15 +60,6 @@ bool truth_of(const Setting& setting);                             // also accep
 
 // Accepts one of `known`; `kind` names them in messages: "read mode".
 std::string one_of(const Setting& setting, std::string_view kind, const std::vector<std::string_view>& known);
-// The same for words that stand for values.
-template <typename T>
-T choice_of(const Setting& setting, std::string_view kind,
-            std::initializer_list<std::pair<std::string_view, T>> choices) {
-  std::vector<std::string_view> words;
-  for (const auto& choice : choices) words.push_back(choice.first);
-  const std::string word = one_of(setting, kind, words);
-  return std::ranges::find(choices, word, &std::pair<std::string_view, T>::first)->second;
-}
 
 // The items of a list, which must not be empty; `example` shows a valid one: "[one, leader]".
 std::vector<Setting> items_of(const Setting& setting, std::string_view example);

@@ -1,25 +1,14 @@
-#include "harness/config/responses_section.h"
+// The rules that classify responses, and the locations of values in them.
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "harness/config/protocol.h"
-#include "harness/config/question_section.h"
+#include "harness/config/target_sections.h"
 
 namespace ordeal::harness {
 namespace {
-
-using Meaning = ResponseRule::Meaning;
-
-const std::map<std::string_view, Meaning> meanings{{"ok", Meaning::ok},
-                                                   {"fail", Meaning::fail},
-                                                   {"info", Meaning::info},
-                                                   {"mismatch", Meaning::mismatch},
-                                                   {"absent", Meaning::absent},
-                                                   {"not-leader", Meaning::not_leader},
-                                                   {"impossible", Meaning::impossible}};
 
 std::string pointer_of(const Setting& setting) {
   std::string pointer = text_of(setting);
@@ -30,78 +19,71 @@ std::string pointer_of(const Setting& setting) {
   return pointer;
 }
 
-int response_status_of(const Setting& setting, Protocol protocol) {
-  if (protocol == Protocol::lines) refuse(setting, "a line has no status; use text or matches");
-  if (protocol == Protocol::http) return static_cast<int>(whole_number_of(setting, 100, 599));
-  if (protocol == Protocol::cli) return static_cast<int>(whole_number_of(setting, 0, 255));
-  const std::vector<std::string_view> names = status_names(protocol);
-  return static_cast<int>(std::ranges::find(names, one_of(setting, "status", names)) - names.begin());
+ValueType<std::int64_t> a_response_status(Protocol protocol) {
+  std::vector<Keyword> names;
+  for (const std::string_view name : status_names(protocol)) names.emplace_back(name, names.size());
+  return !names.empty()              ? a_choice("status", names)
+         : protocol == Protocol::cli ? an_integer(0, 255)
+                                     : an_integer(100, 599);
 }
 
-ResponseRule rule_conditions_of(const Setting& setting, const Section& section, Protocol protocol) {
-  ResponseRule rule;
-  if (const auto status = section.find("status")) rule.status = response_status_of(*status, protocol);
-  if (const auto matches = section.find("matches")) rule.matches = line_pattern_of(*matches);
-  if (const auto text = section.find("text")) rule.text = text_of(*text);
-  const auto equals = section.find("equals"), there = section.find("exists");
-  if (const auto field = section.find("field")) {
-    rule.field = pointer_of(*field);
-    if (equals) rule.equals = equals->node.quoted ? equals->node.text : text_of(*equals);
-    if (there) rule.there = truth_of(*there);
-    if (equals.has_value() == there.has_value()) {
-      refuse(*field, "requires exactly one of equals: VALUE and exists: true|false");
-    }
-  } else if (equals || there) {
-    refuse(setting, "equals and exists require a field; add one, such as field: /node/value");
-  }
-  if (!rule.status && rule.text.empty() && rule.matches.empty() && rule.field.empty()) {
-    refuse(setting, "this rule would match every response; add status, text, matches or field");
-  }
-  return rule;
-}
-
-ResponseRule response_rule_of(const Setting& setting, Protocol protocol,
-                              const std::vector<std::string_view>& outcomes) {
-  const Section section(setting, {"is", "status", "text", "matches", "field", "equals", "exists", "error", "leader"});
-  const std::string is =
-      one_of(section.require("is", "specify the outcome of a matching response, such as fail"), "outcome", outcomes);
-  ResponseRule rule = rule_conditions_of(setting, section, protocol);
-  rule.is = meanings.at(is);
+void describe_rule(Keys& keys, ResponseRule& rule, Protocol protocol, const std::vector<std::string_view>& allowed) {
+  using enum ResponseRule::Meaning;
+  std::vector<Keyword> outcomes{{"ok", ok},     {"absent", absent},         {"mismatch", mismatch},    {"fail", fail},
+                                {"info", info}, {"not-leader", not_leader}, {"impossible", impossible}};
+  std::erase_if(outcomes, [&](const Keyword& outcome) { return std::ranges::count(allowed, outcome.name) == 0; });
+  const Given is = keys.add("is", rule.is, a_choice("outcome", outcomes),
+                            "Outcome of a matching response, such as `fail`", {.required = true});
+  if (protocol == Protocol::lines) keys.reject({"status"}, "a line has no status; use text or matches");
+  keys.add(
+      "status", rule.status, a_response_status(protocol),
+      "HTTP status, RESP reply type (`ok`, `error`, `nil`), gRPC status name (such as `NOT_FOUND`), or exit status");
+  keys.add("text", rule.text, a_string(), "String that the body contains");
+  keys.add("matches", rule.matches, a_pattern(), "Regular expression that the body matches");
+  keys.add("field", rule.field, a_string(pointer_of), "JSON pointer; requires either `equals` or `exists`");
+  keys.reject_key_if(keys.has("equals") == keys.has("exists"),
+                     "requires exactly one of equals: VALUE and exists: true|false");
+  const auto possibly_empty = [](const Setting& value) { return value.node.quoted ? value.node.text : text_of(value); };
+  keys.add("equals", rule.equals, a_string(possibly_empty), "Value of `field`");
+  const Given exists = keys.add("exists", a_boolean(),
+                                "`true` if `field` must be present and not null, `false` if it must be missing or null",
+                                {.former = protocol == Protocol::http ? "there" : ""});
+  rule.there = exists && truth_of(*exists);
+  keys.reject_map_if(rule.field.empty() && (rule.equals || exists),
+                     "equals and exists require a field; add one, such as field: /node/value");
+  keys.reject_map_if(!rule.status && rule.text.empty() && rule.matches.empty() && rule.field.empty(),
+                     "this rule would match every response; add status, text, matches or field");
   // Otherwise {is: mismatch, text: "0"} would also match the error "MOVED 0 10.77.0.1:6379".
-  const bool is_result = rule.is == Meaning::ok || rule.is == Meaning::absent || rule.is == Meaning::mismatch;
+  const bool is_result = is && (rule.is == ok || rule.is == absent || rule.is == mismatch);
   if (protocol == Protocol::resp && is_result && !rule.status) rule.status = resp_ok;
-  if (const auto leader = section.find("leader")) {
-    if (rule.is != Meaning::not_leader) refuse(*leader, "applies only to the outcome not-leader; remove it");
-    rule.leader = response_field_of(*leader);
-  }
-  if (const auto error = section.find("error")) {
-    rule.error = text_of(*error);
-    if (rule.is != Meaning::fail && rule.is != Meaning::info && rule.is != Meaning::impossible) {
-      refuse(*error, fmt::format("applies only to the outcomes fail, info and impossible, not to {}; remove it", is));
-    }
-    if (rule.error == "mismatch")
-      refuse(*error,
-             "the error name \"mismatch\" is reserved for compare-and-set; use is: mismatch in the cas request");
-  }
-  return rule;
+  const Given error =
+      keys.add("error", rule.error, a_string(), "Error name to record for `fail`, `info` and `impossible`",
+               {.by_default = "for `fail` and `info`, the status, such as `http-503`"});
+  if (error && (is_result || rule.is == not_leader))
+    refuse(*error, "applies only to the outcomes fail, info and impossible, not to " + is->node.text + "; remove it");
+  keys.reject_key_if(
+      rule.error == "mismatch",
+      "the error name \"mismatch\" is reserved for compare-and-set; use is: mismatch in the cas request");
+  keys.add(
+      "leader", rule.leader, a_response_field(),
+      "`not-leader` only: JSON pointer or `{matches: REGEX}` for the leader's name, address or number (`2` for `n2`)",
+      {.by_default = "a name or address anywhere in the response"});
+  keys.reject_key_if(rule.is != not_leader, "applies only to the outcome not-leader; remove it");
 }
 
 }  // namespace
 
-std::vector<ResponseRule> response_rules_of(const Setting& setting, Protocol protocol,
-                                            const std::vector<std::string_view>& outcomes) {
-  std::vector<ResponseRule> rules;
-  for (const Setting& item : items_of(setting, "[{is: fail, text: no leader}]")) {
-    rules.push_back(response_rule_of(item, protocol, outcomes));
-  }
-  return rules;
+ValueType<std::vector<ResponseRule>> a_rule_list(Protocol protocol, const std::vector<std::string_view>& outcomes) {
+  const auto describe = [=](Keys& keys, ResponseRule& rule) { describe_rule(keys, rule, protocol, outcomes); };
+  return a_list(a_section<ResponseRule>(describe), "[{is: fail, text: no leader}]");
 }
 
-ResponseField response_field_of(const Setting& setting) {
-  if (setting.node.kind != YamlNode::Kind::map) return {.pointer = pointer_of(setting)};
-  const Section section(setting, {"matches"});
-  return {.pattern = pattern_with_group_of(
-              section.require("matches", "specify a regular expression whose first group captures the value"))};
+ValueType<ResponseField> a_response_field() {
+  return a_section<ResponseField>([](Keys& keys, ResponseField& field) {
+    keys.add(bare_value, field.pointer, a_string(pointer_of), "");
+    keys.add("matches", field.pattern, a_pattern_with_group(),
+             "Regular expression whose first group captures the value", {.required = true});
+  });
 }
 
 }  // namespace ordeal::harness

@@ -32,40 +32,37 @@ YamlNode document_of(const json::value& value, const Place& place) {
   return node;
 }
 
-nemesis::Event scheduled_event(const Setting& setting) {
-  const Section section(setting, {"event", "count", "at", "text"});
-  const auto field = [&](std::string_view key) { return section.require(key, schedule_hint); };
-  nemesis::Event event{.count = whole_number_of(field("count"), 1, most_events)};
-  read_value(field("event"), {.name = "event"}, 0, event.kind);
-  read_place(field("at"), most_nodes, event);
-  if (event.kind == nemesis::EventKind::condition || !is_the_word(field("text"), "")) {
-    event.text = event_text_of(field("text"), event.kind, most_nodes);
-  }
-  return event;
+constexpr KeyOptions recorded_field{.hint = schedule_hint, .required = true};
+
+void describe_scheduled_event(Keys& keys, nemesis::Event& event) {
+  keys.add("event", event.kind, an_enum<nemesis::EventKind>("event"), "", recorded_field);
+  keys.add("count", event.count, an_integer(1, most_events), "", recorded_field);
+  if (const Given at = keys.add("at", a_string(), "", recorded_field)) read_place(*at, most_nodes, event);
+  const Given text = keys.add("text", a_string(), "", recorded_field);
+  if (text && (event.kind == nemesis::EventKind::condition || !is_the_word(*text, "")))
+    event.text = event_text_of(*text, event.kind, most_nodes);
 }
 
 nemesis::ScheduledFault scheduled_fault(const YamlNode& line) {
   const YamlNode* kind = find(line, "f");
   if (kind == nullptr) refuse(line.place, "invalid entry", R"(expected an object, such as {"id":1,"f":"kill",...})");
   nemesis::ScheduledFault fault{.fault = default_fault(one_of({*kind, "f"}, "fault", nemesis::kinds_of_faults()))};
-  std::vector<std::string_view> keys = setting_keys(fault.fault, Notation::schedule);
-  keys.insert(keys.end(), {"id", "at", "lasting", "f", "draw", "strikes"});
-  if (find(line, "when") != nullptr) keys.insert(keys.end(), {"when", "hold", "within"});
-  const Section section({line, ""}, keys);
-  const auto field = [&](std::string_view key) { return section.require(key, schedule_hint); };
-  const auto time = [&](std::string_view key) { return time_of(field(key), Notation::schedule); };
-  fault.id = static_cast<std::uint64_t>(whole_number_of(field("id"), 0, nemesis::About().most));
-  fault.at = time("at");
-  fault.lasting = time("lasting");
-  read_settings(section, Notation::schedule, most_nodes, fault.fault);
-  fault.draw = seed_of(field("draw"));
-  if (const auto when = section.find("when")) {
-    fault.when = nemesis::Trigger{.hold = time("hold"), .within = time("within")};
-    for (const Setting& event : items_of(*when, R"([{"event":"elected",...}])")) {
-      fault.when->events.push_back(scheduled_event(event));
-    }
-  }
-  if (const auto aim = section.find("strikes")) fault.aim = read_aim(*aim, most_nodes, fault.draw);
+  if (find(line, "when") != nullptr) fault.when.emplace();
+  const auto time = a_time(Notation::schedule);
+  Keys::read({line, ""}, [&](Keys& keys) {
+    keys.add("id", fault.id, an_integer(0, nemesis::About().most), "", recorded_field);
+    keys.add("at", fault.at, time, "", recorded_field);
+    keys.add("lasting", fault.lasting, time, "", recorded_field);
+    keys.add("f", a_string(), "");
+    describe_settings(keys, fault.fault, Notation::schedule, most_nodes);
+    keys.add("draw", fault.draw, a_seed(), "", recorded_field);
+    keys.add("strikes", fault.aim, an_aim(most_nodes, fault.draw), "");
+    if (!fault.when) return;
+    keys.add("hold", fault.when->hold, time, "", recorded_field);
+    keys.add("within", fault.when->within, time, "", recorded_field);
+    keys.add("when", fault.when->events,
+             a_list(a_section<nemesis::Event>(describe_scheduled_event), R"([{"event":"elected",...}])"), "");
+  });
   return fault;
 }
 

@@ -1,40 +1,32 @@
 #include "harness/config/target.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
+#include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
-#include "harness/config/access_section.h"
+#include <csignal>
+#include <filesystem>
+#include <map>
+
 #include "harness/config/aliases.h"
-#include "harness/config/capture_section.h"
-#include "harness/config/image_section.h"
-#include "harness/config/limits_section.h"
-#include "harness/config/loopback_section.h"
-#include "harness/config/members_section.h"
+#include "harness/config/fault_values.h"
 #include "harness/config/plain_text.h"
+#include "harness/config/plan_sections.h"
 #include "harness/config/protocol.h"
-#include "harness/config/question_section.h"
-#include "harness/config/reader.h"
-#include "harness/config/status_section.h"
 #include "harness/config/suggestion.h"
-#include "harness/config/templates_section.h"
-#include "harness/config/units.h"
+#include "harness/config/target_sections.h"
 
 namespace ordeal::harness {
 namespace {
 
 constexpr std::string_view example_of_alarms = R"(["panic", "Assertion"])";
 
-// An alarm is a text, or {matches: PATTERN}.
-void read_alarms(const Setting& setting, Target& target) {
-  for (const Setting& item : items_or_none_of(setting, example_of_alarms)) {
-    if (item.node.kind == YamlNode::Kind::map) {
-      const Section section(item, {"matches"});
-      target.log_alarm_patterns.push_back(
-          line_pattern_of(section.require("matches", "specify a regular expression, such as ^FATAL")));
-    } else {
-      target.log_alarms.push_back(text_of(item));
-    }
-  }
+void describe_alarm(Keys& keys, Target& target) {
+  std::string text;
+  if (keys.add(bare_value, text, a_string(), "")) target.log_alarms.push_back(text);
+  if (keys.add("matches", text, a_pattern(), "Regular expression, such as `^FATAL`", {.required = true}))
+    target.log_alarm_patterns.push_back(text);
 }
 
 std::map<std::string, std::string> read_environment(const Setting& setting) {
@@ -51,6 +43,14 @@ std::map<std::string, std::string> read_environment(const Setting& setting) {
   return environment;
 }
 
+void describe_node_program(Keys& keys, NodeProgram& program) {
+  keys.add("matches", program.matches, a_pattern(),
+           "Regular expression that matches the program's command line, such as `^redis-sentinel`", {.required = true});
+  keys.add(
+      "supervised", program.supervised, a_boolean(),
+      "Whether a supervisor in the node restarts the program after a kill; if not, ordeal restarts the whole node");
+}
+
 std::map<std::string, NodeProgram> programs_of(const Setting& setting) {
   constexpr std::string_view cure =
       "specify each program's name and a pattern for its command line, such as sentinel: {matches: ^redis-sentinel}";
@@ -61,50 +61,55 @@ std::map<std::string, NodeProgram> programs_of(const Setting& setting) {
              fmt::format("invalid program name \"{}\"; use letters and digits (\"{}\" is reserved)",
                          quotable(entry.key), nemesis::any_program));
     }
-    const Section section(setting_of(setting, entry), {"matches", "supervised"});
-    NodeProgram& program = programs[entry.key];
-    program.matches = line_pattern_of(section.require(
-        "matches", "specify a regular expression that matches the program's command line, such as ^redis-sentinel"));
-    if (const auto supervised = section.find("supervised")) program.supervised = truth_of(*supervised);
+    programs[entry.key] = a_section<NodeProgram>(describe_node_program).read(setting_of(setting, entry));
   }
   return programs;
 }
 
-int stop_signal_of(const Setting& setting) {
-  return choice_of<int>(setting, "signal",
-                        {{"SIGTERM", SIGTERM},
-                         {"SIGINT", SIGINT},
-                         {"SIGQUIT", SIGQUIT},
-                         {"SIGHUP", SIGHUP},
-                         {"SIGUSR1", SIGUSR1},
-                         {"SIGUSR2", SIGUSR2}});
+// Only files in the node's own folder may be written, since others would remain after the run.
+std::string node_file_path_of(const Entry& entry, const std::string& path) {
+  const YamlNode key{.kind = YamlNode::Kind::scalar, .place = entry.place, .text = entry.key, .quoted = true};
+  const Setting setting{key, path};
+  const std::string text = template_of(setting, of_node);
+  const bool inside = text.starts_with("${data}/") || text.starts_with("${node-dir}/") || text.front() != '/';
+  const bool climbs = std::ranges::any_of(std::filesystem::path(text), [](const auto& part) { return part == ".."; });
+  if (!inside || climbs || text.ends_with('/')) {
+    refuse(entry.place, path,
+           fmt::format("\"{}\" is not a file inside the node's directory; use a path such as ${{data}}/zoo.cfg",
+                       quotable(entry.key)));
+  }
+  return text;
 }
 
-ClientSpec client_in(const Section& section) {
-  using enum ClientKind;
-  const Setting type =
-      section.require("client", "specify the client type: http, resp, lines, grpc, cli, adapter, etcd-v3 or raftd");
-  ClientSpec client;
-  client.kind = choice_of<ClientKind>(type, "client",
-                                      {{"raftd", raftd},
-                                       {"etcd-v3", etcd_v3},
-                                       {"http", templated},
-                                       {"resp", templated},
-                                       {"lines", templated},
-                                       {"grpc", templated},
-                                       {"cli", templated},
-                                       {"adapter", adapter}});
-  for (const Protocol protocol : all_protocols) {
-    const std::string_view name = protocol_name(protocol);
-    if (name == type.node.text) {
-      client.templates = client_templates_of(
-          section.require(name, "specify the requests that read and write a key; `ordeal init` writes an example"),
-          protocol);
-    } else if (const auto unused = section.find(name)) {
-      refuse(*unused, fmt::format("requires client: {}; change the client, or remove this key", name));
-    }
+void describe_node_file(Keys& keys, NodeFile& file) {
+  if (keys.is_bare() && is_the_word(keys.map(), "")) return;
+  keys.add("text", file.text, a_template(), "File's contents", {.required = true, .shorthand = true});
+  keys.add("each-start", file.each_start, a_boolean(), "Write the file before every start, not only the first");
+}
+
+void describe_files(Keys& keys, std::vector<NodeFile>& files) {
+  const auto file = a_section<NodeFile>(describe_node_file);
+  Shape by_path = map_shape(file);
+  by_path.has_template_keys = true;
+  const Given map = keys.add("files", by_path, "[Files](#files) to write before a node starts");
+  if (!map) return;
+  for (const Entry& entry : entries_of(*map, R"(specify paths and contents, such as "${data}/myid": "${id}")")) {
+    const Setting value{entry.value, map->path + "." + quotable(entry.key)};
+    files.emplace_back(file.read(value)).path = node_file_path_of(entry, value.path);
   }
-  return client;
+}
+
+void describe_version(Keys& keys, VersionProbe& version) {
+  keys.add("command", version.command, an_argument_list(R"(["${binary}", --version])", {.names = {"binary"}}),
+           "Command that prints the version; it runs before any node starts", {.required = true});
+  keys.add("pattern", version.pattern, a_node_pattern(),
+           "Regular expression that captures the version, such as `'version (\\S+)'`", {.required = true});
+  keys.reject_key_if(re2::RE2(version.pattern, re2::RE2::Quiet).NumberOfCapturingGroups() < 1,
+                     "the pattern has no capture group; put parentheses around the version");
+  const Given least =
+      keys.add("at-least", version.at_least, a_string(), "Minimum supported version, such as 3.4", {.required = true});
+  if (least && !re2::RE2::FullMatch(version.at_least, R"(\d([\d.]*\d)?)"))
+    refuse(*least, fmt::format("invalid version {}; use numbers separated by dots, such as 3.4.1", described(*least)));
 }
 
 // ${here} stands for the folder of the file that contains it. It is the only variable: one adapter serves all nodes.
@@ -122,6 +127,28 @@ std::vector<std::string> adapter_command_of(const Setting& setting) {
     command.push_back(boost::replace_all_copy(word, "${$}", "$"));
   }
   return command;
+}
+
+void describe_client(Keys& keys, ClientSpec& client) {
+  std::vector<Keyword> kinds{{"raftd", ClientKind::raftd}, {"etcd-v3", ClientKind::etcd_v3}};
+  for (const Protocol protocol : all_protocols) kinds.emplace_back(protocol_name(protocol), ClientKind::templated);
+  kinds.emplace_back("adapter", ClientKind::adapter);
+  const Given kind =
+      keys.add("client", client.kind, a_choice("client", kinds),
+               "[Client type](#clients): `http`, `resp`, `lines`, `grpc`, `cli`, `adapter`, `etcd-v3` or `raftd`",
+               {.required = true});
+  const auto add = [&](std::string_view name, auto& member, const auto& type, std::string_view help, const char* hint) {
+    const bool is_chosen = kind && kind->node.text == name;
+    keys.add(name, member, type, help, {.applies = is_chosen, .hint = hint, .needed = true});
+    keys.reject_key_if(!is_chosen, fmt::format("requires client: {}; change the client, or remove this key", name));
+  };
+  for (const Protocol protocol : all_protocols) {
+    add(protocol_name(protocol), client.templates, a_client_section(protocol),
+        "[Request templates](#request-templates); required if `client` names this key",
+        "specify the requests that read and write a key; `ordeal init` writes an example");
+  }
+  add("adapter", client.adapter, an_argument_list("").read_by(adapter_command_of),
+      "Adapter's command, such as `[python3, \"${here}/adapters/redis.py\"]`; required for `client: adapter`", "");
 }
 
 std::vector<std::string> knob_words_of(const Setting& setting) {
@@ -168,176 +195,158 @@ void read_election_timeouts(const Setting& setting, Target& target) {
   }
 }
 
-nemesis::CorruptibleFiles corruptible_of(const Setting& setting) {
-  const Section section(setting, {"files", "kinds", "skip-tail"});
-  nemesis::CorruptibleFiles files;
-  files.pattern =
-      text_of(section.require("files", "specify a pattern for files in the data directory, such as wal-*.log"));
-  std::vector<std::string_view> names = nemesis::names_of<nemesis::CorruptKind>();
-  std::erase(names, nemesis::name_of(nemesis::CorruptKind::wipe));  // no target can be expected to notice a wipe
-  for (const Setting& item : items_of(
-           section.require("kinds", "specify the kinds of corruption that the target must detect, such as [bit-flip]"),
-           "[bit-flip]")) {
-    files.kinds.push_back(*nemesis::value_named<nemesis::CorruptKind>(one_of(item, "kind of corruption", names)));
-  }
-  if (const auto spared = section.find("skip-tail")) files.spared_at_end = size_of(*spared);
-  return files;
-}
-
-void read_disk(const Setting& setting, Target& target) {
-  const Section section(setting, {"corruptible", "corruption-messages", "directory-sync", "ignore-outside"});
-  if (const auto ignored = section.find("ignore-outside")) {
-    for (const Setting& item : items_or_none_of(*ignored, "['*.log']")) {
-      target.ignored_outside.push_back(text_of(item));
-      if (target.ignored_outside.back().find("${") != std::string::npos)
-        refuse(item, "variables are not supported here; use *, or a path relative to the node's directory");
-    }
-  }
-  if (const auto names = section.find("directory-sync")) {
-    target.journaled_names = one_of(*names, "directory sync mode", {"strict", "journaled"}) == "journaled";
-  }
-  if (const auto corruptible = section.find("corruptible")) {
-    for (const Setting& item : items_of(*corruptible, "[{files: wal-*.log, kinds: [bit-flip]}]")) {
-      target.corruptible.push_back(corruptible_of(item));
-    }
-  }
-  if (const auto refusals = section.find("corruption-messages")) {
-    for (const Setting& item : items_or_none_of(*refusals, example_of_alarms)) target.refusals.push_back(text_of(item));
+void describe_consistency(Keys& keys, PromisesByRead& by_mode) {
+  const auto type = a_consistency();
+  if (const Given all = keys.add(bare_value, type, "")) by_mode[""] = type.read(*all);
+  for (const std::string& mode : workloads::read_modes()) {
+    if (const Given given = keys.add(mode, type, "Models for reads in this mode")) by_mode[mode] = type.read(*given);
   }
 }
 
-OtherVersion read_other_version(const Setting& setting, const Target& target) {
-  const Section section(setting, {"binary", "image", "command", "extra-args", "environment"});
-  OtherVersion other;
-  read_program(section, target, other);
-  if (const auto words = section.find("extra-args")) other.words = words_of(*words, "[--new]");
-  if (const auto environment = section.find("environment")) other.environment = read_environment(*environment);
-  if (other == OtherVersion{.binary = "", .image = target.image})
-    refuse(setting, "the upgrade changes nothing; specify binary, command, extra-args or environment");
-  return other;
+void describe_corruptible(Keys& keys, nemesis::CorruptibleFiles& files) {
+  keys.add("files", files.pattern, a_string(), "Pattern for files in the data directory, such as `wal-*.log`",
+           {.required = true});
+  std::vector<Keyword> detectable = an_enum<nemesis::CorruptKind>("").keywords;
+  std::erase_if(detectable, [](const Keyword& kind) { return kind.name == name_of(nemesis::CorruptKind::wipe); });
+  std::vector<std::int64_t> kinds;
+  keys.add("kinds", kinds, a_list(a_choice("kind of corruption", detectable), "[bit-flip]"),
+           "Kinds of corruption that the target must detect, such as `[bit-flip]`", {.required = true});
+  for (const std::int64_t kind : kinds) files.kinds.push_back(static_cast<nemesis::CorruptKind>(kind));
+  keys.add("skip-tail", files.spared_at_end, a_size(),
+           "Size of the region at the end of the file (ignoring trailing zeros) to leave intact, because corruption "
+           "there looks like a torn write",
+           {.former = "spare-end"});
 }
 
-// Reads what is special about starting a node, besides its command.
-void read_start(const Section& section, Target& target) {
-  if (const auto first = section.find("first-node-args")) target.words_of_first = words_of(*first, "[--bootstrap]");
-  if (const auto others = section.find("other-node-args")) {
-    target.words_of_others = words_of(*others, "[\"--join=${first.ip}:80\"]");
-  }
-  if (const auto environment = section.find("environment")) target.environment = read_environment(*environment);
-  if (const auto directory = section.find("directory")) target.directory = template_of(*directory, of_node);
-  if (const auto home = section.find("private-home")) target.private_home = truth_of(*home);
-  if (const auto programs = section.find("programs")) target.programs = programs_of(*programs);
-  if (const auto files = section.find("files")) target.files = files_of(*files);
-  if (const auto setup = section.find("setup")) target.setup = setup_of(*setup);
-  if (const auto signal = section.find("stop-signal")) target.stop_signal = stop_signal_of(*signal);
+void describe_disk(Keys& keys, Target& target) {
+  keys.add("directory-sync", target.journaled_names,
+           a_choice("directory sync mode", {{"strict", false}, {"journaled", true}}),
+           "Which directory changes survive a power failure", {.former = "names"});
+  const auto glob = a_string([](const Setting& item) {
+    if (text_of(item).find("${") == std::string::npos) return item.node.text;
+    refuse(item, "variables are not supported here; use *, or a path relative to the node's directory");
+  });
+  keys.add("ignore-outside", target.ignored_outside, a_list(glob, "['*.log']", Items::any_number),
+           "Glob patterns for [files outside `${data}`](faults.md#files-outside-the-data-directory) that need no disk "
+           "faults. Paths within `${node-dir}` are relative to it, and `*` also matches `/`");
+  keys.add(
+      "corruptible", target.corruptible,
+      a_list(a_section<nemesis::CorruptibleFiles>(describe_corruptible), "[{files: wal-*.log, kinds: [bit-flip]}]"),
+      "Files in which the server must detect corruption, for the `corrupt-file` fault");
+  keys.add("corruption-messages", target.refusals, a_list(a_string(), example_of_alarms, Items::any_number),
+           "Strings that a node may log after one of its files was corrupted, even if they match `log-alarms`",
+           {.former = "refusals"});
 }
 
-void read_ready(const Section& section, Target& target) {
-  ReadySection ready;
-  ready.probe.question = {.way = Question::Way::tcp, .address = target.endpoint};
-  if (section.find("ready") || target.endpoint.find("://") != std::string::npos) {
-    ready =
-        ready_of(section.require("ready", "the endpoint is a URL, so specify a probe, such as {tcp: \"${ip}:80\"}"));
-  }
-  target.ready = ready.probe;
-  target.ready_within = ready.within;
+void describe_upgrade(Keys& keys, Target& target) {
+  const OtherVersion unchanged{.binary = "", .image = target.image};
+  OtherVersion& other = target.upgrade.emplace(unchanged);
+  describe_program(keys, other);
+  keys.add("extra-args", other.words, an_argument_list("[--new]"), "Arguments to append to the command",
+           {.former = "words"});
+  if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
+    other.environment = read_environment(*map);
+  keys.reject_map_if(other == unchanged,
+                     "the upgrade changes nothing; specify binary, command, extra-args or environment");
 }
 
-Target read_target(const Setting& setting) {
-  const Section section(setting, {"name",
-                                  "binary",
-                                  "install",
-                                  "version",
-                                  "command",
-                                  "first-node-args",
-                                  "other-node-args",
-                                  "environment",
-                                  "files",
-                                  "setup",
-                                  "member",
-                                  "ready",
-                                  "leader",
-                                  "status",
-                                  "metrics",
-                                  "client",
-                                  "http",
-                                  "resp",
-                                  "lines",
-                                  "grpc",
-                                  "cli",
-                                  "adapter",
-                                  "endpoint",
-                                  "elects-within",
-                                  "peer-port",
-                                  "transfer",
-                                  "members",
-                                  "knobs",
-                                  "log-alarms",
-                                  "disk",
-                                  "stop-signal",
-                                  "private-home",
-                                  "extra-args",
-                                  "upgrade",
-                                  "consistency",
-                                  "programs",
-                                  "election-timeout",
-                                  "nodes",
-                                  "storage",
-                                  "unsupported",
-                                  "limits",
-                                  "pipelining",
-                                  "calibration",
-                                  "growth",
-                                  "build",
-                                  "tls",
-                                  "headers",
-                                  "auth",
-                                  "peers-encrypted",
-                                  "loopback",
-                                  "image",
-                                  "directory"});
-  if (const auto words = section.find("extra-args")) {
-    refuse(*words, "requires extends; name the base target with extends, or put the arguments in command");
+void describe_start(Keys& keys, Target& target) {
+  describe_program(keys, target);
+  keys.add("install", target.install_hint, a_string(),
+           "Installation hint, printed if the binary is missing or too old");
+  keys.add("version", target.version, a_section<VersionProbe>(describe_version), "[Minimum version](#version)");
+  keys.add("first-node-args", target.words_of_first, an_argument_list("[--bootstrap]"),
+           "Extra arguments for the first node, such as `[--bootstrap]`", {.former = "words_of_first"});
+  keys.add("other-node-args", target.words_of_others, an_argument_list(R"(["--join=${first.ip}:80"])"),
+           R"(Extra arguments for all other nodes, such as `["--join=${first.ip}:80"]`)",
+           {.former = "words_of_others"});
+  if (const Given map = keys.add("environment", map_shape(a_string()), "Environment variables to add to ordeal's own"))
+    target.environment = read_environment(*map);
+  keys.add("directory", target.directory, a_template(),
+           "Working directory of the server; use `${data}` if the server stores its files there",
+           {.by_default = "`${node-dir}`"});
+  keys.add(
+      "private-home", target.private_home, a_boolean(),
+      "Give the nodes a [copy-on-write home and temporary directory](#private-home-directory); `ordeal init` sets it");
+  const Shape programs = map_shape(a_section<NodeProgram>(describe_node_program));
+  if (const Given map = keys.add("programs", programs, "[Programs](#programs) that make up a node"))
+    target.programs = programs_of(*map);
+  describe_files(keys, target.files);
+  keys.add("setup", target.setup,
+           a_list(a_section<SetupStep>(describe_setup_step), R"([{command: ["${binary}", init]}])"),
+           "[Steps](#setup) that initialize the cluster");
+  const std::vector<Keyword> signals{{"SIGTERM", SIGTERM}, {"SIGINT", SIGINT},   {"SIGQUIT", SIGQUIT},
+                                     {"SIGHUP", SIGHUP},   {"SIGUSR1", SIGUSR1}, {"SIGUSR2", SIGUSR2}};
+  keys.add("stop-signal", target.stop_signal, a_choice("signal", signals), "Signal for a graceful shutdown",
+           {.former = "stop_signal"});
+  keys.add("member", target.member, a_template(of_member_template),
+           "Format of one entry in `${members}`, such as `${node}=http://${ip}:2380`");
+}
+
+void describe_requests(Keys& keys, Target& target) {
+  keys.add("leader", target.leader, a_section<LeaderProbe>(describe_leader), "[Leader probe](#leader)",
+           {.by_default = "[inferred](#inferred-leader)"});
+  keys.add_section("status", bound_to(describe_status, target), "[Raft status](#status) of a node");
+  keys.add("metrics", target.metrics_path, a_url_path(),
+           "URL path on `endpoint` that serves Prometheus text metrics, which scenarios can compare and report");
+  describe_client(keys, target.client);
+  describe_access(keys, target);
+  describe_ports(keys, target);
+  if (target.endpoint.find("://") != std::string::npos)
+    keys.require("ready", "the endpoint is a URL, so specify a probe, such as {tcp: \"${ip}:80\"}");
+  if (!keys.add_section("ready", bound_to(describe_ready, target), "[Readiness probe](#readiness)",
+                        {.by_default = "TCP connection to `endpoint`"}))
+    target.ready.question = {.way = Question::Way::tcp, .address = target.endpoint};
+  keys.add("transfer", target.transfer, a_section<ChangeRequest>(describe_change),
+           "[Leadership transfer](#leadership-transfer) request");
+  keys.add("members", target.members, a_section<MemberRequests>(describe_members),
+           "[Membership](#membership) requests");
+}
+
+void describe_target(Keys& keys, Target& target) {
+  // load_target_file() has resolved these two.
+  keys.add("extends", a_string(), "[Base target](#inheritance)");
+  keys.reject_key_if(true, "cannot be resolved here; use a complete target file");
+  keys.add("extra-args", list_shape(a_string()), "Arguments to append to the base's command", {.former = "words"});
+  keys.reject_key_if(true, "requires extends; name the base target with extends, or put the arguments in command");
+  keys.add("name", target.name, a_string(), "System's name, which is shown in reports", {.required = true});
+  describe_start(keys, target);
+  describe_requests(keys, target);
+  keys.add_section("upgrade", bound_to(describe_upgrade, target),
+                   "[Alternate version](#upgrade) for the `upgrade` fault");
+  const Shape choices = map_shape(list_shape(a_string(), true));
+  if (const Given knobs = keys.add("knobs", map_shape(choices), "[Server settings](#knobs) that plans can vary"))
+    target.knobs = knobs_of(*knobs);
+  keys.add("elects-within", target.elects_within, a_duration(),
+           "[Time to recover](#timing) after a fault; [calibration](#calibration) may raise the default",
+           {.former = "elects_within"});
+  const Given timeout =
+      keys.add("election-timeout", a_duration() | map_shape(a_duration()), "The server's [election timeout](#timing)",
+               {.by_default = "[calibrated](#calibration)", .former = "election_timeout"});
+  if (timeout) read_election_timeouts(*timeout, target);
+  keys.add_section("consistency", bound_to(describe_consistency, target.promises),
+                   "[Consistency model](#consistency) that the system guarantees",
+                   {.by_default = "strongest model", .former = "promises"});
+  const Describe alarm = bound_to(describe_alarm, target);
+  if (const Given alarms = keys.add("log-alarms", list_shape(section_shape(alarm), true),
+                                    "[Log messages](#log-alarms) that fail the run", {.former = "log_alarms"})) {
+    for (const Setting& item : items_or_none_of(*alarms, example_of_alarms)) Keys::read(item, alarm);
   }
-  Target target;
-  target.name = text_of(section.require("name", "specify the system's name, which is shown in reports"));
-  read_program(section, target);
-  if (const auto install = section.find("install")) target.install_hint = text_of(*install);
-  if (const auto version = section.find("version")) target.version = version_of(*version);
-  read_start(section, target);
-  if (const auto member = section.find("member")) target.member = template_of(*member, of_member_template);
-  if (const auto leader = section.find("leader")) target.leader = leader_of(*leader);
-  if (const auto status = section.find("status")) read_status(*status, target);
-  if (const auto metrics = section.find("metrics")) target.metrics_path = path_of(*metrics);
-  target.client = client_in(section);
-  if (target.client.kind == ClientKind::adapter) {
-    target.client.adapter = adapter_command_of(
-        section.require("adapter", "specify the adapter's command, such as [python3, \"${here}/adapters/redis.py\"]"));
-  } else if (const auto adapter = section.find("adapter")) {
-    refuse(*adapter, "requires client: adapter; change the client, or remove this key");
-  }
-  read_access(section, target);
-  read_ports(setting, section, target);
-  read_ready(section, target);
-  if (const auto within = section.find("elects-within")) target.elects_within = duration_of(*within);
-  if (const auto transfer = section.find("transfer")) target.transfer = change_request_of(*transfer);
-  if (const auto members = section.find("members")) target.members = members_of(*members);
-  if (const auto upgrade = section.find("upgrade")) target.upgrade = read_other_version(*upgrade, target);
-  if (const auto knobs = section.find("knobs")) target.knobs = knobs_of(*knobs);
-  if (const auto timeout = section.find("election-timeout")) read_election_timeouts(*timeout, target);
-  if (const auto promises = section.find("consistency")) target.promises = promises_by_read_of(*promises);
-  if (const auto alarms = section.find("log-alarms")) read_alarms(*alarms, target);
-  if (const auto disk = section.find("disk")) read_disk(*disk, target);
-  if (const auto build = section.find("build")) target.build = template_of(*build, of_no_node);
-  read_limits(section, target);
-  read_timing(setting.node, target);
-  return target;
+  keys.add_section("disk", bound_to(describe_disk, target), "[Settings for disk faults](#disk)");
+  keys.add("build", target.build, a_template(of_no_node), "File or directory that [identifies the build](#build)",
+           {.by_default = "derived from `command`"});
+  describe_limits(keys, target);
 }
 
 }  // namespace
 
+const Shape& target_shape() {
+  static const Shape shape = Keys::expand(a_section<Target>(describe_target));
+  return shape;
+}
+
 Target parse_target(std::string_view yaml, const std::string& file) {
-  return parse_target(with_current_names(parse_document(yaml, file), AliasScope::target));
+  return parse_target(with_current_names(parse_document(yaml, file), target_shape()));
 }
 
 Target parse_target(const YamlNode& root) {
@@ -349,7 +358,7 @@ Target parse_target(const YamlNode& root) {
     refuse(setting,
            fmt::format("expected a target, got {}; use keys and values, such as name: raftd", described(setting)));
   }
-  Target target = read_target({with_qualified_captures(root), ""});
+  Target target = a_section<Target>(describe_target).read({with_qualified_captures(root), ""});
   if (!target.tls.generate) reject_tls_variables(root);
   std::vector<std::string> words = target.command;
   if (target.upgrade) words.insert(words.end(), target.upgrade->command.begin(), target.upgrade->command.end());

@@ -199,6 +199,9 @@ struct Target {
   bool operator==(const Target&) const = default;
 };
 
+struct Shape;
+const Shape& target_shape();  // the keys of a target file (shape.h)
+
 // These throw ConfigError. For a file that extends another, use load_target().
 Target parse_target(std::string_view yaml, const std::string& file);
 Target parse_target(const YamlNode& document);  // with current names (aliases.h)

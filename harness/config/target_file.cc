@@ -93,7 +93,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
 Document read_document(const std::string& name, const fs::path& config_folder, int bases) {
   const fs::path file = find_target(name, config_folder);
   Document document{.root = {}, .text = read_input_file(file, "target")};
-  document.root = with_current_names(parse_document(document.text, file.string()), AliasScope::target);
+  document.root = with_current_names(parse_document(document.text, file.string()), target_shape());
   if (document.text.find(here) != std::string::npos) {
     replace_here(document.root, fs::absolute(file).lexically_normal().parent_path());
     document.composed = true;
@@ -117,7 +117,7 @@ TargetFile load_target_file(const std::string& name, const fs::path& config_fold
 
 TargetFile with_calibration(TargetFile file, const Calibration& calibration) {
   if (file.target.calibration) return file;
-  YamlNode root = with_current_names(parse_document(file.yaml, file.target.name), AliasScope::target);
+  YamlNode root = with_current_names(parse_document(file.yaml, file.target.name), target_shape());
   root.entries.push_back({"calibration", root.place, parse_document(to_yaml(calibration), "calibration")});
   read_timing(root, file.target);
   file.yaml = document_yaml(root);

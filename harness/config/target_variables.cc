@@ -90,7 +90,7 @@ std::string replace_variables(std::string_view text, std::string_view opening, V
 }
 
 // A port is allowed wherever the address of the same node is: "first.port.raft" gives "first.ip". Other names stay.
-// read_ports() checks that the port is declared.
+// describe_ports() checks that the port is declared.
 std::string with_port_as_ip(std::string_view name) {
   for (const std::string owner : {"", "first.", "member."})
     if (name.starts_with(owner + "port.")) return owner + "ip";

@@ -5,13 +5,10 @@
 
 #include <algorithm>
 #include <set>
-#include <string_view>
 
 #include "harness/config/protocol.h"
-#include "harness/config/question_section.h"
-#include "harness/config/responses_section.h"
 #include "harness/config/suggestion.h"
-#include "workloads/workload.h"
+#include "harness/config/target_sections.h"
 
 namespace ordeal::harness {
 namespace {
@@ -22,16 +19,16 @@ using VariableNames = std::vector<std::string_view>;
 constexpr std::string_view encoded = ":base64";
 
 // What is special about one kind of request.
-struct Kind {
-  VariableNames keys;       // in addition to those of every request
+struct TemplateKind {
   VariableNames variables;  // that its templates may use
-  VariableNames meanings;   // that its answers may have
+  VariableNames outcomes;   // that its responses may have
 };
-const Kind read_kind{{"value", "encoding"}, {"key"}, {"ok", "absent", "fail", "info", "not-leader", "impossible"}};
-const Kind write_kind{{}, {"key", "value"}, {"ok", "fail", "info", "not-leader", "impossible"}};
-const Kind delete_kind{{}, {"key"}, read_kind.meanings};
-const Kind cas_absent_kind{{}, {"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
-const Kind cas_kind{{"version"}, {"key", "value", "expected", "version"}, cas_absent_kind.meanings};
+
+const TemplateKind read_kind{{"key"}, {"ok", "absent", "fail", "info", "not-leader", "impossible"}};
+const TemplateKind write_kind{{"key", "value"}, {"ok", "fail", "info", "not-leader", "impossible"}};
+const TemplateKind delete_kind = read_kind;
+const TemplateKind cas_absent_kind{{"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
+const TemplateKind cas_kind{{"key", "value", "expected"}, cas_absent_kind.outcomes};
 
 // Checks that the text uses only variables in `allowed`, and adds those that it uses to `used`.
 std::string text_template(const Setting& setting, const VariableNames& allowed, std::set<std::string>& used) {
@@ -73,29 +70,6 @@ std::vector<std::pair<std::string, std::string>> echoes_of(const Setting& settin
   return echoes;
 }
 
-// The keys that depend on the protocol.
-struct ProtocolKeys {
-  VariableNames of_section;
-  VariableNames of_request;
-  std::string_view payload;  // for messages: where the variables belong
-};
-
-ProtocolKeys protocol_keys(Protocol protocol) {
-  switch (protocol) {
-    case Protocol::resp:
-      return {{}, {"send"}, "send"};
-    case Protocol::lines:
-      return {{"until", "reconnect"}, {"send"}, "send"};
-    case Protocol::grpc:
-      return {{"headers", "proto"}, {"call", "body", "headers"}, "the body"};
-    case Protocol::cli:
-      return {{}, {"command", "stdin"}, "the command or stdin"};
-    case Protocol::http:
-      break;
-  }
-  return {{"headers"}, {"method", "url", "body", "headers"}, "the url or body"};
-}
-
 // Settings that apply to all requests.
 struct Common {
   Protocol protocol;
@@ -103,54 +77,58 @@ struct Common {
   std::vector<ResponseRule> answers{};
 };
 
-// Reads what is sent, and returns the variables that it uses.
-std::set<std::string> read_payload(const Section& section, Protocol protocol, VariableNames variables,
-                                   OperationTemplate& request) {
+bool has_headers(Protocol protocol) {
+  return protocol == Protocol::http || protocol == Protocol::grpc;
+}
+
+// Describes what is sent, and returns the variables that it uses.
+std::set<std::string> describe_payload(Keys& keys, OperationTemplate& request, Protocol protocol,
+                                       VariableNames variables) {
   std::set<std::string> used;
-  const auto text = [&](const Setting& setting) { return text_template(setting, variables, used); };
-  const auto read_arguments = [&](std::string_view key, std::string_view example) {
-    for (const Setting& item :
-         items_of(section.require(key, fmt::format("specify a command, such as {}", example)), example)) {
-      request.arguments.push_back(text(item));
-      if (request.arguments.front().empty()) refuse(item, "must not be empty");
-    }
+  const auto text = a_string([&](const Setting& setting) { return text_template(setting, variables, used); });
+  const auto add_command = [&](std::string_view name, std::string_view example, std::string_view help) {
+    const Given given = keys.add(name, request.arguments, a_list(text, example), help, {.required = true});
+    if (given) text_of(items_of(*given, example).front());  // only the arguments may be empty
   };
   switch (protocol) {
-    case Protocol::http: {
-      if (const auto method = section.find("method")) {
-        request.method = one_of(*method, "method", {"GET", "POST", "PUT", "DELETE"});
-      }
-      const Setting url = section.require("url", "specify the URL path, such as /kv/${key}");
-      request.url = text(url);
-      if (!request.url.starts_with('/')) refuse(url, "must start with a slash; use a URL path such as /kv/${key}");
+    case Protocol::http:
+      keys.add("method", request.method, an_http_method(), "HTTP method");
+      keys.add("url", request.url, text, "URL path, such as `/kv/${key}`; it may have a query", {.required = true});
+      keys.reject_key_if(!request.url.starts_with('/'), "must start with a slash; use a URL path such as /kv/${key}");
+      keys.add("body", request.body, text,
+               "Request body, sent as `application/json` unless a header sets `Content-Type`");
       break;
-    }
     case Protocol::resp:
-      read_arguments("send", R"([GET, "${key}"])");
+      add_command("send", R"([GET, "${key}"])", R"(Command, such as `[GET, "${key}"]`)");
       break;
     case Protocol::lines:
-      request.body = text(section.require("send", R"(specify the line to send, such as "GET ${key}")"));
+      keys.add("send", request.body, text, R"(Line to send, such as `"GET ${key}"`)", {.required = true});
       break;
     case Protocol::grpc:
-      request.url = grpc_method_in(section);
+      keys.add("call", request.url, a_grpc_method(), "gRPC method, such as `kv.Store/Get`; it must be unary",
+               {.required = true});
+      keys.add("body", request.body, text, "Request message in JSON", {.by_default = "`{}`"});
       break;
     case Protocol::cli:
       variables.insert(variables.end(),
                        {"endpoint", "endpoints", "ip", "port", "node", "tls.ca", "tls.cert", "tls.key"});
-      read_arguments("command", R"([kvctl, "--server=${endpoint}", get, "${key}"])");
-      if (const auto input = section.find("stdin")) request.body = text(*input);
+      add_command("command", R"([kvctl, "--server=${endpoint}", get, "${key}"])",
+                  R"(Command, such as `[kvctl, "--server=${endpoint}", get, "${key}"]`)");
+      keys.add("stdin", request.body, text, "Standard input of the command");
       break;
   }
-  if (const auto body = section.find("body")) request.body = text(*body);
-  if (const auto own = section.find("headers")) {
-    for (auto& header : headers_of(*own, variables, used)) request.headers.push_back(std::move(header));
-  }
+  if (!has_headers(protocol)) return used;
+  const Given own = keys.add(
+      "headers", map_shape(text),
+      "Headers or gRPC metadata for this request; they override those of the section and can use request variables");
+  if (own) request.headers = headers_of(*own, variables, used);
   return used;
 }
 
 void require_variables(const Setting& setting, Protocol protocol, const VariableNames& variables,
                        const std::set<std::string>& used) {
-  const std::string_view payload = protocol_keys(protocol).payload;
+  constexpr std::string_view payloads[] = {"the url or body", "send", "send", "the body", "the command or stdin"};
+  const std::string_view payload = payloads[static_cast<int>(protocol)];
   const auto lacks = [&](const char* name) {
     return std::ranges::count(variables, std::string_view(name)) > 0 && !used.contains(name);
   };
@@ -163,127 +141,117 @@ void require_variables(const Setting& setting, Protocol protocol, const Variable
   }
 }
 
-OperationTemplate request_template(const Setting& setting, const Kind& kind, const Common& common) {
-  VariableNames keys = protocol_keys(common.protocol).of_request;
-  keys.insert(keys.end(), {"responses", "echoes"});
-  keys.insert(keys.end(), kind.keys.begin(), kind.keys.end());
-  const Section section(setting, keys);
-  OperationTemplate request;
+void describe_request(Keys& keys, OperationTemplate& request, const TemplateKind& kind, const Common& common) {
+  const Protocol protocol = common.protocol;
+  const bool is_read = &kind == &read_kind, is_http = protocol == Protocol::http;
   VariableNames variables = kind.variables;
-  if (const auto version = section.find("version")) request.version = response_field_of(*version);
-  if (!request.version) std::erase(variables, "version");
-  request.headers = common.headers;
-  const std::set<std::string> used = read_payload(section, common.protocol, variables, request);
-  if (const auto own = section.find("responses"))
-    request.answers = response_rules_of(*own, common.protocol, kind.meanings);
-  request.answers.insert(request.answers.end(), common.answers.begin(), common.answers.end());
-  if (const auto echoes = section.find("echoes")) request.echoes = echoes_of(*echoes, variables);
-  if (const auto value = section.find("value"); value && value->node.text != "text")
-    request.value = response_field_of(*value);
-  if (const auto encoding = section.find("encoding")) {
-    request.base64 = one_of(*encoding, "encoding", {"base64", "plain"}) == "base64";
+  if (keys.has("version")) variables.emplace_back("version");
+  const std::set<std::string> used = describe_payload(keys, request, protocol, variables);
+  keys.add("responses", request.answers, a_rule_list(protocol, kind.outcomes),
+           "Rules for this request; `cas` and `cas-absent` need a `mismatch` or `fail` rule for a failed comparison",
+           {.former = is_http ? "answers" : ""});
+  const Given echoes =
+      keys.add("echoes", map_shape(a_string()),
+               "Map from JSON pointers to the values that a successful response repeats from the request");
+  if (echoes) request.echoes = echoes_of(*echoes, variables);
+  if (is_read) {
+    keys.add("value", request.value, a_response_field(),
+             "Reads only: location of the value, as a JSON pointer to a string or integer, `text` for the whole body, "
+             "or `{matches: REGEX}`; required except for `resp`",
+             {.word = "text"});
+    keys.add("encoding", request.base64, a_choice("encoding", {{"base64", true}, {"plain", false}}),
+             "Reads only: `base64` decodes the value");
+  } else if (&kind == &cas_kind) {
+    keys.add(
+        "version", request.version, a_response_field(),
+        "`cas` only: location of the key's version in the response to `read`, as a JSON pointer or `{matches: REGEX}`");
   }
-  require_variables(setting, common.protocol, variables, used);
-  if (common.protocol == Protocol::lines && request.value == ResponseField() &&
-      std::ranges::count(request.answers, Meaning::ok, &ResponseRule::is) == 0) {
-    refuse(setting, fmt::format("an error message would count as success, because a line has no status; add {}",
-                                &kind == &read_kind ? R"(a pattern, such as value: {matches: '^(\d+)$'})"
-                                                    : "a rule, such as responses: [{is: ok, matches: ^OK}]"));
-  }
-  return request;
-}
-
-OperationTemplate read_of(const Setting& setting, const Common& common) {
-  OperationTemplate read = request_template(setting, read_kind, common);
-  if (common.protocol == Protocol::resp) {
-    read.answers.push_back({.is = Meaning::absent, .status = resp_nil});
-  } else if (find(setting.node, "value") == nullptr) {
-    refuse(setting,
-           "missing key \"value\"; specify a JSON pointer into the response, or value: text if the whole body is the "
-           "value");
-  }
-  return read;
-}
-
-OperationTemplate cas_of(const Setting& setting, const Kind& kind, const Common& common) {
-  OperationTemplate cas = request_template(setting, kind, common);
+  if (!keys.is_reading()) return;
+  require_variables(keys.map(), protocol, variables, used);
+  const auto has_rule = [&](Meaning is) { return std::ranges::count(request.answers, is, &ResponseRule::is) > 0; };
   // A target that may compare with old data must call that a fail, since a mismatch counts as a linearizable read.
-  const auto rejects = [](const ResponseRule& one) { return one.is == Meaning::mismatch || one.is == Meaning::fail; };
-  if (std::none_of(cas.answers.begin(), cas.answers.end() - std::ssize(common.answers), rejects)) {
-    refuse(setting,
-           fmt::format("no rule recognizes a failed comparison; add one, such as responses: [{{is: mismatch, {}}}]",
-                       common.protocol == Protocol::http ? "status: 412" : "text: conflict"));
-  }
-  return cas;
+  keys.reject_map_if(
+      kind.outcomes == cas_kind.outcomes && !has_rule(Meaning::mismatch) && !has_rule(Meaning::fail),
+      fmt::format("no rule recognizes a failed comparison; add one, such as responses: [{{is: mismatch, {}}}]",
+                  is_http ? "status: 412" : "text: conflict"));
+  request.headers.insert(request.headers.begin(), common.headers.begin(), common.headers.end());
+  request.answers.insert(request.answers.end(), common.answers.begin(), common.answers.end());
+  keys.reject_map_if(protocol == Protocol::lines && request.value == ResponseField() && !has_rule(Meaning::ok),
+                     fmt::format("an error message would count as success, because a line has no status; add {}",
+                                 is_read ? R"(a pattern, such as value: {matches: '^(\d+)$'})"
+                                         : "a rule, such as responses: [{is: ok, matches: ^OK}]"));
+  if (is_read && protocol == Protocol::resp) request.answers.push_back({.is = Meaning::absent, .status = resp_nil});
+  keys.reject_map_if(
+      is_read && protocol != Protocol::resp && !keys.has("value"),
+      "missing key \"value\"; specify a JSON pointer into the response, or value: text if the whole body is the value");
 }
 
-Common common_settings_in(const Section& section, Protocol protocol) {
+Common describe_common(Keys& keys, ClientTemplates& templates, Protocol protocol) {
   Common common{.protocol = protocol};
-  std::set<std::string> unused;
-  if (const auto headers = section.find("headers")) common.headers = headers_of(*headers, {}, unused);
-  if (const auto rules = section.find("responses"))
-    common.answers = response_rules_of(*rules, protocol, write_kind.meanings);
-  if (protocol == Protocol::resp) {
-    common.answers.push_back({.is = Meaning::not_leader, .status = resp_error, .matches = "^(MOVED|ASK) "});
+  if (std::set<std::string> unused; has_headers(protocol)) {
+    const Given headers =
+        keys.add("headers", map_shape(a_string()),
+                 "`http` and `grpc` only: headers for every request; they cannot use request variables");
+    if (headers) common.headers = headers_of(*headers, {}, unused);
   }
+  if (protocol == Protocol::grpc) {
+    keys.add("proto", templates.proto, a_template(of_no_node),
+             "A `.proto` file, whose imports are looked up in its directory and in those above it, or a descriptor set "
+             "from `protoc --include_imports -o FILE`",
+             {.by_default = "server reflection"});
+  } else if (protocol == Protocol::lines) {
+    keys.add("until", templates.until, a_pattern(), "Regular expression for the end of a response",
+             {.by_default = "newline"});
+    keys.reject_key_if(re2::RE2::PartialMatch("", templates.until),
+                       R"(the pattern matches an empty response; describe the last bytes, such as 'END\r\n')");
+    keys.add("reconnect", templates.reconnect, a_boolean(),
+             "Open a connection for each request, if the server handles only one request per connection");
+  }
+  using enum KeyFormat;
+  keys.add("keys", templates.keys,
+           a_choice("key format", {{"any", any}, {"alphanumeric", alphanumeric}, {"integer", integer}}),
+           "[Format of the keys](#keys) that the system accepts");
+  keys.add("responses", common.answers, a_rule_list(protocol, write_kind.outcomes),
+           "[Rules](#response-rules) for every request, tried after the request's own rules",
+           {.former = protocol == Protocol::http ? "answers" : ""});
+  if (protocol == Protocol::resp)
+    common.answers.push_back({.is = Meaning::not_leader, .status = resp_error, .matches = "^(MOVED|ASK) "});
   return common;
 }
 
-void read_protocol_options(const Section& section, ClientTemplates& templates) {
-  if (const auto keys = section.find("keys")) {
-    templates.keys = choice_of<KeyFormat>(
-        *keys, "key format",
-        {{"any", KeyFormat::any}, {"alphanumeric", KeyFormat::alphanumeric}, {"integer", KeyFormat::integer}});
+void describe_templates(Keys& keys, ClientTemplates& templates, Protocol protocol) {
+  templates.protocol = protocol;
+  const Common common = describe_common(keys, templates, protocol);
+  const auto request = [&](const TemplateKind& kind) {
+    return a_section<OperationTemplate>(
+        [&](Keys& inner, OperationTemplate& one) { describe_request(inner, one, kind, common); });
+  };
+  keys.add("read", templates.reads["linearizable"], request(read_kind), "Request for a linearizable read of a key",
+           {.required = true});
+  keys.add("write", templates.write, request(write_kind), "Request that writes a key unconditionally",
+           {.required = true});
+  keys.add("delete", templates.erase, request(delete_kind),
+           "Unconditional delete, recorded as a write of nil; without it, generated tests delete no keys");
+  keys.add("cas", templates.cas, request(cas_kind),
+           "Compare-and-set of an existing key; without it, set `workload.mix.cas` to 0 in the plan");
+  if (!templates.cas) keys.reject({"cas-absent"}, "requires cas; add cas, or remove this key");
+  keys.add("cas-absent", templates.cas_absent, request(cas_absent_kind),
+           "Write that succeeds only if the key does not exist; without it, `register` creates keys with `write`");
+  for (const std::string_view name : {"read-lease", "read-follower", "read-local"}) {
+    if (OperationTemplate read;
+        keys.add(name, read, request(read_kind), "Read for this value of the plan's `workload.read`"))
+      templates.reads[std::string(name.substr(name.find('-') + 1))] = read;
   }
-  if (const auto until = section.find("until")) {
-    templates.until = line_pattern_of(*until);
-    if (re2::RE2::PartialMatch("", templates.until)) {
-      refuse(*until, R"(the pattern matches an empty response; describe the last bytes, such as 'END\r\n')");
-    }
-  }
-  if (const auto reconnect = section.find("reconnect")) templates.reconnect = truth_of(*reconnect);
-  if (const auto proto = section.find("proto")) templates.proto = template_of(*proto, of_no_node);
 }
 
 }  // namespace
 
-std::string grpc_method_in(const Section& section) {
-  const Setting call = section.require("call", "specify the gRPC method, such as kv.Store/Get");
-  std::string method;
-  if (!re2::RE2::FullMatch(text_of(call), R"(/?([\w.]+/\w+))", &method)) {
-    refuse(call,
-           fmt::format("invalid gRPC method {}; use PACKAGE.SERVICE/METHOD, such as kv.Store/Get", described(call)));
-  }
-  return "/" + method;
+ValueType<ClientTemplates> a_client_section(Protocol protocol) {
+  return a_section<ClientTemplates>([=](Keys& keys, ClientTemplates& all) { describe_templates(keys, all, protocol); });
 }
 
 ClientTemplates client_templates_of(const Setting& setting, Protocol protocol) {
-  VariableNames keys = protocol_keys(protocol).of_section;
-  keys.insert(keys.end(), {"keys", "responses", "read", "write", "delete", "cas", "cas-absent"});
-  std::vector<std::string> of_modes;
-  for (const std::string& mode : workloads::read_modes()) {
-    if (mode != "linearizable") of_modes.push_back("read-" + mode);
-  }
-  keys.insert(keys.end(), of_modes.begin(), of_modes.end());
-  const Section section(setting, keys);
-  const Common common = common_settings_in(section, protocol);
-  ClientTemplates templates;
-  templates.protocol = protocol;
-  read_protocol_options(section, templates);
-  templates.reads["linearizable"] =
-      read_of(section.require("read", "specify the request for a linearizable read of a key"), common);
-  for (const std::string& key : of_modes) {
-    if (const auto read = section.find(key)) templates.reads[key.substr(5)] = read_of(*read, common);
-  }
-  templates.write = request_template(section.require("write", "specify the request that writes a key unconditionally"),
-                                     write_kind, common);
-  if (const auto erase = section.find("delete")) templates.erase = request_template(*erase, delete_kind, common);
-  if (const auto cas = section.find("cas")) templates.cas = cas_of(*cas, cas_kind, common);
-  if (const auto absent = section.find("cas-absent")) {
-    if (!templates.cas) refuse(*absent, "requires cas; add cas, or remove this key");
-    templates.cas_absent = cas_of(*absent, cas_absent_kind, common);
-  }
-  return templates;
+  return a_client_section(protocol).read(setting);
 }
 
 }  // namespace ordeal::harness

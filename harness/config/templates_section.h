@@ -12,7 +12,4 @@ namespace ordeal::harness {
 
 ClientTemplates client_templates_of(const Setting& setting, Protocol protocol = Protocol::http);
 
-// The key `call` of a gRPC request, as a path: "/kv.Store/Get".
-std::string grpc_method_in(const Section& section);
-
 }  // namespace ordeal::harness

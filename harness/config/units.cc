@@ -85,7 +85,22 @@ std::string in_largest_unit(std::uint64_t amount, std::span<const Unit> units, c
   return fmt::format("{}{}", amount, units.back().name);
 }
 
+std::string quantity_pattern(std::span<const Unit> units) {
+  std::string names;
+  for (const Unit& unit : units) names += fmt::format(" {} {}", unit.name, unit.others);
+  std::ranges::replace(names, ' ', '|');
+  return fmt::format(" *([0-9]+([.][0-9]+)? *({}) *)", names.substr(1));
+}
+
 }  // namespace
+
+std::string duration_pattern() {
+  return quantity_pattern(duration_units) + "+";
+}
+
+std::string size_pattern() {
+  return quantity_pattern(size_units);
+}
 
 std::optional<std::chrono::nanoseconds> parse_duration(std::string_view text) {
   std::uint64_t total = 0;

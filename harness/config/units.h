@@ -33,4 +33,8 @@ std::optional<std::uint64_t> parse_size(std::string_view text);
 std::string plan_duration(std::chrono::nanoseconds duration);
 std::string size_text(std::uint64_t bytes);
 
+// Regular expressions that match at least what the parsers accept, for JSON Schemas.
+std::string duration_pattern();
+std::string size_pattern();
+
 }  // namespace ordeal::harness

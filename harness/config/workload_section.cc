@@ -1,147 +1,120 @@
-#include "harness/config/workload_section.h"
+// The `workload` of a plan, derived from the description of each workload (workloads/description.h).
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
+
+#include "harness/config/plan_sections.h"
 
 namespace ordeal::harness {
 namespace {
 
-using workloads::Shares;
-using workloads::Workloads;
+using workloads::WorkloadSpec;
 
-constexpr std::int64_t most_share = 1'000'000;
+constexpr std::string_view workload_name_help =
+    "`name` selects a [workload](workloads.md), or is `any` to let the seed choose; the other keys are its options";
 
-// The keys that are allowed below `workload`.
-struct OptionKeys {
-  std::vector<std::string_view> names{"name"};
-
-  void number(const workloads::About& about, auto) { names.push_back(about.name); }
-  void read_mode(auto) { names.push_back("read"); }
-  void mix(const auto&) { names.push_back("mix"); }
+struct OperationWeight {
+  std::string_view operation;
+  int& weight;
+  bool needed;
 };
 
-template <typename Spec>
-void read_mix(const Setting& setting, const Shares<Spec>& shares, Spec& spec) {
-  std::vector<std::string_view> operations;
-  for (const auto& one : shares) operations.push_back(one.f);
-  const Section mix(setting, operations);
-  for (const auto& one : shares) {
-    if (const auto given = mix.find(one.f)) spec.*one.share = static_cast<int>(whole_number_of(*given, 0, most_share));
-  }
-  for (const auto& one : shares) {
-    if (!one.needed || spec.*one.share > 0) continue;
-    refuse(setting,
-           fmt::format("the weight of {} is 0, so there would be nothing to read; use a positive weight", one.f));
-  }
-  if (std::ranges::all_of(shares, [&](const auto& one) { return spec.*one.share == 0; })) {
-    refuse(setting, "all weights are 0, so clients would do nothing; give at least one operation a positive weight");
-  }
+void describe_mix(Keys& workload, const std::vector<OperationWeight>& weights) {
+  constexpr std::string_view help = "Relative weight of each operation";
+  const Describe describe = [&](Keys& keys) {
+    for (const OperationWeight& one : weights) keys.add(one.operation, one.weight, an_integer(0, 1'000'000), help);
+    for (const OperationWeight& one : weights) {
+      keys.reject_map_if(one.needed && one.weight == 0,
+                         fmt::format("the weight of {} is 0, so there would be nothing to read; use a positive weight",
+                                     one.operation));
+    }
+    keys.reject_map_if(std::ranges::all_of(weights, [](const OperationWeight& one) { return one.weight == 0; }),
+                       "all weights are 0, so clients would do nothing; give at least one operation a positive weight");
+  };
+  workload.add_section("mix", describe, help);
+  workload.show(Keys::print_flow(describe));  // `ordeal list workloads` shows the default
+}
+
+void describe_read_mode(Keys& keys, std::string& mode) {
+  std::vector<std::string_view> modes{"any"};
+  modes.insert(modes.end(), workloads::read_modes().begin(), workloads::read_modes().end());
+  keys.add("read", mode, a_word("read mode", modes),
+           "Read mode: linearizable, lease, follower or local; any mixes the linearizable modes across clients");
 }
 
 template <typename Spec>
-struct OptionReader {
-  const Section& section;
+struct OptionKeys {
+  Keys& keys;
   Spec& spec;
 
   void number(const workloads::About& about, auto value) {
-    const auto given = section.find(about.name);
-    if (given) std::invoke(value, spec) = static_cast<int>(whole_number_of(*given, about.least, about.most));
+    keys.add(about.name, std::invoke(value, spec), an_integer(about.least, about.most), about.help,
+             {.former = about.former});
   }
-  void read_mode(auto value) {
-    std::vector<std::string_view> modes{"any"};  // for `any`, each client uses another mode (client_abilities.h)
-    modes.insert(modes.end(), workloads::read_modes().begin(), workloads::read_modes().end());
-    if (const auto given = section.find("read")) std::invoke(value, spec) = one_of(*given, "read mode", modes);
-  }
-  void mix(const Shares<Spec>& shares) {
-    if (const auto given = section.find("mix")) read_mix(*given, shares, spec);
+  void read_mode(auto value) { describe_read_mode(keys, std::invoke(value, spec)); }
+  void mix(const workloads::Shares<Spec>& shares) {
+    std::vector<OperationWeight> weights;
+    for (const auto& one : shares) weights.push_back({one.f, spec.*one.share, one.needed});
+    describe_mix(keys, weights);
   }
 };
 
-// Writes each option with its value as in a plan.
-template <typename Spec>
-struct OptionWriter {
-  const Spec& spec;
-  std::vector<WorkloadOption> options{};
-
-  void number(const workloads::About& about, auto value) {
-    add(about.name, std::to_string(std::invoke(value, spec)), about.help);
-  }
-  void read_mode(auto value) {
-    add("read", std::invoke(value, spec),
-        "Read mode: linearizable, lease, follower or local; any mixes the linearizable modes across clients");
-  }
-  void mix(const Shares<Spec>& shares) {
-    std::string text;
-    for (const auto& one : shares) text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", one.f, spec.*one.share);
-    add("mix", "{" + text + "}", "Relative weight of each operation");
-  }
-
- private:
-  void add(std::string_view name, std::string value, std::string_view help) {
-    options.push_back({std::string(Spec::name), std::string(name), std::move(value), std::string(help)});
-  }
-};
-
-template <typename Spec>
-std::vector<WorkloadOption> options_of(const Spec& spec) {
-  OptionWriter<Spec> writer{spec};
-  Spec::describe(writer);
-  return std::move(writer.options);
+// nullptr stands for `any`, which has no options.
+void describe_options(Keys& keys, WorkloadSpec* workload, int clients) {
+  const std::string_view name =
+      workload == nullptr ? "any" : std::visit([](const auto& spec) { return spec.name; }, *workload);
+  keys.add("name", a_word("", {name}), workload_name_help, {.required = name != workloads::RegisterSpec::name});
+  keys.show(std::string(name));
+  const auto describe = [&]<typename Spec>(Spec& spec) {
+    OptionKeys<Spec> options{keys, spec};
+    Spec::describe(options);
+    if constexpr (requires { spec.mistake(clients); }) {
+      if (const auto mistake = spec.mistake(clients)) keys.reject_map_if(true, *mistake);
+    }
+  };
+  if (workload != nullptr) std::visit(describe, *workload);
 }
 
-template <typename Spec>
-Spec read_spec(const Setting& setting, int clients) {
-  OptionKeys keys;
-  Spec::describe(keys);
-  const Section section(setting, keys.names);
-  Spec spec;
-  OptionReader<Spec> reader{section, spec};
-  Spec::describe(reader);
-  if constexpr (requires { spec.mistake(clients); }) {
-    if (const auto mistake = spec.mistake(clients)) refuse(setting, *mistake);
-  }
-  return spec;
+std::vector<WorkloadSpec> default_workloads() {
+  std::vector<WorkloadSpec> all;
+  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) { all.emplace_back(Spec()); });
+  return all;
+}
+
+Shape workload_shape() {
+  Shape shape(Shape::Kind::any_of);
+  for (WorkloadSpec& one : default_workloads())
+    shape.parts.push_back(Keys::expand(section_shape([&](Keys& keys) { describe_options(keys, &one, 1); })));
+  return shape | section_shape([](Keys& keys) { describe_options(keys, nullptr, 1); });
 }
 
 }  // namespace
 
-bool is_any_workload(const Setting& setting) {
-  const YamlNode* name = find(setting.node, "name");
-  if (name == nullptr || name->kind != YamlNode::Kind::scalar || name->text != "any") return false;
-  [[maybe_unused]] const Section refuses_options(setting, {"name"});  // the options are drawn as well
-  return true;
-}
-
-// The workload's name determines the allowed keys, so it is read first.
-workloads::WorkloadSpec read_workload(const Setting& setting, int clients) {
+ValueType<std::string> a_workload_name() {
   std::vector<std::string_view> names;
-  Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) { names.push_back(Spec::name); });
-  std::string name(names.front());
-  if (const YamlNode* written = find(setting.node, "name")) {
-    name = one_of({*written, setting.path + ".name"}, "workload", names);
+  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) { names.push_back(Spec::name); });
+  return a_word("workload", names);
+}
+
+void describe_workload(Keys& keys, Plan& plan) {
+  static const Shape shape = workload_shape();
+  const Describe options = [&](Keys& inner) {
+    describe_options(inner, plan.any_workload ? nullptr : &plan.workload, plan.clients);
+  };
+  const Given given =
+      keys.add("workload", shape, workload_name_help, {.block = true, .by_default = "`{name: register}`"});
+  if (keys.is_printing()) keys.show(yaml_block(Keys::print(options)));
+  if (!given) return;
+  // The name determines the other keys, so it is read first.
+  if (const YamlNode* name = find(given->node, "name")) {
+    plan.any_workload = name->text == "any";
+    if (!plan.any_workload) a_workload_name().read({*name, given->path + ".name"});
+    for (const WorkloadSpec& one : default_workloads()) {
+      if (workloads::name_of(one) == name->text) plan.workload = one;
+    }
   }
-  workloads::WorkloadSpec workload;
-  Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    if (Spec::name == name) workload = read_spec<Spec>(setting, clients);
-  });
-  return workload;
-}
-
-std::string workload_yaml(const workloads::WorkloadSpec& workload) {
-  std::string text = fmt::format("workload:\n  name: {}\n", workloads::name_of(workload));
-  const auto options = std::visit([](const auto& spec) { return options_of(spec); }, workload);
-  for (const WorkloadOption& option : options) text += fmt::format("  {}: {}\n", option.name, option.usual);
-  return text;
-}
-
-std::vector<WorkloadOption> workload_options() {
-  std::vector<WorkloadOption> all;
-  Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    for (WorkloadOption& option : options_of(Spec())) all.push_back(std::move(option));
-  });
-  return all;
+  Keys::read(*given, options);
 }
 
 }  // namespace ordeal::harness

@@ -1,6 +1,6 @@
 # The script model, and scenario files. Pure.
 ordeal_library(harness_script PART_OF harness_waiting
-  SOURCES compile.cc inference.cc names.cc parse.cc parse_fault.cc parse_step.cc print.cc
+  SOURCES compile.cc inference.cc names.cc parse.cc fault_syntax.cc step_syntax.cc
   LINK harness_config checker_formats)
 ordeal_test(harness_script_test
   SOURCES compile_test.cc parse_test.cc shipped_test.cc

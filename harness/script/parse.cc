@@ -1,4 +1,4 @@
-// Parses a scenario file: its top-level keys and its lists of steps.
+// Parses and prints a scenario file: its top-level keys and its lists of steps.
 
 #include <fmt/format.h>
 
@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/config/aliases.h"
+#include "harness/config/plain_text.h"
 #include "harness/config/plan_sections.h"
 #include "harness/script/names.h"
 #include "harness/script/scenario.h"
@@ -29,6 +30,10 @@ void refuse_at_name(const Setting& setting, const NameError& error) {
   for (const Entry& entry : setting.node.entries) refuse_at_name(setting_of(setting, entry), error);
 }
 
+Shape nested_steps() {
+  return Shape(Shape::Kind::root_key, "steps");
+}
+
 // Appends steps to a script. Expands `repeat` and `only`, and checks names.
 class StepsParser {
  public:
@@ -37,30 +42,33 @@ class StepsParser {
     for (std::string line; std::getline(text, line);) lines_.push_back(line);
   }
 
-  void parse(const Section& section) {
-    const Setting list = section.require("steps", "list the steps, one per item");
-    parse_list(list, "");
+  void describe(Keys& keys, const Shape& shape, std::string_view help) {
+    const Given list = keys.add("steps", shape, help, {.hint = "list the steps, one per item", .required = true});
+    if (!list) return;
+    parse_list(*list, "");
     for (const std::string& request : scope_.defined(Name::Kind::request)) {
-      refuse(list, fmt::format("no step waits for the response to \"{0}\"; add {{receive: {{to: {0}, expect: ...}}}}",
-                               request));
+      refuse(*list, fmt::format("no step waits for the response to \"{0}\"; add {{receive: {{to: {0}, expect: ...}}}}",
+                                request));
     }
+  }
+
+  void describe_step(Keys& keys, const std::string& suffix) {
+    keys.reject_map_if(keys.is_reading() && keys.map().node.entries.size() != 1,
+                       "expected exactly one step; put each step in its own list item");
+    if (const std::optional<Action> action = describe_action(keys, script_)) {
+      const Setting& item = keys.map();
+      add({*action, item.node.place.line}, setting_of(item, item.node.entries.front()), suffix);
+    }
+    const Describe repeat = [&](Keys& inner) { describe_repeat(inner); };
+    keys.add_section("repeat", repeat, "Run steps [several times](#control-flow)");
+    const Describe only = [&](Keys& inner) { describe_only(inner, suffix); };
+    keys.add_section("only", only, "Run steps [only on some targets](#control-flow)");
   }
 
  private:
   void parse_list(const Setting& list, const std::string& suffix) {
-    for (const Setting& item : items_of(list, "[{await: {leader: L}}, {kill: L}]")) {
-      const Section section(item, step_kinds());
-      if (item.node.entries.size() != 1) refuse(item, "expected exactly one step; put each step in its own list item");
-      const std::string& kind = item.node.entries.front().key;
-      const Setting body = *section.find(kind);
-      if (kind == "repeat") {
-        parse_repeat(body);
-      } else if (kind == "only") {
-        parse_only(body, suffix);
-      } else {
-        add({parse_action(kind, body, script_), item.node.place.line}, body, suffix);
-      }
-    }
+    for (const Setting& item : items_of(list, "[{await: {leader: L}}, {kill: L}]"))
+      Keys::read(item, [&](Keys& keys) { describe_step(keys, suffix); });
   }
 
   void add(Step step, const Setting& body, const std::string& suffix) {
@@ -75,23 +83,27 @@ class StepsParser {
     if (is_selected_ != false) script_.steps.push_back(std::move(step));
   }
 
-  void parse_repeat(const Setting& setting) {
-    const Section section(setting, {"times", "steps"});
-    const std::int64_t times = whole_number_of(section.require("times", "specify the number of repetitions"), 2, 100);
-    const Setting steps = section.require("steps", "list the steps to repeat");
-    for (std::int64_t i = 1; i <= times; ++i) parse_list(steps, fmt::format(" ({} of {})", i, times));
+  void describe_repeat(Keys& keys) {
+    int times = 0;
+    keys.add("times", times, an_integer(2, 100), "Number of repetitions", {.required = true});
+    const Given steps = keys.add("steps", nested_steps(), "Steps to repeat", {.required = true});
+    for (int i = 1; i <= times; ++i) parse_list(*steps, fmt::format(" ({} of {})", i, times));
   }
 
   // Names that these steps define are visible only among them, since other targets skip them.
-  void parse_only(const Setting& setting, const std::string& suffix) {
-    const Section section(setting, {"on", "except", "steps"});
-    const auto on = section.find("on"), except = section.find("except");
+  void describe_only(Keys& keys, const std::string& suffix) {
+    const Given on = keys.add("on", a_string(), "Name of the only target that runs the steps");
+    const Given except =
+        keys.add("except", a_string(), "Name of the only target that skips the steps", {.former = "but"});
+    const Given steps = keys.add("steps", nested_steps(), "Steps for the selected targets", {.required = true});
+    if (!steps) return;
+    const Setting& setting = keys.map();
     if (on.has_value() == except.has_value())
       refuse(setting, "expected exactly one of `on` and `except`, such as on: raftd");
     if (is_selected_) refuse(setting, "`only` blocks cannot be nested; move this block out of the enclosing one");
     const Scope outside = scope_;
     is_selected_ = on ? text_of(*on) == script_.settings.target : text_of(*except) != script_.settings.target;
-    parse_list(section.require("steps", "list the steps for the selected targets"), suffix);
+    parse_list(*steps, suffix);
     const Names in_flight = scope_.defined(Name::Kind::request);
     for (const std::string& request : outside.defined(Name::Kind::request)) {
       if (!*is_selected_ || std::ranges::count(in_flight, request) > 0) continue;
@@ -116,20 +128,6 @@ class StepsParser {
   std::optional<bool> is_selected_;  // within an `only` block: whether it applies to the target
 };
 
-// Sets each knob to its first choice. Lists of choices are allowed only with `alternatives`, which receives them.
-void parse_knobs(const Section& section, Plan& settings, std::map<std::string, Names>* alternatives) {
-  settings.knobs.clear();
-  const auto knobs = section.find("knobs");
-  if (!knobs) return;
-  if (knobs->node.kind != YamlNode::Kind::map) refuse(*knobs, "expected a map, such as {elections: without-pre-vote}");
-  for (const Entry& entry : knobs->node.entries) {
-    const Setting value = setting_of(*knobs, entry);
-    const Names choices = alternatives != nullptr ? parse_names(value) : Names{text_of(value)};
-    settings.knobs[entry.key] = choices.front();
-    if (choices.size() > 1) (*alternatives)[entry.key] = choices;
-  }
-}
-
 // Returns the arguments for the scenario's target, and notes if the map does not allow that target.
 Names parse_arguments(const Setting& setting, Scenario& scenario) {
   if (setting.node.kind != YamlNode::Kind::map) {
@@ -149,44 +147,6 @@ Names parse_arguments(const Setting& setting, Scenario& scenario) {
   const std::string& target = scenario.script.settings.target;
   scenario.names_target &= by_target.empty() || by_target.contains(target) || by_target.contains(other_targets);
   return by_target[target];
-}
-
-void parse_load(const Setting& setting, Script& script) {
-  const Section section(setting, {"workload", "clients", "rate", "bursts", "value-bytes", "client-behaviors", "timeout",
-                                  "pin", "checks", "consistency", "availability", "recovery", "check"});
-  script.has_load = true;
-  script.settings.clients = Plan().clients;
-  read_load(section, script.settings);
-  if (script.settings.any_workload) refuse(*section.find("workload"), "only a plan can use any; name one workload");
-  read_checks(section, script.settings);
-}
-
-Script parse_settings(const Section& section, const std::string& target_name) {
-  Script script{.settings = scenario_settings()};
-  script.settings.target = target_name;
-  const Setting name = section.require("name", "specify the file name without .yaml");
-  const bool is_file_name = text_of(name) == std::filesystem::path(name.node.place.origin).stem();
-  script.settings.name = is_file_name ? text_of(name) : run_name_of(name);
-  script.description = text_of(section.require("description", "describe in one line what the scenario tests"));
-  read_cluster(section, script.settings);
-  if (script.settings.most_nodes) refuse(*section.find("nodes"), "only a plan can use a range; specify one number");
-  if (const auto seed = section.find("seed")) script.settings.seed = seed_of(*seed);
-  if (const auto exploratory = section.find("exploratory")) script.exploratory = truth_of(*exploratory);
-  if (const auto strict = section.find("strict")) script.strict = truth_of(*strict);
-  if (const auto load = section.find("load")) parse_load(*load, script);
-  return script;
-}
-
-// The workloads of the steps' requests, in order of preference.
-Names parse_workloads(const Section& section) {
-  const auto workload = section.find("workload");
-  if (!workload) return {"register"};
-  if (section.find("load")) refuse(*workload, "cannot be combined with load; set load.workload instead");
-  Names names;
-  for (const Setting& item : one_or_list_of(*workload, "[counter, register]")) {
-    names.push_back(one_of(item, "workload", {"register", "counter"}));
-  }
-  return names;
 }
 
 // The same script for a target without sessions: the nth increment of a key becomes a write of n. The client cannot
@@ -223,6 +183,107 @@ Script with_writes_for_increments(Script script) {
   return script;
 }
 
+// Sets each knob to its first choice. Lists of choices are allowed only with `alternatives`, which receives them.
+void describe_knobs(Keys& keys, Plan& settings, std::map<std::string, Names>* alternatives, std::string_view help) {
+  const Given knobs =
+      keys.add("knobs", alternatives != nullptr ? map_shape(a_name_list()) : map_shape(a_string()), help);
+  keys.show(fmt::format("{{{}}}", fmt::join(knob_entries(settings), ", ")));
+  if (!knobs) return;
+  if (knobs->node.kind != YamlNode::Kind::map) refuse(*knobs, "expected a map, such as {elections: without-pre-vote}");
+  for (const Entry& entry : knobs->node.entries) {
+    const Setting value = setting_of(*knobs, entry);
+    const Names choices = alternatives != nullptr ? a_name_list().read(value) : Names{text_of(value)};
+    settings.knobs[entry.key] = choices.front();
+    if (choices.size() > 1) (*alternatives)[entry.key] = choices;
+  }
+}
+
+void describe_background_load(Keys& keys, Plan& settings) {
+  if (!keys.is_printing()) settings.clients = Plan().clients;
+  describe_load(keys, settings);
+  if (settings.any_workload) keys.reject({"workload"}, "only a plan can use any; name one workload");
+  describe_checks(keys, settings);
+}
+
+std::string scenario_name_of(const Setting& name) {
+  return text_of(name) == std::filesystem::path(name.node.place.origin).stem() ? text_of(name) : run_name_of(name);
+}
+
+void describe_script_settings(Keys& keys, Scenario& scenario) {
+  Script& script = scenario.script;
+  Plan& settings = script.settings;
+  keys.add("name", settings.name, a_string(scenario_name_of),
+           "File name without `.yaml`; it names the scenario's directory in the store", {.required = true});
+  keys.add("description", script.description, a_string(), "One line that states what the scenario tests",
+           {.former = "teaches", .hint = "describe in one line what the scenario tests", .required = true});
+  keys.add("exploratory", script.exploratory, a_yes_or_no(),
+           "With `yes`, a fault without effect, or an unmet `needs` or `elected`, does not end the scenario",
+           {.former = "explores"});
+  keys.add("strict", script.strict, a_yes_or_no(),
+           "With `no`, no step can fail, and only the checks decide the verdict", {.former = "demands"});
+  describe_cluster(keys, settings);
+  if (settings.most_nodes) keys.reject({"nodes"}, "only a plan can use a range; specify one number");
+  keys.add("seed", settings.seed, a_seed(), "Seed of the background load; `--seed` overrides it",
+           {.by_default = "`0`"});
+  describe_knobs(
+      keys, settings, &scenario.knob_choices,
+      "Choices that the [target](target.md) must offer, such as `{elections: without-pre-vote}`. A list selects the "
+      "first choice that the target offers. If the list ends with `default`, the knob is optional");
+  const ValueType<Names> arguments{
+      map_shape(list_shape(a_string(), true)), [&](const Setting& map) { return parse_arguments(map, scenario); },
+      [&](const Names& list) {
+        return list.empty() ? "" : fmt::format("{{{}: {}}}", yaml_scalar(settings.target), yaml_list(list));
+      }};
+  keys.add("extra-args", script.arguments, arguments,
+           "Extra command-line arguments by target name, such as `{raftd: [--no-pre-vote]}`. Unlisted targets are "
+           "unsupported, unless the map contains `others: []`",
+           {.former = "arguments"});
+  keys.add("join-args", script.join_arguments, arguments,
+           "Like `extra-args`, but only for added nodes; requires `spares`",
+           {.former = "joining", .hidden = settings.spares == 0});
+  keys.reject_key_if(settings.spares == 0,
+                     "applies only to nodes that are added, but the scenario has no spares; set spares: 1");
+  if (keys.add_section("load", bound_to(describe_background_load, settings),
+                       "[Background load](#background-load); replaces `workload`",
+                       {.block = true, .hidden = !script.has_load}))
+    script.has_load = true;
+}
+
+// `yaml` is the file's text, from which the steps are quoted.
+void describe_scenario(Keys& keys, Scenario& scenario, std::string_view yaml) {
+  Script& script = scenario.script;
+  describe_script_settings(keys, scenario);
+  Script fallback{.settings = script.settings,
+                  .description = script.description,
+                  .has_load = script.has_load,
+                  .exploratory = script.exploratory,
+                  .strict = script.strict};
+  fallback.settings.knobs.clear();
+  Names workloads{std::holds_alternative<workloads::CounterSpec>(script.settings.workload) ? "counter" : "register"};
+  keys.add("workload", workloads,
+           a_list(a_word("workload", {"register", "counter"}), "[counter, register]", Items::one_or_list),
+           "`register` (`read`, `write`, `cas`), `counter` (`read`, `increment`), or [both](#targets-without-sessions)",
+           {.applies = !script.has_load});
+  keys.reject_key_if(script.has_load, "cannot be combined with load; set load.workload instead");
+  if (!script.has_load && workloads.front() == "counter") script.settings.workload = workloads::CounterSpec();
+  keys.add("mutants", scenario.mutants, a_name_list(),
+           "The raftd [mutants](../internals/mutants.md) that the scenario should detect with `--matrix`");
+  StepsParser parser(yaml, script);
+  const Shape step = with_one_entry(section_shape([&](Keys& inner) { parser.describe_step(inner, ""); }));
+  parser.describe(keys, list_shape(step), "The [steps](#steps), one per list item; at most 50,000 with repetitions");
+  const auto describe_fallback = [&](Keys& inner) {
+    describe_knobs(inner, fallback.settings, nullptr, "Knobs for the fallback, with one choice each");
+    StepsParser(yaml, fallback)
+        .describe(inner, nested_steps(), "Steps that use the `register` workload and no extra arguments");
+  };
+  if (keys.add_section("fallback", describe_fallback, "Alternative for targets that do not support the main steps",
+                       {.former = "otherwise", .hidden = true})) {
+    scenario.fallback = fallback;
+  } else if (workloads == Names{"counter", "register"} && scenario.names_target) {
+    scenario.fallback = with_writes_for_increments(script);
+  }
+}
+
 }  // namespace
 
 Plan scenario_settings() {
@@ -234,36 +295,31 @@ Plan scenario_settings() {
 }
 
 Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name) {
-  const YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::scenario);
+  const YamlNode root = with_current_names(parse_document(yaml, file), scenario_shape());
   if (root.kind != YamlNode::Kind::map) {
     refuse({root, ""}, "expected a scenario: a map with name, description and steps; see docs/reference/scenario.md");
   }
-  const Section section({root, ""},
-                        {"name", "description", "exploratory", "strict", "hosts", "nodes", "spares", "seed", "workload",
-                         "load", "extra-args", "knobs", "join-args", "mutants", "fallback", "steps"});
-  const Script base = parse_settings(section, target_name);
-  Scenario scenario{.script = base};
-  Script& script = scenario.script;
-  const Names workloads = parse_workloads(section);
-  if (workloads.front() == "counter") script.settings.workload = workloads::CounterSpec();
-  parse_knobs(section, script.settings, &scenario.knob_choices);
-  if (const auto arguments = section.find("extra-args")) script.arguments = parse_arguments(*arguments, scenario);
-  if (const auto arguments = section.find("join-args")) {
-    script.join_arguments = parse_arguments(*arguments, scenario);
-    if (script.settings.spares == 0) {
-      refuse(*arguments, "applies only to nodes that are added, but the scenario has no spares; set spares: 1");
-    }
-  }
-  if (const auto mutants = section.find("mutants")) scenario.mutants = parse_names(*mutants);
-  StepsParser(yaml, script).parse(section);
-  if (const auto fallback = section.find("fallback")) {
-    const Section other(*fallback, {"knobs", "steps"});
-    parse_knobs(other, scenario.fallback.emplace(base).settings, nullptr);
-    StepsParser(yaml, *scenario.fallback).parse(other);
-  } else if (workloads == Names{"counter", "register"} && scenario.names_target) {
-    scenario.fallback = with_writes_for_increments(script);
-  }
+  Scenario scenario{.script = {.settings = scenario_settings()}};
+  scenario.script.settings.target = target_name;
+  Keys::read({root, ""}, [&](Keys& keys) { describe_scenario(keys, scenario, yaml); });
   return scenario;
+}
+
+std::string to_yaml(const Script& script) {
+  Scenario scenario{.script = script};
+  if (script.description.empty()) scenario.script.description = script.settings.name;
+  YamlEntries lines = Keys::print([&](Keys& keys) { describe_scenario(keys, scenario, ""); }, &scenario_shape());
+  lines.emplace_back("steps:");
+  for (const Step& step : script.steps) lines.push_back("  - " + to_yaml(step));
+  return fmt::format("{}\n", fmt::join(lines, "\n"));
+}
+
+const Shape& scenario_shape() {
+  static const Shape shape = Keys::expand(section_shape([](Keys& keys) {
+    Scenario scenario{.script = {.settings = scenario_settings()}};
+    describe_scenario(keys, scenario, "");
+  }));
+  return shape;
 }
 
 }  // namespace ordeal::harness::script

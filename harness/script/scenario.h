@@ -35,6 +35,8 @@ Scenario parse_scenario(std::string_view yaml, const std::string& file, const st
 std::string to_yaml(const Script& script);
 std::string to_yaml(const Step& step);  // "kill: L"
 
+const Shape& scenario_shape();  // the keys of a scenario file (config/shape.h)
+
 struct Compiled {
   Script script;
   std::vector<std::string> unsupported{};  // why the target cannot run it; empty: it can

@@ -1,38 +1,26 @@
-// The syntax of single steps, shared by the parser's files and the printer. The parsers throw ConfigError, and leave
-// names to names.h. Pure; any thread.
+// The syntax of single steps (see config/keys.h). The readers throw ConfigError, and leave names to names.h. Pure; any
+// thread.
 
 #pragma once
 
-#include <array>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "harness/config/reader.h"
+#include "harness/config/keys.h"
 #include "harness/script/script.h"
 
 namespace ordeal::harness::script {
 
-// The values of Resources::Kind.
-inline constexpr std::array<std::string_view, 3> resource_actions{"sample", "end-if-stable", "check"};
+// One key for each kind of action. Returns the action that was read. `script` has the file's top-level settings.
+std::optional<Action> describe_action(Keys& keys, const Script& script);
 
-// The keys for the values of Heal::Kind, Progress::Kind, Expectation::Kind, ChangeMember::Kind and Bulk::Kind.
-inline constexpr std::array<std::string_view, 3> heal_keys{"heal", "start", "resume"};
-inline constexpr std::array<std::string_view, 4> progress_keys{"logged", "committed", "applied", "caught-up"};
-inline constexpr std::array<std::string_view, 3> expectation_keys{"expect", "needs", "assert"};
-inline constexpr std::array<std::string_view, 3> change_keys{"add", "promote", "remove"};
-inline constexpr std::array<std::string_view, 3> bulk_keys{"writes", "deletes", "reads"};
+// `kind` is the step's key, which fault_step_kind() chooses for printing.
+void describe_fault(Keys& keys, Inject& inject, std::string_view kind, const Plan& plan);
+std::string fault_step_kind(const Inject& inject);
 
-const std::vector<std::string_view>& step_kinds();  // includes `repeat` and `only`, which are not actions
-
-// `script` has the file's top-level settings.
-Action parse_action(const std::string& kind, const Setting& body, const Script& script);
-Inject parse_fault(const std::string& kind, const Setting& body, const Script& script);
-
-Names parse_names(const Setting& setting);  // a name, or a list of names
-
-// Whether `start` or `resume` heals this kind of fault, so that it needs no name: `kill: L`.
-bool has_short_form(const nemesis::Fault& fault);
+const ValueType<Names>& a_name_list();  // or a single name
+ValueType<bool> a_yes_or_no();
 
 // The fault of a `delay` step.
 nemesis::Packets constant_delay(Duration by, bool reorder);

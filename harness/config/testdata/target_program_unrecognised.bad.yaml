@@ -1,4 +1,4 @@
-# error: target_program_unrecognised.bad.yaml:5:20: programs.server.matches: missing required key; specify a regular expression that matches the program's command line, such as ^redis-sentinel
+# error: target_program_unrecognised.bad.yaml:5:20: programs.server.matches: missing required key; specify the regular expression that matches the program's command line, such as ^redis-sentinel
 name: x
 binary: x
 command: [x]

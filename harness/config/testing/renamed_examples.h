@@ -17,6 +17,7 @@ nemesis:
   faults:
     - membership: {kinds: [replace], <least-voters|min-voters>: 4, <lasting|duration>: 2s}
     - power-failure: {torn: <draw|random>}
+    - io-error: {errors: [<eio|EIO>, <enospc|ENOSPC>]}
 )";
 
 // The keys that cannot be combined with those of renamed_plan.
@@ -76,6 +77,17 @@ steps:
 <otherwise|fallback>:
   steps:
     - <disk_full|disk-full>: {as: a, nodes: n1}
+)";
+
+// The keys that scenarios share with plans.
+inline constexpr std::string_view renamed_load_scenario = R"(
+name: x
+description: an example
+load:
+  <promises|consistency>: []
+  bursts: {<lasting|duration>: 7s, <apart|gap>: 9s}
+  workload: {name: counter, <again-percent|resend-percent>: 33}
+steps: [power-failure: {as: a, nodes: n1, torn: <draw|random>}]
 )";
 
 inline constexpr std::string_view renamed_campaign = R"(

@@ -52,7 +52,8 @@ struct MembershipSpec {
     settings.same({.name = "min-voters",
                    .in_schedule = "least-voters",
                    .help = "Minimum number of voters that a change must leave",
-                   .most = 250},
+                   .most = 250,
+                   .former = "least-voters"},
                   &MembershipSpec::least_voters, &Membership::least_voters);
   }
   std::optional<Mistake> mistake(const RunSize& size) const;

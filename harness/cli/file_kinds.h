@@ -1,0 +1,18 @@
+// The kinds of YAML files that users write. Any thread.
+
+#pragma once
+
+#include "harness/campaign/campaign.h"
+#include "harness/campaign/known_failures.h"
+#include "harness/config/aliases.h"
+#include "harness/script/scenario.h"
+
+namespace ordeal::harness {
+
+inline constexpr FileKind file_kinds[] = {{"plan", plan_shape},
+                                          {"target", target_shape},
+                                          {"scenario", script::scenario_shape},
+                                          {"campaign", campaign_shape},
+                                          {"known-failures", known_failures_shape}};
+
+}  // namespace ordeal::harness
