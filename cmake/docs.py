@@ -2,21 +2,26 @@
 """Keeps the manual consistent with itself and with the program.
 
 docs.py links            checks the file and heading of every link, and that mkdocs.yml lists every page
-docs.py tables ORDEAL    checks that the generated blocks match what the program prints
+docs.py tables ORDEAL    checks that the generated blocks match what the program prints, and describe every key
 docs.py write ORDEAL     regenerates these blocks
 
 A generated block is enclosed in <!-- begin: ordeal list faults --markdown --> and <!-- end -->.
 The block <!-- begin: ordeal help --> holds the help of every command.
+The block <!-- begin: ordeal schema target tls --> holds a table of keys; key_tables.py explains its paths.
 """
 
+import json
 import re
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
+
+import key_tables
 
 ROOT = Path(__file__).resolve().parent.parent
 MANUAL = ROOT / "docs"
-BLOCK = re.compile(r"^(<!-- begin: ordeal (help|list [a-z0-9 -]+) -->\n).*?(<!-- end -->)", re.DOTALL | re.MULTILINE)
+BLOCK = re.compile(r"^(<!-- begin: ordeal (help|(?:list|schema) [a-z0-9 ./-]+) -->\n).*?(<!-- end -->)", re.S | re.M)
 FENCE = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 
@@ -49,6 +54,7 @@ def broken_links(file: Path) -> list[str]:
     return [f"{file.relative_to(ROOT)}: {finding}" for finding in findings]
 
 
+@cache
 def output_of(ordeal: str, *arguments: str) -> str:
     return subprocess.run(["ordeal", *arguments], executable=ordeal, check=True, capture_output=True, text=True).stdout
 
@@ -64,7 +70,11 @@ def help_sections(ordeal: str, *command: str) -> str:
 
 def regenerated(text: str, ordeal: str) -> str:
     def fill(block: re.Match[str]) -> str:
-        content = help_sections(ordeal) if block[2] == "help" else output_of(ordeal, *block[2].split())
+        command, *arguments = block[2].split()
+        if command == "schema":
+            content = key_tables.table(json.loads(output_of(ordeal, command, arguments[0])), arguments[1:])
+        else:
+            content = help_sections(ordeal) if command == "help" else output_of(ordeal, command, *arguments)
         return f"{block[1]}\n{content.strip()}\n\n{block[3]}"  # mkdocs needs blank lines around a table
 
     return BLOCK.sub(fill, text)
@@ -81,6 +91,13 @@ def stale_blocks(file: Path, ordeal: str, write: bool) -> list[str]:
     return [f"{file.relative_to(ROOT)}: a generated block is stale; run: cmake/docs.py write {ordeal}"]
 
 
+def undocumented_keys(ordeal: str) -> list[str]:
+    manual = "".join(file.read_text() for file in MANUAL.glob("reference/*.md"))
+    return [f"docs/reference: no table has the {kind} key {key}; add a block for its section"
+            for kind in sorted(set(re.findall(r"begin: ordeal schema (\S+)", manual)))
+            for key in sorted(key_tables.undocumented(json.loads(output_of(ordeal, "schema", kind)), manual))]
+
+
 def main(arguments: list[str]) -> int:
     findings: list[str] = []
     for file in documents():
@@ -91,6 +108,8 @@ def main(arguments: list[str]) -> int:
         else:
             print(__doc__, file=sys.stderr)
             return 2
+    if arguments[0] != "links":
+        findings += undocumented_keys(arguments[1])
     print("\n".join(findings), file=sys.stderr, end="\n" if findings else "")
     return 1 if findings else 0
 
