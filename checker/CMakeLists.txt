@@ -17,7 +17,6 @@ ordeal_library(checker
     models/reported_initial.cc
     models/register.cc
     models/mutex.cc
-    lock/reentrant_lock.cc
     models/kv.cc
     models/kv_append.cc
     models/kv_revisions.cc
@@ -25,8 +24,6 @@ ordeal_library(checker
     models/prefix_machine.cc
     models/multi_register.cc
     models/multi_register_machine.cc
-    linearizability/problem/problem.cc
-    linearizability/problem/compact_problem.cc
     linearizability/response_order.cc
     linearizability/revisions/revision_facts.cc
     linearizability/revisions/gap_fillers.cc
@@ -35,123 +32,135 @@ ordeal_library(checker
     linearizability/revisions/revision_play.cc
     linearizability/revisions/revision_order.cc
     linearizability/revisions/partial_store.cc
-    linearizability/problem/useless_optional.cc
-    linearizability/search/timeline.cc
-    linearizability/search/prospects.cc
-    linearizability/search/memo.cc
-    linearizability/frontier/open_operations.cc
-    linearizability/frontier/frontier_shelf.cc
-    linearizability/frontier/frontier_narrowing.cc
-    linearizability/frontier/frontier_way_back.cc
-    linearizability/search/quick_open.cc
-    linearizability/search/depth_first.cc
-    linearizability/search/search.cc
-    linearizability/search/failing_prefix.cc
-    linearizability/witness/brute_force.cc
-    linearizability/witness/linearization.cc
-    linearizability/witness/order_by_blocks.cc
-    linearizability/orders.cc
-    linearizability/witness/replay.cc
-    linearizability/witness/second_opinion.cc
-    linearizability/witness/blocks.cc
-    linearizability/witness/crop.cc
-    linearizability/witness/unseen_appends.cc
-    linearizability/witness/few_states.cc
-    linearizability/witness/shrink.cc
-    linearizability/witness/some_ends.cc
-    linearizability/witness/last_states.cc
-    linearizability/witness/explain.cc
-    linearizability/witness/witness.cc
-    linearizability/problem/budget.cc
-    linearizability/collection.cc
-    linearizability/early_collection.cc
-    linearizability/rounds.cc
-    linearizability/stream_rounds.cc
-    linearizability/witness/violation_events.cc
-    linearizability/witness/violation_finding.cc
-    linearizability/judge_object.cc
-    linearizability/linearizable.cc
-    linearizability/zones/zones.cc
-    linearizability/zones/failed_cas.cc
     streaming/open_calls.cc
     streaming/register_stream.cc
     streaming/register_keys_checks.cc
     streaming/retired_processes.cc
     streaming/stage_table.cc
     streaming/written_values.cc
-    evidence.cc
-    set/set_check.cc
-    set/set_evidence.cc
-    counter/counter_check.cc
-    counter/adds_and_reads.cc
-    counter/counter_judge.cc
-    bank/bank_check.cc
-    causal_reverse/causal_reverse_check.cc
-    monotonic/monotonic_check.cc
-    unique/unique_check.cc
-    queue/queue_order.cc
-    queue/queue_evidence.cc
-    queue/queue_check.cc
-    lock/lock_check.cc
-    watch/reported_changes.cc
-    watch/change_order.cc
-    watch/watch_check.cc
-    transactions/consistency.cc
-    transactions/transaction_events.cc
-    transactions/register_order.cc
-    transactions/oddities.cc
-    transactions/serial_walk.cc
-    transactions/weaker_walk.cc
-    transactions/visibility.cc
-    transactions/cycles.cc
-    transactions/possible_orders.cc
-    transactions/judge_transactions.cc
-    transactions/reasons.cc
-    transactions/story.cc
-    transactions/cycle_proof.cc
-    transactions/transaction_check.cc
-    sessions/promises.cc
-    sessions/register_log.cc
-    sessions/value_graph.cc
-    sessions/value_order.cc
-    sessions/repeated_values.cc
-    sessions/fault_words.cc
-    sessions/session_check.cc
     pipeline/catalogue.cc
-    status/leader_claim.cc
-    status/optional_invariants.cc
-    status/status_check.cc
-    status/affected.cc
-    availability/availability_check.cc
-    availability/cluster_health.cc
-    availability/key_outages.cc
-    availability/lasting_majority.cc
-    availability/steady_leader_check.cc
     statistics/history_statistics.cc
     statistics/quantiles.cc
-    coverage/coverage.cc
-    coverage/occurrences.cc
-    coverage/situations.cc
     etcd/report.cc
     etcd/key_space.cc
     etcd/real_time.cc
     etcd/watch_stream.cc
     etcd/check_report.cc)
 
-# What is called a hundred million times. It and the rest of the checker call each other.
-add_library(checker_inner_loops OBJECT
+# Adds sources to the library, in unity groups of their own. The parts have about the same size.
+function(checker_part name)
+  add_library(${name} OBJECT ${ARGN})
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(${name} PRIVATE fmt::fmt Boost::headers)
+  group_sources(${name})
+  precompile_headers(${name} standard_headers)
+  target_link_libraries(checker PRIVATE ${name})
+endfunction()
+
+checker_part(checker_linearizability
+  linearizability/problem/problem.cc
+  linearizability/problem/compact_problem.cc
+  linearizability/problem/useless_optional.cc
+  linearizability/search/timeline.cc
+  linearizability/search/prospects.cc
+  linearizability/search/memo.cc
+  linearizability/search/quick_open.cc
+  linearizability/frontier/open_operations.cc
+  linearizability/frontier/frontier_shelf.cc
+  linearizability/frontier/frontier_narrowing.cc
+  linearizability/frontier/frontier_way_back.cc
+  linearizability/search/depth_first.cc
+  linearizability/search/search.cc
+  linearizability/search/failing_prefix.cc
+  linearizability/witness/brute_force.cc
+  linearizability/witness/linearization.cc
+  linearizability/witness/order_by_blocks.cc
+  linearizability/orders.cc
+  linearizability/witness/replay.cc
+  linearizability/witness/second_opinion.cc
+  linearizability/witness/blocks.cc
+  linearizability/witness/crop.cc
+  linearizability/witness/unseen_appends.cc
+  linearizability/witness/few_states.cc
+  linearizability/witness/shrink.cc
+  linearizability/witness/some_ends.cc
+  linearizability/witness/last_states.cc
+  linearizability/witness/explain.cc
+  linearizability/witness/witness.cc
+  linearizability/problem/budget.cc
+  linearizability/collection.cc
+  linearizability/early_collection.cc
+  linearizability/witness/violation_events.cc
+  linearizability/witness/violation_finding.cc
+  linearizability/judge_object.cc
+  linearizability/linearizable.cc
+  linearizability/zones/zones.cc
+  linearizability/zones/failed_cas.cc)
+
+checker_part(checker_transactions
+  transactions/consistency.cc
+  transactions/transaction_events.cc
+  transactions/register_order.cc
+  transactions/oddities.cc
+  transactions/serial_walk.cc
+  transactions/weaker_walk.cc
+  transactions/visibility.cc
+  transactions/cycles.cc
+  transactions/possible_orders.cc
+  transactions/judge_transactions.cc
+  transactions/reasons.cc
+  transactions/story.cc
+  transactions/cycle_proof.cc
+  transactions/transaction_check.cc
+  sessions/promises.cc
+  sessions/register_log.cc
+  sessions/value_graph.cc
+  sessions/value_order.cc
+  sessions/repeated_values.cc
+  sessions/fault_words.cc
+  sessions/session_check.cc)
+
+checker_part(checker_properties
+  lock/reentrant_lock.cc
+  evidence.cc
+  set/set_check.cc
+  set/set_evidence.cc
+  counter/counter_check.cc
+  counter/adds_and_reads.cc
+  counter/counter_judge.cc
+  bank/bank_check.cc
+  causal_reverse/causal_reverse_check.cc
+  monotonic/monotonic_check.cc
+  unique/unique_check.cc
+  queue/queue_order.cc
+  queue/queue_evidence.cc
+  queue/queue_check.cc
+  lock/lock_check.cc
+  watch/reported_changes.cc
+  watch/change_order.cc
+  watch/watch_check.cc
+  status/leader_claim.cc
+  status/optional_invariants.cc
+  status/status_check.cc
+  status/affected.cc
+  availability/availability_check.cc
+  availability/cluster_health.cc
+  availability/key_outages.cc
+  availability/lasting_majority.cc
+  availability/steady_leader_check.cc
+  coverage/coverage.cc
+  coverage/occurrences.cc
+  coverage/situations.cc)
+
+# What is called a hundred million times.
+checker_part(checker_inner_loops
   linearizability/frontier/outline.cc linearizability/frontier/frontier.cc linearizability/search/quick_walk.cc
   linearizability/appends/append_first_look.cc linearizability/appends/append_order.cc linearizability/appends/append_eras.cc
   linearizability/appends/append_values.cc models/machine.cc
-  streaming/pairing.cc streaming/register_keys.cc streaming/register_keys_fast_path.cc
+  streaming/register_keys.cc
   transactions/transaction_log.cc transactions/versions.cc transactions/value_numbers.cc
   transactions/dependencies.cc transactions/serial_order.cc)
-target_include_directories(checker_inner_loops PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(checker_inner_loops PRIVATE fmt::fmt Boost::headers)
 target_compile_options(checker_inner_loops PRIVATE ${quick_to_run})
-group_sources(checker_inner_loops)
-precompile_headers(checker_inner_loops standard_headers)
-target_link_libraries(checker PRIVATE checker_inner_loops)
 
 ordeal_library(checker_formats
   SOURCES
@@ -167,8 +176,6 @@ ordeal_library(checker_formats
     formats/piece_reader.cc
     formats/json/json_scanner.cc
     formats/json/json_transactions.cc
-    formats/json/json_fast_path.cc
-    formats/json/json_fast_path_parts.cc
     formats/json/json_lines_stream.cc
     formats/history_stream.cc
     formats/derived/order_of_times.cc
@@ -178,7 +185,6 @@ ordeal_library(checker_formats
     formats/binary/binary_writer.cc
     formats/binary/binary_stream.cc
     formats/binary/binary_definitions.cc
-    formats/binary/binary_fast_path.cc
     formats/jepsen/edn_number.cc
     formats/jepsen/edn_forms.cc
     formats/jepsen/edn.cc
@@ -221,12 +227,12 @@ ordeal_test(checker_test
   SOURCES
     history_test.cc
     linearizability/collection_test.cc
+    linearizability/search/quick_walk_test.cc
     linearizability/search/search_test.cc
     linearizability/frontier/frontier_test.cc
-    linearizability/search/quick_walk_test.cc
     linearizability/middling_histories_test.cc
     linearizability/linearizable_test.cc
-    linearizability/rounds_test.cc
+    linearizability/early_collection_test.cc
   LINK checker_testing checker_generator
   TIMEOUT 1800)  # a million histories; under sanitizers on a busy machine that takes its time
 
@@ -287,7 +293,6 @@ ordeal_test(checker_formats_test
     formats/input_limits_test.cc
     formats/foreign/etcd_report_test.cc
     formats/json/json_lines_stream_test.cc
-    formats/json/json_fast_path_test.cc
     formats/binary/binary_test.cc
     formats/recorded_histories_test.cc
   LINK checker_testing

@@ -5,9 +5,7 @@
 
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <cstring>
 
 #include "checker/atom.h"
 #include "checker/event.h"
@@ -29,36 +27,6 @@ struct CompactEvent {
   bool unused = false;
 };
 static_assert(sizeof(CompactEvent) == 40);
-
-// The last eight bytes of the struct as one word: key, function, type and mismatch. Other structs that end in the same
-// fields may use it, too. Storing the fields one by one and then loading the word would stall the processor (a failed
-// store-to-load forwarding), so they are stored together.
-// The key takes the lowest 32 bits; the others begin at these:
-struct LastWord {
-  static constexpr unsigned verb_at = 32, type_at = 40, mismatch_at = 48;
-};
-static_assert(offsetof(CompactEvent, f) == offsetof(CompactEvent, key) + LastWord::verb_at / 8 &&
-              offsetof(CompactEvent, type) == offsetof(CompactEvent, key) + LastWord::type_at / 8 &&
-              offsetof(CompactEvent, mismatch) == offsetof(CompactEvent, key) + LastWord::mismatch_at / 8);
-template <typename Ending = CompactEvent>
-std::uint64_t last_word(const Ending& of) {
-  static_assert(
-      sizeof(Ending) == offsetof(Ending, key) + sizeof(std::uint64_t) &&
-      offsetof(Ending, f) - offsetof(Ending, key) == offsetof(CompactEvent, f) - offsetof(CompactEvent, key) &&
-      offsetof(Ending, type) == offsetof(Ending, f) + 1 && offsetof(Ending, mismatch) == offsetof(Ending, f) + 2);
-  std::uint64_t word = 0;
-  std::memcpy(&word, reinterpret_cast<const char*>(&of) + offsetof(Ending, key), sizeof word);
-  return word;
-}
-template <typename Ending = CompactEvent>
-void set_last_word(Ending& of, std::uint64_t word) {
-  std::memcpy(reinterpret_cast<char*>(&of) + offsetof(Ending, key), &word, sizeof word);
-}
-
-// Both in one number, for a switch over the combinations.
-constexpr unsigned kind_of(EventType type, Verb f) {
-  return static_cast<unsigned>(type) | unsigned{f} << 2;
-}
 
 // Adds new words to the vocabulary. The event must not be the nemesis' own.
 CompactEvent compact(const Event& event, Vocabulary& vocabulary);

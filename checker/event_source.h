@@ -2,10 +2,6 @@
 //
 // A check reads its source once, and again only if it must: to search keys that the streaming check could not decide,
 // and to fetch the few events of a witness. So a check's memory does not grow with the file.
-//
-// A check that uses several threads calls next() from whichever of them is free (linearizability/rounds.h): from
-// different threads, but never from two at once, and each call sees the effects of the ones before it. So
-// implementations must not depend on which thread calls.
 
 #pragma once
 
@@ -32,15 +28,6 @@ class EventSource {
   // (checker/formats/history_reader.h) for broken input.
   static constexpr std::size_t most_at_once = 4096;
   virtual std::span<const CompactEvent> next() = 0;
-
-  // The same for callers that keep the events: writes the next ones to `into`, which has room for at least
-  // `most_at_once`. Returns their number; 0: the end.
-  virtual std::size_t next_into(std::span<CompactEvent> into) {
-    const std::span<const CompactEvent> events = next();
-    assert(events.size() <= into.size());
-    std::copy(events.begin(), events.end(), into.begin());
-    return events.size();
-  }
 
   // Back to the start. A rewound source gives the same events again, with the same atoms, keys and verbs.
   virtual void rewind() = 0;

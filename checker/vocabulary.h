@@ -1,8 +1,6 @@
 // Maps the values, keys and functions of one history to small numbers.
 //
-// While one thread adds words, others may only call value(), named(), is_text(), key_name() and verb_name(), and only
-// for numbers that were passed to them (through a mutex or the end of a thread) after these words were added. Once
-// reading the history has ended, any number of threads may read everything.
+// Any number of threads may read it while no thread adds words.
 //
 // Its size depends on the number of *different* keys, and of different values other than small integers, but not on the
 // number of events.
@@ -17,7 +15,6 @@
 #include <vector>
 
 #include "checker/atom.h"
-#include "checker/stable_list.h"
 #include "checker/value.h"
 
 namespace ordeal::checker {
@@ -71,10 +68,10 @@ class Vocabulary {
   using Numbers = std::unordered_map<std::string, Number, TextHash, std::equal_to<>>;
 
   std::unordered_map<Value, std::uint32_t, ValueHash> value_numbers_;
-  StableList<const Value*> values_;  // pointers into value_numbers_, whose nodes never move
+  std::vector<const Value*> values_;  // pointers into value_numbers_, whose nodes never move
   Numbers<KeyId> key_numbers_;
-  StableList<bool> are_texts_;  // for each element of values_
-  StableList<const std::string*> key_names_;
+  std::vector<bool> are_texts_;  // for each element of values_
+  std::vector<const std::string*> key_names_;
   Numbers<Verb> verb_numbers_;
   std::vector<std::string> verb_names_;  // reserved in full from the start, so that none ever moves
   std::size_t bytes_ = 0;

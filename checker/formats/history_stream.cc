@@ -71,7 +71,7 @@ class FormatTrials {
   std::unique_ptr<HistoryStream> open(const std::vector<FieldMapping>& fields) {
     constexpr std::string_view family = binary::magic.substr(0, binary::magic.size() - 1);
     if (!fields.empty()) return held(read_mapped_history({{file_name_, text()}}, file_name_, fields, memory_));
-    if (head_.starts_with(family)) return std::make_unique<BinaryStream>(bytes_, file_name_, true, memory_);
+    if (head_.starts_with(family)) return std::make_unique<BinaryStream>(bytes_, file_name_, memory_);
     std::unique_ptr<HistoryStream> history;
     try {
       history = text_format(head_, file_name_) == TextFormat::json_lines ? open_lines() : open_whole();

@@ -233,10 +233,10 @@ FuzzedAnswer by_stream_online(FuzzedHistory& history) {
   return answer;
 }
 
-// Simulates several threads: the events are given in shares, and in batches of one, two, ... events.
-FuzzedAnswer by_stream_in_shares(FuzzedHistory& history) {
+// The events are given in batches of one, two, ... events, and the horizon lags.
+FuzzedAnswer by_stream_in_batches(FuzzedHistory& history) {
   if (!is_register(history.model())) return {};
-  RegisterStream stream(history.words(), history.options(), {.forget_after = 1, .events_between_horizons = 5}, 4);
+  RegisterStream stream(history.words(), history.options(), {.forget_after = 1, .events_between_horizons = 5});
   std::span<const CompactEvent> left = history.events();
   for (std::size_t batch = 1; !left.empty(); ++batch) {
     const std::size_t count = std::min(batch, left.size());
@@ -310,7 +310,7 @@ std::span<const FuzzedEngine> fuzzed_engines() {
       FuzzedEngine{.name = "appends in full", .may_be_silent = true, .judge = by_appends_in_full},
       FuzzedEngine{.name = "register stream", .may_be_silent = true, .judge = by_stream},
       FuzzedEngine{.name = "register stream, online", .may_be_silent = true, .judge = by_stream_online},
-      FuzzedEngine{.name = "register stream, in shares", .may_be_silent = true, .judge = by_stream_in_shares},
+      FuzzedEngine{.name = "register stream, in batches", .may_be_silent = true, .judge = by_stream_in_batches},
       FuzzedEngine{.name = "store known in part", .may_be_silent = true, .one_in = 16, .judge = by_partial_store},
       FuzzedEngine{.name = "appends that are seen", .may_be_silent = true, .one_in = 16, .judge = by_seen_appends},
       FuzzedEngine{.name = "whole check", .one_in = 64, .judge = by_whole_check},

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "checker/linearizability/problem/budget.h"
-#include "checker/linearizability/rounds.h"
 
 namespace ordeal::checker {
 
@@ -178,14 +177,13 @@ void OngoingCollection::note_end_by_slow_path(const OpenCalls::Call& call, const
 
 Collection collect(EventSource& source, const LinearizableOptions& options, const CollectionOptions& which) {
   OngoingCollection collecting(std::as_const(source).vocabulary(), options, which);
-  Rounds rounds(source, options);
   bool cut_short = false, more = true;
   std::uint64_t last_event = 0;
-  const auto add = [&](const Rounds::Round& round) { more = collecting.add(round.events); };
   while (more && !cut_short) {
-    const Rounds::Round round = rounds.next({add});
-    if (round.count == 0) break;
-    last_event = round.last;
+    const std::span<const CompactEvent> events = source.next();
+    if (events.empty()) break;
+    more = collecting.add(events);
+    last_event = events.back().index;
     const std::size_t bytes = collecting.bytes() + std::as_const(source).vocabulary().bytes();
     cut_short = over_a_limit(options, bytes) != Budget::Exceeded::nothing;
   }

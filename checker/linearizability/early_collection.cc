@@ -6,9 +6,7 @@
 namespace ordeal::checker {
 namespace {
 
-// How many events are held back before deciding: this many if no key has been given up by then, otherwise up to
-// `most_held`. (The first stays below the size for which an allocator asks the system for memory.)
-constexpr std::size_t events_to_first = 3072;
+// How many events are held back before deciding.
 constexpr std::size_t most_held = 16384;
 // All keys are collected if at least one in so many was given up.
 constexpr std::size_t many = 16;
@@ -35,9 +33,9 @@ void EarlyCollection::add(std::span<const CompactEvent> events) {
 void EarlyCollection::decide(const RegisterStream& stream) {
   if (stage_ == Stage::over) return;
   if (stream.violation_count() > 0 || bytes() > options_.memory_limit / 4) return give_up();
-  if (stage_ == Stage::collecting || held_.size() < events_to_first) return;
+  if (stage_ == Stage::collecting || held_.size() < most_held) return;
   if (stream.undecided_count() == 0) return give_up();
-  if (held_.size() >= most_held) begin(stream, stream.undecided_count() * many >= stream.keys());
+  begin(stream, stream.undecided_count() * many >= stream.keys());
 }
 
 void EarlyCollection::begin(const RegisterStream& stream, bool all) {

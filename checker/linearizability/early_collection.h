@@ -2,7 +2,7 @@
 // reading of the file.  One thread at a time.
 //
 //   EarlyCollection early(vocabulary, options);
-//   while (...) { early.add(events); stream.add(events); early.decide(stream); }    // in this order, or both at once
+//   while (...) { early.add(events); stream.add(events); early.decide(stream); }
 //   early.finish(stream)  ->  the keys that were given up and that it has whole
 //
 // The streaming check gives up a key somewhere in the middle, but the key's earlier events are needed as well. So the
@@ -28,8 +28,6 @@ class EarlyCollection {
  public:
   // Both arguments must outlive it.
   EarlyCollection(const Vocabulary& vocabulary, const LinearizableOptions& options);
-
-  bool is_over() const { return stage_ == Stage::over; }  // it collects nothing any more
 
   // Takes the next events. Never throws MalformedHistory; the streaming check does that.
   void add(std::span<const CompactEvent> events);

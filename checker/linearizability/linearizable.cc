@@ -11,9 +11,9 @@
 #include "checker/linearizability/collection.h"
 #include "checker/linearizability/early_collection.h"
 #include "checker/linearizability/judge_object.h"
-#include "checker/linearizability/stream_rounds.h"
 #include "checker/linearizability/witness/violation_finding.h"
 #include "checker/phrases.h"
+#include "checker/streaming/register_stream.h"
 
 namespace ordeal::checker {
 namespace {
@@ -56,21 +56,19 @@ class LinearizabilityCheck {
 
   // The first pass: judges every register that can be judged event by event.
   void stream() {
-    StreamRounds rounds(source_, options_);
-    RegisterStream& stream = rounds.stream();
+    RegisterStream stream(source_.vocabulary(), options_);
     EarlyCollection early(source_.vocabulary(), options_);
-    const StreamRounds::Collect collect = [&](std::span<const CompactEvent> events) { early.add(events); };
     std::size_t unlooked = events_between_looks;
-    while (true) {
-      const StreamRounds::Round round = rounds.next(early.is_over() ? StreamRounds::Collect() : collect);
-      if (round.events == 0) break;
+    for (auto events = source_.next(); !events.empty(); events = source_.next()) {
+      stream.add(events);
+      early.add(events);
       early.decide(stream);
-      operations_ = round.operations;
-      unlooked += round.events;
+      operations_ = stream.operations();
+      unlooked += events.size();
       if (unlooked < events_between_looks) continue;
       unlooked = 0;
-      const std::size_t bytes = rounds.bytes() + early.bytes() + source_.vocabulary().bytes();
-      if (must_stop(bytes, round.last)) break;
+      const std::size_t bytes = stream.bytes() + early.bytes() + source_.vocabulary().bytes();
+      if (must_stop(bytes, events.back().index)) break;
       if (options_.progress) options_.progress(operations_, operations_);
     }
     keys_ = stream.keys();

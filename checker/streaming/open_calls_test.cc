@@ -66,41 +66,6 @@ const OpenCalls::Call& taken(OpenCalls& calls, const CompactEvent& event) {
   return event.type == EventType::invoke ? calls.begin(event) : calls.complete(event);
 }
 
-// Checks that pair() gives what begin() and complete() give, and leaves all errors in broken histories to them. Returns
-// how many events pair() took.
-std::size_t expect_the_same_by_pair(const History& history) {
-  Vocabulary vocabulary;
-  OpenCalls calls(vocabulary), one_by_one(vocabulary);
-  std::size_t used = 0;
-  for (const Event& full : history) {
-    const CompactEvent event = compact(full, vocabulary);
-    std::optional<OpenCalls::Pair> pair;
-    used += calls.pair(
-        {&event, 1}, [](const auto&) { return true; }, [&](const auto& its) { pair = its; });
-    std::optional<OpenCalls::Call> call;
-    try {
-      call = taken(one_by_one, event);
-    } catch (const MalformedHistory& malformed) {
-      EXPECT_FALSE(pair);
-      EXPECT_THAT([&] { taken(calls, event); },
-                  testing::ThrowsMessage<MalformedHistory>(testing::StrEq(malformed.what())));
-      return used;
-    }
-    if (!pair) {
-      EXPECT_EQ(taken(calls, event).event.index, call->event.index);
-      continue;
-    }
-    EXPECT_EQ(pair->called, call->event.index);
-    EXPECT_EQ(pair->value, event.f == verb::read ? event.value : call->event.value);
-    EXPECT_EQ(pair->is_ok(), event.type == EventType::ok);
-    EXPECT_EQ(pair->is_write(), event.f == verb::write);
-    EXPECT_EQ(pair->key(), event.key);
-    EXPECT_EQ(calls.open(), one_by_one.open());
-    EXPECT_EQ(calls.begun(), one_by_one.begun());
-  }
-  return used;
-}
-
 void expect_refused(const std::string& history, const std::string& message) {
   Vocabulary vocabulary;
   OpenCalls calls(vocabulary);
@@ -112,7 +77,7 @@ void expect_refused(const std::string& history, const std::string& message) {
 
 TEST(OpenCalls, PairsRandomHistoriesAsTheSlowTwinAlsoBrokenOnes) {
   std::mt19937_64 random(1);
-  std::size_t malformed = 0, by_pair = 0;
+  std::size_t malformed = 0;
   for (int round = 0; round < 20000; ++round) {
     History history = random_history(random, {.most_operations = 12});
     for (Event& event : history) {  // one in thirty is broken in one way or another
@@ -126,10 +91,8 @@ TEST(OpenCalls, PairsRandomHistoriesAsTheSlowTwinAlsoBrokenOnes) {
     const Paired expected = paired_by_twin(history);
     malformed += expected.malformed_event ? 1 : 0;
     ASSERT_EQ(paired(history), expected) << "round " << round;
-    by_pair += expect_the_same_by_pair(history);
     ASSERT_FALSE(HasFailure()) << "round " << round;
   }
-  EXPECT_GT(by_pair, 50000U);
   EXPECT_GT(malformed, 2000U);
   EXPECT_LT(malformed, 18000U);
 }

@@ -41,7 +41,7 @@ struct StreamLimits {
   // A key is undecided if more values than this were seen and may still be read, as each event might have to look at
   // all of them.
   std::uint32_t most_live = 4096;
-  // How often horizons are reported (see Pairing). Never changes a verdict.
+  // How often the Horizon advances; 0: as often as it costs little. Never changes a verdict.
   std::uint64_t events_between_horizons = 0;
 };
 

@@ -3,16 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "checker/models/model.h"
-#include "checker/streaming/register_keys_steps.h"
 
 namespace ordeal::checker {
 namespace {
 
-bool is_effectless(const SlowEvent& slow) {  // a cas from a value to itself counts as a read of it
-  return slow.event.f == verb::cas && slow.second == slow.event.value;
+bool is_effectless(const PairedEvent& event) {  // a cas from a value to itself counts as a read of it
+  return event.f == verb::cas && event.second == event.value;
 }
 
 }  // namespace
@@ -25,40 +25,6 @@ RegisterKeys::RegisterKeys(const Vocabulary& vocabulary, const LinearizableOptio
       failed_cas_(options.failed_cas),
       initial_(initial),
       limits_(limits) {}
-
-void RegisterKeys::add(const PairedEvents& paired) {
-  const std::span<const Straggler> stragglers = paired.stragglers();
-  std::size_t stragglers_begin = 0;
-  PairedPlace done;
-  for (const Horizon& horizon : paired.horizons()) {
-    add_until(horizon.place, paired, done);
-    look(horizon, stragglers.subspan(stragglers_begin, horizon.stragglers_end - stragglers_begin));
-    stragglers_begin = horizon.stragglers_end;
-  }
-  add_until(paired.place(), paired, done);
-}
-
-void RegisterKeys::add_until(const PairedPlace& end, const PairedEvents& paired, PairedPlace& done) {
-  const auto add_fast_until = [&](const PairedPlace& place) {
-    add_fast(paired.writes().subspan(done.writes, place.writes - done.writes),
-             paired.oks().subspan(done.oks, place.oks - done.oks));
-  };
-  for (const SlowEvent& slow : paired.slow().subspan(done.slow, end.slow - done.slow)) {
-    add_fast_until(slow.place);
-    add_slow(slow);
-    done = slow.place;
-  }
-  add_fast_until(end);
-  done = end;
-}
-
-void RegisterKeys::add_slow(const SlowEvent& slow) {
-  if (slow.event.type == EventType::invoke) {
-    call(slow);
-  } else {
-    complete(slow);
-  }
-}
 
 RegisterKeys::Key& RegisterKeys::new_key(KeyId id) {
   keys_.hold(id);
@@ -83,19 +49,38 @@ void RegisterKeys::account(Key& key) {
   key.accounted = bytes;
 }
 
-void RegisterKeys::call(const SlowEvent& slow) {
-  const PairedEvent& event = slow.event;
+void RegisterKeys::call(const PairedEvent& event) {
   Key& key = key_of(event.key);
   now_ = event.now;
-  if (key.status != Status::followed || event.f == verb::read || is_effectless(slow)) return;
-  const bool is_cas = event.f == verb::cas && has_cas_ && !slow.second.is_absent();
+  if (key.status != Status::followed || event.f == verb::read || is_effectless(event)) return;
+  const bool is_cas = event.f == verb::cas && has_cas_ && !event.second.is_absent();
   if (!is_cas && event.f != verb::write) {
     give_up(event.key, fmt::format("event {} is a {}, which the model does not support", event.now - 1,
                                    vocabulary_.verb_name(event.f)));
     return;
   }
-  const Atom value = is_cas ? slow.second : event.value, expected = is_cas ? event.value : Atom::absent();
-  if (!write(key, event, value, expected)) give_up_repeated(key, event);
+  const Atom value = is_cas ? event.second : event.value, expected = is_cas ? event.value : Atom::absent();
+  if (!write(key, event, value, expected)) {
+    give_up(event.key, fmt::format("event {} writes a value that may have been written before", event.now - 1));
+  }
+}
+
+// False: nothing was done, because the value may have been written before.
+bool RegisterKeys::write(Key& key, const PairedEvent& event, Atom value, Atom expected) {
+  if (!key.written.add_next(value) && !write_elsewhere(key, value)) [[unlikely]]
+    return false;
+  const StageId id = table_.add(key.window, event.key, value, key.values.size());
+  Stage& stage = table_[id];
+  stage.expected = expected;
+  stage.written = event.now;
+  stage.last_call = event.now;
+  stage.open = true;
+  const bool full = key.values.size() == key.values.capacity();
+  key.values.push_back(id);
+  if (full) [[unlikely]]
+    account(key);
+  if (key.values.size() >= key.forget_at) forget(event.key);
+  return true;
 }
 
 // For a value that is not the successor of the previous one.
@@ -105,35 +90,27 @@ bool RegisterKeys::write_elsewhere(Key& key, Atom value) {
   return is_new;
 }
 
-void RegisterKeys::give_up_repeated(const Key& key, const PairedEvent& event) {
-  if (key.status != Status::followed) return;
-  now_ = event.now;
-  give_up(event.key, fmt::format("event {} writes a value that may have been written before", event.now - 1));
-}
-
-bool RegisterKeys::writes(const SlowEvent& slow) const {
-  return slow.event.f == verb::write || (slow.event.f == verb::cas && has_cas_ && !is_effectless(slow));
+bool RegisterKeys::writes(const PairedEvent& event) const {
+  return event.f == verb::write || (event.f == verb::cas && has_cas_ && !is_effectless(event));
 }
 
 // The stage that the call of this completion began; no_stage: it wrote nothing, or the stage is gone.
-StageId RegisterKeys::written_by(const Key& key, const SlowEvent& slow) const {
-  if (!writes(slow)) return no_stage;
-  const PairedEvent& event = slow.event;
-  const StageId id = find(key, event.key, event.f == verb::cas ? slow.second : event.value);
+StageId RegisterKeys::written_by(const Key& key, const PairedEvent& event) const {
+  if (!writes(event)) return no_stage;
+  const StageId id = find(key, event.key, event.f == verb::cas ? event.second : event.value);
   return id != no_stage && table_[id].written == event.called ? id : no_stage;
 }
 
-void RegisterKeys::complete(const SlowEvent& slow) {
-  const PairedEvent& event = slow.event;
+void RegisterKeys::complete(const PairedEvent& event) {
   Key& key = keys_[event.key];
   now_ = event.now;
   called_ = event.called;
-  if (key.status != Status::followed) return complete_stopped(key, slow);
-  if (event.type == EventType::fail) return fail(key, slow);
-  const StageId id = written_by(key, slow);
+  if (key.status != Status::followed) return complete_stopped(key, event);
+  if (event.type == EventType::fail) return fail(key, event);
+  const StageId id = written_by(key, event);
   if (id != no_stage) table_[id].open = false;
   if (event.type != EventType::ok) return;
-  if (event.f == verb::read || is_effectless(slow)) {
+  if (event.f == verb::read || is_effectless(event)) {
     const bool says_nothing = event.f == verb::read && nil_reads_say_nothing_ && event.value.is_nil();
     if (!says_nothing) see(key, event.key, event.value, event.called);
   } else if (id != no_stage && !table_[id].is_seen()) {
@@ -144,21 +121,19 @@ void RegisterKeys::complete(const SlowEvent& slow) {
 // A violation is withdrawn if a write that was seen before it turns out to have failed. Of a violated key, only the
 // stages of writes that were open are kept. If the stage of a completing write is missing, it was seen and then
 // forgotten.
-void RegisterKeys::complete_stopped(Key& key, const SlowEvent& slow) {
-  const PairedEvent& event = slow.event;
-  const StageId id = written_by(key, slow);
+void RegisterKeys::complete_stopped(Key& key, const PairedEvent& event) {
+  const StageId id = written_by(key, event);
   const bool was_seen = id == no_stage ? event.called < key.stopped : table_[id].is_seen();
   if (id != no_stage) table_.release(key.window, id);
-  if (key.status == Status::violated && event.type == EventType::fail && writes(slow) && was_seen) {
+  if (key.status == Status::violated && event.type == EventType::fail && writes(event) && was_seen) {
     give_up(event.key, "a suspected violation involves a value whose write failed");
   }
 }
 
 // The operation did not take effect, and never will.
-void RegisterKeys::fail(Key& key, const SlowEvent& slow) {
-  const PairedEvent& event = slow.event;
-  if (writes(slow)) {
-    const StageId id = written_by(key, slow);
+void RegisterKeys::fail(Key& key, const PairedEvent& event) {
+  if (writes(event)) {
+    const StageId id = written_by(key, event);
     if (id == no_stage || table_[id].is_seen()) {  // not found means that it was seen and then forgotten
       give_up(event.key, fmt::format("the write of event {} failed, but its value was seen", event.called - 1));
       return;
@@ -172,16 +147,11 @@ void RegisterKeys::fail(Key& key, const SlowEvent& slow) {
   if (observes) forbid(key, event.key, event.value, event.called);
 }
 
-void RegisterKeys::look(const Horizon& horizon, std::span<const Straggler> stragglers) {
-  oldest_ = horizon.oldest;
-  stragglers_.assign(stragglers.begin(), stragglers.end());
-}
-
 // When the first read or cas that is now open on this key was called, or an earlier moment. (An open write concerns
 // only its own value.)
 Moment RegisterKeys::oldest_open(KeyId key) const {
-  Moment oldest = oldest_;
-  for (const Straggler& straggler : stragglers_) {
+  Moment oldest = horizon_.oldest;
+  for (const Straggler& straggler : horizon_.stragglers) {
     if (straggler.key == key) oldest = std::min(oldest, straggler.called);
   }
   return oldest;
@@ -320,7 +290,7 @@ void RegisterKeys::give_up(KeyId id, std::string reason) {
 }
 
 std::size_t RegisterKeys::bytes() const {
-  return stragglers_.capacity() * sizeof(Straggler) + chains_.capacity() * sizeof(Block) +
+  return horizon_.stragglers.capacity() * sizeof(Straggler) + chains_.capacity() * sizeof(Block) +
          free_chains_.capacity() * sizeof(ChainId) + table_.bytes() + keys_.bytes() + key_bytes_;
 }
 

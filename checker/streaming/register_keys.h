@@ -1,4 +1,4 @@
-// Checks the registers of one share of the keys. This is the engine of register_stream.h, which explains what it does.
+// Checks the registers of all keys. This is the engine of register_stream.h, which explains what it does.
 // Not thread-safe.
 //
 // Memory: the values that may still be read (as many as are written while the oldest read is open), and 110 bytes for
@@ -11,14 +11,14 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
-#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checker/compact_event.h"
 #include "checker/linearizable.h"
 #include "checker/streaming/key_table.h"
-#include "checker/streaming/paired_events.h"
+#include "checker/streaming/paired_event.h"
 #include "checker/streaming/register_findings.h"
 #include "checker/streaming/stage_table.h"
 #include "checker/streaming/written_values.h"
@@ -30,7 +30,9 @@ class RegisterKeys {
   // The model must be register_ or cas_register, `initial` its initial value. The vocabulary says which are texts.
   RegisterKeys(const Vocabulary& vocabulary, const LinearizableOptions& options, Atom initial, StreamLimits limits);
 
-  void add(const PairedEvents& paired);
+  void call(const PairedEvent& event);
+  void complete(const PairedEvent& event);
+  void set_horizon(Horizon horizon) { horizon_ = std::move(horizon); }
 
   // At most one for each key, in the order of their events. (A violation is withdrawn, and its key becomes undecided,
   // if a write that was seen turns out to have failed. Then a shorter prefix may fail, which only a second look can
@@ -73,22 +75,13 @@ class RegisterKeys {
     Moment stopped = before_all;
   };
 
-  // In register_keys_fast_path.cc: the frequent events.
-  void add_fast(std::span<const PairedEvent> writes, std::span<const PairedEvent> oks);
-  void add_oks(std::span<const PairedEvent> oks);
-
-  // In register_keys.cc: all other events, and dropping values.
-  void add_until(const PairedPlace& end, const PairedEvents& paired, PairedPlace& done);
-  void look(const Horizon& horizon, std::span<const Straggler> stragglers);
-  void add_slow(const SlowEvent& slow);
-  void call(const SlowEvent& slow);
-  void complete(const SlowEvent& slow);
-  void complete_stopped(Key& key, const SlowEvent& slow);
-  bool writes(const SlowEvent& slow) const;
-  StageId written_by(const Key& key, const SlowEvent& slow) const;
+  // In register_keys.cc: events, and dropping values.
+  void complete_stopped(Key& key, const PairedEvent& event);
+  bool writes(const PairedEvent& event) const;
+  StageId written_by(const Key& key, const PairedEvent& event) const;
   bool write_elsewhere(Key& key, Atom value);
   bool write(Key& key, const PairedEvent& event, Atom value, Atom expected);
-  void fail(Key& key, const SlowEvent& slow);
+  void fail(Key& key, const PairedEvent& event);
   void forget(KeyId key);
   void forget_before(Key& key, Moment oldest);
   void judge_chains(const Key& key, Moment oldest);
@@ -103,7 +96,6 @@ class RegisterKeys {
   Moment oldest_open(KeyId key) const;
   void stop(Key& key, Status status);
   void give_up(KeyId key, std::string reason);
-  void give_up_repeated(const Key& key, const PairedEvent& event);
   Key& key_of(KeyId id) { return keys_.holds(id) && keys_[id].status != Status::unseen ? keys_[id] : new_key(id); }
   Key& new_key(KeyId id);
   void account(Key& key);
@@ -115,13 +107,7 @@ class RegisterKeys {
   ChainId chain_with(Key& key, StageId stage);
   void raise(Key& key, StageId stage, Moment called);
   void check_raised(Key& key, StageId stage, Moment called);
-  // Calls of writes are processed before oks that may precede them (see register_keys_fast_path.cc).
-  static bool is_early(const Stage& stage, Moment now) { return stage.written > now; }
   StageId find(const Key& key, KeyId id, Atom value) const { return table_.find(key.window, id, value); }
-  StageId find_written(const Key& key, KeyId id, Atom value) const {
-    const StageId found = find(key, id, value);
-    return found == no_stage || is_early(table_[found], now_) ? no_stage : found;
-  }
   BlockId block_id_of(StageId id) const {
     const ChainId chain = table_[id].chain;
     return chain == no_chain ? id : chain | chain_bit;
@@ -155,8 +141,7 @@ class RegisterKeys {
   std::vector<StageId> gone_;  // used by forget_before()
   Moment now_ = before_all;
   Moment called_ = before_all;  // the call of the operation that completes now
-  Moment oldest_ = before_all;  // no open read or cas was called before, except for stragglers
-  std::vector<Straggler> stragglers_;
+  Horizon horizon_;
   std::size_t key_count_ = 0;
   std::vector<StreamViolation> violations_;
   std::vector<UndecidedKey> undecided_;

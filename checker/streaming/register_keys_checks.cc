@@ -45,7 +45,6 @@
 #include <algorithm>
 
 #include "checker/streaming/register_keys.h"
-#include "checker/streaming/register_keys_steps.h"
 
 namespace ordeal::checker {
 
@@ -57,6 +56,16 @@ void RegisterKeys::see_first(Key& key, StageId id, Moment called) {
   stage.first_return = now_;
   stage.last_call = std::max(called, stage.last_call);
   note_call(key, id, stage.last_call);
+}
+
+// Has no branches, as nobody can predict which block comes next.
+void RegisterKeys::note_call(Key& key, BlockId block, Moment called) {
+  const Moment top = key.top_call;
+  const Moment unless_it_is_the_top = Moment{block == key.top_block} - 1;
+  key.second_call = std::max(key.second_call, std::min(top, called) & unless_it_is_the_top);
+  const BlockId if_later = BlockId{0} - BlockId{called > top};
+  key.top_block ^= (key.top_block ^ block) & if_later;
+  key.top_call = std::max(top, called);
 }
 
 // Notes that an operation on the block of this value was called at `called`.
@@ -71,7 +80,7 @@ void RegisterKeys::raise(Key& key, StageId id, Moment called) {
 
 // Handles the return of an operation on this value.
 void RegisterKeys::see(Key& key, KeyId id, Atom value, Moment called) {
-  const StageId found = find_written(key, id, value);
+  const StageId found = find(key, id, value);
   if (found == no_stage) return violate_missing(key, id, value, called);
   Stage& stage = table_[found];
   if (!stage.is_seen()) return see_first(key, found, called);
@@ -97,7 +106,7 @@ void RegisterKeys::see_chain(Key& key, StageId id, Moment called) {
     last_call = std::max(last_call, table_[at].written);
     before = no_stage;
     if (table_[at].expected.is_absent()) break;
-    before = find_written(key, key_id, table_[at].expected);
+    before = find(key, key_id, table_[at].expected);
     if (before == no_stage) return violate_missing(key, key_id, table_[at].expected, table_[at].written);
     const bool is_seen = table_[before].is_seen();
     if (!is_seen && path_.size() <= key.values.size() + key.aside.size()) {
@@ -208,8 +217,7 @@ void RegisterKeys::forbid(Key& key, KeyId id, Atom value, Moment called) {
 
 // For a value that is not found: nobody has called its write, or it was dropped.
 void RegisterKeys::violate_missing(Key& key, KeyId id, Atom value, Moment called) {
-  // If the value is still found, it was not dropped: its write only comes after this event.
-  const bool was_written = key.written.contains(value) && find(key, id, value) == no_stage;
+  const bool was_written = key.written.contains(value);
   StreamViolation violation{
       .kind = was_written ? StreamViolation::Kind::overwritten : StreamViolation::Kind::never_written, .key = id};
   if (was_written) {

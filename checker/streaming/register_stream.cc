@@ -2,72 +2,50 @@
 
 #include <algorithm>
 #include <cassert>
-#include <numeric>
+#include <utility>
 
 #include "checker/models/model.h"
 
 namespace ordeal::checker {
-namespace {
 
-template <typename Parts, typename Count>
-std::size_t sum(const Parts& parts, const Count& count) {
-  return std::accumulate(parts.begin(), parts.end(), std::size_t{0},
-                         [&](std::size_t total, const auto& part) { return total + count(part); });
-}
-
-}  // namespace
-
-RegisterStream::RegisterStream(Vocabulary& vocabulary, const LinearizableOptions& options, StreamLimits limits,
-                               std::size_t shares)
-    : pairing_(vocabulary, limits.events_between_horizons), paired_(shares) {
+RegisterStream::RegisterStream(Vocabulary& vocabulary, const LinearizableOptions& options, StreamLimits limits)
+    : open_(vocabulary),
+      keys_(vocabulary, options, vocabulary.atom(model_of(options.model).initial(options.initial)), limits),
+      between_horizons_(limits.events_between_horizons) {
   assert(options.model == ModelName::register_ || options.model == ModelName::cas_register);
-  const Atom initial = vocabulary.atom(model_of(options.model).initial(options.initial));
-  for (std::size_t i = 0; i < shares; ++i) shares_.emplace_back(vocabulary, options, initial, limits);
 }
 
 void RegisterStream::add(std::span<const CompactEvent> events) {
-  for (PairedEvents& paired : paired_) paired.clear();
-  pair(events, paired_);
-  for (std::size_t i = 0; i < shares_.size(); ++i) check(i, paired_);
+  for (const CompactEvent& event : events) {
+    if (event.index + 1 >= next_horizon_) advance_horizon(event.index + 1);
+    const bool is_call = event.type == EventType::invoke;
+    const CompactEvent& call = (is_call ? open_.begin(event) : open_.complete(event)).event;
+    const PairedEvent paired{.now = event.index + 1,
+                             .called = call.index + 1,
+                             .value = event.f == verb::read ? event.value : call.value,
+                             .second = call.second,
+                             .key = event.key,
+                             .f = event.f,
+                             .type = event.type,
+                             .mismatch = event.mismatch};
+    is_call ? keys_.call(paired) : keys_.complete(paired);
+  }
 }
 
-void RegisterStream::pair(std::span<const CompactEvent> events, PairedShares& paired) {
-  assert(paired.size() == shares_.size());
-  pairing_.add(events, paired);
-}
-
-std::vector<StreamViolation> RegisterStream::violations() const {
-  std::vector<StreamViolation> all;
-  for (const RegisterKeys& share : shares_) all.insert(all.end(), share.violations().begin(), share.violations().end());
-  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.event < b.event; });
-  return all;
-}
-
-std::vector<UndecidedKey> RegisterStream::undecided() const {
-  std::vector<UndecidedKey> all;
-  for (const RegisterKeys& share : shares_) all.insert(all.end(), share.undecided().begin(), share.undecided().end());
-  return all;
-}
-
-std::size_t RegisterStream::violation_count() const {
-  return sum(shares_, [](const RegisterKeys& share) { return share.violations().size(); });
-}
-
-std::size_t RegisterStream::undecided_count() const {
-  return sum(shares_, [](const RegisterKeys& share) { return share.undecided().size(); });
-}
-
-std::size_t RegisterStream::keys() const {
-  return sum(shares_, [](const RegisterKeys& share) { return share.keys(); });
-}
-
-std::size_t RegisterStream::live_values() const {
-  return sum(shares_, [](const RegisterKeys& share) { return share.live_values(); });
-}
-
-std::size_t RegisterStream::bytes() const {
-  return pairing_.bytes() + sum(shares_, [](const RegisterKeys& share) { return share.bytes(); }) +
-         sum(paired_, [](const PairedEvents& paired) { return paired.bytes(); });
+void RegisterStream::advance_horizon(Moment now) {
+  Horizon horizon{.oldest = now};
+  open_.visit([&](const CompactEvent& call, bool is_open) {
+    if (!is_open || call.f == verb::write) return;  // an open write concerns only its own value
+    const Moment called = call.index + 1;
+    if (called < horizon_before_) {
+      horizon.stragglers.push_back({.key = call.key, .called = called});
+    } else {
+      horizon.oldest = std::min(horizon.oldest, called);
+    }
+  });
+  keys_.set_horizon(std::move(horizon));
+  horizon_before_ = std::exchange(last_horizon_, now);
+  next_horizon_ = now + (between_horizons_ > 0 ? between_horizons_ : std::max<std::uint64_t>(512, 8 * open_.places()));
 }
 
 }  // namespace ordeal::checker

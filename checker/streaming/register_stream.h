@@ -1,5 +1,5 @@
 // Are the registers of a history linearizable? Answers in one pass over its events, for all keys at once.  Not
-// thread-safe, except as described below.
+// thread-safe.
 //
 //   RegisterStream stream(vocabulary, options);
 //   while (!(events = source.next()).empty()) stream.add(events);
@@ -11,59 +11,51 @@
 // and proves it.
 //
 // Memory: the open calls, and what register_keys.h describes.
-//
-// add() is pair() followed by check() of each share of the keys. With several threads, one may pair the next events
-// while others check shares of earlier ones: in order, and each share by one thread at a time.
 
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <vector>
 
 #include "checker/compact_event.h"
 #include "checker/linearizable.h"
-#include "checker/streaming/pairing.h"
+#include "checker/streaming/open_calls.h"
 #include "checker/streaming/register_keys.h"
 
 namespace ordeal::checker {
 
-// Key k is in the share k mod size().
-using PairedShares = std::vector<PairedEvents>;
-
 class RegisterStream {
  public:
   // The model must be register_ or cas_register. The initial value is added to the vocabulary, which must outlive this
-  // object. `shares` must be a power of two up to Pairing::most_shares.
-  RegisterStream(Vocabulary& vocabulary, const LinearizableOptions& options, StreamLimits limits = {},
-                 std::size_t shares = 1);
+  // object.
+  RegisterStream(Vocabulary& vocabulary, const LinearizableOptions& options, StreamLimits limits = {});
 
   // Throws MalformedHistory like pair_operations. Verdicts are about the events so far. At the end of the history
   // nothing is left to check, since whatever is still open may or may not have taken effect.
   void add(std::span<const CompactEvent> events);
   void add(const CompactEvent& event) { add({&event, 1}); }
 
-  // The two halves of add(). pair() adds to `paired`.
-  void pair(std::span<const CompactEvent> events, PairedShares& paired);
-  void check(std::size_t share, const PairedShares& paired) { shares_[share].add(paired[share]); }
-  std::size_t shares() const { return shares_.size(); }
-
   // At most one for each key, in the order of their events (see RegisterKeys).
-  std::vector<StreamViolation> violations() const;
-  std::vector<UndecidedKey> undecided() const;  // in any order
-  std::size_t violation_count() const;
-  std::size_t undecided_count() const;
-  bool is_undecided(KeyId key) const { return shares_[key & (shares_.size() - 1)].is_undecided(key); }
-  std::size_t keys() const;  // that were seen
-  std::size_t operations() const { return pairing_.calls(); }
+  const std::vector<StreamViolation>& violations() const { return keys_.violations(); }
+  const std::vector<UndecidedKey>& undecided() const { return keys_.undecided(); }
+  std::size_t violation_count() const { return violations().size(); }
+  std::size_t undecided_count() const { return undecided().size(); }
+  bool is_undecided(KeyId key) const { return keys_.is_undecided(key); }
+  std::size_t keys() const { return keys_.keys(); }  // that were seen
+  std::size_t operations() const { return open_.begun(); }
 
-  std::size_t live_values() const;  // that may still be read
-  std::size_t bytes() const;        // held, as far as it counts them
+  std::size_t live_values() const { return keys_.live_values(); }      // that may still be read
+  std::size_t bytes() const { return open_.bytes() + keys_.bytes(); }  // held, as far as it counts them
 
  private:
-  Pairing pairing_;
-  std::vector<RegisterKeys> shares_;
-  PairedShares paired_;  // used by add()
+  void advance_horizon(Moment now);
+
+  OpenCalls open_;
+  RegisterKeys keys_;
+  std::uint64_t between_horizons_;
+  Moment horizon_before_ = before_all, last_horizon_ = before_all, next_horizon_ = before_all;
 };
 
 }  // namespace ordeal::checker

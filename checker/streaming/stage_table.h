@@ -19,7 +19,7 @@
 #include <memory>
 #include <vector>
 
-#include "checker/streaming/paired_events.h"
+#include "checker/streaming/paired_event.h"
 
 namespace ordeal::checker {
 
@@ -44,7 +44,6 @@ struct alignas(64) Stage {
   bool open = false;  // its writer has not returned
   bool is_free = false;
 
-  bool is_plain() const { return (chain == no_chain) & expected.is_absent(); }
   bool is_seen() const { return (first_return != never) | (chain < set_aside); }
 };
 

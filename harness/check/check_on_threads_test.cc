@@ -1,4 +1,4 @@
-// A check on real threads: it reads ahead while it checks, and its vocabulary grows meanwhile.
+// A check on real threads, which search several keys in parallel.
 
 #include <gtest/gtest.h>
 

@@ -2,10 +2,8 @@
 
 #pragma once
 
-#include <atomic>
 #include <condition_variable>
 #include <cstddef>
-#include <cstdint>
 #include <exception>
 #include <functional>
 #include <mutex>
@@ -20,8 +18,7 @@ std::size_t processors();
 using Job = std::function<void(std::size_t)>;
 
 // Threads that wait for jobs; they start with the first jobs. On a busy machine nobody waits for a thread that does not
-// get to run: the caller does the work meanwhile. A thread that waits first does so actively for a moment, because
-// waking a sleeping one takes as long as many a job.
+// get to run: the caller does the work meanwhile.
 class Crew {
  public:
   explicit Crew(std::size_t threads) : threads_(threads) {}
@@ -38,8 +35,6 @@ class Crew {
  private:
   using Lock = std::unique_lock<std::mutex>;
   void take_jobs(Lock& lock);
-  template <typename Condition>
-  static void look_out(const Condition& came);
 
   const std::size_t threads_;
   std::mutex one_at_a_time_;  // held by a caller during run()
@@ -51,9 +46,6 @@ class Crew {
   std::exception_ptr failure_;
   bool over_ = false;
   std::vector<std::thread> others_;
-  // What threads that wait actively see of the above without the mutex.
-  std::atomic<std::uint64_t> runs_ = 0;
-  std::atomic<bool> busy_ = false;
 };
 
 }  // namespace ordeal::harness

@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "checker/formats/binary/binary_numbers.h"
 #include "checker/formats/binary/binary_stream.h"
 #include "checker/formats/text/word_scan.h"
 
@@ -106,28 +105,13 @@ void BinaryStream::define_shape() {
     }
   }
   shapes_.push_back(shape);
-  const bool is_plain =
-      !shape.has_index && (shape.form == Form::nil || shape.form == Form::integer || shape.form == Form::same);
-  if (shapes_.size() >= plain_shapes_.size() || !is_plain) return;
-  const bool same = shape.form == Form::same;
-  const KeyAndVerb function = shape.as_called ? 0 : KeyAndVerb{shape.f} << LastWord::verb_at;
-  plain_shapes_[shapes_.size()] = {.keys = binary::all_if(shape.has_key && !shape.as_called),
-                                   .values = binary::all_if(shape.form == Form::integer),
-                                   .same_value = binary::all_if(same),
-                                   .second = same ? 0 : Atom::absent().bits(),
-                                   .as_called = shape.as_called ? as_called_part : 0,
-                                   .fixed = function |
-                                            KeyAndVerb{static_cast<std::uint8_t>(shape.type)} << LastWord::type_at |
-                                            KeyAndVerb{shape.mismatch} << LastWord::mismatch_at};
-  lengths_[shapes_.size()] =
-      &binary::all_lengths[1U + (shape.has_key && !shape.as_called) + (shape.form == Form::integer)];
 }
 
 void BinaryStream::define() {
   switch (static_cast<Definition>(checked_varint())) {
     case Definition::name:
       names_.push_back(text());
-      key_of_name_.push_back(nothing);
+      key_of_name_.push_back(no_key);
       return;
     case Definition::value: {
       Value defined = value(0);

@@ -5,9 +5,7 @@
 #include <cstring>
 #include <utility>
 
-#include "checker/formats/binary/binary_numbers.h"
 #include "checker/formats/binary/crc32c.h"
-#include "checker/formats/text/word_scan.h"
 
 namespace ordeal::checker {
 
@@ -25,8 +23,8 @@ constexpr std::size_t batch_size = 512;  // such a batch fits into the first-lev
 
 }  // namespace
 
-BinaryStream::BinaryStream(ByteSource& bytes, std::string file_name, bool may_use_pext, ReadMemory memory)
-    : file_name_(std::move(file_name)), use_pext_(may_use_pext && binary::has_pext()), memory_(memory), reader_(bytes) {
+BinaryStream::BinaryStream(ByteSource& bytes, std::string file_name, ReadMemory memory)
+    : file_name_(std::move(file_name)), memory_(memory), reader_(bytes) {
   begin_file();
 }
 
@@ -53,11 +51,9 @@ void BinaryStream::begin_file() {
     throw FormatError(fmt::format("{}: byte 0: expected the magic number of a binary history", file_name_));
   }
   names_.assign(1, "");
-  key_of_name_.assign(1, nothing);
+  key_of_name_.assign(1, no_key);
   values_.clear();
   shapes_.clear();
-  plain_shapes_.fill({});
-  lengths_.fill(&binary::lengths_of_nothing);
   slots_.clear();
   full_slots_.clear();
   next_index_ = last_time_ = events_ = 0;
@@ -128,21 +124,8 @@ void BinaryStream::end_block() {
   reader_.consume(block_size_);
 }
 
-// Decodes up to eight bytes at once. The padding behind the buffer makes it safe to load a whole word anywhere.
+// The padding behind the buffer makes it safe to read past the end of a block.
 inline std::uint64_t BinaryStream::varint() {
-  const std::uint64_t word = word_at(at_);
-  const std::uint64_t ends = ~word & in_each_byte(0x80);
-  if ((ends & 0x80) != 0) {
-    ++at_;
-    return word & 0x7f;
-  }
-  if (ends == 0) return long_varint();
-  const unsigned last = bytes_before(ends);
-  at_ += last + 1;
-  return binary::joined(word & (ends ^ (ends - 1)) & in_each_byte(0x7f));
-}
-
-std::uint64_t BinaryStream::long_varint() {
   std::uint64_t number = 0;
   for (unsigned shift = 0; shift < 70; shift += 7) {
     const auto byte = static_cast<unsigned char>(*at_++);
@@ -171,7 +154,7 @@ inline Atom BinaryStream::atom_of(std::int64_t number) {
 
 void BinaryStream::set_value(Slot& slot, const Value& value) {
   if (!with_atoms_) return;
-  const List* pair = slot.f() == verb::cas ? value.get_if<List>() : nullptr;
+  const List* pair = slot.f == verb::cas ? value.get_if<List>() : nullptr;
   if (pair != nullptr && pair->size() == 2) {
     slot.value = vocabulary_.atom((*pair)[0]);
     slot.second = vocabulary_.atom((*pair)[1]);
@@ -198,12 +181,12 @@ inline void BinaryStream::read_value(const Shape& shape, Slot& slot) {
     }
     case Form::pair: {
       const std::int64_t first = binary::unzigzag(varint()), second = binary::unzigzag(varint());
-      if (full_ || slot.f() != verb::cas) {
+      if (full_ || slot.f != verb::cas) {
         const Value list = List{first, second};
-        if (slot.f() != verb::cas) set_value(slot, list);
+        if (slot.f != verb::cas) set_value(slot, list);
         if (full_) full_slot_->full = list;
       }
-      if (slot.f() == verb::cas) {
+      if (slot.f == verb::cas) {
         slot.value = atom_of(first);
         slot.second = atom_of(second);
       }
@@ -229,11 +212,13 @@ void BinaryStream::begin_call() {
   std::int64_t key_name = -1;
   if (shape_->has_key) {
     const std::uint32_t name = number_below(names_.size(), "name");
-    if (key_of_name_[name] == nothing) key_of_name_[name] = vocabulary_.key(names_[name]);
-    key = static_cast<KeyId>(key_of_name_[name]);
+    if (key_of_name_[name] == no_key) key_of_name_[name] = vocabulary_.key(names_[name]);
+    key = key_of_name_[name];
     key_name = name;
   }
-  slot_->set(key, shape_->f);
+  slot_->key = key;
+  slot_->f = shape_->f;
+  slot_->is_used = true;
   if (!full_) return;
   full_slot_->f_name = shape_->f_name;
   full_slot_->node = shape_->node;
@@ -263,7 +248,7 @@ bool BinaryStream::begin_event() {
   if (full_) full_slot_ = &full_slots_[slot];
   if (!shape_->as_called) {
     begin_call();
-  } else if (!slot_->is_used()) {
+  } else if (!slot_->is_used) {
     refuse(fmt::format("an event refers to the previous event of slot {}, but the slot is empty", slot));
   }
   read_value(*shape_, *slot_);
@@ -279,8 +264,8 @@ inline CompactEvent BinaryStream::compact_event() const {
           .process = slot_->process,
           .value = slot_->value,
           .second = slot_->second,
-          .key = slot_->key(),
-          .f = slot_->f(),
+          .key = slot_->key,
+          .f = slot_->f,
           .type = shape_->type,
           .mismatch = shape_->mismatch};
 }
@@ -298,36 +283,28 @@ Event BinaryStream::full_event() {
           .error = names_[shape_->error]};
 }
 
+// Damage is reported only after all events before it have been handed out.
 std::span<const CompactEvent> BinaryStream::next() {
-  batch_.resize(batch_size);
-  return {batch_.data(), next_into(batch_)};
-}
-
-// Damage is reported only after all events before it have been handed out, whatever the size of `into`.
-std::size_t BinaryStream::next_into(std::span<CompactEvent> into) {
   if (damage_) std::rethrow_exception(damage_);
-  into_ = into;
+  batch_.clear();
   try {
-    while (into_.size() == into.size() && (in_block_ || begin_block())) fill();
+    while (batch_.empty() && (in_block_ || begin_block())) fill();
   } catch (...) {
-    if (into_.size() == into.size()) throw;
+    if (batch_.empty()) throw;
     damage_ = std::current_exception();
   }
-  return into.size() - into_.size();
+  return batch_;
 }
 
-// Decodes until into_ is full or the block ends.
+// Decodes until the batch is full or the block ends.
 void BinaryStream::fill() {
   in_block_ = true;
-  while (in_block_ && !into_.empty()) {
-    take_events();
-    if (into_.empty()) return;
+  while (in_block_ && batch_.size() < batch_size) {
     in_block_ = begin_event();
     if (!in_block_) {
       end_block();
     } else if (slot_->process != nemesis_process) {
-      into_.front() = compact_event();
-      into_ = into_.subspan(1);
+      batch_.push_back(compact_event());
     }
   }
 }

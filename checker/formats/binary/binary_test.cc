@@ -125,18 +125,16 @@ History clients_history(Random& random, std::uint64_t events, std::uint64_t proc
   return history;
 }
 
-TEST(Binary, DecodesByTheFastPathAsItWouldOneByOne) {
+TEST(Binary, DecodesProcessesKeysAndValuesOfAnyLength) {
   Random random(4);
-  for (const bool may_use_pext : {true, false}) {
-    for (const std::uint64_t processes : {1U, 3U, 127U, 300U, 20000U}) {
-      for (const std::uint64_t keys : {1U, 2U, 5U, 150U, 20000U}) {
-        const History history = clients_history(random, processes + keys < 20000 ? 1500 : 60000, processes, keys);
-        const std::string bytes = written(history, WrittenFormat::binary);
-        TextBytes source(bytes);
-        BinaryStream stream(source, "h", may_use_pext);
-        HistorySource direct(history);
-        ASSERT_NO_FATAL_FAILURE(expect_same(stream, direct)) << processes << " processes, " << keys << " keys";
-      }
+  for (const std::uint64_t processes : {1U, 3U, 127U, 300U, 20000U}) {
+    for (const std::uint64_t keys : {1U, 2U, 5U, 150U, 20000U}) {
+      const History history = clients_history(random, processes + keys < 20000 ? 1500 : 60000, processes, keys);
+      const std::string bytes = written(history, WrittenFormat::binary);
+      TextBytes source(bytes);
+      BinaryStream stream(source, "h");
+      HistorySource direct(history);
+      ASSERT_NO_FATAL_FAILURE(expect_same(stream, direct)) << processes << " processes, " << keys << " keys";
     }
   }
 }
@@ -195,27 +193,19 @@ TEST(Binary, RefusesDamageWithItsPlace) {
   EXPECT_THROW(read_back(longer), FormatError);
 }
 
-// A reader that takes more events at once must still get all events before the damage.
 TEST(Binary, GivesOutAllEventsBeforeTheDamage) {
   Random random(5);
   std::string bytes = written(random_history(random, 30000), WrittenFormat::binary);
   bytes[bytes.size() - 40] = static_cast<char>(bytes[bytes.size() - 40] ^ 4);
-  const auto events_before = [&](std::size_t room) {
-    TextBytes source(bytes);
-    BinaryStream stream(source, "h");
-    std::vector<CompactEvent> into(room);
-    std::size_t events = 0;
-    const auto read_all = [&] {
-      while (const std::size_t count = room > 0 ? stream.next_into(into) : stream.next().size()) events += count;
-    };
-    EXPECT_THROW(read_all(), FormatError);
-    EXPECT_THROW(read_all(), FormatError) << "and goes on saying so";
-    return events;
+  TextBytes source(bytes);
+  BinaryStream stream(source, "h");
+  std::size_t events = 0;
+  const auto read_all = [&] {
+    while (const std::size_t count = stream.next().size()) events += count;
   };
-  const std::size_t events = events_before(0);
+  EXPECT_THROW(read_all(), FormatError);
+  EXPECT_THROW(read_all(), FormatError) << "and goes on saying so";
   EXPECT_GT(events, 20000U);
-  EXPECT_EQ(events_before(5000), events);
-  EXPECT_EQ(events_before(100000), events);
 }
 
 TEST(Binary, RefusesAnotherVersion) {
@@ -234,7 +224,7 @@ TEST(Crc32c, IsThatOfTheStandardByInstructionAndByTable) {
     EXPECT_EQ(crc32c(7, text), crc32c_by_table(7, text));
     text += static_cast<char>(i * 37);
   }
-  for (int i = 0; i < 5000; ++i) {  // long texts are summed in parts
+  for (int i = 0; i < 5000; ++i) {
     text += static_cast<char>(i * 41 + i / 7);
     if (i % 61 == 0 || i > 4990) {
       EXPECT_EQ(crc32c(7, text), crc32c_by_table(7, text)) << text.size();

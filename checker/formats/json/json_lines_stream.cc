@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <stdexcept>
 #include <utility>
 
@@ -51,29 +50,6 @@ bool JsonLinesStream::scan(CompactEvent& event) {
   ++events_;
   next_index_ = event.index + 1;
   return true;
-}
-
-// Takes as many of the next lines as the fast path accepts.
-std::size_t JsonLinesStream::take_by_fast_path(std::span<CompactEvent> out) {
-  const char* const begin = reader_.available().data();
-  const char* end = begin;
-  std::array<const char*, largest_batch> ends;
-  const std::size_t taken = fast_path_.take(end, out, ends.data());
-  if (taken == 0) return 0;
-  reader_.consume(static_cast<std::size_t>(end - begin));
-  lines_ += taken;
-  // All lines that were taken here have indices of the same length, so only one-digit ones can be 0, that is, missing.
-  if (out[taken - 1].index < 10) {
-    for (std::size_t i = 0; i < taken; ++i) {
-      if (out[i].index == 0) out[i].index = i == 0 ? next_index_ : out[i - 1].index + 1;
-    }
-  }
-  for (std::size_t i = 0; i < taken; ++i) {
-    if (is_uncounted(events_ + i)) count_scanned(out[i], {i == 0 ? begin : ends[i - 1], ends[i]});
-  }
-  events_ += taken;
-  next_index_ = out[taken - 1].index + 1;
-  return taken;
 }
 
 // The next line without its newline. Does not consume it.
@@ -154,11 +130,8 @@ const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary
 std::span<const CompactEvent> JsonLinesStream::next() {
   std::size_t size = 0;
   while (size < largest_batch) {
-    size += take_by_fast_path(std::span(batch_).subspan(size));
-    if (size == largest_batch) break;
-    const char* const line = reader_.available().data();
     if (scan(batch_[size])) {
-      fast_path_.learn(line, batch_[size++]);
+      ++size;
       continue;
     }
     const std::optional<Event> event = parse();

@@ -1,6 +1,5 @@
-// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonFastPath for lines like earlier
-// ones, JsonScanner for any line that our recorder writes, and the parser of json_lines.h for everything else.  Not
-// thread-safe.
+// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonScanner for any line that our
+// recorder writes, and the parser of json_lines.h for everything else.  Not thread-safe.
 
 #pragma once
 
@@ -12,7 +11,6 @@
 
 #include "checker/formats/event_fields.h"
 #include "checker/formats/history_stream.h"
-#include "checker/formats/json/json_fast_path.h"
 #include "checker/formats/json/json_scanner.h"
 #include "checker/formats/json/json_transactions.h"
 #include "checker/formats/piece_reader.h"
@@ -45,7 +43,6 @@ class JsonLinesStream final : public HistoryStream {
   HistoryStatistics read_statistics() override;
   bool is_uncounted(std::uint64_t event) const { return counted_ && counted_->events() == event; }
   void count_scanned(const CompactEvent& event, std::string_view line);
-  std::size_t take_by_fast_path(std::span<CompactEvent> out);
   bool scan(CompactEvent& event);  // false: the scanner refuses the next line, or part of it is not in the buffer yet
   std::optional<Event> parse(bool may_grow = false);  // the next line that is not blank; nullopt at the end
   CompactEvent compacted(const Event& event);
@@ -57,7 +54,6 @@ class JsonLinesStream final : public HistoryStream {
   PieceReader reader_;
   Vocabulary vocabulary_;
   JsonScanner scanner_{vocabulary_};
-  JsonFastPath fast_path_;
   JsonTransactions transactions_;
   PlainTransaction transaction_;
   std::vector<CompactEvent> batch_;

@@ -1,6 +1,7 @@
 #include "checker/formats/json/json_scanner.h"
 
 #include <cstddef>
+#include <cstring>
 #include <stdexcept>
 #include <string>
 #include <string_view>

@@ -18,22 +18,16 @@ using namespace ordeal::checker;
 
 namespace {
 
-// Every line that a scanner accepts must be one that the parser accepts, and all must read it in the same way.
+// Every line that the scanner accepts must be one that the parser accepts, and both must read it in the same way.
 class Scanners {
  public:
   void compare(std::string_view line) {
     const std::string padded = std::string(line) + "\n" + std::string(PieceReader::padding, '\0');
     CompactEvent event;
-    const char* end = padded.data();
-    if (fast_path_.take(end, {&event, 1}) == 1) {
-      expect_parsed(line, event);
-      expect(end == padded.data() + line.size() + 1);
-    }
-    end = scanner_.scan(padded.data(), event);
+    const char* const end = scanner_.scan(padded.data(), event);
     if (end == nullptr) return;
     expect(end == padded.data() + line.size() + 1);
     expect_parsed(line, event);
-    fast_path_.learn(padded.data(), event);
   }
 
  private:
@@ -48,7 +42,6 @@ class Scanners {
 
   Vocabulary vocabulary_;
   JsonScanner scanner_{vocabulary_};
-  JsonFastPath fast_path_;
 };
 
 // Includes the warnings about fields that nobody reads.
@@ -59,7 +52,7 @@ Outcome read_whole(std::string_view text) {
   return whole;
 }
 
-// Reads each line twice, because the second time its parts may be known; and reads all lines as one file.
+// Reads each line twice, because the second time its strings may be cached; and reads all lines as one file.
 void compare_scanners(std::string_view text) {
   const auto scanners = std::make_unique<Scanners>();
   for (std::string_view rest = text; !rest.empty();) {

@@ -1,6 +1,4 @@
-// Reading ahead and collecting early may change only the time that a check takes, never its result.
-
-#include "checker/linearizability/rounds.h"
+// Collecting early may change only the time that a check takes, never its result.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,13 +9,10 @@
 
 #include "checker/history.h"
 #include "checker/linearizability/early_collection.h"
-#include "checker/linearizability/stream_rounds.h"
 #include "checker/testing/generator.h"
 
 namespace ordeal::checker {
 namespace {
-
-using testing::ElementsAre;
 
 // Runs the jobs as threads might: in an order that changes.
 void lend_threads(LinearizableOptions& options, std::mt19937_64& random) {
@@ -63,88 +58,18 @@ class BrokenSource final : public EventSource {
   Vocabulary vocabulary_;
 };
 
-TEST(Rounds, EachWorkSeesAllEventsInOrderBeforeAFailureOfReading) {
-  for (const bool threads : {false, true}) {
-    std::mt19937_64 random(1);
-    LinearizableOptions options;
-    if (threads) lend_threads(options, random);
-    constexpr std::uint64_t events = 300'500;
-    BrokenSource source(events);
-    Rounds rounds(source, options);
-    std::uint64_t first = 0, second = 0;
-    const auto counts = [](std::uint64_t& seen) {
-      return [&seen](const Rounds::Round& round) {
-        for (const CompactEvent& event : round.events) ASSERT_EQ(event.index, seen++);
-      };
-    };
-    const Rounds::Work one = counts(first), two = counts(second);
-    EXPECT_THROW(
-        while (rounds.next({one, two}).count > 0) { ASSERT_EQ(first, second); }, std::runtime_error);
-    EXPECT_EQ(first, events);
-    EXPECT_EQ(second, events);
-  }
+TEST(BrokenSource, FailsTheCheckUnlessAMalformedEventComesFirst) {
+  BrokenSource broken(70'000), malformed(70'000, 69'500);
+  EXPECT_THAT([&] { check_linearizable(broken, {}); },
+              testing::ThrowsMessage<std::runtime_error>(testing::StrEq("broken")));
+  EXPECT_THROW(check_linearizable(malformed, {}), MalformedHistory);
 }
 
-TEST(Rounds, WhatTheFirstWorkThrowsCountsEvenIfReadingOnFailedAlready) {
-  for (std::uint64_t seed = 0; seed < 10; ++seed) {
-    std::mt19937_64 random(seed);
-    LinearizableOptions options;
-    lend_threads(options, random);
-    BrokenSource source(70'000);
-    Rounds rounds(source, options);
-    const Rounds::Work one = [](const Rounds::Round&) { throw std::invalid_argument("one"); };
-    const Rounds::Work two = [](const Rounds::Round&) { throw std::out_of_range("two"); };
-    EXPECT_THROW(rounds.next({one, two}), std::invalid_argument);
-  }
-}
-
-TEST(Rounds, AnInterruptEndsARoundEarly) {
-  std::mt19937_64 random(1);
+TEST(BrokenSource, IsNotReadAfterAnInterrupt) {
+  BrokenSource source(1000);
   LinearizableOptions options;
-  lend_threads(options, random);
   options.cancelled = [] { return true; };
-  BrokenSource source(70'000);
-  Rounds rounds(source, options);
-  EXPECT_EQ(rounds.next(std::initializer_list<Rounds::Work>()).count, 1000U);
-}
-
-TEST(StreamRounds, AllIsSeenInOrderBeforeAFailureOfReading) {
-  for (const bool threads : {false, true}) {
-    std::mt19937_64 random(1);
-    LinearizableOptions options;
-    if (threads) lend_threads(options, random);
-    constexpr std::uint64_t events = 300'500;
-    BrokenSource source(events);
-    StreamRounds rounds(source, options);
-    EXPECT_EQ(rounds.stream().shares() > 1, threads);
-    std::uint64_t collected = 0, last = 0;
-    const StreamRounds::Collect collect = [&](std::span<const CompactEvent> batch) {
-      for (const CompactEvent& event : batch) ASSERT_EQ(event.index, collected++);
-    };
-    const auto read_all = [&] {
-      while (true) {
-        const StreamRounds::Round round = rounds.next(collect);
-        ASSERT_EQ(round.operations, collected);
-        ASSERT_EQ(round.last + 1, collected);
-        ASSERT_EQ(rounds.stream().live_values(), collected + 7) << "the initial values, and what was written";
-        last = round.last;
-      }
-    };
-    EXPECT_THROW(read_all(), std::runtime_error);
-    EXPECT_EQ(collected, events);
-    EXPECT_EQ(last + 1, events);
-  }
-}
-
-TEST(StreamRounds, WhatIsMalformedCountsAndNotThatReadingFailsBehindIt) {
-  for (std::uint64_t seed = 0; seed < 10; ++seed) {
-    std::mt19937_64 random(seed);
-    LinearizableOptions options;
-    if (seed > 0) lend_threads(options, random);
-    BrokenSource source(70'000, 69'500);
-    StreamRounds rounds(source, options);
-    EXPECT_THROW(while (rounds.next({}).events > 0){}, MalformedHistory);
-  }
+  EXPECT_EQ(check_linearizable(source, options).finding.verdict, Verdict::unknown);
 }
 
 // Histories in which all keys are given up, at once or one after the other, or some of them, or none.
@@ -158,7 +83,7 @@ TEST(EarlyCollection, HasWhatASecondReadingWouldGive) {
     SCOPED_TRACE(name);
     GeneratedSource source(*generator_class(name), 7);
     const LinearizableOptions options;
-    RegisterStream stream(source.vocabulary(), options, {}, 4);
+    RegisterStream stream(source.vocabulary(), options);
     EarlyCollection early(source.vocabulary(), options);
     for (auto events = source.next(); !events.empty(); events = source.next()) {
       early.add(events);
