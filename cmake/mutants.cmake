@@ -4,9 +4,9 @@
 # Example: reads.patch touches target-raftd/raft/reads.cc. At build time the patch is applied to a copy of that file in
 # BUILD/mutants/reads/overlay/target-raftd/raft/reads.cc, the copy is compiled with the flags of the library raftd_raft,
 # and raftd-mutant-reads is linked from it and from all other objects of raftd. So a mutant costs one compilation and one
-# link. raftd itself is compiled in groups of sources, where single objects could not be replaced: the first mutant that
-# is linked compiles all of them singly, for all mutants. A patched header changes more: every source of its library, and
-# of the libraries that link that one, is compiled again with the overlay first on the include path.
+# link. raftd itself is compiled in groups of sources, where single objects could not be replaced: the first mutant of a
+# library compiles all its sources singly, for all mutants. A patched header changes more: every source of its library,
+# and of the libraries that link that one, is compiled again with the overlay first on the include path.
 
 set(MUTANT_APPLY ${CMAKE_CURRENT_LIST_DIR}/../target-raftd/mutants/apply)
 
@@ -138,12 +138,12 @@ function(ordeal_mutant patch root program)
       string(REPLACE "." "[.]" object ${object})  # a backslash would not survive in a list of sources
       list(APPEND replaced "${object}[.]o$")
     endforeach()
+    if(NOT again)
+      list(APPEND objects $<TARGET_OBJECTS:${part}>)
+      continue()
+    endif()
     if(NOT TARGET unmutated-${part})
       ordeal_compile_singly(unmutated-${part} ${part} "${sources}")
-    endif()
-    if(NOT again)
-      list(APPEND objects $<TARGET_OBJECTS:unmutated-${part}>)
-      continue()
     endif()
     set(library mutant-${name}-${part})
     if(NOT TARGET ${library})

@@ -6,6 +6,7 @@ if(NOT zydis_FOUND OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR CMAKE_CXX_FL
   ordeal_library(simulator SOURCES supervisor/unavailable.cc)
   return()
 endif()
+set(has_simulator ON PARENT_SCOPE)
 
 # The names of system calls, for messages.
 find_file(system_calls_header asm/unistd_64.h REQUIRED)

@@ -1,5 +1,5 @@
 # raftd-mutant-NAME for every NAME.patch of this folder (cmake/mutants.cmake says how), and raftd-sim-mutant-NAME for
-# those that touch only the protocol core and the store. None is part of the default build:
+# those that touch only the protocol core and the store. The default build has only those that the tests below run:
 #
 #   cmake --build --preset release --target mutants        what `ordeal mutants` runs
 #   cmake --build --preset release --target sim-mutants    what target-raftd/mutants/simulate runs
@@ -30,3 +30,33 @@ if(ORDEAL_TESTS)
   # test.sh compiles them now and then; this says at once, and without building, which patches went stale.
   add_test(NAME Mutants.EveryPatchApplies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/apply --check ${patches})
 endif()
+
+# mutant_test(MUTANT CHECK,... ARGUMENT...): `ordeal ARGUMENT...` passes on raftd, and fails each CHECK on the mutant.
+function(mutant_test mutant check)
+  if(NOT ORDEAL_TESTS)
+    return()
+  endif()
+  set(name Mutants.AreKilled/${mutant}/${check})
+  if(has_simulator)
+    set_target_properties(raftd-mutant-${mutant} PROPERTIES EXCLUDE_FROM_ALL OFF)
+    add_test(NAME ${name} COMMAND ${PROJECT_SOURCE_DIR}/cmake/mutant_test.py $<TARGET_FILE:ordeal> ${ARGV})
+  else()
+    add_test(NAME ${name} COMMAND sh -c "echo skipped: this build lacks the simulator && exit 77")
+  endif()
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 300)
+endfunction()
+
+# These patch only raft/ and kv/, whose sources compile quickly.
+set(testdata ${CMAKE_CURRENT_SOURCE_DIR}/testdata)
+mutant_test(readindex-late-ack linearizable scenario late-answers-confirm-no-read)
+mutant_test(follower-ack-before-fsync linearizable scenario power-failure-of-all)
+mutant_test(no-dedup counter scenario answer-lost)
+mutant_test(prevote-deadlock steps scenario refusals-teach-the-term)
+mutant_test(vote-stale-log set,convergence scenario ${testdata}/stale-candidate.yaml)
+mutant_test(dedup-not-in-snapshot status scenario ${testdata}/restore-sessions.yaml)
+mutant_test(checkquorum-off-bridge availability scenario ${testdata}/leader-behind-bridge.yaml)
+set(contention run ${testdata}/contention.yaml --seed=1)
+mutant_test(txn-last-compare bank ${contention} --set=workload.name=bank)
+mutant_test(txn-last-compare txn ${contention} --set=workload.name=list-append)
+mutant_test(cas-already-there queue ${contention} --set=workload.name=queue)
+mutant_test(cas-absent-unconditional lock ${contention} --set=workload.name=lock)
