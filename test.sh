@@ -6,7 +6,7 @@
 #   ./test.sh tsan            those that may start threads, under ThreadSanitizer
 #   ./test.sh clang           all of it built by clang 14
 #   ./test.sh debug           each source compiled by itself, which finds a missing #include and a shadowed name
-#   ./test.sh tidy [FILE...]  clang-tidy over every source, or over these
+#   ./test.sh tidy [FILE...]  clang-tidy over every source and header, or over these
 #   ./test.sh PRESET -R NAME  further arguments go to ctest
 #
 # It ends with a list of the steps and tests that it skipped, and why. With ORDEAL_REQUIRE_SANDBOX=1, a test that would
@@ -18,15 +18,16 @@ source cmake/prepare.sh
 preset=${1:-release}
 [ $# -gt 0 ] && shift
 case $preset in
-  release | debug | asan | tsan) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" ;;
-  clang | tidy) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" "${clang_packages[@]}" ;;
+  release | debug | asan | tsan | tidy) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" ;;
+  clang) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" "${clang_packages[@]}" ;;
   *) echo "usage: ./test.sh [release|debug|asan|tsan|clang|tidy] [ctest arguments]" >&2; exit 2 ;;
 esac
 
 skipped_steps=()
-test_results=$PWD/build/ctest-$preset.xml
-rm -f "$test_results"
-trap 'cmake/skipped.py "$test_results" "${skipped_steps[@]}"' EXIT
+test_results=$PWD/build/ctest-$preset
+rm -rf "$test_results"
+mkdir "$test_results"
+trap 'jobs -pr | xargs -r kill; cmake/skipped.py "$test_results" "${skipped_steps[@]}"' EXIT
 
 install_missing "${target_packages[@]}" || skipped_steps+=("installing the real systems that tests run: apt-get failed")
 install_from_conda || skipped_steps+=("installing ${conda_packages[*]}: micromamba is missing, or failed (build/conda.log)")
@@ -34,30 +35,20 @@ install_from_conda || skipped_steps+=("installing ${conda_packages[*]}: micromam
 # sources PATTERN...: lists files of the repository, with those that are not committed yet
 sources() { git ls-files -co --exclude-standard "$@"; }
 
-clang_tidy() {  # OPTION... <files
-  xargs -d '\n' -P "$(nproc)" -n 1 clang-tidy-14 --quiet --extra-arg=-Wno-unknown-warning-option "$@"
+tidy() {  # <files
+  install_missing "${tidy_packages[@]}" </dev/null && build release tidy-scope </dev/null &&
+    xargs -d '\n' cmake/tidy.py build/release
 }
 
-# Uses the preset that compiles each source by itself, since clang-tidy finds no flags for a source in a group.
-tidy() {  # FILE...
-  configure debug
-  printf '%s\n' "$@" | clang_tidy -p build/debug
-}
+# The release preset lints everything that differs from this commit. Advance it only to a commit at which
+# `./test.sh tidy` passes.
+tidy_baseline=cb65dccf
 
-# Reads the sources in the groups in which they are compiled, since most of the time goes to the libraries' headers.
-# Unused `using` declarations are not found that way.
-tidy_all() {
-  install_missing "${tidy_packages[@]}"
-  build clang standard_headers test_headers tidy-scope
-  ninja -C build/clang -t inputs all tidy-scope | grep -E '\.(cc|cxx)$' | grep -vE '(cmake_pch|no_code|boost_io|embedded_files)\.' |
-    clang_tidy -p build/clang --load build/clang/cmake/libtidy-scope.so --checks=-bugprone-suspicious-include
-}
-
-# changed_last N: lists the N sources that were changed last, since checking all would take as long as the tests.
-# The plugin is left out: CI does not install the headers that it needs.
-changed_last() {
-  { git diff --name-only HEAD; git log -n 100 --name-only --pretty=; } |
-    awk '/\.cc$/ && !/tidy_scope/ && !seen[$0]++' | while read -r file; do [ -f "$file" ] && echo "$file"; done | head -n "$1" || true
+# Fails if the history lacks the baseline, as in a shallow clone, or if the checks have changed.
+changed_since_baseline() {
+  git diff --quiet "$tidy_baseline" -- .clang-tidy 2>/dev/null &&
+    git diff --name-only --no-renames --diff-filter=d "$tidy_baseline" -- '*.cc' '*.h' &&
+    git ls-files -o --exclude-standard '*.cc' '*.h'
 }
 
 # True if that was within fifteen commits, or if it is not known.
@@ -72,10 +63,11 @@ sources '*.py' | xargs flake8 --max-line-length=120
 sources '*.py' | xargs mypy --strict --scripts-are-modules --cache-dir=build/mypy
 
 if [ "$preset" = tidy ]; then
-  if [ $# -eq 0 ]; then tidy_all; else tidy "$@"; fi
+  if [ $# -eq 0 ]; then sources '*.cc' '*.h'; else printf '%s\n' "$@"; fi | tidy
   exit
 fi
 
+failed=()
 build "$preset"
 if [ "$preset" = release ]; then
   # A patch that went stale fails here, by name. It takes three minutes, which CI lacks after a build from nothing.
@@ -86,14 +78,36 @@ if [ "$preset" = release ]; then
   else
     build release mutant-sources
   fi
-  mapfile -t files < <(changed_last 6)
-  skipped_steps+=("clang-tidy of all but the ${#files[@]} sources that changed last: too slow; run ./test.sh tidy")
-  tidy "${files[@]}"
+  if changed_since_baseline >build/tidy-files; then
+    skipped_steps+=("clang-tidy of the files that are unchanged since commit $tidy_baseline: run ./test.sh tidy")
+  else
+    sources '*.cc' '*.h' >build/tidy-files
+  fi
+  tidy <build/tidy-files | tee build/tidy.log || failed+=("clang-tidy (build/tidy.log)")
 fi
 if [ "$preset" = tsan ]; then
   skipped_steps+=("the tests with the label one-thread: ThreadSanitizer can find nothing in them")
   set -- --label-exclude one-thread "$@"
 fi
+
+ctest=(ctest --test-dir "build/$preset" --no-tests=error --output-on-failure --test-output-size-passed 16384)
+background=
+if [ "$preset" = release ] && [ $# -eq 0 ]; then
+  # The tests that only compute get the CPU time that the other tests leave while they wait.
+  "${ctest[@]}" --show-only >/dev/null  # writes the lists of test cases, which both runs would otherwise do concurrently
+  nice "${ctest[@]}" -j "$(nproc)" --label-regex one-thread --output-junit "$test_results/one-thread.xml" \
+    >"$test_results/one-thread.log" 2>&1 &
+  background=$!
+  set -- --label-exclude one-thread
+fi
 # One more test at a time than there are cores, since tests of clusters mostly wait.
-ctest --test-dir "build/$preset" --no-tests=error --output-on-failure -j "$(($(nproc) + 1))" \
-  --output-junit "$test_results" --test-output-size-passed 16384 "$@"
+"${ctest[@]}" -j "$(($(nproc) + 1))" --output-junit "$test_results/tests.xml" "$@" | tee "$test_results/tests.log" ||
+  failed+=("tests ($test_results/tests.log)")
+if [ -n "$background" ]; then
+  wait "$background" || failed+=("tests ($test_results/one-thread.log)")
+  cat "$test_results/one-thread.log"
+fi
+if [ ${#failed[@]} -gt 0 ]; then
+  printf 'FAILED: %s\n' "${failed[@]}" >&2
+  exit 1
+fi

@@ -223,7 +223,7 @@ if(ORDEAL_TESTS)
     LINK checker_formats)
 endif()
 
-ordeal_test(checker_test
+ordeal_test(checker_test OPTIMIZE
   SOURCES
     history_test.cc
     linearizability/collection_test.cc
@@ -236,7 +236,7 @@ ordeal_test(checker_test
   LINK checker_testing checker_generator
   TIMEOUT 1800)  # a million histories; under sanitizers on a busy machine that takes its time
 
-ordeal_test(witness_test
+ordeal_test(witness_test OPTIMIZE
   SOURCES
     linearizability/witness/linearization_test.cc
     linearizability/witness/shrink_test.cc
@@ -245,13 +245,13 @@ ordeal_test(witness_test
   LINK checker_testing checker_generator
   TIMEOUT 1800)
 
-ordeal_test(checker_models_test
+ordeal_test(checker_models_test OPTIMIZE
   SOURCES alike_values_test.cc pipeline/catalogue_test.cc pipeline/exercised_test.cc models/model_test.cc pipeline/guess_test.cc
     models/initial_value_test.cc linearizability/problem/compact_problem_test.cc linearizability/appends/append_order_test.cc linearizability/revisions/revision_order_test.cc
   LINK checker_testing
   TIMEOUT 600)
 
-ordeal_test(checker_streaming_test
+ordeal_test(checker_streaming_test OPTIMIZE
   SOURCES
     streaming/open_calls_test.cc
     streaming/register_stream_test.cc
@@ -272,18 +272,18 @@ ordeal_test(checker_properties_test
     coverage/coverage_test.cc
   LINK checker_testing)
 
-ordeal_test(checker_transactions_test
+ordeal_test(checker_transactions_test OPTIMIZE
   SOURCES transactions/consistency_test.cc transactions/judge_transactions_test.cc transactions/every_order_test.cc
     transactions/transaction_check_test.cc transactions/visibility_test.cc transactions/testing/random_transactions.cc
     transactions/testing/short_transactions.cc bank/bank_check_test.cc
   LINK checker
   TIMEOUT 1800)  # a million histories
 
-ordeal_test(checker_sessions_test
+ordeal_test(checker_sessions_test OPTIMIZE
   SOURCES sessions/value_order_test.cc sessions/repeated_values_test.cc sessions/session_check_test.cc
   LINK checker_testing)
 
-ordeal_test(checker_formats_test
+ordeal_test(checker_formats_test OPTIMIZE
   SOURCES
     statistics/history_statistics_test.cc
     statistics/quantiles_test.cc

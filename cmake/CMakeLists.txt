@@ -10,7 +10,7 @@ target_compile_options(boost_io PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-unini
 if(ORDEAL_GROUPS)
   # Precompiles the library headers that most sources include. The sources must include them nevertheless, since the
   # preset `debug` compiles without this.
-  file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc "")
+  file(CONFIGURE OUTPUT no_code.cc CONTENT "")
   add_library(standard_headers STATIC ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc)
   target_link_libraries(standard_headers PRIVATE fmt::fmt)
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
@@ -22,17 +22,20 @@ if(ORDEAL_GROUPS)
     <algorithm> <array> <chrono> <deque> <filesystem> <fstream> <functional> <limits> <map> <memory> <mutex> <optional>
     <random> <set> <span> <sstream> <stdexcept> <string> <string_view> <thread> <unordered_map> <utility> <variant> <vector>)
   if(ORDEAL_TESTS)
-    add_library(test_headers STATIC ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc)
-    target_link_libraries(test_headers PRIVATE fmt::fmt GTest::gmock)
     get_target_property(headers standard_headers PRECOMPILE_HEADERS)
-    target_precompile_headers(test_headers PRIVATE ${headers} <gmock/gmock.h> <gtest/gtest.h>)
+    foreach(target test_headers unoptimized_test_headers)  # a header precompiled with optimization is unusable without
+      add_library(${target} STATIC EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/no_code.cc)
+      target_link_libraries(${target} PRIVATE fmt::fmt GTest::gmock)
+      target_precompile_headers(${target} PRIVATE ${headers} <gmock/gmock.h> <gtest/gtest.h>)
+    endforeach()
+    target_compile_options(unoptimized_test_headers PRIVATE -O0)
   endif()
 endif()
 
-# Speeds up `./test.sh tidy`. Needs clang's own headers, so it is built only when asked for.
+# Speeds up clang-tidy (tidy.py). Needs clang's own headers, so it is built only when asked for.
 add_library(tidy-scope MODULE EXCLUDE_FROM_ALL tidy_scope.cc)
 target_include_directories(tidy-scope SYSTEM PRIVATE /usr/lib/llvm-14/include)
-target_compile_options(tidy-scope PRIVATE -fno-rtti)
+target_compile_options(tidy-scope PRIVATE -fno-rtti -O0)
 
 # The rules that a compiler does not know (house_rules.cc), checked at every build.
 add_executable(house-rules house_rules.cc)
@@ -47,5 +50,7 @@ if(ORDEAL_TESTS)
   set_tests_properties(Tutorial.RunsAsWritten PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 900 COST 200)
   add_test(NAME Quickstart.WorksWithoutApt COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/prepare_test.sh)
   add_test(NAME SkippedTests.AreListedWithTheirReasons COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/skipped_test.sh)
+  add_test(NAME ClangTidy.FindsPlantedBugs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.sh ${PROJECT_BINARY_DIR})
+  set_tests_properties(ClangTidy.FindsPlantedBugs PROPERTIES SKIP_RETURN_CODE 77 LABELS one-thread)
   add_test(NAME Documents.HaveTheTablesOfToday COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs.py tables $<TARGET_FILE:ordeal>)
 endif()

@@ -91,13 +91,14 @@ function(ordeal_embed target)
 endfunction()
 
 # ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [DEFINE MACRO=value...] [RUNS program...] [LABELS l...]
-# [TIMEOUT seconds]): a GoogleTest program; each of its tests becomes one ctest case. The programs that it RUNS are built
-# first. TIMEOUT only ends a hung test (default 300): it is no statement about speed.
+# [TIMEOUT seconds] [OPTIMIZE]): a GoogleTest program; each of its tests becomes one ctest case. The programs that it RUNS
+# are built first. TIMEOUT only ends a hung test (default 300): it is no statement about speed. OPTIMIZE is for tests that
+# compute for longer than they compile.
 function(ordeal_test name)
   if(NOT ORDEAL_TESTS)
     return()
   endif()
-  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LINK;DEFINE;RUNS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMIZE" "TIMEOUT" "SOURCES;LINK;DEFINE;RUNS;LABELS" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 300)
   endif()
@@ -109,10 +110,15 @@ function(ordeal_test name)
   if(ARG_RUNS)
     add_dependencies(${name} ${ARG_RUNS})
   endif()
-  # Less optimisation saves a fifth of the time. GCC 12 takes what stands in tables of cases for uninitialised.
+  # GCC 12 takes what stands in tables of cases for uninitialised.
   target_compile_options(${name} PRIVATE ${quick_to_compile} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   group_sources(${name})
-  precompile_headers(${name} test_headers)
+  if(ARG_OPTIMIZE OR NOT CMAKE_BUILD_TYPE STREQUAL Release OR CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+    precompile_headers(${name} test_headers)
+  else()
+    target_compile_options(${name} PRIVATE -O0)
+    precompile_headers(${name} unoptimized_test_headers)
+  endif()
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
                        PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}")
 endfunction()

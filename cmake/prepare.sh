@@ -24,7 +24,7 @@ target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server o
                  munge slurmctld slurmd slurm-client openssh-server uidmap)  # real systems, which tests run if they can
 conda_packages=(consul=1.7.3 mongodb=7.0)  # the same, from conda-forge, if micromamba is installed
 clang_packages=(clang-14 libclang-rt-14-dev llvm-14)
-tidy_packages=(libclang-14-dev llvm-14-dev)  # for tidy_scope.cc
+tidy_packages=(clang-14 libclang-14-dev llvm-14-dev)  # for tidy_scope.cc
 
 has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints what test.sh skipped, and why.
 
-skipped.py RESULTS [STEP...]   RESULTS: ctest's JUnit file, which is missing if no test ran. STEP: "what: why".
+skipped.py RESULTS [STEP...]   RESULTS: a directory with ctest's JUnit files, if any test ran. STEP: "what: why".
 
 A GoogleTest case gives its reason with GTEST_SKIP; a script prints "skipped: REASON" and exits with 77.
 """
@@ -14,10 +14,10 @@ from xml.etree import ElementTree
 REASON = re.compile(r"(?:: Skipped\n|^skipped: )(?!\[  SKIPPED \])(.+)", re.MULTILINE)
 
 
-def skipped_tests(results: Path) -> dict[str, list[str]]:
+def skipped_tests(files: list[Path]) -> dict[str, list[str]]:
     """The names of the tests that did not run, by the first line of their reason."""
     tests = defaultdict(list)
-    for case in ElementTree.parse(results).iter("testcase"):
+    for case in (case for file in files for case in ElementTree.parse(file).iter("testcase")):
         if case.get("status") not in ("notrun", "disabled"):
             continue
         said = REASON.search(case.findtext("system-out", ""))
@@ -28,8 +28,8 @@ def skipped_tests(results: Path) -> dict[str, list[str]]:
 
 def main(results: Path, steps: list[str]) -> None:
     lines = [f"  {step}" for step in steps]
-    if results.exists():
-        for reason, names in sorted(skipped_tests(results).items()):
+    if files := sorted(results.glob("*.xml")):
+        for reason, names in sorted(skipped_tests(files).items()):
             lines.append(f"  {len(names)} {'test' if len(names) == 1 else 'tests'}: {reason}")
             lines += [f"      {name}" for name in names]
     else:

@@ -14,8 +14,9 @@ add_test(First sh -c "echo a.cc:3: Skipped; echo no '<etcd>'; echo more; exit 77
 add_test(Second sh -c "echo b.cc:9: Skipped; echo no '<etcd>'; exit 77")
 set_tests_properties(Script Silent First Second PROPERTIES SKIP_RETURN_CODE 77)
 END
-ctest --output-junit results.xml >ctest.log 2>&1 || true
-diff - <("$skipped" results.xml "a step: its reason") <<'END'
+ctest -E Second --output-junit 1.xml >ctest.log 2>&1 || true
+ctest -R Second --output-junit 2.xml >ctest.log 2>&1
+diff - <("$skipped" . "a step: its reason") <<'END'
 
 Skipped:
   a step: its reason
@@ -27,4 +28,4 @@ Skipped:
   1 test: no sshd
       Script
 END
-"$skipped" missing.xml | grep -q "all tests: "
+"$skipped" missing | grep -q "all tests: "

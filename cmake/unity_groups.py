@@ -102,6 +102,7 @@ def groups(sources: list[Names]) -> list[int]:
     return numbers
 
 
-for line in Path(sys.argv[2]).read_text(encoding="utf-8").splitlines():
-    folder, *names = line.split(";")
-    print(*groups([Names(Path(sys.argv[1]), Path(folder, name)) for name in names]))
+if __name__ == "__main__":
+    for target in Path(sys.argv[2]).read_text(encoding="utf-8").splitlines():
+        directory, *files = target.split(";")
+        print(*groups([Names(Path(sys.argv[1]), Path(directory, file)) for file in files]))

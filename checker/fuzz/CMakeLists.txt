@@ -12,7 +12,7 @@ ordeal_library(checker_fuzz SOURCES
 add_executable(ordeal-checker-fuzz fuzz_main.cc)
 target_link_libraries(ordeal-checker-fuzz PRIVATE checker_fuzz CLI11::CLI11)
 
-ordeal_test(checker_fuzz_test
+ordeal_test(checker_fuzz_test OPTIMIZE
   SOURCES small_histories_test.cc metamorphic_test.cc
   LINK checker_fuzz checker_testing
   TIMEOUT 1800)  # more than a million histories; under sanitizers on a busy machine that takes its time

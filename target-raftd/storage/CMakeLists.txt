@@ -10,6 +10,6 @@ ordeal_library(raftd_storage SOURCES
   snapshots.cc
   LINK raftd_raft raftd_checksum)
 
-ordeal_test(raftd_storage_test SOURCES crash_test.cc data_folder_test.cc log_test.cc LINK raftd_storage)
+ordeal_test(raftd_storage_test OPTIMIZE SOURCES crash_test.cc data_folder_test.cc log_test.cc LINK raftd_storage)
 
 tests_start_no_thread()

@@ -22,6 +22,6 @@ ordeal_library(raftd_simulation SOURCES
 
 ordeal_program(raftd-sim SOURCES raftd_sim_main.cc LINK raftd_simulation)
 
-ordeal_test(raftd_simulation_test SOURCES simulation_test.cc LINK raftd_simulation)
+ordeal_test(raftd_simulation_test OPTIMIZE SOURCES simulation_test.cc LINK raftd_simulation)
 
 tests_start_no_thread()
