@@ -5,7 +5,7 @@
 #   share/ordeal/mutants    the planted bugs of raftd, as patches
 #   share/doc/ordeal, share/man, and completion for bash, zsh and fish
 #
-# The program looks for share/ordeal beside its own folder (harness/cli/program.h), so that all of it can be moved. The
+# The program looks for share/ordeal beside its own folder (harness/run/process/program.h), so that all of it can be moved. The
 # build tree looks the same, by links into the source tree.
 
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/ordeal)

@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/batch/run_spec.h"
 #include "harness/run/process/interruption.h"
 

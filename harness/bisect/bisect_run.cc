@@ -9,7 +9,7 @@
 #include "harness/bisect/confidence.h"
 #include "harness/bisect/git_bisect.h"
 #include "harness/campaign/make_build.h"
-#include "harness/campaign/replay.h"
+#include "harness/batch/trial.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/scratch_directory.h"

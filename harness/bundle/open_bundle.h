@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 
 namespace ordeal::harness {
 

@@ -11,7 +11,7 @@
 #include "harness/bundle/read_issue.h"
 #include "harness/bundle/target_files.h"
 #include "harness/campaign/indexed_run.h"
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 #include "harness/cluster/secrets.h"
 #include "harness/config/config_error.h"
 #include "harness/config/shell_word.h"

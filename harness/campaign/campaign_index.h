@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/campaign/coverage/code_coverage.h"
 #include "harness/campaign/database.h"
 #include "harness/campaign/known_failures.h"

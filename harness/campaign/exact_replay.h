@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "harness/campaign/replay.h"
+#include "harness/batch/trial.h"
 #include "harness/report/diagnosis/causality.h"
 
 namespace ordeal::harness {

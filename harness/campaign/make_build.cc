@@ -9,7 +9,7 @@
 #include <system_error>
 #include <thread>
 
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/cluster/sha256.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"

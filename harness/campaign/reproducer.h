@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 
 namespace ordeal::harness {
 

@@ -24,7 +24,7 @@
 #include <set>
 #include <vector>
 
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/campaign/campaign_index.h"
 #include "harness/campaign/drawn_run.h"
 

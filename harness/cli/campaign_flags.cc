@@ -6,7 +6,7 @@
 #include <charconv>
 
 #include "harness/campaign/slurm.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"

@@ -11,7 +11,7 @@
 
 #include "harness/batch/machine_use.h"
 #include "harness/batch/run_batch.h"
-#include "harness/cli/fitted_plan.h"
+#include "harness/batch/import/test_importer.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/report/comparison.h"

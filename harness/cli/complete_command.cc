@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "harness/cli/plan_keys.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/input_file.h"
 #include "harness/mutants/mutant_folder.h"

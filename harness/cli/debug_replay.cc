@@ -5,7 +5,7 @@
 #include <csignal>
 
 #include "harness/campaign/exact_replay.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"

@@ -4,9 +4,9 @@
 #include <map>
 #include <memory>
 
-#include "harness/cli/fitted_plan.h"
-#include "harness/cli/program.h"
-#include "harness/cli/target_binary.h"
+#include "harness/batch/import/test_importer.h"
+#include "harness/run/process/program.h"
+#include "harness/batch/import/target_binary.h"
 #include "harness/cluster/build_files.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/campaign/campaign.h"
-#include "harness/cli/calibrator.h"
+#include "harness/batch/import/calibrator.h"
 
 namespace ordeal::harness {
 

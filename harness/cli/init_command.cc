@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "harness/cli/one_of.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"

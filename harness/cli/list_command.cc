@@ -17,7 +17,7 @@
 #include "harness/cli/one_of.h"
 #include "harness/cli/plan_keys.h"
 #include "harness/cli/playable_scenarios.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"

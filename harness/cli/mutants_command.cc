@@ -12,9 +12,9 @@
 
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/fitted_campaign.h"
-#include "harness/cli/fitted_plan.h"
+#include "harness/batch/import/test_importer.h"
 #include "harness/cli/playable_scenarios.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"

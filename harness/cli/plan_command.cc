@@ -7,8 +7,8 @@
 #include <memory>
 #include <optional>
 
-#include "harness/cli/fitted_plan.h"
-#include "harness/cli/program.h"
+#include "harness/batch/import/test_importer.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/plan.h"

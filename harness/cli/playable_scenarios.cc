@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
 #include "harness/config/config_error.h"

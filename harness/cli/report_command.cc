@@ -10,7 +10,7 @@
 
 #include "harness/bundle/write_bundle.h"
 #include "harness/cli/given_path.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
 #include "harness/config/config_error.h"

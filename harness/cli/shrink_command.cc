@@ -8,7 +8,7 @@
 
 #include "harness/campaign/exact_replay.h"
 #include "harness/cli/given_path.h"
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/probe_cache.h"

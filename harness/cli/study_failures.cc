@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "harness/campaign/exact_replay.h"
-#include "harness/campaign/replay.h"
+#include "harness/batch/trial.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/process/interruption.h"

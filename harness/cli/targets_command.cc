@@ -8,10 +8,10 @@
 #include <cstdio>
 #include <memory>
 
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/cli/target_binary.h"
+#include "harness/batch/import/target_binary.h"
 #include "harness/config/abilities.h"
 #include "harness/config/config_error.h"
 #include "harness/config/target.h"

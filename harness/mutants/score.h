@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "checker/verdict.h"
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/mutants/mutant.h"
 
 namespace ordeal::harness {

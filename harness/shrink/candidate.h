@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 #include "harness/config/target.h"
 #include "harness/script/script.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "harness/campaign/exact_replay.h"
-#include "harness/campaign/replay.h"
+#include "harness/batch/trial.h"
 #include "harness/cluster/version.h"
 #include "harness/config/config_error.h"
 #include "harness/config/pace.h"

@@ -13,7 +13,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 #include "harness/config/target.h"
 #include "harness/script/script.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/campaign/replay.h"
+#include "harness/batch/trial.h"
 #include "harness/config/config_error.h"
 #include "harness/generate/from_plan.h"
 #include "harness/report/diagnosis/symptom.h"

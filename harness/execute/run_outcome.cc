@@ -1,4 +1,4 @@
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 
 #include <fmt/format.h>
 #include <re2/re2.h>

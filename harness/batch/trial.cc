@@ -1,4 +1,4 @@
-#include "harness/campaign/replay.h"
+#include "harness/batch/trial.h"
 
 #include <utility>
 

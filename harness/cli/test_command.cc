@@ -6,8 +6,8 @@
 #include <memory>
 #include <optional>
 
-#include "harness/cli/fitted_plan.h"
-#include "harness/cli/program.h"
+#include "harness/batch/import/test_importer.h"
+#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
@@ -15,7 +15,7 @@
 #include "harness/config/input_file.h"
 #include "harness/config/schedule_file.h"
 #include "harness/config/shell_word.h"
-#include "harness/execute/run_script.h"
+#include "harness/execute/execute.h"
 #include "harness/generate/from_plan.h"
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"

@@ -1,4 +1,4 @@
-#include "harness/batch/run_outcome.h"
+#include "harness/execute/run_outcome.h"
 
 #include <gtest/gtest.h>
 #include <signal.h>

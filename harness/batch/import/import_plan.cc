@@ -1,4 +1,4 @@
-#include "harness/cli/fitted_plan.h"
+#include "harness/batch/import/test_importer.h"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 #include <random>
 #include <variant>
 
-#include "harness/cli/program.h"
-#include "harness/cli/target_binary.h"
+#include "harness/run/process/program.h"
+#include "harness/batch/import/target_binary.h"
 #include "harness/config/abilities.h"
 #include "harness/config/behaviors_section.h"
 #include "harness/config/client_abilities.h"

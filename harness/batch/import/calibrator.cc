@@ -1,4 +1,4 @@
-#include "harness/cli/calibrator.h"
+#include "harness/batch/import/calibrator.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

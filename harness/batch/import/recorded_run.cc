@@ -1,4 +1,4 @@
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 
 #include <fmt/format.h>
 

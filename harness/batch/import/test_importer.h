@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/calibrator.h"
+#include "harness/batch/import/calibrator.h"
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/batch/run_batch.h"
-#include "harness/campaign/recorded_run.h"
+#include "harness/batch/import/recorded_run.h"
 #include "harness/report/model/rate.h"
 
 namespace ordeal::harness {

@@ -1,4 +1,4 @@
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 
 #include <string>
 #include <system_error>

@@ -1,4 +1,4 @@
-#include "harness/execute/run_script.h"
+#include "harness/execute/execute.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>

@@ -1,8 +1,8 @@
-#include "harness/cli/target_binary.h"
+#include "harness/batch/import/target_binary.h"
 
 #include <fmt/format.h>
 
-#include "harness/cli/program.h"
+#include "harness/run/process/program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/image.h"
 #include "harness/cluster/version.h"
