@@ -10,6 +10,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/batch/child_run.h"
 #include "harness/batch/machine_use.h"
 #include "harness/batch/throttle.h"
 #include "harness/cluster/probe_cache.h"
@@ -53,7 +54,7 @@ class BatchLoop {
     fs::path log;
     Throttle::Moment began;
     Clock::time_point deadline;
-    os::Process process;
+    std::optional<ChildRun> child{};  // nullopt: the test was rejected
     bool killed = false, was_alone = true, is_repeat = false, beside_heavy_run = false;
   };
 
@@ -62,7 +63,7 @@ class BatchLoop {
     end_ = options_.interrupted() ? BatchEnd::interrupted : BatchEnd::stopped;
     const auto grace = end_ == BatchEnd::stopped ? batch_.grace : options_.interruption_grace;
     for (Job& job : jobs_) {
-      job.process.signal(SIGTERM);
+      if (job.child) job.child->process().signal(SIGTERM);
       job.deadline = std::min(job.deadline, Clock::now() + grace);
     }
   }
@@ -73,7 +74,7 @@ class BatchLoop {
     if (!repeats_.empty() || (jobs_.back().is_repeat && !jobs_.back().spec.limits.is_long)) return false;
     if (options_.jobs == 0 && jobs_.back().spec.limits.uses_hosts) return false;
     // A simulation never waits, so one for each CPU is enough.
-    const bool simulates = jobs_.back().spec.deterministic;
+    const bool simulates = jobs_.back().spec.test.clock.is_simulated;
     return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs
                                 : simulates       ? usable_cpus()
                                                   : throttle_.limit()) &&
@@ -87,20 +88,14 @@ class BatchLoop {
     } else {
       const auto now = std::chrono::system_clock::now();
       spec.directory =
-          RunFolder::create(spec.series.parent_path(), spec.series.filename(), spec.seed.value_or(0), now).path();
+          RunFolder::create(spec.series.parent_path(), spec.series.filename(), spec.test.seed(), now).path();
     }
     const fs::path log = spec.directory.string() + ".log";
-    write_file(log, "");  // its error explains what is wrong with the store
+    write_file(log, spec.rejection);  // its error explains what is wrong with the store
     const os::Descriptor errors = os::open_file(log, O_WRONLY | O_APPEND);
-    const os::Command command{.arguments = command_line(options_.program, spec),
-                              .environment = spec.environment,
-                              .errors = errors.get(),
-                              .dies_with_thread = true};
-    jobs_.push_back({.spec = spec,
-                     .log = log,
-                     .began = throttle_.now(),
-                     .deadline = Clock::now() + spec.limits.timeout * (spec.deterministic ? slowest_simulation : 1),
-                     .process = os::Process(command)});
+    const auto timeout = spec.limits.timeout * (spec.test.clock.is_simulated ? slowest_simulation : 1);
+    jobs_.push_back({.spec = spec, .log = log, .began = throttle_.now(), .deadline = Clock::now() + timeout});
+    if (spec.rejection.empty()) jobs_.back().child.emplace(options_.program, spec, errors.get());
     const bool any_heavy = std::ranges::any_of(jobs_, [](const Job& job) { return job.spec.limits.is_heavy; });
     for (Job& job : jobs_) {
       job.was_alone = jobs_.size() == 1;
@@ -112,9 +107,10 @@ class BatchLoop {
     constexpr std::chrono::milliseconds poll_interval{250}, idle_window{750};
     std::vector<pollfd> exits;
     for (Job& job : jobs_) {
+      if (!job.child) continue;
       job.killed = Clock::now() >= job.deadline;
-      if (job.killed) job.process.kill();
-      exits.push_back({.fd = job.process.pollable(), .events = POLLIN, .revents = 0});
+      if (job.killed) job.child->process().kill();
+      exits.push_back({.fd = job.child->process().pollable(), .events = POLLIN, .revents = 0});
     }
     ::poll(exits.data(), exits.size(), poll_interval.count());
     if (Clock::now() < sampled_at_ + idle_window) return;
@@ -125,14 +121,15 @@ class BatchLoop {
 
   // Returns false while the job is running.
   bool collect(Job& job) {
-    const std::optional<int> status = job.process.wait_status();
-    if (!status) return false;
-    const std::string log = read_file(job.log);
-    RunOutcome outcome = classify_run(job.spec.directory, *status, log);
+    std::optional<RunOutcome> ended =
+        RunOutcome{.end = RunEnd::rejected, .reason = job.spec.rejection, .error = job.spec.rejection};
+    if (job.child) ended = job.child->outcome();
+    if (!ended) return false;
+    RunOutcome& outcome = *ended;
     if (job.killed && !outcome.results && outcome.end != RunEnd::crashed) {
       outcome = {.end = RunEnd::hung, .reason = "ordeal hung and was killed"};
     }
-    outcome.log = log;
+    outcome.log = read_file(job.log);
     const bool must_repeat =
         batch_.repeats_failed_starts && outcome.end == RunEnd::no_cluster && !job.was_alone && !job.is_repeat;
     if (must_repeat) repeats_.push_back(job.spec);
@@ -149,12 +146,12 @@ class BatchLoop {
   static void clean_up(const Job& job, const RunOutcome& outcome, bool counts) {
     std::error_code ignored;  // leftover files do no harm
     if (outcome.results || !counts) fs::remove(job.log, ignored);
-    if (job.spec.series.empty()) {
-      if (!counts) fs::remove_all(job.spec.directory, ignored);
-      return;
-    }
-    for (const fs::path& directory : {job.spec.directory, job.spec.series}) ::rmdir(directory.c_str());  // if empty
-    if (fs::exists(job.spec.directory)) RunFolder(job.spec.directory).mark_latest();
+    const RunFolder directory(job.spec.directory);
+    const bool has_started = outcome.results || exists(directory.log()) || exists(directory.history());
+    if (!has_started || (!counts && job.spec.series.empty())) fs::remove_all(directory.path(), ignored);
+    if (job.spec.series.empty()) return;
+    ::rmdir(job.spec.series.c_str());  // if it is empty
+    if (has_started) directory.mark_latest();
   }
 
   const Batch& batch_;
@@ -170,20 +167,28 @@ class BatchLoop {
 
 }  // namespace
 
+BatchOptions BatchOptions::within(std::chrono::nanoseconds budget) const {
+  const auto is_over = [earlier = interrupted, start = std::chrono::steady_clock::now(), budget] {
+    return earlier() || std::chrono::steady_clock::now() - start > budget;
+  };
+  return {jobs, program, is_over, {}};
+}
+
 BatchEnd run_batch(const Batch& batch, const BatchOptions& options) {
   return BatchLoop(batch, options).run();
 }
 
-BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options,
-                      const std::function<bool()>& should_stop) {
+BatchEnd run_in_order(std::size_t count, const std::function<RunSpec(std::size_t)>& run_at, const RunHandler& finished,
+                      const BatchOptions& options, const std::function<bool()>& should_stop) {
   std::size_t started = 0, reported = 0;
   std::set<std::size_t> repeats;
   std::map<std::size_t, std::pair<RunSpec, RunOutcome>> unreported;
   const auto next = [&](std::size_t running) -> std::optional<RunSpec> {
-    if (!repeats.empty()) return running == 0 ? std::optional(runs[*repeats.begin()]) : std::nullopt;
-    if (started == runs.size()) return std::nullopt;
-    runs[started].id = started;
-    return runs[started++];
+    if (repeats.empty() ? started == count : running > 0) return std::nullopt;
+    const std::size_t id = repeats.empty() ? started++ : *repeats.begin();
+    RunSpec run = run_at(id);
+    run.id = id;
+    return run;
   };
   const auto collect = [&](const RunSpec& run, const RunOutcome& outcome) {
     const bool was_repeated = repeats.erase(run.id) > 0;

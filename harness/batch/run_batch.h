@@ -11,8 +11,8 @@
 #include <optional>
 #include <vector>
 
-#include "harness/execute/run_outcome.h"
 #include "harness/batch/run_spec.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/run/process/interruption.h"
 
 namespace ordeal::harness {
@@ -22,6 +22,9 @@ struct BatchOptions {
   std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe");
   std::function<bool()> interrupted = harness::interrupted;
   std::chrono::nanoseconds interruption_grace = std::chrono::seconds(30);  // then the remaining runs are killed
+
+  // Also counts as interrupted once `budget` has passed from now, and then kills the runs at once.
+  BatchOptions within(std::chrono::nanoseconds budget) const;
 };
 
 // `run.directory` is set, even for a run of a series.
@@ -47,7 +50,12 @@ BatchEnd run_batch(const Batch& batch, const BatchOptions& options);
 // Executes a fixed list and reports in the order of the list, with the position as `id`. Each of these runs needs an
 // outcome of its own, so a run that was inconclusive on an overloaded machine, or formed no cluster, is repeated once,
 // alone. Nothing is reported once should_stop() is true.
-BatchEnd run_in_order(std::vector<RunSpec> runs, const RunHandler& finished, const BatchOptions& options,
-                      const std::function<bool()>& should_stop = Batch().should_stop);
+BatchEnd run_in_order(std::size_t count, const std::function<RunSpec(std::size_t)>& run_at, const RunHandler& finished,
+                      const BatchOptions& options, const std::function<bool()>& should_stop = Batch().should_stop);
+inline BatchEnd run_in_order(const std::vector<RunSpec>& runs, const RunHandler& finished, const BatchOptions& options,
+                             const std::function<bool()>& should_stop = Batch().should_stop) {
+  return run_in_order(
+      runs.size(), [&](std::size_t index) { return runs[index]; }, finished, options, should_stop);
+}
 
 }  // namespace ordeal::harness

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/batch/trial.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/report/model/results_json.h"
@@ -14,7 +15,7 @@ namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 using ::testing::ElementsAre;
 
-// In place of ordeal, a shell executes the `file` of each run as a script.
+// In place of ordeal, a shell executes the target file of each run as a script.
 class RunBatch : public testing::Test {
  protected:
   RunBatch() {
@@ -29,7 +30,7 @@ class RunBatch : public testing::Test {
   }
 
   RunSpec run(const std::string& script) {
-    return {.file = script, .directory = root_.path() / std::to_string(runs_++)};
+    return {.test = {.target = {{}, script}}, .directory = root_.path() / std::to_string(runs_++)};
   }
   bool exists(const char* name) const { return fs::exists(root_.path() / name); }
 
@@ -46,16 +47,18 @@ class RunBatch : public testing::Test {
   TemporaryFolder root_;
   int runs_ = 0;
   BatchOptions options_{.jobs = 3, .program = root_.write("ordeal", R"sh(#!/bin/sh
-cd "$(dirname "$0")"; run=$4; mkdir -p "$run"
+cd "$(dirname "$0")"; run=$2
 end() { cp "$1" "$run/results.json"; exit; }
 await() { until [ -e "$1" ]; do sleep 0.01; done; }
-eval "$2"
+. "$run/target.yaml"
 )sh")};
 };
 
 TEST_F(RunBatch, RunsInParallelAndReportsInOrder) {
   EXPECT_THAT(
-      reports_of({run("await 3; end valid"), run("end invalid"), run("end valid"), run("echo why >&2; exit 255")}),
+      reports_of(
+          {run("await fourth; end valid"), run("end invalid"), run("end valid"),
+           run(R"(: >fourth; echo '{"message":"why","is_crash":false}'; echo 'ordeal: error: no' >&2; exit 255)")}),
       ElementsAre("0 passed", "1 FAILED", "2 passed", "3 ordeal ended with exit status 255: why"));
   EXPECT_FALSE(exists("0.log"));
   EXPECT_TRUE(exists("3.log"));
@@ -116,8 +119,9 @@ TEST_F(RunBatch, StopsAnEndlessBatchEvenIfItsRunsIgnoreTheSignal) {
 }
 
 TEST_F(RunBatch, CreatesTheDirectoryOfASeriesAndSharesAProbeCacheThatEndsWithTheBatch) {
-  reports_of({{.file = R"sh([ -d "$ORDEAL_PROBE_CACHE" ] && ln -s "$ORDEAL_PROBE_CACHE" cache && end valid)sh",
-               .series = root_.path() / "store/name"}});
+  reports_of(
+      {{.test = run(R"sh([ -d "$ORDEAL_PROBE_CACHE" ] && ln -s "$ORDEAL_PROBE_CACHE" cache && end valid)sh").test,
+        .series = root_.path() / "store/name"}});
   EXPECT_TRUE(exists("store/name/latest/results.json"));
   EXPECT_FALSE(exists("cache"));
 }
@@ -140,8 +144,34 @@ TEST_F(RunBatch, RepeatsAFailedStartOnceWithoutWaitingForALongRun) {
 TEST_F(RunBatch, KillsARunThatIgnoresAnInterruptionAndLeavesNoEmptySeries) {
   options_.interrupted = [&] { return exists("a"); };
   options_.interruption_grace = 0s;
-  reports_of({{.file = "trap '' TERM; : >a; await never", .series = root_.path() / "store/name"}});
+  reports_of({{.test = run("trap '' TERM; : >a; await never").test, .series = root_.path() / "store/name"}});
   EXPECT_TRUE(fs::is_empty(root_.path() / "store"));
+}
+
+TEST_F(RunBatch, ReportsARejectedTestWithoutStartingItAndContinues) {
+  RunSpec rejected = run(": >started");
+  rejected.rejection = "plan.yaml: too few nodes";
+  EXPECT_THAT(reports_of({rejected, run("end valid")}), ElementsAre("0 plan.yaml: too few nodes", "1 passed"));
+  EXPECT_FALSE(exists("started"));
+}
+
+TEST_F(RunBatch, ATrialCountsOnlyTheFailureInQuestion) {
+  Results failure;
+  failure.verdict = checker::Verdict::invalid;
+  for (const char* check : {"set", "linearizable"}) {
+    failure.findings = {{check, checker::Verdict::invalid}};
+    failure.fingerprint = std::string(check) + "/lost/nodes";
+    root_.write(check, to_json(failure));
+  }
+  const std::vector<std::string> scripts{"end linearizable", "end valid", "end set", "exit 255", "end linearizable"};
+  const auto vary = [&](const harness::Test&, std::uint64_t number) { return run(scripts.at(number - 1)).test; };
+  const TrialOptions options{.batch = options_, .directory = root_.path() / "trial", .times = 5, .vary = vary};
+  const Tally tally = trial({}, failure, options);
+  EXPECT_EQ(tally.rate, (Rate{2, 3}));
+  EXPECT_EQ(tally.among_conclusive(), (Rate{2, 4}));
+  EXPECT_EQ(tally.harness_failures, 1);
+  EXPECT_TRUE(exists("trial/1") && !exists("trial/2"));
+  EXPECT_EQ(trial({}, std::nullopt, options).rate, (Rate{3, 4}));
 }
 
 TEST(RunLimits, CoverTheTimesAndHostsOfAScript) {
@@ -150,8 +180,9 @@ TEST(RunLimits, CoverTheTimesAndHostsOfAScript) {
   slow.steps = {{script::Await{script::Elapsed{1h}}},
                 {script::Await{.what = script::Leader{}, .within = 2h}},
                 {script::Inject{.fault = {}, .at = 4h, .duration = 8h}}};
-  EXPECT_EQ(std::chrono::floor<std::chrono::hours>(limits_of(slow).timeout), 15h);
-  EXPECT_TRUE(limits_of(slow).uses_hosts);
+  const RunLimits limits = limits_of({.script = slow, .policy = {.is_schedule = false}});
+  EXPECT_EQ(std::chrono::floor<std::chrono::hours>(limits.timeout), 15h);
+  EXPECT_TRUE(limits.uses_hosts);
 }
 
 TEST(ProbeCache, KeepsASuccessUntilItsFileChanges) {

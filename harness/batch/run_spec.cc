@@ -1,9 +1,6 @@
 #include "harness/batch/run_spec.h"
 
-#include "harness/config/input_file.h"
-#include "harness/config/pace.h"
-#include "harness/config/plan.h"
-#include "harness/script/scenario.h"
+#include "harness/config/config_error.h"
 
 namespace ordeal::harness {
 namespace {
@@ -27,53 +24,24 @@ script::Duration explicit_time(const script::Step& step) {
 
 }  // namespace
 
-RunLimits limits_of(const Plan& plan) {
-  return {.timeout = plan.duration + plan.recovery_within + 2 * plan.check_time_limit + std::chrono::minutes(2),
-          .uses_hosts = !plan.hosts.empty()};
-}
-
-RunLimits limits_of(const script::Script& compiled) {
-  RunLimits limits = limits_of(compiled.settings);
+RunLimits limits_of(const Test& test) {
+  const Plan& plan = test.settings();
+  RunLimits limits{
+      .timeout = plan.duration + plan.recovery_within + 2 * plan.check_time_limit + std::chrono::minutes(2),
+      .uses_hosts = !plan.hosts.empty()};
+  if (test.policy.is_schedule) return limits;  // it lies within the duration
   // Any step may also wait for the cluster, with a default timeout.
-  for (const script::Step& step : compiled.steps)
-    limits.timeout += explicit_time(step) + compiled.settings.recovery_within;
+  for (const script::Step& step : test.script.steps) limits.timeout += explicit_time(step) + plan.recovery_within;
   return limits;
 }
 
-RunLimits limits_of_scenario(const std::filesystem::path& file, const Target& target) {
-  if (file == growth_scenario) {  // up to 72 cycles of several elections each
-    const Pace pace = pace_of(target);
-    return {.timeout =
-                pace.stretch(std::chrono::minutes(30)) + 300 * pace.extra_outage + target.growth.released_within};
-  }
-  if (!std::filesystem::is_regular_file(file)) {
-    // A generated script restarts nodes dozens of times.
-    const Pace pace = pace_of(target);
-    return {.timeout = pace.stretch(RunLimits().timeout) + 100 * pace.extra_outage + 100 * pace.request_timeout({})};
-  }
-  const auto scenario = script::parse_scenario(read_input_file(file, "scenario"), file.string(), target.name);
-  return limits_of(script::compile(scenario, target).script);
-}
-
-std::vector<std::string> command_line(const std::filesystem::path& program, const RunSpec& run) {
-  std::vector<std::string> arguments{program, run.is_scenario ? "scenario" : "run", run.file};
-  const auto add = [&](const char* flag, const std::string& value) {
-    if (!value.empty()) arguments.insert(arguments.end(), {flag, value});
-  };
-  add("--run-dir", run.directory);
-  add("--binary", run.binary);
-  if (run.seed) add("--seed", std::to_string(*run.seed));
-  for (const std::string& override : run.overrides) add("--set", override);
-  add("--target", run.target);
-  add("--calibration", run.calibration);
-  add("--schedule", run.schedule);
-  for (const std::string& name : run.without) add("--without", name);
-  if (run.time_limit) add("--time-limit", std::to_string(run.time_limit->count()) + "s");
-  if (run.print_steps) arguments.emplace_back("--steps");
-  add("--simulation", run.simulation);
-  if (run.deterministic) arguments.emplace_back("--deterministic");
-  if (run.compact) arguments.emplace_back("--compact");
-  return arguments;
+RunSpec TestSource::run(std::uint64_t seed, std::optional<std::chrono::nanoseconds> time_limit) const try {
+  TestRequest one = request;
+  one.seed = seed;
+  one.time_limit = time_limit;
+  return {.test = load(one)};
+} catch (const ConfigError& error) {
+  return {.rejection = error.what()};
 }
 
 }  // namespace ordeal::harness

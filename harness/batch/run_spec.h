@@ -1,22 +1,16 @@
-// Describes one run of a plan or scenario, and builds the command line that executes it. Any thread.
-
+// One run of a batch: a test, its place and its limits. Any thread.
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <map>
-#include <optional>
 #include <string>
-#include <vector>
+
+#include "harness/batch/import/test_request.h"
+#include "harness/run/directory/test.h"
 
 namespace ordeal::harness {
-
-struct Plan;
-struct Target;
-namespace script {
-struct Script;
-}
 
 inline constexpr int slowest_simulation = 5;  // times as long as in real time, under an unlimited load
 
@@ -27,35 +21,26 @@ struct RunLimits {
   bool is_heavy = false;  // it may overload the machine by itself
 };
 
-RunLimits limits_of(const Plan& plan);
-RunLimits limits_of(const script::Script& compiled);
-// Reads the file, and throws ConfigError if it is invalid. `random` and `varied` get generous limits.
-RunLimits limits_of_scenario(const std::filesystem::path& file, const Target& target);
+RunLimits limits_of(const Test& test);
 
-// Empty fields keep the values of the plan or scenario.
 struct RunSpec {
   std::size_t id = 0;  // for the client of the batch
-  bool is_scenario = false;
-  std::string file{};  // a path or a name, as on the command line
-  std::string target{};
-  std::filesystem::path binary{};
-  std::optional<std::uint64_t> seed{};
-  std::vector<std::string> overrides{};              // plans only: PATH=VALUE
-  std::filesystem::path schedule{};                  // plans only
-  std::vector<std::string> without{};                // scenarios that `varied` must not modify
-  bool print_steps = false;                          // scenarios only
-  std::optional<std::chrono::seconds> time_limit{};  // scenarios only: no step starts later
-  bool compact = false;
-  bool deterministic = false;
-  std::filesystem::path simulation{};                // as in RunRequest
-  std::string calibration{};                         // the value of --calibration
+  Test test{};
+  std::string rejection{};  // why there is no test; the batch reports that as the outcome
+  bool print_steps = false;
   std::map<std::string, std::string> environment{};  // added to that of this process
-  RunLimits limits{};
+  RunLimits limits = limits_of(test);
   // Set one of these. The batch replaces `directory`, or creates a new run directory in `series`, which is STORE/NAME.
   std::filesystem::path directory{}, series{};
 };
 
-// `program` is the path of ordeal.
-std::vector<std::string> command_line(const std::filesystem::path& program, const RunSpec& run);
+// The tests of one file or generator on one build.
+struct TestSource {
+  TestRequest request{};
+  std::function<Test(const TestRequest&)> load{};
+
+  // A seed that gives no valid test becomes a rejected run, so that the other seeds still run.
+  RunSpec run(std::uint64_t seed, std::optional<std::chrono::nanoseconds> time_limit = std::nullopt) const;
+};
 
 }  // namespace ordeal::harness

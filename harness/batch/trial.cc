@@ -1,43 +1,42 @@
 #include "harness/batch/trial.h"
 
-#include <utility>
-
 #include "harness/report/diagnosis/symptom.h"
 
 namespace ordeal::harness {
+namespace {
 
-void ReplayTally::add(const RunOutcome& outcome, const std::string& like) {
+void add_to_tally(const RunOutcome& outcome, const std::optional<Results>& failure, Tally& tally) {
   if (!is_conclusive(outcome.status)) {
-    ++inconclusive;
-    if (outcome.status == RunStatus::harness_failure) ++harness_failures;
-    last_reason = outcome.reason;
-    return;
+    ++tally.inconclusive;
+    tally.last_reason = outcome.reason;
+    if (outcome.status == RunStatus::harness_failure) ++tally.harness_failures;
+  } else if (outcome.status == RunStatus::passed) {
+    ++tally.rate.runs;
+  } else if (!failure || is_same_failure(*outcome.results, *failure)) {
+    ++tally.rate.runs;
+    ++tally.rate.failed;
+  } else {
+    ++tally.other_failures;
   }
-  ++rate.runs;
-  if (outcome.status == RunStatus::passed) return;
-  ++fingerprints[outcome.results->fingerprint];
-  const std::string symptom = symptom_of(*outcome.results);
-  ++symptoms[symptom];
-  if (like.empty() || like == symptom) ++rate.failed;
 }
 
-ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options) {
-  std::vector<RunSpec> runs(static_cast<std::size_t>(options.times), stage_run(recorded, options.directory));
-  for (std::uint64_t number = 0; RunSpec & run : runs) {
-    run.binary = options.binary;
-    run.directory = options.directory / std::to_string(++number);
-    if (options.vary_seed) run.seed = run.seed.value_or(0) + number;
-  }
-  ReplayTally tally;
+}  // namespace
+
+Tally trial(const Test& test, const std::optional<Results>& failure, const TrialOptions& options) {
+  const auto make = [&](std::size_t index) {
+    return RunSpec{.test = options.vary ? options.vary(test, index + 1) : test,
+                   .directory = options.directory / std::to_string(index + 1)};
+  };
+  Tally tally;
   const auto count = [&](const RunSpec& run, const RunOutcome& outcome) {
-    const Rate before = tally.rate;
-    tally.add(outcome, options.like);
-    if (options.batch.interrupted()) tally.rate = before;  // cancelled runs are reported only if they fail
+    if (outcome.status == RunStatus::failed) ++tally.fingerprints[outcome.results->fingerprint];
+    if (!options.batch.interrupted() || !is_conclusive(outcome.status)) add_to_tally(outcome, failure, tally);
     options.finished(run, outcome);
-    if (outcome.status == RunStatus::passed) std::filesystem::remove_all(run.directory);
+    if (outcome.status == RunStatus::passed && !options.keeps_passed) std::filesystem::remove_all(run.directory);
   };
   // Failing runs end sooner. Counting runs as they end would overestimate the rate at an early stop.
-  run_in_order(std::move(runs), count, options.batch, [&] { return options.is_enough(tally); });
+  run_in_order(static_cast<std::size_t>(options.times), make, count, options.batch,
+               [&] { return options.is_enough(tally); });
   return tally;
 }
 

@@ -1,41 +1,48 @@
-// Repeats a recorded run as a batch, and counts how often it fails. Main thread only.
-
+// Runs a test repeatedly, in real or simulated time, and counts how often it shows a failure. Replay, shrink, explain
+// and bisect all measure through this function. Main thread only.
 #pragma once
 
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "harness/batch/run_batch.h"
-#include "harness/batch/import/recorded_run.h"
 #include "harness/report/model/rate.h"
 
 namespace ordeal::harness {
 
-struct ReplayTally {
-  Rate rate;                                // among the conclusive runs before any interruption
-  int inconclusive = 0;                     // all other runs
-  int harness_failures = 0;                 // included in `inconclusive`
-  std::map<std::string, int> fingerprints;  // how often each occurred
-  std::map<std::string, int> symptoms;      // likewise
-  std::string last_reason;                  // of an inconclusive run
+// A cancelled run is reported only if it fails. So the rates leave out runs that end after an interruption.
+struct Tally {
+  Rate rate{};             // of the failure in question, among the runs that passed or showed it
+  int other_failures = 0;  // such a run may have ended before the failure in question was due
+  int inconclusive = 0;
+  int harness_failures = 0;                   // included in `inconclusive`
+  std::map<std::string, int> fingerprints{};  // how often each occurred
+  std::string last_reason{};                  // of an inconclusive run
 
-  // If `like` is a symptom (symptom.h), only failures that have it count.
-  void add(const RunOutcome& outcome, const std::string& like = "");
+  int passed() const { return rate.runs - rate.failed; }
+  Rate among_conclusive() const { return {rate.failed, rate.runs + other_failures}; }
+  Rate of_any_failure() const { return {rate.failed + other_failures, rate.runs + other_failures}; }
 };
 
-struct ReplayOptions {
+using Variation = std::function<Test(const Test& test, std::uint64_t number)>;  // runs are numbered from 1
+inline Test vary_seed(const Test& test, std::uint64_t number) {
+  return with_seed(test, test.seed() + number);
+}
+
+struct TrialOptions {
   BatchOptions batch{};
-  std::filesystem::path binary;     // empty: the target's own
-  std::filesystem::path directory;  // keeps each run that did not pass, under its number
+  std::filesystem::path directory{};  // keeps each run that did not pass, under its number
   int times = 1;
-  bool vary_seed = false;  // each run gets another workload
-  std::string like{};      // see ReplayTally::add()
-  std::function<bool(const ReplayTally&)> is_enough = [](const ReplayTally&) { return false; };
+  Variation vary{};  // empty: all runs are alike
+  std::function<bool(const Tally&)> is_enough = [](const Tally&) { return false; };
   RunHandler finished = [](const RunSpec&, const RunOutcome&) {};
+  bool keeps_passed = false;
 };
 
-ReplayTally replay(const RecordedRun& recorded, const ReplayOptions& options);
+// A run shows `failure` if is_same_failure() in symptom.h says so. nullopt: every failure counts.
+Tally trial(const Test& test, const std::optional<Results>& failure, const TrialOptions& options);
 
 }  // namespace ordeal::harness

@@ -6,10 +6,10 @@
 #include <bit>
 #include <boost/algorithm/string/replace.hpp>
 
+#include "harness/batch/trial.h"
 #include "harness/bisect/confidence.h"
 #include "harness/bisect/git_bisect.h"
 #include "harness/campaign/make_build.h"
-#include "harness/batch/trial.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/scratch_directory.h"
@@ -19,23 +19,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct CommitReplays {
-  int failed = 0, passed = 0;
-  int uncounted = 0;     // inconclusive, or ended by another failure, which may have hidden this one
-  std::string reason{};  // for the last of those, or why the build failed
-};
-
-CommitReplays commit_replays(const ReplayTally& tally) {
-  int any_failure = 0;
-  for (const auto& [fingerprint, times] : tally.fingerprints) any_failure += times;
-  const int others = any_failure - tally.rate.failed;
-  return {tally.rate.failed, tally.rate.runs - any_failure, tally.inconclusive + others,
-          others > 0 ? "a different failure" : tally.last_reason};
+int uncounted_replays(const Tally& tally) {
+  return tally.inconclusive + tally.other_failures;
 }
 
 class Bisector {
  public:
-  Bisector(const Reproducer& test, const BisectOptions& options) : test_(test), options_(options) {}
+  Bisector(const RecordedRun& recorded, const BisectOptions& options) : run_(recorded), options_(options) {}
 
   Bisection run() {
     result_.problem = verify_ends();
@@ -51,18 +41,18 @@ class Bisector {
     const std::size_t commits = git_.candidates().size();
     options_.report(fmt::format("{} to search; measuring the failure rate at {}", counted(commits, "commit"),
                                 git_.describe(git_.bad())));
-    const CommitReplays bad = replay_commit(git_.bad(), options_.max_replays, [](const CommitReplays& so_far) {
-      return so_far.failed >= enough_failures || (so_far.failed + so_far.passed == 0 && so_far.uncounted >= hopeless);
+    const Tally bad = replay_commit(git_.bad(), options_.max_replays, [](const Tally& so_far) {
+      return so_far.rate.failed >= enough_failures || (so_far.rate.runs == 0 && uncounted_replays(so_far) >= hopeless);
     });
-    if (bad.failed == 0 || options_.batch.interrupted())
+    if (bad.rate.failed == 0 || options_.batch.interrupted())
       return fmt::format(
           "the bad commit did not show the failure ({}); check the revision and the build, or try --retarget or "
           "`ordeal shrink`",
           summary(bad));
-    result_.rate = {bad.failed, bad.failed + bad.passed};
+    result_.rate = bad.rate;
     const double tests = static_cast<double>(std::bit_width(commits - 1)) + 1;
     result_.passes = replays_needed(result_.rate, (1 - options_.confidence / 100) / tests, options_.max_replays);
-    attempts_ = 2 + 2 * result_.passes * (1 + bad.uncounted / result_.rate.runs);
+    attempts_ = 2 + 2 * result_.passes * (1 + uncounted_replays(bad) / result_.rate.runs);
     options_.report(fmt::format("failed {}; a good commit must pass {}", to_string(result_.rate),
                                 counted(static_cast<std::uint64_t>(result_.passes), "replay")));
     const CommitVerdict good = test_commit(git_.good());
@@ -82,21 +72,20 @@ class Bisector {
   }
 
   CommitVerdict test_commit(const std::string& commit) {
-    const auto is_decided = [&](const CommitReplays& so_far) {
-      return so_far.failed > 0 || so_far.passed >= result_.passes;
+    const auto is_decided = [&](const Tally& so_far) {
+      return so_far.rate.failed > 0 || so_far.passed() >= result_.passes;
     };
-    const CommitReplays replays = replay_commit(commit, attempts_, is_decided);
+    const Tally replays = replay_commit(commit, attempts_, is_decided);
     if (options_.batch.interrupted()) return CommitVerdict::abort;
-    const auto [verdict, label] = replays.failed > 0    ? std::pair(CommitVerdict::bad, "bad")
-                                  : is_decided(replays) ? std::pair(CommitVerdict::good, "good")
-                                                        : std::pair(CommitVerdict::skip, "skip");
+    const auto [verdict, label] = replays.rate.failed > 0 ? std::pair(CommitVerdict::bad, "bad")
+                                  : is_decided(replays)   ? std::pair(CommitVerdict::good, "good")
+                                                          : std::pair(CommitVerdict::skip, "skip");
     if (verdict == CommitVerdict::good) ++good_commits_;
     options_.report(fmt::format("{:<4}  {} ({})", label, git_.describe(commit), summary(replays)));
     return verdict;
   }
 
-  CommitReplays replay_commit(const std::string& commit, int times,
-                              const std::function<bool(const CommitReplays&)>& is_enough) const {
+  Tally replay_commit(const std::string& commit, int times, const std::function<bool(const Tally&)>& is_enough) const {
     const ScratchDirectory checkout(scratch_.path() / "checkout-");
     CampaignBuild build = options_.recipe;
     build.name = commit.substr(0, 12);
@@ -106,28 +95,30 @@ class Bisector {
     try {
       built = make_build(build, options_.directory, checkout.path()).binary;
     } catch (const std::runtime_error& error) {
-      return {.reason = error.what()};
+      return {.last_reason = error.what()};
     }
-    RecordedRun run = test_.run;
-    if (!options_.replaces.empty()) boost::replace_all(run.target_yaml, options_.replaces, built.string());
-    return commit_replays(
-        replay(run, {.batch = options_.batch,
-                     .binary = options_.replaces.empty() ? built : fs::path(run.build.program),
-                     .directory = options_.directory / build.name,
-                     .times = times,
-                     .vary_seed = !test_.shrunk.empty(),
-                     .like = symptom_of(*run.results),
-                     .is_enough = [&](const ReplayTally& tally) { return is_enough(commit_replays(tally)); }}));
+    Test test = run_.test;
+    if (options_.replaces.empty())
+      test.build = built;
+    else
+      boost::replace_all(test.target.yaml, options_.replaces, built.string());
+    return trial(test, run_.results,
+                 {.batch = options_.batch,
+                  .directory = options_.directory / build.name,
+                  .times = times,
+                  .vary = run_.shrunk.empty() ? Variation() : vary_seed,
+                  .is_enough = is_enough});
   }
 
-  static std::string summary(const CommitReplays& replays) {
-    if (replays.failed + replays.passed + replays.uncounted == 0) return replays.reason;
+  static std::string summary(const Tally& replays) {
+    const std::string reason = replays.other_failures > 0 ? "a different failure" : replays.last_reason;
+    if (replays.rate.runs + uncounted_replays(replays) == 0) return reason;
     return fmt::format(
-        "{} failed, {} passed{}", replays.failed, replays.passed,
-        replays.uncounted > 0 ? fmt::format(", {} not counted: {}", replays.uncounted, replays.reason) : "");
+        "{} failed, {} passed{}", replays.rate.failed, replays.passed(),
+        uncounted_replays(replays) > 0 ? fmt::format(", {} not counted: {}", uncounted_replays(replays), reason) : "");
   }
 
-  const Reproducer& test_;
+  const RecordedRun& run_;
   const BisectOptions& options_;
   const ScratchDirectory scratch_{options_.directory.string() + "-"};
   GitBisect git_{options_.recipe.repository, options_.good, options_.bad, scratch_.path() / "clone"};
@@ -138,8 +129,8 @@ class Bisector {
 
 }  // namespace
 
-Bisection bisect_run(const Reproducer& test, const BisectOptions& options) {
-  return Bisector(test, options).run();
+Bisection bisect_run(const RecordedRun& run, const BisectOptions& options) {
+  return Bisector(run, options).run();
 }
 
 }  // namespace ordeal::harness

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/batch/import/recorded_run.h"
 #include "harness/batch/run_batch.h"
-#include "harness/campaign/campaign.h"
-#include "harness/campaign/reproducer.h"
+#include "harness/campaign/make_build.h"
 #include "harness/report/model/rate.h"
 
 namespace ordeal::harness {
@@ -34,7 +34,7 @@ struct Bisection {
   double confidence = 0;                  // in percent: that no bad commit was taken for good
 };
 
-// `test` has results with a fingerprint. Throws ConfigError like GitBisect.
-Bisection bisect_run(const Reproducer& test, const BisectOptions& options);
+// The run has failed. Throws ConfigError like GitBisect.
+Bisection bisect_run(const RecordedRun& run, const BisectOptions& options);
 
 }  // namespace ordeal::harness

@@ -31,7 +31,7 @@ std::vector<std::string> bundle_commands(const RunFolder& unpacked) {
   std::vector<std::string> lines;
   const std::string target = load_target_file(unpacked.target(), {}).yaml;
   list_commands(with_current_names(parse_document(target, unpacked.target()), AliasScope::target), "", lines);
-  for (const std::filesystem::path& file : {unpacked.path() / "scenario.yaml", unpacked.shrunk_scenario()}) {
+  for (const std::filesystem::path& file : {unpacked.scenario(), unpacked.shrunk_scenario()}) {
     if (std::filesystem::exists(file))
       list_commands(with_current_names(parse_document(read_file(file), file), AliasScope::scenario), file.stem(),
                     lines);

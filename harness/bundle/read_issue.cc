@@ -8,14 +8,15 @@
 #include <set>
 #include <sstream>
 
+#include "harness/batch/import/recorded_run.h"
 #include "harness/bundle/plain_steps.h"
-#include "harness/campaign/reproducer.h"
 #include "harness/cluster/start_log.h"
 #include "harness/generate/from_plan.h"
 #include "harness/report/model/history_digest.h"
 #include "harness/report/text/evidence_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/exchanges_file.h"
+#include "harness/run/directory/test_files.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/script/scenario.h"
@@ -75,40 +76,34 @@ void add_played_steps(const script::Script& script, const RunFolder& folder, nan
 script::Script injected_faults(const RecordedRun& run, const RunFolder& folder, nanoseconds until) {
   FaultSpans faults;
   for_each_event(folder.history(), [&](const checker::Event& event) { faults.observe(event); });
-  nemesis::Schedule schedule = *run.schedule;
+  nemesis::Schedule schedule = schedule_in(run.test.script);
   std::erase_if(schedule, [&](const nemesis::ScheduledFault& fault) {
     const auto span = std::ranges::find(faults.spans(), static_cast<std::int64_t>(fault.id), &FaultSpan::id);
     return span == faults.spans().end() || span->began > until;
   });
-  Plan plan = run.plan;
+  Plan plan = run.test.settings();
   plan.duration = std::min(until, run.results->load_ended) - run.results->load_began;
   return from_plan(plan, schedule);
 }
 
-std::vector<std::string> issue_steps(const Reproducer& test, const RunFolder& folder) {
-  const RecordedRun& run = test.run;
-  const bool from_history = test.shrunk.empty() && std::filesystem::exists(folder.history());
+std::vector<std::string> issue_steps(const RecordedRun& run, const RunFolder& folder) {
+  const bool from_history = run.shrunk.empty() && std::filesystem::exists(folder.history());
   const nanoseconds until = failure_deadline(*run.results);
-  script::Script script;
-  if (run.scenario) {
-    const Target target = parse_target(run.target_yaml, folder.target());
-    // The history refers to the lines of the original file.
-    const std::string yaml = from_history ? read_file(folder.path() / "scenario.yaml") : *run.scenario;
-    script = compile(script::parse_scenario(yaml, run.plan.name + ".yaml", target.name), target).script;
-  } else {
-    script = from_history ? injected_faults(run, folder, until)
-                          : from_plan(run.plan, run.schedule ? *run.schedule : schedule_of(run.plan));
-  }
+  const bool has_recorded_steps = from_history && run.test.policy.checks_steps;
+  // The history refers to the lines of the original listing.
+  script::Script script = has_recorded_steps ? read_test(folder).script
+                          : from_history     ? injected_faults(run, folder, until)
+                                             : run.test.script;
   if (from_history && until < run.results->load_began) {
     script.has_load = false;
     return {plain_setup(script) + " The failure occurred during the setup, before any fault or test request."};
   }
   std::vector<std::string> steps{plain_setup(script)};
-  if (run.scenario && from_history) {
+  if (has_recorded_steps) {
     add_played_steps(script, folder, until, steps);
   } else {
     for (const script::Step& step : script.steps) {
-      if (const auto* end = script::awaited<script::Elapsed>(step); end != nullptr && !run.scenario) {
+      if (const auto* end = script::awaited<script::Elapsed>(step); end != nullptr && run.test.policy.is_schedule) {
         steps.push_back(fmt::format("Stop the clients {} after they started.", duration_text(end->duration)));
       } else {
         add_plain_step(step, "", steps);
@@ -191,14 +186,14 @@ std::vector<IssueExcerpt> configuration_excerpts(const RunFolder& folder) {
 }  // namespace
 
 Issue read_issue(const RunFolder& folder) {
-  const Reproducer test = reproducer_of(folder);
-  const Results& results = test.run.results.value();
+  const RecordedRun run = read_reproducer(folder);
+  const Results& results = run.results.value();
   HistoryDigest digest;
   if (std::filesystem::exists(folder.history()))
     for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
   return {.results = results,
-          .steps = issue_steps(test, folder),
-          .shrunk = test.shrunk,
+          .steps = issue_steps(run, folder),
+          .shrunk = run.shrunk,
           .evidence = evidence_excerpts(results, folder),
           .configuration = configuration_excerpts(folder),
           .rates = repeat_rates(folder),

@@ -7,11 +7,10 @@
 #include <boost/json.hpp>
 #include <set>
 
+#include "harness/batch/import/recorded_run.h"
 #include "harness/bundle/open_bundle.h"
 #include "harness/bundle/read_issue.h"
 #include "harness/bundle/target_files.h"
-#include "harness/campaign/indexed_run.h"
-#include "harness/batch/import/recorded_run.h"
 #include "harness/cluster/secrets.h"
 #include "harness/config/config_error.h"
 #include "harness/config/shell_word.h"
@@ -24,6 +23,7 @@
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
+#include "harness/run/write_reports.h"
 #include "harness/serve/archive.h"
 
 namespace ordeal::harness {
@@ -104,7 +104,7 @@ Redactor bundle_redactor(const RunFolder& run, const PortableTarget& target) {
   Redactor redactor(bundle_mask);
   const auto add = [&](const Credentials& values) { redactor.add_credentials(values, target.vocabulary); };
   add(credentials_of_document(parse_document(target.yaml, "target.yaml")));
-  for (const fs::path& file : {run.plan(), run.path() / "scenario.yaml"}) {
+  for (const fs::path& file : {run.plan(), run.scenario()}) {
     if (fs::exists(file)) add(credentials_of_document(parse_document(read_file(file), file)));
   }
   for (const auto& [name, file] : target.files) add(credentials_of_file(file, read_file(file)));
@@ -226,7 +226,8 @@ WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
 
   LocalPaths paths;
   if (paths.root_of(options.shipped.string()).empty()) paths.add_root(options.shipped);
-  const PortableTarget target = portable_target(recorded.target_yaml, recorded.build.program, options.extra, paths);
+  const PortableTarget target =
+      portable_target(recorded.test.target.yaml, recorded.build.program, options.extra, paths);
   for (const fs::path& path : {fs::canonical(run.path()), fs::path(recorded.results->folder), staged.path()})
     paths.add_root(path, ".");
   BundleStage stage(staged.path(), paths, bundle_redactor(run, target));
@@ -242,10 +243,9 @@ WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
               boost::json::serialize(boost::json::object{{"format", bundle_format}, {"notes", notes}}) + "\n");
 
   Issue issue = read_issue(staged);
-  const IndexedRun indexed = indexed_run(run);
-  if (indexed.replays.runs > 0)
-    issue.rates.push_back({"Replays in the test campaign, counting any failure", indexed.replays});
-  if (indexed.git) issue.versions.push_back("Git commit: " + indexed.git->commit);
+  if (options.campaign_replays.runs > 0)
+    issue.rates.push_back({"Replays in the test campaign, counting any failure", options.campaign_replays});
+  if (!options.commit.empty()) issue.versions.push_back("Git commit: " + options.commit);
   issue.versions.push_back(
       fmt::format("Tested at {}; reported with {}", issue.results.started, options.harness_version));
   if (!options.tested_version.empty()) issue.results.build.version = options.tested_version;

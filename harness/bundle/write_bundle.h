@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/model/rate.h"
 #include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
@@ -17,6 +18,8 @@ struct BundleOptions {
   std::filesystem::path shipped{};             // the directory of ordeal's own targets and adapters
   std::string harness_version{};
   std::string tested_version{};  // replaces the recorded version, unless it is empty
+  Rate campaign_replays{};
+  std::string commit{};  // of the build; empty: unknown
 };
 
 struct WrittenBundle {

@@ -8,7 +8,7 @@ ordeal_library(harness_campaign PART_OF harness_waiting
   SOURCES campaign.cc campaign_index.cc database.cc drawn_run.cc kept_folders.cc known_failures.cc
           make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc outcome.cc run_campaign.cc run_on_slurm.cc
           feature_filter.cc run_profile.cc run_scheduler.cc shards.cc slurm.cc
-          dead_links.cc exact_replay.cc failure_groups.cc indexed_run.cc regressions.cc reproducer.cc trend_plot.cc
+          dead_links.cc exact_replay.cc failure_groups.cc indexed_run.cc regressions.cc trend_plot.cc
           coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc coverage/coverage_report.cc
           coverage/toolchain.cc
   LINK harness_batch harness_children harness_run harness_config harness_report harness_cluster nemesis_plan checker SQLite::SQLite3 Boost::json)

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "harness/batch/run_spec.h"
+#include "harness/campaign/make_build.h"
 #include "harness/campaign/run_profile.h"
 
 namespace ordeal::harness {
@@ -25,7 +26,7 @@ namespace ordeal::harness {
 // How a plan runs on one build.
 struct PlanFit {
   using Profile = std::function<RunProfile(std::uint64_t seed)>;
-  std::string calibration{};  // as in RunSpec
+  TestSource source{};
   Profile profile{};
 };
 
@@ -33,22 +34,11 @@ struct CampaignPlan {
   std::string name{};            // its name in tables
   std::filesystem::path file{};  // of the plan or scenario; or drawn_scenario, varied_scenario (input_file.h)
   bool is_scenario = false;
-  double weight = 1;                      // how often it comes, relative to the others
-  std::vector<std::string> set{};         // overrides, as for `ordeal run --set`
-  int times = 0;                          // no more than so often on each build; 0: without an end
-  RunLimits limits{};                     // parse_campaign() leaves the default, because it does not read plans
-  std::map<std::size_t, PlanFit> fits{};  // by build; parse_campaign() leaves it empty
-};
-
-// One of the builds that are compared: a program, or another target. For empty fields the plan's values apply.
-struct CampaignBuild {
-  std::string name{};
-  std::string target{};
-  std::string binary{};      // a path; with `revision` relative to its checkout
-  std::string command{};     // a shell command that builds the program first
-  std::string repository{};  // only with `revision`: the Git repository from which it is checked out
-  std::string revision{};
-  std::vector<std::filesystem::path> files{};  // its programs and libraries; parse_campaign() leaves it empty
+  double weight = 1;                                       // how often it comes, relative to the others
+  std::vector<std::string> set{};                          // overrides, as for `ordeal run --set`
+  int times = 0;                                           // no more than so often on each build; 0: without an end
+  std::chrono::nanoseconds timeout = RunLimits().timeout;  // of a generated script, on the slowest build
+  std::map<std::size_t, PlanFit> fits{};                   // by build; parse_campaign() leaves it empty
 };
 
 struct KeepRules {

@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/execute/run_outcome.h"
 #include "harness/campaign/coverage/code_coverage.h"
 #include "harness/campaign/database.h"
 #include "harness/campaign/known_failures.h"
 #include "harness/campaign/problem.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/report/model/rate.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/behaviors.h"

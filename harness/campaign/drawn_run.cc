@@ -88,21 +88,6 @@ std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campai
   return run;
 }
 
-RunSpec spec_of(const Campaign& campaign, const DrawnRun& run) {
-  const CampaignPlan& plan = campaign.plans[run.plan];
-  return {.id = run.number,
-          .is_scenario = plan.is_scenario,
-          .file = plan.file,
-          .target = campaign.builds[run.build].target,
-          .seed = run.seed,
-          .overrides = plan.set,
-          .without = plan.file == varied_scenario ? campaign.left_out : std::vector<std::string>(),
-          .compact = true,
-          .deterministic = campaign.deterministic,
-          .calibration = plan.fits.contains(run.build) ? plan.fits.at(run.build).calibration : "",
-          .limits = plan.limits};
-}
-
 // Leaves out paths and the names of builds, which may be paths, since they differ between machines.
 std::string definition_of(const Campaign& campaign) {
   std::string text = fmt::format("builds {}; seeds [{}]", campaign.builds.size(), fmt::join(campaign.seeds, ","));

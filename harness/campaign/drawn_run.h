@@ -32,9 +32,6 @@ struct DrawnRun {
 // nullopt: the campaign has fewer runs.
 std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number);
 
-// Its id is the run's number. The caller adds the binary and the directory.
-RunSpec spec_of(const Campaign& campaign, const DrawnRun& run);
-
 // Describes what, apart from the campaign's seed, determines its runs. All shards of a campaign have the same text.
 std::string definition_of(const Campaign& campaign);
 inline constexpr const char* deterministic_mark = "; deterministic";  // ends such a definition

@@ -9,8 +9,9 @@
 #include <system_error>
 #include <thread>
 
-#include "harness/execute/run_outcome.h"
+#include "harness/campaign/last_error.h"
 #include "harness/cluster/sha256.h"
+#include "harness/execute/run_outcome.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "os/process.h"

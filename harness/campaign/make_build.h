@@ -4,9 +4,21 @@
 
 #include <filesystem>
 
-#include "harness/campaign/campaign.h"
+#include <string>
+#include <vector>
 
 namespace ordeal::harness {
+
+// One of the builds that are compared: a program, or another target. For empty fields the plan's values apply.
+struct CampaignBuild {
+  std::string name{};
+  std::string target{};
+  std::string binary{};      // a path; with `revision` relative to its checkout
+  std::string command{};     // a shell command that builds the program first
+  std::string repository{};  // only with `revision`: the Git repository from which it is checked out
+  std::string revision{};
+  std::vector<std::filesystem::path> files{};  // its programs and libraries; parse_campaign() leaves it empty
+};
 
 struct MadeBuild {
   std::filesystem::path binary{};  // empty: the target's own is used

@@ -20,6 +20,7 @@
 #include "harness/run/directory/small_folder.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
+#include "harness/run/write_reports.h"
 
 namespace ordeal::harness {
 namespace {
@@ -27,11 +28,6 @@ namespace {
 namespace fs = std::filesystem;
 using std::chrono::nanoseconds;
 using Clock = std::chrono::steady_clock;
-
-std::string workload_of(const fs::path& plan_yaml) {
-  if (!fs::exists(plan_yaml)) return "";
-  return std::string(workloads::name_of(load_plan(plan_yaml, {}).workload));
-}
 
 class LocalCampaign {
  public:
@@ -96,7 +92,6 @@ class LocalCampaign {
                             .started = utc_text(std::chrono::system_clock::now()),
                             .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
     RunSpec spec = scheduler_.start(left);
-    spec.binary = options_.binaries[run.build];
     coverage_.prepare(run.build, spec);
     spec.directory = fs::absolute(options_.store) / running_[run.number].folder;
     if (options_.scratch.empty()) return spec;
@@ -113,7 +108,7 @@ class LocalCampaign {
     const bool passed = outcome.status == RunStatus::passed,
                harness_failed = outcome.status == RunStatus::harness_failure;
     RunRow row = std::move(running_.extract(run.id).mapped());
-    row.workload = workload_of(directory.plan());
+    if (fs::exists(run.directory)) row.workload = workloads::name_of(run.test.settings().workload);
     row.outcome = outcome.status;
     row.verdict = harness_failed ? harness_failure_verdict : missing_verdict;
     row.why = outcome.reason;

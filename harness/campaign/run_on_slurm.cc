@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/campaign/last_error.h"
 #include "harness/campaign/merge.h"
 #include "harness/campaign/slurm.h"
 #include "harness/children/death_watch.h"

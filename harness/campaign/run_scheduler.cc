@@ -143,18 +143,21 @@ RunSpec RunScheduler::start(std::chrono::nanoseconds left) {
   constexpr int long_factor = 6;
   const auto& [run, profile] = running_[queue_.front().run.number] = queue_.front();
   queue_.pop_front();
-  RunSpec spec = spec_of(campaign_, run);
-  spec.limits.is_long = profile.is_long;
-  spec.limits.is_heavy = profile.is_heavy;
-  if (!is_generated_scenario(spec.file)) return spec;
-  if (spec.deterministic) left /= slowest_simulation;  // the time limit is virtual
+  const CampaignPlan& plan = campaign_.plans[run.plan];
+  if (campaign_.deterministic) left /= slowest_simulation;  // the time limit is virtual
   const bool fills_all_slots = options_.jobs > 0 && options_.jobs <= std::ssize(campaign_.builds);
   if (profile.is_long && fills_all_slots && !profile.features.empty())
     left = std::min(left, campaign_.budget / slots_per_large_run / std::ssize(campaign_.builds));
-  // The script ends by itself at its time limit, so even an unexpectedly slow one is never taken for hung.
-  const std::chrono::nanoseconds most = spec.limits.timeout * (profile.is_long ? long_factor : 1);
-  spec.time_limit = std::chrono::ceil<std::chrono::seconds>(std::max(min_time, std::min(left, most)));
-  spec.limits.timeout += *spec.time_limit;
+  // A generated script ends by itself at its time limit, so even an unexpectedly slow one is never taken for hung.
+  const std::chrono::nanoseconds most = plan.timeout * (profile.is_long ? long_factor : 1);
+  std::optional<std::chrono::nanoseconds> time_limit;
+  if (is_generated_scenario(plan.file.native()))
+    time_limit = std::chrono::ceil<std::chrono::seconds>(std::max(min_time, std::min(left, most)));
+  RunSpec spec = plan.fits.at(run.build).source.run(run.seed, time_limit);
+  spec.id = run.number;
+  spec.limits.is_long = profile.is_long;
+  spec.limits.is_heavy = profile.is_heavy;
+  if (time_limit) spec.limits.timeout = plan.timeout + *time_limit;
   return spec;
 }
 

@@ -24,9 +24,9 @@
 #include <set>
 #include <vector>
 
-#include "harness/execute/run_outcome.h"
 #include "harness/campaign/campaign_index.h"
 #include "harness/campaign/drawn_run.h"
+#include "harness/execute/run_outcome.h"
 
 namespace ordeal::harness {
 
@@ -51,7 +51,7 @@ class RunScheduler {
 
   // The run that start() would return; nullptr: the campaign has no more. A new run may use `spare_bytes` of the disk.
   const ScheduledRun* peek(std::uint64_t spare_bytes = std::numeric_limits<std::uint64_t>::max());
-  // Call it after peek() has returned a run. `left` is the rest of the budget.
+  // Call it after peek() has returned a run. `left` is the rest of the budget. The id is the run's number.
   RunSpec start(std::chrono::nanoseconds left);
   // Returns the profile of that run.
   RunProfile finish(std::uint64_t number, const RunOutcome& outcome);

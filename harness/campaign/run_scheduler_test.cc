@@ -40,7 +40,12 @@ class ModelCampaign : public testing::Test {
   ModelCampaign() { use(model_profile); }
 
   void use(const PlanFit::Profile& profile) {
-    for (const std::size_t build : {0U, 1U, 2U}) campaign_.plans[0].fits[build].profile = profile;
+    const auto load = [](const TestRequest& request) {
+      harness::Test test{.policy = {.time_limit_ns = request.time_limit.value_or(0s).count()}};
+      test.script.settings.seed = request.seed;
+      return test;
+    };
+    for (const std::size_t build : {0U, 1U, 2U}) campaign_.plans[0].fits[build] = {{.load = load}, profile};
   }
 
   static RunOutcome outcome_with(const std::string& fingerprint, std::chrono::nanoseconds length = 10s) {
@@ -56,7 +61,7 @@ class ModelCampaign : public testing::Test {
     RunScheduler scheduler(campaign_, options_, rows);
     while (rows.size() < runs && scheduler.peek() != nullptr) {
       const DrawnRun run = scheduler.peek()->run;
-      EXPECT_EQ(scheduler.start(1h).seed, run.seed);
+      EXPECT_EQ(scheduler.start(1h).test.seed(), run.seed);
       const RunOutcome outcome = outcome_with(run.build == 0 ? bugs_(run.seed) : "");
       scheduler.finish(run.number, outcome);
       rows.push_back({.number = run.number,
@@ -129,8 +134,8 @@ TEST_F(ModelCampaign, GivesLongAndHeavyRunsAQuarterOfTheSlotsEachAndEndsThemWith
   EXPECT_EQ(std::ranges::count_if(runs, [](const RunSpec& run) { return run.limits.is_long; }), 4);
   EXPECT_EQ(std::ranges::count_if(runs, [](const RunSpec& run) { return run.limits.is_heavy; }), 4);
   for (const RunSpec& run : runs) {
-    EXPECT_EQ(run.time_limit.value(), run.limits.is_long ? 12min : 5min);
-    EXPECT_EQ(run.limits.timeout, run.time_limit.value() + 5min);
+    EXPECT_EQ(run.test.policy.time_limit_ns * 1ns, run.limits.is_long ? 12min : 5min);
+    EXPECT_EQ(run.limits.timeout, run.test.policy.time_limit_ns * 1ns + 5min);
     scheduler.finish(run.id, outcome_with("", run.limits.is_long ? 720s : 10s));
   }
   EXPECT_EQ(scheduler.usual_length(), 10s);
@@ -142,7 +147,7 @@ TEST_F(ModelCampaign, GivesALongRunInTheOnlySlotAQuarterOfTheBudgetAndContinuesI
   options_.jobs = 1;
   RunScheduler scheduler(campaign_, options_);
   scheduler.peek();
-  EXPECT_EQ(scheduler.start(1h).time_limit.value(), 15min);
+  EXPECT_EQ(scheduler.start(1h).test.policy.time_limit_ns * 1ns, 15min);
   EXPECT_EQ(execute(5).size(), 5U);
 }
 

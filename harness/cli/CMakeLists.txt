@@ -5,7 +5,7 @@ ordeal_program(ordeal
     check_history.cc client_names.cc check_flags.cc compare_command.cc convert_command.cc report_command.cc replay_command.cc
     explain_command.cc shrink_command.cc study_failures.cc doctor_command.cc complete_command.cc help_command.cc init_command.cc one_of.cc plan_command.cc
     run_flags.cc serve_command.cc unknown_word.cc fault_list.cc list_command.cc mutants_command.cc plan_keys.cc playable_scenarios.cc
-    scenario_command.cc debug_replay.cc fitted_campaign.cc
+    debug_replay.cc fitted_campaign.cc
     bisect_command.cc targets_command.cc
   LINK harness_agent harness_run harness_history harness_check harness_campaign harness_serve harness_shrink harness_mutants harness_execute harness_generate harness_targets CLI11::CLI11
     harness_bisect harness_bundle Boost::json)

@@ -17,6 +17,7 @@
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/process/outlive_readers.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -62,24 +63,24 @@ int print_bisection(const Bisection& result) {
 int bisect(const BisectFlags& flags) {
   must_exist(flags.run);
   const RunFolder folder(flags.run);
-  Reproducer test = reproducer_of(folder, !flags.recorded);
-  if (!test.run.results || test.run.results->fingerprint.empty())
+  RecordedRun run = flags.recorded ? read_recorded_run(folder) : read_reproducer(folder);
+  if (!run.has_failed())
     throw ConfigError(fmt::format("{}: nothing to bisect: this run did not fail or has no verdict yet", flags.run));
-  if (flags.retarget) retarget(test.run);
+  if (flags.retarget) run.test = retargeted(run.test);
   BisectOptions options = flags.options;
   complete_recipe(folder, options.recipe);
   if (!options.replaces.empty()) options.replaces = fs::absolute(options.replaces).lexically_normal();
-  if (test.run.target_yaml.find(options.replaces) == std::string::npos)
+  if (run.test.target.yaml.find(options.replaces) == std::string::npos)
     throw ConfigError(
         fmt::format("--replaces {}: {} does not contain this path", options.replaces, folder.target().string()));
   options.directory = fs::absolute(flags.store) / fmt::format("bisect-{}-{}", time_stamp(), ::getpid());
-  options.report = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", for_terminal(line)); };
+  options.report = [](const std::string& line) { os::log_info("{}", for_terminal(line)); };
   options.report(fmt::format("replaying {}; storing build logs and failed runs in {}",
-                             test.shrunk.empty() ? "the recorded run" : test.shrunk, as_typed(options.directory)));
+                             run.shrunk.empty() ? "the recorded run" : run.shrunk, as_typed(options.directory)));
   remember_interruptions();
   outlive_readers();
   const ProbeCache probe_cache;
-  return print_bisection(bisect_run(test, options));
+  return print_bisection(bisect_run(run, options));
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/batch/import/test_importer.h"
 #include "harness/campaign/make_build.h"
 #include "harness/campaign/merge.h"
 #include "harness/campaign/run_campaign.h"
@@ -21,10 +22,8 @@
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/campaign_report.h"
 #include "harness/cli/fitted_campaign.h"
-#include "harness/batch/import/test_importer.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/playable_scenarios.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/study_failures.h"
 #include "harness/cli/subcommands.h"
@@ -33,6 +32,7 @@
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/process/program.h"
 #include "os/descriptor.h"
 #include "os/log.h"
 
@@ -104,7 +104,7 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
                   .started = started,
                   .ended = {},
                   // Shards need no seed if the campaign lists its seeds, but they must agree on one.
-                  .seed = campaign.seed.value_or(flags.shard.empty() ? drawn_seed() : 0),
+                  .seed = campaign.seed.value_or(flags.shard.empty() ? random_seed() : 0),
                   .folder = fmt::format("campaigns/{}/{}", campaign.name, folder),
                   .shards = {shard.k},
                   .shard_count = shard.n,
@@ -120,9 +120,7 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
 // Only an image need not be executable.
 void require_runnable(const Campaign& campaign, const CampaignBuild& build, const fs::path& binary) {
   if (binary.empty() || ::access(binary.c_str(), X_OK) == 0) return;
-  const CampaignPlan& plan = campaign.plans.front();
-  std::string target = build.target;
-  if (target.empty()) target = plan.is_scenario ? "raftd" : load_plan(plan.file, plan.set).target;
+  const std::string target = target_of(request_of(campaign, campaign.plans.front(), build));
   if (!load_target(target, config_folder()).image)
     throw std::runtime_error(fmt::format("build {}: {} is not executable", build.name, as_typed(binary)));
 }
@@ -227,9 +225,9 @@ Night execute_campaign(const CampaignFlags& flags) {
   std::vector<GitBuild> git_builds;
   const std::vector<Problem> failed_builds = make_builds(flags, campaign, options, git_builds);
   // Each shard calibrates on its own machine.
-  Calibrator calibrator({.store = slurm.shards > 0 ? "" : flags.store, .scratch = flags.scratch});
+  TestImporter importer({.store = slurm.shards > 0 ? "" : flags.store, .scratch = flags.scratch});
   for (std::size_t build = 0; build < campaign.builds.size(); ++build) {
-    if (!options.missing.contains(build)) fit_campaign(campaign, build, options.binaries[build], calibrator);
+    if (!options.missing.contains(build)) fit_campaign(campaign, build, options.binaries[build], importer);
   }
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);
@@ -332,7 +330,7 @@ Action declare_campaign(CLI::App& app) {
       "  254  Usage error\n"
       "  255  Harness failure in the campaign or in one of its runs");
   return [flags] {
-    return run_and_report(*flags,
+    return run_and_report({flags->words.front(), flags->store, flags->notify, flags->json},
                           [&] { return flags->words.front() == "merge" ? merge(*flags) : execute_campaign(*flags); });
   };
 }

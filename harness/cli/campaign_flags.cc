@@ -6,12 +6,12 @@
 #include <charconv>
 
 #include "harness/campaign/slurm.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
 #include "harness/config/suggestion.h"
+#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {

@@ -39,17 +39,17 @@ void notify(const std::string& command, const std::string& text) {
 }
 
 // A campaign of which only the problem is known. It is named as on the command line, and has no directory.
-Night night_without_runs(const CampaignFlags& flags, ProblemKind kind, const std::string& text) {
-  return {.campaign = {.name = flags.words.front()}, .recorded_problems = {{.kind = kind, .text = text}}};
+Night night_without_runs(const Publication& to, ProblemKind kind, const std::string& text) {
+  return {.campaign = {.name = to.name}, .recorded_problems = {{.kind = kind, .text = text}}};
 }
 
-Night night_or_error(const CampaignFlags& flags, const std::function<Night()>& work) {
+Night night_or_error(const Publication& to, const std::function<Night()>& work) {
   try {
     return work();
   } catch (const ConfigError& error) {
-    return night_without_runs(flags, ProblemKind::rejected, error.what());
+    return night_without_runs(to, ProblemKind::rejected, error.what());
   } catch (const std::exception& error) {
-    return night_without_runs(flags, ProblemKind::aborted, error.what());
+    return night_without_runs(to, ProblemKind::aborted, error.what());
   }
 }
 
@@ -89,21 +89,21 @@ void print_progress(const std::string& line) {
   std::fputs((for_terminal(line) + "\n").c_str(), stderr);
 }
 
-int run_and_report(const CampaignFlags& flags, const std::function<Night()>& work) {
+int run_and_report(const Publication& to, const std::function<Night()>& work) {
   outlive_readers();
   std::optional<DeathWatch> watch;
-  Night night = night_or_error(flags, [&] {
-    if (flags.notify.empty()) return work();
+  Night night = night_or_error(to, [&] {
+    if (to.notify.empty()) return work();
     watch.emplace([&] {
       const std::string text =
-          fmt::format("ordeal was killed or crashed before it could report; finished runs are in {}", flags.store);
-      notify(flags.notify, to_markdown(night_without_runs(flags, ProblemKind::aborted, text), ""));
+          fmt::format("ordeal was killed or crashed before it could report; finished runs are in {}", to.store);
+      notify(to.notify, to_markdown(night_without_runs(to, ProblemKind::aborted, text), ""));
     });
     return work();
   });
   std::string shown_folder;
   if (!night.campaign.folder.empty()) {
-    const fs::path folder = fs::absolute(flags.store) / night.campaign.folder;
+    const fs::path folder = fs::absolute(to.store) / night.campaign.folder;
     shown_folder = as_typed(folder);
     if (const std::string error = write_campaign_files(night, folder); !error.empty()) {
       night.recorded_problems.push_back({.kind = ProblemKind::aborted, .subject = "reports", .text = error});
@@ -112,11 +112,11 @@ int run_and_report(const CampaignFlags& flags, const std::function<Night()>& wor
   }
   const CampaignOutcome outcome = outcome_of(night);
   const std::string summary = to_markdown(night, shown_folder);
-  if (flags.json || !shown_folder.empty()) std::fputs((flags.json ? to_json(night) : summary).c_str(), stdout);
+  if (to.json || !shown_folder.empty()) std::fputs((to.json ? to_json(night) : summary).c_str(), stdout);
   std::fflush(stdout);
   print_errors(outcome);
   watch.reset();
-  notify(flags.notify, summary);
+  notify(to.notify, summary);
   return static_cast<int>(outcome.code);
 }
 

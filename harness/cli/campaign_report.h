@@ -7,15 +7,21 @@
 #include <string>
 
 #include "harness/campaign/night.h"
-#include "harness/cli/campaign_flags.h"
 
 namespace ordeal::harness {
 
 // Prints a line on standard error, with control characters escaped. Write errors are ignored.
 void print_progress(const std::string& line);
 
+struct Publication {
+  std::string name;  // of the campaign, as on the command line
+  std::string store;
+  std::string notify;  // a shell command; empty: none
+  bool json = false;
+};
+
 // Calls `work`, publishes what it returns, and returns the exit code. The command of --notify is called exactly once,
 // even if `work` throws, the disk is full, or this process is killed.
-int run_and_report(const CampaignFlags& flags, const std::function<Night()>& work);
+int run_and_report(const Publication& to, const std::function<Night()>& work);
 
 }  // namespace ordeal::harness

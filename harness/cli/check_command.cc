@@ -33,7 +33,7 @@ CLI::Validator above_zero(const std::string& wanted) {
   return CLI::Validator(complaint, "POSITIVE");
 }
 
-int check_run(const CheckFlags& flags) {
+int check_run_directory(const CheckFlags& flags) {
   const RunFolder folder{std::filesystem::path(flags.paths.front())};
   for (const auto& file : {folder.plan(), folder.target(), folder.history()}) {
     if (std::filesystem::exists(file)) continue;
@@ -162,7 +162,8 @@ Action declare_check(CLI::App& app) {
              "  255  Harness failure");
   return [flags] {
     for (const std::string& path : flags->paths) must_exist(path);
-    return flags->paths.size() == 1 && is_run(flags->paths.front()) ? check_run(*flags) : check_history(*flags);
+    return flags->paths.size() == 1 && is_run(flags->paths.front()) ? check_run_directory(*flags)
+                                                                    : check_history(*flags);
   };
 }
 

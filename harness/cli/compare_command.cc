@@ -9,9 +9,9 @@
 #include <memory>
 #include <optional>
 
+#include "harness/batch/import/test_importer.h"
 #include "harness/batch/machine_use.h"
 #include "harness/batch/run_batch.h"
-#include "harness/batch/import/test_importer.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/report/comparison.h"
@@ -20,6 +20,7 @@
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/verdict/history_source.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -27,6 +28,7 @@ namespace {
 namespace fs = std::filesystem;
 
 struct CompareFlags {
+  std::optional<std::chrono::nanoseconds> time_limit;
   std::string plan;
   std::vector<std::string> targets;
   std::vector<std::string> overrides;
@@ -46,9 +48,9 @@ Stalls stalls_of(const RunFolder& folder, const Results& results) {
   return longest_stalls(ok, spans.spans(), results.load_began, results.load_ended);
 }
 
-ComparedRun compared_run(const std::string& target, const RunSpec& spec, const RunOutcome& outcome) {
-  ComparedRun run{.target = target,
-                  .seed = *spec.seed,
+ComparedRun compared_run(const RunSpec& spec, const RunOutcome& outcome) {
+  ComparedRun run{.target = spec.test.target.target.name,
+                  .seed = spec.test.seed(),
                   .verdict = outcome.status == RunStatus::harness_failure ? "harness failure"
                                                                           : checker::to_string(outcome.verdict()),
                   .why = outcome.reason,
@@ -63,50 +65,51 @@ ComparedRun compared_run(const std::string& target, const RunSpec& spec, const R
   return run;
 }
 
-// The runs by seed, then by target. Finds every reason why a target cannot run the plan, and the targets' `names`.
-std::vector<RunSpec> runs_to_compare(CompareFlags flags, std::vector<std::string>& names) {
-  std::vector<RunSpec> by_target, runs;
+// The runs by seed, then by target. Finds every reason why a target cannot run the plan.
+std::vector<RunSpec> runs_to_compare(CompareFlags flags) {
+  TestImporter importer;
+  std::vector<TestRequest> requests;
   for (const std::string& target : flags.targets) {
-    RunSpec& run = by_target.emplace_back(RunSpec{.file = flags.plan, .overrides = flags.overrides});
-    run.overrides.push_back("target=" + target);
-    const FittedPlan fitted = fitted_plan(flags.plan, run.overrides, std::nullopt, "");
-    const std::string name = fitted.plan.name + "-" + names.emplace_back(fitted.target.name);
-    run.overrides.push_back("name=" + name);
-    run.limits = limits_of(fitted.plan);
-    run.series = fs::path(flags.store) / name;
-    if (flags.seeds.empty()) flags.seeds = {*fitted.plan.seed};
+    requests.push_back(
+        {.name = flags.plan, .target = target, .overrides = flags.overrides, .time_limit = flags.time_limit});
+    const Test test = importer.load(requests.back());
+    requests.back().overrides.push_back(fmt::format("name={}-{}", test.settings().name, test.target.target.name));
+    if (flags.seeds.empty()) flags.seeds = {test.seed()};
   }
+  std::vector<RunSpec> runs;
   for (const std::uint64_t seed : flags.seeds) {
-    for (const RunSpec& run : by_target) runs.emplace_back(run).seed = seed;
+    for (TestRequest& request : requests) {
+      request.seed = seed;
+      const Test test = importer.load(request);
+      runs.push_back({.test = test, .series = fs::path(flags.store) / test.settings().name});
+    }
   }
   return runs;
 }
 
 int compare(const CompareFlags& flags) {
-  std::vector<std::string> names;
-  const std::vector<RunSpec> runs = runs_to_compare(flags, names);
+  const std::vector<RunSpec> runs = runs_to_compare(flags);
   remember_interruptions();
   outlive_readers();
   std::vector<ComparedRun> table;
   std::map<std::uint64_t, std::string> schedule_of_seed;
   ExitCode code = ExitCode::valid;
   const auto add_row = [&](const RunSpec& run, const RunOutcome& outcome) {
-    const ComparedRun& row = table.emplace_back(compared_run(names[run.id % names.size()], run, outcome));
-    fmt::print(stderr, "ordeal: {}, seed {}: {}\n", row.target, row.seed, row.verdict);
+    const ComparedRun& row = table.emplace_back(compared_run(run, outcome));
+    os::log_info("{}, seed {}: {}", row.target, row.seed, row.verdict);
     code = worse(code, outcome.end == RunEnd::rejected ? ExitCode::usage : exit_code_of(outcome.status));
     if (!outcome.results) return;
     const std::string schedule = read_file(RunFolder(run.directory).schedule());
     if (schedule_of_seed.try_emplace(row.seed, schedule).first->second == schedule) return;
-    fmt::print(stderr,
-               "ordeal: seed {}: {} has a different fault schedule, because `faults: swarm` depends on the "
-               "target's knobs\n",
-               row.seed, row.target);
+    os::log_info(
+        "seed {}: {} has a different fault schedule, because `faults: swarm` depends on the "
+        "target's knobs",
+        row.seed, row.target);
   };
   const int default_jobs = runs.front().limits.uses_hosts ? 1 : std::max(1, usable_cpus() / 4);
   run_in_order(runs, add_row, {.jobs = flags.jobs > 0 ? flags.jobs : default_jobs});
   if (table.size() < runs.size()) {
-    fmt::print(stderr, "ordeal: interrupted; {} of {} runs are not in the table\n", runs.size() - table.size(),
-               runs.size());
+    os::log_info("interrupted; {} of {} runs are not in the table", runs.size() - table.size(), runs.size());
     code = worse(code, ExitCode::inconclusive);
   }
   fmt::print("{}", flags.json ? to_json(table) + "\n" : to_table(table));
@@ -129,6 +132,7 @@ Action declare_compare(CLI::App& app) {
       ->transform(seed_number());
   add_jobs(app, flags->jobs, "one per four CPUs, so that runs do not distort each other's figures");
   add_set(app, flags->overrides);
+  add_time_limit(app, flags->time_limit, "Duration of the workload, such as 60 or 5m (sets `duration`)");
   add_jepsen_flags(app, flags->overrides);
   add_store(app, flags->store, "the runs, in subdirectories named PLAN-TARGET");
   app.add_flag("--json", flags->json, "Print a JSON array of the runs instead of the table");

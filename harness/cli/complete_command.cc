@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "harness/cli/plan_keys.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/input_file.h"
 #include "harness/mutants/mutant_folder.h"
 #include "harness/report/model/exit_code.h"
+#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {

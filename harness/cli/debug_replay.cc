@@ -4,13 +4,14 @@
 
 #include <csignal>
 
+#include "harness/batch/child_run.h"
 #include "harness/campaign/exact_replay.h"
-#include "harness/run/process/program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/config/config_error.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/scratch_directory.h"
+#include "harness/run/process/program.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "os/log.h"
 #include "os/process.h"
@@ -19,7 +20,7 @@ namespace ordeal::harness {
 namespace {
 
 int debugged_node_number(const RecordedRun& run, const DebugOptions& options) {
-  const std::vector<std::string> nodes = node_names(run.plan.nodes + run.plan.spares);
+  const std::vector<std::string> nodes = node_names(run.test.settings().nodes + run.test.settings().spares);
   const auto found = std::ranges::find(nodes, options.node);
   if (found == nodes.end())
     throw ConfigError(
@@ -43,27 +44,22 @@ os::Command gdb_command(const std::string& gdb, const std::string& socket, const
 
 }  // namespace
 
-int debug_replay(const RunFolder& folder, const DebugOptions& options) {
-  RecordedRun run = read_simulated_run(folder, /*must_be_complete=*/false);
+int debug_replay(const RunFolder& folder, RecordedRun run, const DebugOptions& options) {
   const int node = debugged_node_number(run, options);
   const auto gdb = find_binary("gdb", program_file().parent_path());
   if (!gdb) throw ConfigError("--debug: gdb was not found on PATH; install it (Debian: apt install gdb)");
   const ScratchDirectory scratch("/tmp/ordeal-debug-");  // the path of a socket must be short
   const std::string socket = scratch.path() / "gdb";
-  run.simulation->debug = {options.until.count(), node, socket};
-  RunSpec spec = stage_run(run, scratch.path());
-  spec.binary = options.binary;
-  spec.directory = scratch.path() / "run";
+  run.test.clock.recorded->debug = {options.until.count(), node, socket};
   if (const Causality known = causality_in(folder); known.identical_replays == 0 || !known.divergence.empty())
     os::log_info("note: only `ordeal replay` without --debug verifies that the run repeats exactly");
   os::log_info("replaying until {}, or until {} runs again", moment_text(options.until), options.node);
   remember_interruptions();
-  const os::Descriptor log = os::memory_file();
-  os::Process replay({.arguments = command_line(program_file(), spec), .errors = log.get(), .dies_with_thread = true});
+  ChildRun replay(program_file(), {.test = run.test, .directory = scratch.path() / "run"}, /*errors=*/-1);
   while (!std::filesystem::exists(socket)) {
     if (interrupted()) return static_cast<int>(ExitCode::inconclusive);
-    if (!replay.await_exit(std::chrono::milliseconds(20))) continue;
-    if (!exists(RunFolder(spec.directory).results())) throw std::runtime_error(last_error(log.read_at(0, log.size())));
+    if (!replay.process().await_exit(std::chrono::milliseconds(20))) continue;
+    if (const RunOutcome outcome = replay.outcome().value(); !outcome.results) throw std::runtime_error(outcome.reason);
     throw ConfigError(fmt::format("--debug {0}: {0} does not run at or after {1}; choose an earlier --until",
                                   options.node, duration_text(options.until)));
   }

@@ -6,17 +6,18 @@
 #include <string>
 #include <vector>
 
+#include "harness/batch/import/recorded_run.h"
 #include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 
 struct DebugOptions {
-  std::filesystem::path binary;
   std::string node;
   std::chrono::nanoseconds until;
   std::vector<std::string> gdb_commands;
 };
 
-int debug_replay(const RunFolder& folder, const DebugOptions& options);  // returns the exit code when gdb has ended
+int debug_replay(const RunFolder& folder, RecordedRun run,
+                 const DebugOptions& options);  // returns the exit code when gdb has ended
 
 }  // namespace ordeal::harness

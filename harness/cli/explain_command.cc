@@ -15,6 +15,7 @@
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "harness/shrink/explain_run.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -43,10 +44,10 @@ int explain_failure(const ExplainFlags& flags) {
        .budget = budget,
        .runs = flags.runs,
        .real_time = flags.real_time,
-       .report = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", for_terminal(line)); }});
+       .report = [](const std::string& line) { os::log_info("{}", for_terminal(line)); }});
   const Causality causality = flags.real_time ? Causality() : causality_in(folder);
   if (experiments.baseline.runs == 0 && repeatability_text(causality).empty()) {
-    fmt::print(stderr, "ordeal: no replay passed or showed this failure; try `ordeal replay`, or a larger --budget\n");
+    os::log_info("no replay passed or showed this failure; try `ordeal replay`, or a larger --budget");
     return static_cast<int>(ExitCode::inconclusive);
   }
   const bool has_report = std::filesystem::exists(folder.history());

@@ -5,13 +5,15 @@
 #include <cstddef>
 #include <filesystem>
 
+#include "harness/batch/import/test_importer.h"
 #include "harness/campaign/campaign.h"
-#include "harness/batch/import/calibrator.h"
 
 namespace ordeal::harness {
 
-// Calibrates the build, and sets its `files` and the plans' `limits` and `fits`. An empty `binary` is the target's own.
-// Throws ConfigError if a plan cannot run on the build.
-void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, Calibrator& calibrator);
+// Calibrates the build, and sets its `files` and the plans' `timeout` and `fits`. An empty `binary` is the target's
+// own. Throws ConfigError if a plan cannot run on the build. The importer must outlive the runs.
+void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, TestImporter& importer);
+
+TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const CampaignBuild& build);
 
 }  // namespace ordeal::harness

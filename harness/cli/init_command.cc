@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "harness/cli/one_of.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
@@ -24,6 +23,7 @@
 #include "harness/config/target.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/process/program.h"
 #include "harness/targets/starter_file.h"
 #include "os/log.h"
 

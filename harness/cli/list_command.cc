@@ -17,7 +17,6 @@
 #include "harness/cli/one_of.h"
 #include "harness/cli/plan_keys.h"
 #include "harness/cli/playable_scenarios.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
@@ -27,6 +26,7 @@
 #include "harness/mutants/mutant_folder.h"
 #include "harness/mutants/scores_table.h"
 #include "harness/report/model/exit_code.h"
+#include "harness/run/process/program.h"
 #include "harness/script/scenario.h"
 #include "workloads/workload.h"
 

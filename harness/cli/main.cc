@@ -51,6 +51,7 @@ constexpr Subcommand subcommands[] = {
     {"init", "Create a target file and a plan for your own system", declare_init},
     {"help", "Print the help of a command", declare_help},
     {"complete", "", declare_complete},
+    {"execute", "", declare_execute},
     {"agent", "", declare_agent},
 };
 

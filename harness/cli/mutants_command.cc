@@ -10,11 +10,10 @@
 #include <set>
 #include <utility>
 
+#include "harness/batch/import/test_importer.h"
 #include "harness/cli/campaign_flags.h"
 #include "harness/cli/fitted_campaign.h"
-#include "harness/batch/import/test_importer.h"
 #include "harness/cli/playable_scenarios.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/config_error.h"
@@ -31,6 +30,7 @@
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
 #include "harness/script/scenario.h"
 #include "os/log.h"
 
@@ -79,32 +79,23 @@ std::vector<Mutant> selected_mutants(const MutantsFlags& flags) {
 
 // The scenarios that were written for a mutant. A search omits them, since a user's bug has none.
 std::vector<std::string> own_scenarios(const Mutant& mutant) {
-  std::vector<std::string> names = yaml_files(config_folder() / "scenarios");
+  std::vector<std::string> names = shipped_scenarios();
   std::erase_if(names, [&](const std::string& name) {
-    const fs::path file = config_folder() / "scenarios" / (name + ".yaml");
     return mutant.plan != "scenarios/" + name &&
-           std::ranges::count(script::parse_scenario(read_input_file(file, "scenario"), file.string(), "").mutants,
-                              mutant.name) == 0;
+           std::ranges::count(read_scenario(name, "").parsed.mutants, mutant.name) == 0;
   });
   return names;
 }
 
 ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std::string& target, const fs::path& binary,
-                       Calibrator& calibrator) {
+                       TestImporter& importer) {
   const fs::path file = find_mutant_plan(name, config_folder()), kind = file.parent_path().filename();
-  const Target scenario_target = load_target(target.empty() ? "raftd" : target, config_folder());
-  if (kind == "scenarios") {
-    return {
-        .run = {
-            .is_scenario = true, .file = file, .target = target, .limits = limits_of_scenario(file, scenario_target)}};
-  }
   if (kind != "campaigns") {
-    const Plan plan = load_plan(file, {});
-    if (target.empty()) return {.run = {.file = file, .limits = limits_of(plan)}, .duration = plan.duration};
-    const FittedPlan fitted = fitted_plan(file, {"target=" + target}, 1, binary, &calibrator);
-    return {
-        .run = {.file = file, .target = target, .calibration = fitted.calibration, .limits = limits_of(fitted.plan)},
-        .duration = fitted.plan.duration};
+    const TestRequest request{kind == "scenarios" ? TestFormat::scenario : TestFormat::plan, file, target, binary, 1};
+    const Test sample = importer.validate(request);
+    const bool can_be_shortened = sample.policy.is_schedule && sample.script.has_load;
+    return {{request, std::bind_front(&TestImporter::load, &importer)},
+            can_be_shortened ? sample.settings().duration : std::chrono::seconds(0)};
   }
   CampaignFlags flags;
   flags.words = {file};
@@ -112,7 +103,7 @@ ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std:
   Campaign campaign = load_campaign(flags);
   campaign.builds = {{.target = target}};
   leave_out_unsupported(campaign, [](const std::string&) {});
-  fit_campaign(campaign, 0, binary, calibrator);
+  fit_campaign(campaign, 0, binary, importer);
   return {.campaign = campaign};
 }
 
@@ -122,18 +113,17 @@ struct Experiment {
   std::vector<Trial> trials;
 };
 
-Experiment experiment_of(const MutantsFlags& flags, Seconds budget) {
+Experiment experiment_of(const MutantsFlags& flags, Seconds budget, TestImporter& importer) {
   Experiment experiment;
-  Calibrator calibrator({.store = flags.store});
   std::set<std::string> all_plans(flags.plans.begin(), flags.plans.end());
   const auto add = [&](Mutant build, const fs::path& binary, std::vector<std::string> plans) {
     if (std::ranges::count(experiment.builds, build.name, &Mutant::name) > 0) {
       build.name += fmt::format("-{}", experiment.builds.size() + 1);  // old/server and new/server
     }
     if (plans.empty()) plans = {build.plan};
-    Trial trial{.name = build.name, .binary = binary, .plans = {}, .budget = budget};
+    Trial trial{.name = build.name, .plans = {}, .budget = budget};
     for (const std::string& plan : plans)
-      trial.plans.push_back(scored_plan(plan, build, flags.target, binary, calibrator));
+      trial.plans.push_back(scored_plan(plan, build, flags.target, binary, importer));
     // Together, the seeds of `clean` run every plan at least once.
     if (binary.empty()) trial.min_runs = (static_cast<int>(plans.size()) + flags.seeds - 1) / flags.seeds;
     for (; std::cmp_less_equal(trial.seed, flags.seeds); ++trial.seed) {
@@ -189,7 +179,8 @@ void run_with_progress(std::vector<Trial>& trials, const fs::path& directory, in
 }
 
 int score_mutants(const MutantsFlags& flags) {
-  auto [builds, trials] = experiment_of(flags, duration_of_flag("--budget", flags.budget, "120s or 2m"));
+  TestImporter importer({.store = flags.store});
+  auto [builds, trials] = experiment_of(flags, duration_of_flag("--budget", flags.budget, "120s or 2m"), importer);
   const fs::path directory = fs::absolute(flags.store) / fmt::format("mutants-{}", time_stamp());
   os::log_info("mutants and controls: {}, seeds: {}, load per seed: up to {}; storing runs in {}", builds.size(),
                flags.seeds, flags.budget, as_typed(directory));

@@ -8,13 +8,13 @@
 #include <optional>
 
 #include "harness/batch/import/test_importer.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/config/plan.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/before_start.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/process/program.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -32,14 +32,16 @@ int check_plans(const PlanFlags& flags) {
   // Choices that are drawn differ from seed to seed. So without a seed they are tried, but not shown.
   const Plan plan = load_plan(file, flags.overrides);
   const std::optional<std::uint64_t> seed = flags.seed ? flags.seed : plan.seed;
-  const FittedPlan fitted = fitted_plan(file, flags.overrides, seed.value_or(1), flags.binary);
-  const NodeSetup setup = setup_for({.settings = fitted.plan}, fitted.target, fitted.binary);
-  if (fitted.plan.hosts.empty()) require_mechanisms(setup.mechanisms);
-  fmt::print("{}", to_yaml(seed ? fitted.plan : plan));
+  const Test test = TestImporter().load(
+      {.name = file, .binary = flags.binary, .seed = seed.value_or(1), .overrides = flags.overrides});
+  const NodeSetup setup = setup_for(test.script, test.target.target, test.build);
+  if (test.settings().hosts.empty()) require_mechanisms(setup.mechanisms);
+  fmt::print("{}", to_yaml(seed ? test.settings() : plan));
   std::fflush(stdout);
-  os::log_info("{} is valid, and {}; target binary: {}", as_typed(file),
-               fitted.plan.hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
-               fitted.binary.string());
+  os::log_info(
+      "{} is valid, and {}; target binary: {}", as_typed(file),
+      test.settings().hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
+      test.build.string());
   return static_cast<int>(ExitCode::valid);
 }
 

@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "harness/run/process/program.h"
+#include "harness/batch/import/test_importer.h"
 #include "harness/config/abilities.h"
 #include "harness/config/client_abilities.h"
 #include "harness/config/config_error.h"
@@ -19,6 +19,7 @@
 #include "harness/generate/random_script.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/load/run_adapter.h"
+#include "harness/run/process/program.h"
 #include "harness/script/scenario.h"
 
 namespace ordeal::harness {
@@ -31,11 +32,7 @@ struct Playable {
 
 std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
   std::vector<script::Scenario> all;
-  const std::filesystem::path folder = config_folder() / "scenarios";
-  for (const std::string& name : yaml_files(folder)) {
-    const std::filesystem::path file = folder / (name + ".yaml");
-    all.push_back(script::parse_scenario(read_input_file(file, "scenario"), file.string(), target.name));
-  }
+  for (const std::string& name : shipped_scenarios()) all.push_back(read_scenario(name, target.name).parsed);
   return all;
 }
 
@@ -109,7 +106,7 @@ std::string table_of_playable_scenarios(const std::vector<std::string>& targets)
 }
 
 void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print) {
-  const auto is_growth = [](const CampaignPlan& plan) { return plan.is_scenario && plan.file == growth_scenario; };
+  const auto is_growth = [](const CampaignPlan& plan) { return plan.file == growth_scenario; };
   if (campaign.deterministic && std::erase_if(campaign.plans, is_growth) > 0) {
     if (campaign.plans.empty()) throw ConfigError("the scenario growth needs real time; remove --deterministic");
     print("skipping the scenario growth, which needs real time");

@@ -7,29 +7,32 @@
 #include <cstdio>
 #include <memory>
 
+#include "harness/batch/import/recorded_run.h"
+#include "harness/batch/import/target_binary.h"
+#include "harness/batch/trial.h"
 #include "harness/bundle/bundle_commands.h"
 #include "harness/bundle/open_bundle.h"
 #include "harness/bundle/repeat_rates.h"
 #include "harness/campaign/exact_replay.h"
-#include "harness/batch/trial.h"
-#include "harness/campaign/reproducer.h"
 #include "harness/cli/debug_replay.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/batch/import/target_binary.h"
 #include "harness/cli/version_text.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/cluster/version.h"
 #include "harness/config/aliases.h"
 #include "harness/config/config_error.h"
+#include "harness/generate/from_plan.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/report/terminal/terminal_text.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/directory/test_files.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -47,22 +50,18 @@ struct ReplayFlags {
   std::string store = "store";
 };
 
-struct ReplayedBinary {
-  fs::path path;
-  bool is_recorded;  // it is the same build as in the recorded run
-};
-
-// The program of the recorded run if it still exists, else the target's.
-ReplayedBinary binary_for(const ReplayFlags& flags, const RecordedRun& run) {
-  const Target target = parse_target(run.target_yaml, flags.run + "/target.yaml");
+// Prefers the program of the recorded run to the target's. Returns whether the build is the recorded one.
+bool choose_build(const ReplayFlags& flags, RecordedRun& run) {
+  const Target& target = run.test.target.target;
   const bool there = fs::exists(run.build.program);
   const fs::path binary = target_binary(flags.binary.empty() && there ? run.build.program : flags.binary, target);
   const std::string sum = build_of(target, binary).sha256;
   if (!run.build.sha256.empty() && sum != run.build.sha256) {
-    fmt::print(stderr, "ordeal: note: {} differs from the binary of the recorded run\n",
-               as_typed(target.build.empty() ? binary : fs::path(target.build)));
+    os::log_info("note: {} differs from the binary of the recorded run",
+                 as_typed(target.build.empty() ? binary : fs::path(target.build)));
   }
-  return {binary, sum == run.build.sha256 && binary == run.build.program};
+  run.test.build = binary;
+  return sum == run.build.sha256 && binary == run.build.program;
 }
 
 // A bundle stays unpacked in the store, because the failed replays refer to its files.
@@ -73,7 +72,7 @@ RunFolder open_run_or_bundle(const ReplayFlags& flags) {
                               : fs::path(flags.run));
   if (is_archive) unpack_bundle(flags.run, folder.path());
   if (!is_bundle(folder)) return folder;
-  for (const std::string& note : bundle_notes(folder)) fmt::print(stderr, "ordeal: note: {}\n", for_terminal(note));
+  for (const std::string& note : bundle_notes(folder)) os::log_info("note: {}", for_terminal(note));
   return folder;
 }
 
@@ -82,15 +81,12 @@ void print_commands(const RunFolder& folder, std::FILE* to) {
 }
 
 // For the issue text of a bundle, in which only the recorded failure counts.
-void save_rate(const RunFolder& folder, const RecordedRun& run, bool retargeted, const ReplayTally& tally) {
-  if (!run.results || run.results->fingerprint.empty() || tally.rate.runs == 0 || interrupted()) return;
-  const auto same = tally.symptoms.find(symptom_of(*run.results));
-  const Rate rate{.failed = same == tally.symptoms.end() ? 0 : same->second, .runs = tally.rate.runs};
+void save_rate(const RunFolder& folder, const RecordedRun& run, bool retargeted, const Rate& rate) {
+  if (!run.has_failed() || rate.runs == 0 || interrupted()) return;
   try {
     add_replays(folder, retargeted, rate);
   } catch (const std::system_error& error) {  // the run may belong to another user
-    fmt::print(stderr, "ordeal: note: the rate was not saved in {}: {}\n", as_typed(folder.path()),
-               error.code().message());
+    os::log_info("note: the rate was not saved in {}: {}", as_typed(folder.path()), error.code().message());
   }
 }
 
@@ -100,8 +96,8 @@ void print_replay(const RunSpec& run, const RunOutcome& outcome) {
   fmt::print(stderr, "{:>4}  {}{}{}\n", run.id + 1, label_of(outcome.status), detail.empty() ? "" : "  ", detail);
 }
 
-void print_tally(const ReplayTally& tally, const RecordedRun& run) {
-  fmt::print("failed       {}\n", to_string(tally.rate));
+void print_tally(const Tally& tally, const RecordedRun& run) {
+  fmt::print("failed       {}\n", to_string(tally.of_any_failure()));
   for (const auto& [fingerprint, times] : tally.fingerprints) {
     const char* same = run.results && fingerprint == run.results->fingerprint ? "  (same as the recorded run)" : "";
     fmt::print("  {:>4} x     {}{}\n", times, fingerprint, same);
@@ -110,43 +106,42 @@ void print_tally(const ReplayTally& tally, const RecordedRun& run) {
 }
 
 int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
-  const RecordedRun run = read_simulated_run(source, /*must_be_complete=*/flags.debug.empty());
+  RecordedRun run = read_simulated_run(source, /*must_be_complete=*/flags.debug.empty());
   const ProbeCache probe_cache;
-  const auto [binary, is_same_binary] = binary_for(flags, run);
+  const bool is_same_binary = choose_build(flags, run);
   const SimulationRecord record = read_simulation(source.path() / simulation_file);
   const bool is_recorded = is_same_binary && record.ordeal_version == version_text();
   if (!is_recorded) {
-    fmt::print(stderr, "ordeal: note: an exact replay needs the recorded build of {}, and {}\n",
-               for_terminal(run.build.program), for_terminal(record.ordeal_version));
+    os::log_info("note: an exact replay needs the recorded build of {}, and {}", for_terminal(run.build.program),
+                 for_terminal(record.ordeal_version));
   }
   if (!flags.debug.empty())
-    return debug_replay(source,
-                        {binary, flags.debug, duration_of_flag("--until", flags.until, "4.2s"), flags.gdb_commands});
+    return debug_replay(source, run,
+                        {flags.debug, duration_of_flag("--until", flags.until, "4.2s"), flags.gdb_commands});
   const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), ::getpid());
-  fmt::print(stderr, "ordeal: replaying {} on {}, seed {}, deterministically\n", run.plan.name, as_typed(binary),
-             *run.plan.seed);
+  os::log_info("replaying {} on {}, seed {}, deterministically", run.test.settings().name, as_typed(run.test.build),
+               run.test.seed());
   remember_interruptions();
   outlive_readers();
   const int times = flags.times.value_or(1);
   const ExactTally tally =
-      replay_exactly(source, {.batch = {.jobs = flags.jobs}, .binary = binary, .directory = folder, .times = times});
+      replay_exactly(source, run.test, {.batch = {.jobs = flags.jobs}, .directory = folder, .times = times});
+  const Rate& rate = tally.outcomes.rate;
   fmt::print("identical    {} of {} (digest {})\nfailed       {} of {}\n", tally.identical, tally.runs, record.digest(),
-             tally.failed, tally.runs);
-  if (const int others = tally.runs - tally.passed - tally.failed)
-    fmt::print("inconclusive {} of {}\n", others, tally.runs);
+             rate.failed, tally.runs);
+  if (const int others = tally.runs - rate.runs) fmt::print("inconclusive {} of {}\n", others, tally.runs);
   if (interrupted()) fmt::print("interrupted  {} of {} replays were not run\n", times - tally.runs, times);
   if (!tally.divergence.empty()) fmt::print("divergence   {}\n", for_terminal(tally.divergence));
   if (tally.runs > 0) fmt::print("run          {}\n", as_typed(tally.kept));
   if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
-  const bool had_failed = run.results && !run.results->fingerprint.empty();
-  if (!is_recorded && had_failed && tally.failed == 0)
-    fmt::print(stderr, "ordeal: note: the replay took another course, so it does not prove a fix; try more seeds\n");
-  if (is_recorded && had_failed && ::access(source.path().c_str(), W_OK) == 0)
+  if (!is_recorded && run.has_failed() && rate.failed == 0)
+    os::log_info("note: the replay took another course, so it does not prove a fix; try more seeds");
+  if (is_recorded && run.has_failed() && ::access(source.path().c_str(), W_OK) == 0)
     update_causality(source, [&](Causality& known) { add_to_causality(tally, known); });
   if (is_recorded && !tally.divergence.empty()) return static_cast<int>(ExitCode::harness_failure);
-  return static_cast<int>(tally.failed > 0       ? ExitCode::violated
-                          : tally.passed < times ? ExitCode::inconclusive
-                                                 : ExitCode::valid);
+  return static_cast<int>(rate.failed > 0                   ? ExitCode::violated
+                          : tally.outcomes.passed() < times ? ExitCode::inconclusive
+                                                            : ExitCode::valid);
 }
 
 int replay_run(const ReplayFlags& flags) {
@@ -157,7 +152,7 @@ int replay_run(const ReplayFlags& flags) {
     return 0;
   }
   if (is_bundle(source)) {
-    fmt::print(stderr, "ordeal: executing the commands of the bundle in {}\n", as_typed(source.path()));
+    os::log_info("executing the commands of the bundle in {}", as_typed(source.path()));
     print_commands(source, stderr);
   }
   if (is_simulated(source) && !is_bundle(source) && !flags.real_time && !flags.retarget)
@@ -165,24 +160,28 @@ int replay_run(const ReplayFlags& flags) {
   if (!flags.debug.empty())
     throw ConfigError("--debug needs the directory of a run that was started with --deterministic");
   const int times = flags.times.value_or(10);
-  auto [run, shrunk] = reproducer_of(source, is_bundle(source) && !flags.recorded);
-  if (flags.retarget) retarget(run);
+  RecordedRun run = is_bundle(source) && !flags.recorded ? read_reproducer(source) : read_recorded_run(source);
+  const script::Script as_recorded = run.test.script;
+  if (flags.retarget) run.test = retargeted(run.test);
+  const std::size_t scheduled = run.shrunk.empty() ? schedule_in(run.test.script).size() : 0;
   const ProbeCache probe_cache;
-  const auto [binary, is_recorded] = binary_for(flags, run);
-  const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), *run.plan.seed);
-  fmt::print(stderr, "ordeal: replaying {} on {}, seed {}{}; storing failed runs in {}\n",
-             shrunk.empty() ? run.plan.name : shrunk, as_typed(binary), *run.plan.seed,
-             run.schedule ? ", " + counted(run.schedule->size(), "scheduled fault") : "", as_typed(folder));
+  const bool is_recorded = choose_build(flags, run);
+  const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), run.test.seed());
+  os::log_info("replaying {} on {}, seed {}{}; storing failed runs in {}",
+               run.shrunk.empty() ? run.test.settings().name : run.shrunk, as_typed(run.test.build), run.test.seed(),
+               scheduled > 0 ? ", " + counted(scheduled, "scheduled fault") : "", as_typed(folder));
   remember_interruptions();
   outlive_readers();
-  const ReplayTally tally = replay(run, {.batch = {.jobs = flags.jobs},
-                                         .binary = binary,
-                                         .directory = folder,
-                                         .times = times,
-                                         .vary_seed = !shrunk.empty(),
-                                         .finished = print_replay});
+  fs::create_directories(folder);
+  write_test(run.test, RunFolder(folder));  // it remains even if every replay passes
+  const Tally tally = trial(run.test, run.results,
+                            {.batch = {.jobs = flags.jobs},
+                             .directory = folder,
+                             .times = times,
+                             .vary = run.shrunk.empty() ? Variation() : vary_seed,
+                             .finished = print_replay});
   print_tally(tally, run);
-  if (is_recorded) save_rate(source, run, flags.retarget && run.schedule, tally);
+  if (is_recorded) save_rate(source, run, run.test.script != as_recorded, tally.among_conclusive());
   if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.rate.runs < times ? ExitCode::inconclusive : ExitCode::valid);

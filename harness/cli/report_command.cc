@@ -9,8 +9,8 @@
 #include <optional>
 
 #include "harness/bundle/write_bundle.h"
+#include "harness/campaign/indexed_run.h"
 #include "harness/cli/given_path.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
 #include "harness/config/config_error.h"
@@ -23,8 +23,10 @@
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/process/program.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/run/verdict/judge.h"
+#include "harness/run/write_reports.h"
 
 namespace ordeal::harness {
 namespace {
@@ -82,6 +84,9 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
     options.extra.push_back(fs::absolute(extra).lexically_normal());
   }
   remember_interruptions();
+  const IndexedRun indexed = indexed_run(RunFolder(path));
+  options.campaign_replays = indexed.replays;
+  if (indexed.git) options.commit = indexed.git->commit;
   const WrittenBundle bundle = write_bundle(RunFolder(path), options);
   fmt::print("{}", bundle.issue);
   std::fflush(stdout);

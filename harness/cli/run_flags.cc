@@ -19,10 +19,6 @@ bool is_number(const std::string& text) {
   return !text.empty() && text.find_first_not_of("0123456789.") == std::string::npos;
 }
 
-std::string time_limit_of(const std::string& time_limit) {
-  return "duration=" + time_limit + (is_number(time_limit) ? "s" : "");
-}
-
 // "n1,n2,n3" means three nodes, and so does "3". Other names would be machines, which are `hosts` here.
 std::string nodes_of(const std::string& nodes) {
   const auto commas = std::ranges::count(nodes, ',');
@@ -60,11 +56,16 @@ void add_pcap(CLI::App& app) {
       "If a run fails, write the packets around the failure to failure.pcap in its directory");
 }
 
-void add_deterministic(CLI::App& app, bool& deterministic, std::string* simulation) {
+void add_deterministic(CLI::App& app, bool& deterministic) {
   app.add_flag("--deterministic", deterministic,
                "Simulate time, the network and the order of threads, so that a seed repeats a run exactly");
-  if (simulation != nullptr)
-    app.add_option("--simulation", *simulation, "Repeat the run of this simulation.json")->group("");
+}
+
+void add_time_limit(CLI::App& app, std::optional<std::chrono::nanoseconds>& limit, const std::string& help) {
+  const auto set = [&limit](const std::string& text) {
+    limit = duration_of_flag("--time-limit", is_number(text) ? text + "s" : text, "60, 90s or 5m");
+  };
+  app.add_option_function<std::string>("--time-limit", set, help)->type_name("DURATION");
 }
 
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default) {
@@ -137,7 +138,6 @@ void add_jepsen_flags(CLI::App& app, std::vector<std::string>& overrides) {
         ->type_name(value)
         ->group("Jepsen-compatible options");
   };
-  add("--time-limit", "SECONDS", "Duration of the workload (sets `duration`)", time_limit_of);
   add("--concurrency", "N", "Number of clients; 2n means two per node (sets `clients`)",
       [](const std::string& text) { return "clients=" + text; });
   add("--nodes", "N", "Number of nodes, or a list such as n1,n2,n3 (sets `nodes`)", nodes_of);

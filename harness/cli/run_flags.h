@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,8 +24,10 @@ void add_calibration(CLI::App& app, std::string& calibration);
 // --pcap, for this process and every run that it starts.
 void add_pcap(CLI::App& app);
 
-// --deterministic, and with `simulation` the hidden flag --simulation FILE, through which ordeal repeats a run.
-void add_deterministic(CLI::App& app, bool& deterministic, std::string* simulation = nullptr);
+void add_deterministic(CLI::App& app, bool& deterministic);
+
+// --time-limit DURATION. A number without a unit means seconds, as in Jepsen.
+void add_time_limit(CLI::App& app, std::optional<std::chrono::nanoseconds>& limit, const std::string& help);
 
 // --jobs N, for BatchOptions. `by_default` describes the initial value of `jobs`.
 void add_jobs(CLI::App& app, int& jobs, const std::string& by_default = "as many as the machine sustains");
@@ -48,7 +51,7 @@ void add_target(CLI::App& app, std::vector<std::string>& overrides);
 void add_maelstrom(CLI::App& app,
                    const std::function<void(const std::string& target, const std::string& binary)>& select);
 
-// Flags that users of Jepsen know: --time-limit 60 --concurrency 2n --nodes n1,n2,n3 --rate 100. Each is appended to
+// Flags that users of Jepsen know: --concurrency 2n --nodes n1,n2,n3 --rate 100. Each is appended to
 // `overrides` like a `--set`, so the app must have that flag already.
 void add_jepsen_flags(CLI::App& app, std::vector<std::string>& overrides);
 

@@ -8,15 +8,17 @@
 
 #include "harness/campaign/exact_replay.h"
 #include "harness/cli/given_path.h"
-#include "harness/run/process/program.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/probe_cache.h"
+#include "harness/config/shell_word.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/directory/run_folder.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
 #include "harness/shrink/shrink_run.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,21 +39,21 @@ int shrink(const ShrinkFlags& flags) {
   const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "10m");
   must_exist(flags.run);
   const RunFolder folder(flags.run);
-  const RecordedRun run =
+  RecordedRun run =
       !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
-  const fs::path binary = flags.binary.empty() ? fs::path(run.build.program) : fs::absolute(flags.binary);
+  if (!flags.binary.empty()) run.test.build = fs::absolute(flags.binary);
   const fs::path file = flags.to.empty() ? folder.shrunk_plan() : fs::path(flags.to);
   remember_interruptions();
   outlive_readers();
   const ProbeCache probe_cache;  // one for the batches of all candidates
   const ShrunkRun small =
       shrink_run(run, {.batch = {.jobs = flags.jobs},
-                       .binary = binary,
+
                        .directory = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
                        .budget = budget,
-                       .report = [](const std::string& line) { fmt::print(stderr, "ordeal: {}\n", line); }});
-  if (interrupted()) fmt::print(stderr, "ordeal: interrupted; the result may not be minimal\n");
-  const std::string program = binary.empty() ? "" : " --binary " + as_typed(binary);
+                       .report = [](const std::string& line) { os::log_info("{}", line); }});
+  if (interrupted()) os::log_info("interrupted; the result may not be minimal");
+  const std::string program = run.test.build.empty() ? "" : " --binary " + shell_word(as_typed(run.test.build));
   if (small.plan) {
     write_file(file, small.plan->text);
     fmt::print("faults       {0} (originally {1})\nfails        {2}\nplan         {3}\nrepeat       {4} run {3}{5}\n",
@@ -65,10 +67,10 @@ int shrink(const ShrinkFlags& flags) {
         "steps        {0} (originally {1})\nfails        {2}\nscenario     {3}\n"
         "repeat       {4} scenario {3} --target {5}{6}\n",
         small.scenario->size, small.scenario->size_before,
-        run.simulation && small.scenario->rate.failed == 2 ? "every time (two runs had the same digest)"
-                                                           : to_string(small.scenario->rate),
+        run.test.clock.is_simulated && small.scenario->rate.failed == 2 ? "every time (two runs had the same digest)"
+                                                                        : to_string(small.scenario->rate),
         as_typed(steps), program_as_typed(), as_typed(fs::absolute(folder.target())),
-        program + (run.simulation ? " --deterministic --calibration off" : ""));
+        program + (run.test.clock.is_simulated ? " --deterministic --calibration off" : ""));
   }
   return static_cast<int>(small.plan || small.scenario ? ExitCode::valid : ExitCode::inconclusive);
 }

@@ -5,14 +5,15 @@
 #include <algorithm>
 #include <tuple>
 
-#include "harness/campaign/exact_replay.h"
 #include "harness/batch/trial.h"
+#include "harness/campaign/exact_replay.h"
 #include "harness/cluster/probe_cache.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/process/interruption.h"
 #include "harness/shrink/causality_run.h"
 #include "harness/shrink/explain_run.h"
 #include "harness/shrink/shrink_run.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -26,7 +27,7 @@ std::filesystem::path scratch_beside(const RunFolder& run) {
 // The simulated network is a model, so a failure is also tried on the real one, whatever the budgets are.
 void confirm_failure(const Campaign& campaign, RunRow run, const RunFolder& folder, CampaignIndex& index) try {
   if (!run.cause.repeatability.empty() || interrupted() || !can_replay_exactly(folder)) return;
-  const auto say = [&](const std::string& line) { fmt::print(stderr, "ordeal: run {}: {}\n", run.number, line); };
+  const auto say = [&](const std::string& line) { os::log_info("run {}: {}", run.number, line); };
   say("replaying it exactly and in real time");
   const Causality causality =
       test_repeatability(folder, {.batch = {.jobs = campaign.jobs},
@@ -38,19 +39,16 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunFolder& fold
   say(run.cause.repeatability = repeatability_text(causality));
   index.record_cause(run.id, run.cause);
 } catch (const std::runtime_error& error) {
-  fmt::print(stderr, "ordeal: warning: cannot replay run {}: {}\n", run.number, error.what());
+  os::log_warning("cannot replay run {}: {}", run.number, error.what());
 }
 
 void replay_failure(const Campaign& campaign, const RunRow& run, const RunFolder& folder, CampaignIndex& index) {
   if (is_simulated(folder)) return confirm_failure(campaign, run, folder, index);
   if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
-  fmt::print(stderr, "ordeal: replaying run {} ({})\n", run.number,
-             counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
-  const RecordedRun recorded = read_recorded_run(folder);
-  const ReplayTally tally = replay(recorded, {.batch = {.jobs = campaign.jobs},
-                                              .binary = recorded.build.program,
-                                              .directory = scratch_beside(folder),
-                                              .times = campaign.replays});
+  os::log_info("replaying run {} ({})", run.number, counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
+  const Tally tally =
+      trial(read_recorded_run(folder).test, std::nullopt,
+            {.batch = {.jobs = campaign.jobs}, .directory = scratch_beside(folder), .times = campaign.replays});
   index.record_replays(run.id, tally.rate);
   std::filesystem::remove_all(scratch_beside(folder));
 }
@@ -62,20 +60,19 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
   if (is_over() || !run.shrunk.empty()) return;
   const RecordedRun recorded = can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!why_not_shrunk(recorded).empty()) return;
-  const auto say = [&](const std::string& line) {
-    fmt::print(stderr, "ordeal: shrinking run {}: {}\n", run.number, line);
-  };
+  const auto say = [&](const std::string& line) { os::log_info("shrinking run {}: {}", run.number, line); };
   const ShrunkRun small = shrink_run(recorded, {.batch = {.jobs = campaign.jobs, .interrupted = is_over},
-                                                .binary = recorded.build.program,
+
                                                 .directory = scratch_beside(folder),
                                                 .budget = (end - Clock::now()) / (2 * waiting),
                                                 .report = say});
   if (interrupted()) return;  // so that --resume shrinks it to the end
   const auto keep = [&](const Shrunk& result, const char* unit, const std::filesystem::path& file) {
     write_file(file, result.text);
-    index.record_shrunk(run.id, file.filename(),
-                        fmt::format("{}, failing {}", counted(result.size, unit),
-                                    recorded.simulation ? "with --deterministic" : to_string(result.rate)));
+    index.record_shrunk(
+        run.id, file.filename(),
+        fmt::format("{}, failing {}", counted(result.size, unit),
+                    recorded.test.clock.is_simulated ? "with --deterministic" : to_string(result.rate)));
   };
   // The index names one file: the plan if there are both, because its rate rests on more runs.
   const bool is_smaller = small.scenario && (small.plan || small.scenario->size < small.scenario->size_before);
@@ -97,9 +94,7 @@ std::vector<RunRow> runs_to_explain(const Night& night) {
 
 void explain_campaign_run(const Campaign& campaign, RunRow run, const RunFolder& folder, Clock::duration budget,
                           CampaignIndex& index) {
-  const auto say = [&](const std::string& line) {
-    fmt::print(stderr, "ordeal: explaining run {}: {}\n", run.number, line);
-  };
+  const auto say = [&](const std::string& line) { os::log_info("explaining run {}: {}", run.number, line); };
   const Experiments experiments = explain_run(
       folder, {.batch = {.jobs = campaign.jobs}, .directory = scratch_beside(folder), .budget = budget, .report = say});
   if (interrupted()) return;  // so that --resume starts again
@@ -126,7 +121,7 @@ void study_failures(const Campaign& campaign, const std::function<Night()>& read
     try {
       explain_campaign_run(campaign, run, RunFolder(store / run.folder), share, index);
     } catch (const std::runtime_error& error) {  // the failure stands without its explanation
-      fmt::print(stderr, "ordeal: warning: cannot explain run {}: {}\n", run.number, error.what());
+      os::log_warning("cannot explain run {}: {}", run.number, error.what());
       run.cause.was_tested = true;
       index.record_cause(run.id, run.cause);
     }

@@ -19,7 +19,7 @@ struct Subcommand {
   Action (*declare)(CLI::App& app);
 };
 
-// Each is defined in NAME_command.cc.
+// Each is defined in NAME_command.cc, or in test_command.cc.
 Action declare_run(CLI::App& app);
 Action declare_check(CLI::App& app);
 Action declare_convert(CLI::App& app);
@@ -41,6 +41,7 @@ Action declare_plan(CLI::App& app);
 Action declare_init(CLI::App& app);
 Action declare_help(CLI::App& app);
 Action declare_complete(CLI::App& app);
+Action declare_execute(CLI::App& app);
 Action declare_agent(CLI::App& app);
 
 }  // namespace ordeal::harness

@@ -8,15 +8,15 @@
 #include <cstdio>
 #include <memory>
 
-#include "harness/run/process/program.h"
+#include "harness/batch/import/target_binary.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/batch/import/target_binary.h"
 #include "harness/config/abilities.h"
 #include "harness/config/config_error.h"
 #include "harness/config/target.h"
 #include "harness/report/model/exit_code.h"
 #include "harness/run/directory/run_folder.h"
+#include "harness/run/process/program.h"
 #include "harness/targets/check_target.h"
 #include "harness/targets/explain.h"
 

@@ -1,118 +1,150 @@
-// `ordeal run PLAN`: makes a RunRequest from flags and files.
+// `ordeal run` and `ordeal scenario`, which share their flags, and `ordeal execute`, which a batch calls for each run.
 
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
-#include <optional>
 
+#include "harness/batch/child_run.h"
 #include "harness/batch/import/test_importer.h"
-#include "harness/run/process/program.h"
+#include "harness/batch/suite.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
 #include "harness/config/aliases.h"
+#include "harness/config/config_error.h"
 #include "harness/config/input_file.h"
-#include "harness/config/schedule_file.h"
-#include "harness/config/shell_word.h"
-#include "harness/execute/execute.h"
-#include "harness/generate/from_plan.h"
-#include "harness/run/before_start.h"
-#include "harness/run/load/run_adapter.h"
+#include "harness/config/suggestion.h"
+#include "harness/mutants/mutant_folder.h"
 #include "harness/run/process/outlive_readers.h"
-#include "nemesis/plan/schedule_text.h"
+#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {
 
-struct RunOptions {
-  std::string plan;
-  std::vector<std::string> overrides;
-  std::optional<std::uint64_t> seed;
-  std::string store = "store";
-  std::string folder;    // empty: a new one in the store
-  std::string schedule;  // empty: drawn
-  std::string binary;    // empty: the target's
-  std::string calibration;
-  bool keep_going = false;
-  bool compact = false;
-  bool json = false;
-  bool deterministic = false;
-  std::string simulation;
+struct TestFlags {
+  TestRequest request{};
+  std::string directory{}, calibration{};
+  std::vector<std::string> mutants{};  // for the matrix; empty: those that each scenario names
+  Suite suite{};
+  bool steps = false;
+
+  Calibrator::Options calibrator() const {
+    return {.given = calibration, .store = directory.empty() && !suite.is_matrix ? request.store : ""};
+  }
+  RunOptions options(RunOptions::Output output) const {
+    return {.store = request.store, .directory = directory, .output = output, .ordeal_version = version_text()};
+  }
 };
 
-std::string repeat_command(const RunOptions& flags, std::uint64_t seed, const std::string& calibration) {
-  std::string command =
-      fmt::format("{} run {} --seed {}", shell_word(program_as_typed()), shell_word(flags.plan), seed);
-  for (const std::string& override : flags.overrides) command += " --set " + shell_word(override);
-  if (!flags.binary.empty()) command += " --binary " + shell_word(flags.binary);
-  if (!flags.schedule.empty()) command += " --schedule " + shell_word(flags.schedule);
-  if (!calibration.empty()) command += " --calibration " + shell_word(calibration);
-  if (flags.store != "store") command += " --store " + shell_word(flags.store);
-  if (flags.keep_going) command += " --keep-going";
-  return command;
+int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
+  if (!flags.directory.empty() && names.size() > 1)
+    throw ConfigError("--run-dir: a run directory holds a single run; name one scenario, or use --store");
+  TestImporter importer(flags.calibrator());
+  for (const std::string& name : names) {
+    flags.request.name = name;
+    if (!flags.suite.is_matrix) {
+      const Test test = importer.load(flags.request);
+      flags.suite.rows.push_back({test.settings().name, test});
+      continue;
+    }
+    TestRequest request = flags.request;
+    for (const std::string& mutant : flags.mutants.empty() ? mutants_of(request) : flags.mutants) {
+      request.binary = mutant_binary(mutant, mutant_folder(), program_file());
+      const Test test = importer.load(request);
+      request.seed = test.seed();  // all mutants get the same test
+      flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});
+    }
+  }
+  return run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none));
 }
 
-int run_plan(const RunOptions& flags) {
+int run_with_summary(const TestFlags& flags) {
+  if (flags.suite.is_matrix) return run_with_table(flags, {flags.request.name});
   outlive_readers();
-  Calibrator calibrator({.given = flags.calibration, .store = flags.folder.empty() ? flags.store : ""});
-  const auto [plan, target, target_yaml, binary, calibration, open_plan] =
-      fitted_plan(flags.plan, flags.overrides, flags.seed, flags.binary, &calibrator);
-  const nemesis::Schedule schedule =
-      flags.schedule.empty() ? schedule_of(plan)
-                             : schedule_from_json_lines(read_input_file(flags.schedule, "schedule"), flags.schedule);
-  if (!flags.schedule.empty()) require_schedule_of(plan, schedule, flags.schedule);
-  if (const int code = try_adapter(target, plan.workload); code != 0) return code;
-  const RunRequest request{.script = from_plan(plan, schedule),
-                           .target = target,
-                           .target_yaml = target_yaml,
-                           .binary = binary,
-                           .store = flags.store,
-                           .directory = flags.folder,
-                           .sources = {{"schedule.jsonl", nemesis::to_json_lines(schedule)}},
-                           .repeat_command = repeat_command(flags, *plan.seed, calibration),
-                           .keep_going = flags.keep_going,
-                           .compact = flags.compact,
-                           .output = flags.json ? RunRequest::Output::json : RunRequest::Output::summary,
-                           .deterministic = flags.deterministic,
-                           .simulation = flags.simulation,
-                           .ordeal_version = version_text()};
-  return run_script(request).exit_code;
+  const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
+  return run_test(TestImporter(flags.calibrator()).load(flags.request), flags.options(output)).exit_code;
+}
+
+int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
+  const std::vector<std::string> shipped = shipped_scenarios();
+  if (names == std::vector<std::string>{"list"}) {
+    for (const std::string& name : shipped)
+      fmt::print("{:<36} {}\n", name, read_scenario(name, "").parsed.script.description);
+    return 0;
+  }
+  const bool is_all = names == std::vector<std::string>{"all"};
+  for (const std::string& name : flags.request.without) {
+    if (std::ranges::count(shipped, name) > 0 || (!is_all && std::ranges::count(names, varied_scenario) == 0)) continue;
+    throw ConfigError(
+        fmt::format("--without {}: no such scenario; {}", name, suggestion(name, {shipped.begin(), shipped.end()})));
+  }
+  flags.suite.may_skip = is_all && !flags.suite.is_matrix;
+  flags.request.is_in_suite = is_all || std::ranges::any_of(names, is_generated_scenario);
+  return run_with_table(flags, is_all ? shipped_scenarios(flags.request.without) : names);
+}
+
+void add_request_flags(CLI::App& app, TestRequest& request) {
+  add_set(app, request.overrides, "Override a key of the file, such as nodes=3 (repeatable)");
+  app.add_option("--target", request.target, "Name or path of the target (default: the plan's target, or raftd)")
+      ->type_name("TARGET");
+  app.add_option("--binary", request.binary, "Test this binary instead of the target's binary")->type_name("FILE");
+  add_maelstrom(app, [&request](const std::string& target, const std::string& binary) {
+    if (request.name.empty()) request.name = target;  // a shipped plan has the same name
+    request.target = target;
+    request.binary = binary;
+  });
+  app.add_option("--seed", request.seed,
+                 "Seed for the faults and the workload (default: the file's seed; otherwise 0 for a scenario file, and "
+                 "random for any other test)")
+      ->transform(seed_number());
+  add_time_limit(app, request.time_limit,
+                 "Duration of a plan, such as 60 or 5m; a scenario skips its remaining steps after this time");
+  app.add_option("--schedule", request.schedule,
+                 "Inject the faults of this schedule.jsonl instead of those of the plan")
+      ->type_name("FILE");
+  app.add_option("--without", request.without, "Exclude these shipped scenarios from `all` and `varied`")
+      ->delimiter(',')
+      ->type_name("NAME,...");
+  app.add_flag("--keep-going", request.keep_going, "Continue the workload after the first violation");
+  add_deterministic(app, request.deterministic);
+  app.add_option("--simulation", request.simulation, "Repeat the run of this simulation.json")->group("");
+  app.add_flag("--compact", request.compact,
+               "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "
+               "history of any other run");
+  add_store(app, request.store, "the runs");
+  add_jepsen_flags(app, request.overrides);
+}
+
+void add_test_flags(CLI::App& app, TestFlags& flags) {
+  add_request_flags(app, flags.request);
+  app.add_option(flag_names(app.get_name(), "--run-dir"), flags.directory,
+                 "Write a single run to this new or empty directory instead of the store")
+      ->type_name("DIR");
+  add_calibration(app, flags.calibration);
+  add_pcap(app);
+  app.add_flag("--matrix", flags.suite.is_matrix,
+               "Run each test against the mutants that it should detect (build them first)")
+      ->excludes("--run-dir");
+  app.add_option(
+         "--mutants", flags.mutants,
+         "With --matrix, use these mutants (names, or paths of binaries) instead of those that a scenario lists")
+      ->delimiter(',')
+      ->type_name("NAME,...");
+  add_jobs(app, flags.suite.jobs);
+  app.add_flag("--steps", flags.steps, "Print each step and fault, as a single run of a plan always does");
+  app.add_flag("--json", flags.suite.json,
+               "Print results.json on standard output; for several tests, an array of them");
 }
 
 }  // namespace
 
 Action declare_run(CLI::App& app) {
-  auto flags = std::make_shared<RunOptions>();
-  app.add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan; optional with --maelstrom")
+  auto flags = std::make_shared<TestFlags>();
+  app.add_option("PLAN", flags->request.name, "Plan file, or the name of a shipped plan; optional with --maelstrom")
       ->required();
-  add_set(app, flags->overrides, "Override a key of the plan, such as nodes=3 or nemesis.interval=2s (repeatable)");
-  add_target(app, flags->overrides);
-  app.add_option("--seed", flags->seed,
-                 "Seed for the fault schedule and the workload (default: the plan's seed, or random)")
-      ->transform(seed_number());
-  add_store(app, flags->store, "the runs");
-  app.add_option(flag_names("run", "--run-dir"), flags->folder,
-                 "Write the run to this new or empty directory instead of the store")
-      ->type_name("DIR");
-  app.add_option("--schedule", flags->schedule,
-                 "Inject the faults of this schedule.jsonl instead of generating a schedule")
-      ->type_name("FILE");
-  app.add_option("--binary", flags->binary, "Test this binary instead of the target's binary")->type_name("FILE");
-  add_calibration(app, flags->calibration);
-  add_maelstrom(app, [flags](const std::string& target, const std::string& binary) {
-    if (flags->plan.empty()) flags->plan = target;  // a shipped plan has the same name
-    flags->overrides.push_back("target=" + target);
-    flags->binary = binary;
-  });
-  app.add_flag("--keep-going", flags->keep_going, "Continue the workload after the first violation");
-  add_deterministic(app, flags->deterministic, &flags->simulation);
-  add_pcap(app);
-  app.add_flag("--compact", flags->compact,
-               "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "
-               "history of any other run");
-  app.add_flag("--json", flags->json, "Print results.json instead of the summary");
-  add_jepsen_flags(app, flags->overrides);
+  add_test_flags(app, *flags);
   app.footer(
       "Example: ordeal run quickstart --seed 7 --set nodes=3 --set duration=20s\n"
       "         ordeal run swarm --target ./my-server.yaml --set duration=1m\n\n"
@@ -122,7 +154,41 @@ Action declare_run(CLI::App& app) {
       "  2    The run is unknown or not-exercised\n"
       "  254  Usage error\n"
       "  255  Harness failure");
-  return [flags] { return run_plan(*flags); };
+  return [flags] { return run_with_summary(*flags); };
+}
+
+Action declare_scenario(CLI::App& app) {
+  auto flags = std::make_shared<TestFlags>(TestFlags{{.format = TestFormat::scenario}});
+  auto names = std::make_shared<std::vector<std::string>>();
+  app.add_option("NAME", *names,
+                 "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
+                 "`random` (generate a scenario from the seed), `varied` (randomly modify a shipped scenario), "
+                 "`growth` (repeat random faults and look for resource leaks)")
+      ->required();
+  add_test_flags(app, *flags);
+  app.footer(
+      "Example: ordeal scenario list\n"
+      "         ordeal scenario all\n"
+      "         ordeal scenario all --matrix\n"
+      "         ordeal scenario random --seed 7\n"
+      "         ordeal scenario split-brain --steps --binary ./patched/raftd\n"
+      "\nExit codes:\n"
+      "  0    Every scenario passed (`all` skips scenarios that the target does not support)\n"
+      "  1    A scenario was invalid or unavailable\n"
+      "  2    A scenario was inconclusive, a named scenario was skipped, or a mutant survived\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
+  return [flags, names] { return run_scenarios(*flags, *names); };
+}
+
+Action declare_execute(CLI::App& app) {
+  auto flags = std::make_shared<TestFlags>();
+  app.group("");  // no help mentions it
+  app.add_option("DIR", flags->directory, "Directory that holds a test")->required();
+  app.add_flag("--steps", flags->steps, "Print each step and fault");
+  return [flags] {
+    return run_as_child(flags->options(flags->steps ? RunOptions::Output::log : RunOptions::Output::none));
+  };
 }
 
 }  // namespace ordeal::harness

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/log_tail.h"
-#include "harness/cluster/node_log.h"
 #include "harness/cluster/printable.h"
 #include "harness/report/diagnosis/crash_report.h"
 

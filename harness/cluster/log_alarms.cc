@@ -17,7 +17,7 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/printable.h"
 
 namespace ordeal::harness {

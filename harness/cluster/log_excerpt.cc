@@ -10,7 +10,7 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,10 +9,9 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/sdk_assertions.h"
 #include "harness/cluster/secrets.h"
-#include "harness/cluster/start_log.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <system_error>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

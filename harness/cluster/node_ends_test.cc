@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/testing/fake_cluster.h"
 
 namespace ordeal::harness {

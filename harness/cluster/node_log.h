@@ -12,21 +12,11 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/output_pipes.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
-
-inline constexpr const char* standard_output = "stdout.log";
-inline constexpr const char* standard_error = "stderr.log";
-inline constexpr std::string_view harness_mark = "--- ordeal: ";  // begins every line that the harness writes
-// The parts of these lines that log_alarms.h searches for:
-inline constexpr std::string_view starting_mark = "starting ";  // at the beginning, when a node is started
-inline constexpr std::string_view disk_error_injected = "a disk error was injected";  // a reason why a node may end
-inline constexpr std::string_view may_end_mark = " may end: ";                        // followed by the reason
-inline constexpr std::string_view being_removed = "it is being removed";
-inline constexpr std::string_view unexpected_mark =
-    ", unexpectedly";  // at the end, when a node ended for no known reason
 
 // Any thread, but only one at a time may call open_for_start().
 class NodeLog {

@@ -4,7 +4,7 @@
 
 #include <system_error>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

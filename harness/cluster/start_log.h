@@ -7,12 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/cluster/log_marks.h"
 #include "harness/config/target.h"
 #include "harness/report/model/node_start.h"
 
 namespace ordeal::harness {
-
-inline constexpr const char* starts_file = "starts.jsonl";
 
 // Reads the configuration files as they are now: those that the target writes or mounts, and those that `command` names
 // and that have a typical extension. Adds the credentials that it finds to the secrets of the process. Sets neither

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/cluster/json_field.h"
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/node_question.h"
 #include "harness/cluster/printable.h"
 

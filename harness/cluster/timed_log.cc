@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/log_tail.h"
 #include "harness/cluster/log_time.h"
-#include "harness/cluster/node_log.h"
 #include "harness/cluster/printable.h"
 
 namespace ordeal::harness {

@@ -1,7 +1,7 @@
 #include "harness/execute/execute.h"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <chrono>
@@ -11,8 +11,10 @@
 #include <set>
 #include <utility>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/cluster/secrets.h"
 #include "harness/config/pace.h"
+#include "harness/config/shell_word.h"
 #include "harness/execute/cluster_clients.h"
 #include "harness/execute/executor.h"
 #include "harness/execute/fault_cutoff.h"
@@ -21,11 +23,15 @@
 #include "harness/report/text/quantities.h"
 #include "harness/run/before_start.h"
 #include "harness/run/directory/exchanges_file.h"
+#include "harness/run/directory/test_files.h"
+#include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/process/program.h"
 #include "harness/run/run_display.h"
 #include "harness/run/run_life.h"
 #include "harness/run/verdict/online_check.h"
 #include "harness/script/scenario.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -34,7 +40,8 @@ using namespace std::chrono_literals;
 
 // What is decided before the sandbox is entered.
 struct PreparedRun {
-  const RunRequest& request;
+  const Test& test;
+  RunOptions::Output output;
   const NodeSetup& setup;
   const RunFolder& folder;
   const Hosts& hosts;
@@ -43,7 +50,8 @@ struct PreparedRun {
   RunDisplay& display;
 };
 
-RunIntent intent_of_script(const script::Script& script) {
+RunIntent intent_of_test(const Test& test) {
+  const script::Script& script = test.script;
   std::set<std::string> kinds;
   for (const script::Step& step : script.steps) {
     if (const auto* inject = std::get_if<script::Inject>(&step.action)) kinds.insert(nemesis::kind_of(inject->fault));
@@ -51,7 +59,11 @@ RunIntent intent_of_script(const script::Script& script) {
     if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
       kinds.insert(nemesis::kind_of(nemesis::Membership{}));
   }
-  return {{kinds.begin(), kinds.end()}, script.has_load, !script.is_search()};
+  return {{kinds.begin(), kinds.end()},
+          script.has_load,
+          !script.is_search(),
+          test.policy.checks_steps,
+          test.policy.min_operations};
 }
 
 // Everything that happens inside the sandbox.
@@ -59,15 +71,16 @@ class SandboxedRun {
  public:
   // The nodes see the run directory as `working`.
   SandboxedRun(const PreparedRun& run, const RunFolder& working)
-      : request_(run.request),
+      : test_(run.test),
+        output_(run.output),
         folder_(run.folder),
         working_(working),
         branch_(run.branch),
-        target_(with_setup(request_.target, plan_, run.setup)),
+        target_(with_setup(test_.target.target, plan_, run.setup)),
         display_(run.display),
         session_({.plan = plan_,
                   .target = target_,
-                  .binary = request_.binary,
+                  .binary = test_.build,
                   .folder = working,
                   .origin = run.origin,
                   .mechanisms = run.setup.mechanisms,
@@ -137,7 +150,7 @@ class SandboxedRun {
     capture_ = script::needs_packet_capture(script_, target_) ? session_.cluster().capture_traffic() : nullptr;
     // A directed test continues to the step that fails, which explains more than the history does.
     if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
-    recorder.record(to_event(intent_of_script(script_)));
+    recorder.record(to_event(intent_of_test(test_)));
     recorder.record(stage_event(stage::load_began));
     if (load_ != nullptr) load_->start();
     Executor& executor = executor_.emplace(script_, session_.target(),
@@ -147,7 +160,7 @@ class SandboxedRun {
                                                              .traffic = [this] { return capture_->traffic(); },
                                                              .supervise = [this] { return supervise(); }});
     enter("load");
-    const bool steps_hold = executor.run(request_.time_limit);
+    const bool steps_hold = executor.run(script::Duration(test_.policy.time_limit_ns));
     if (load_ == nullptr) recorder.record(stage_event(stage::load_ended));
     enter("healing");
     executor.finish();
@@ -166,8 +179,7 @@ class SandboxedRun {
     load_->set_paused(false);
     const std::uint64_t before = load_->counts().written;
     const Scheduler::Time deadline = scheduler_.now() + plan_.availability_within + 1s;
-    // A scenario may have removed the nodes of all clients, so a write of a new client suffices there.
-    Scheduler::Time next_write = is_scenario_ ? scheduler_.now() + 100ms : Scheduler::never;
+    Scheduler::Time next_write = test_.policy.accepts_new_client ? scheduler_.now() + 100ms : Scheduler::never;
     while (awaits_write && workloads::writes(plan_.workload) && supervise() == RunState::running &&
            load_->counts().written == before && scheduler_.now() < deadline) {
       scheduler_.sleep(10ms);
@@ -189,10 +201,7 @@ class SandboxedRun {
       const LoadCounts counts = load_counts();
       show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
     }
-    // In a plan, the rest of the load can still show what a crash has done to the data. Steps would wait for the node.
-    const bool ends_at_crash =
-        load_ == nullptr ? script_.is_search() : is_scenario_ && script_.exploratory && script_.strict;
-    if (violated_ || (ends_at_crash && session_.lost_a_node())) return RunState::decided;
+    if (violated_ || (test_.policy.stops_at_crash && session_.lost_a_node())) return RunState::decided;
     if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
       return RunState::decided;
     if (!session_.interrupted()) return RunState::running;
@@ -205,7 +214,7 @@ class SandboxedRun {
     const std::optional<checker::Finding> violation = online_->violation();
     if (!violation) return;
     violation_reported_ = true;
-    violated_ = !request_.keep_going;
+    violated_ = !test_.policy.keep_going;
     if (violated_) faults_->abort();
     session_.tell_violation(*violation, /*ends_load=*/violated_);
     if (!violated_) return;  // pausing all nodes for a copy would be a fault of its own
@@ -224,17 +233,17 @@ class SandboxedRun {
         // A signal that was recorded before has already had its effect, and must not cut the checks short.
         .cancelled = session_.interruption_recorded() ? std::function<bool()>() : interrupted};
     const auto print_verdict = [this](const Judgement& judged) {
-      if (request_.output < RunRequest::Output::summary) return;
+      if (output_ < RunOptions::Output::summary) return;
       display_.erase();
-      for (const std::string& warning : judged.warnings) fmt::print(stderr, "ordeal: warning: {}\n", warning);
-      print_results(judged, as_typed(folder_.report()), request_.output == RunRequest::Output::json);
+      for (const std::string& warning : judged.warnings) os::log_warning("{}", warning);
+      print_results(judged, as_typed(folder_.report()), output_ == RunOptions::Output::json);
     };
     const auto save = [this](const Judgement& judged) {
       save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
       if (judged.results.verdict >= checker::Verdict::unavailable)
         session_.save_observations(folder_, judged.results, judged.history);
     };
-    return judge_and_report(input, {.compact = request_.compact, .save_evidence = save, .tell = print_verdict});
+    return judge_and_report(input, {.compact = test_.policy.compact, .save_evidence = save, .tell = print_verdict});
   }
 
   void rethrow_failures() const {
@@ -248,7 +257,7 @@ class SandboxedRun {
   LoadCounts load_counts() const { return load_ != nullptr ? load_->counts() : LoadCounts(); }
 
   void print(const std::string& line) {
-    if (request_.output != RunRequest::Output::none) display_.print(line);
+    if (output_ != RunOptions::Output::none) display_.print(line);
   }
 
   void enter(std::string phase) {
@@ -257,7 +266,7 @@ class SandboxedRun {
   }
 
   void show(std::size_t checked, std::size_t total) {
-    if (request_.output < RunRequest::Output::summary) return;
+    if (output_ < RunOptions::Output::summary) return;
     const LoadCounts counts = load_counts();
     Status status;
     status.elapsed = session_.recorder().now();
@@ -274,10 +283,10 @@ class SandboxedRun {
   }
 
   // In the order of their construction.
-  const RunRequest& request_;
-  const script::Script& script_ = request_.script;
+  const Test& test_;
+  const RunOptions::Output output_;
+  const script::Script& script_ = test_.script;
   const Plan& plan_ = script_.settings;
-  const bool is_scenario_ = std::ranges::any_of(script_.steps, &script::Step::line);
   const bool checks_liveness_ = std::ranges::count(plan_.checks, "liveness") > 0;
   const RunFolder &folder_, &working_;
   const std::optional<SimulationInput::Branch> branch_;
@@ -310,64 +319,92 @@ class SandboxedRun {
   bool violated_ = false;  // so the run ends early
 };
 
-// Makes the request and its origin agree with the result.
-SimulationInput simulation_input(RunRequest& request, RunOrigin& origin) {
-  if (request.simulation.empty()) {
-    origin.command += " --deterministic";
-    // Otherwise a measurement that is stored later would change the run.
-    if (!request.target.calibration && origin.command.find(" --calibration ") == std::string::npos)
-      origin.command += " --calibration off";
-    return {origin.command, origin.started, request.keep_going, request.time_limit.count(), simulated_environment()};
-  }
-  SimulationInput input = read_simulation(request.simulation).input;
-  origin.command = input.command;
-  origin.started = input.started;
-  request.keep_going = input.keep_going;
-  request.time_limit = script::Duration(input.time_limit_ns);
-  return input;
-}
-
 // A simulation is not prepared for the faults of other seeds, so that a plan runs exactly like its scenario.
 script::Script without_unscheduled_faults(script::Script script) {
   script.settings.nemesis.faults.clear();
   return script;
 }
 
-}  // namespace
+RunFolder store_test(const Test& test, const RunOptions& options) {
+  if (options.holds_test) return RunFolder(std::filesystem::absolute(options.directory));
+  RunFolder directory = options.directory.empty() ? RunFolder::create(options.store, test.settings().name, test.seed(),
+                                                                      std::chrono::system_clock::now())
+                                                  : RunFolder::create_at(options.directory);
+  if (options.directory.empty()) directory.mark_latest();
+  write_test(test, directory);
+  return directory;
+}
 
-ScriptRun run_script(RunRequest request) {
-  const Plan& plan = request.script.settings;
-  const bool simulates = request.deterministic || !request.simulation.empty();
-  if (simulates) require_simulation_of(request.script);
-  const NodeSetup setup = setup_for(simulates ? without_unscheduled_faults(request.script) : request.script,
-                                    request.target, request.binary);
+void announce_run(const Test& test, const RunFolder& directory) {
+  const auto faults = std::ranges::count_if(
+      test.script.steps, [](const script::Step& step) { return std::holds_alternative<script::Inject>(step.action); });
+  os::log_info("{} on {}, {}, seed {}, {} planned", test.settings().name, test.target.target.name,
+               counted(static_cast<std::uint64_t>(test.settings().nodes), "node"), test.seed(),
+               counted(static_cast<std::uint64_t>(faults), "fault"));
+  os::log_info("run directory {}", as_typed(directory.path()));
+}
+
+EndedRun attempt_test(const Test& test, const RunOptions& options) {
+  const Plan& plan = test.settings();
+  const Target& target = test.target.target;
+  const bool simulates = test.clock.is_simulated;
+  if (simulates) require_simulation_of(test.script);
+  const NodeSetup setup =
+      setup_for(simulates ? without_unscheduled_faults(test.script) : test.script, target, test.build);
   if (plan.hosts.empty() && !simulates) require_mechanisms(setup.mechanisms);  // each host checks its own
-  RunOrigin origin = origin_of(with_setup(request.target, plan, setup), request.binary, request.repeat_command);
-  const SimulationInput input = simulates ? simulation_input(request, origin) : SimulationInput();
-  add_credentials(credentials_of_document(parse_document(request.target_yaml, "target.yaml")));
-  const Hosts hosts = connect_hosts(plan, request.target_yaml, setup);
-  const RunFolder folder = new_run_folder(request.directory, request.store, plan, request.target_yaml);
-  for (const auto& [name, text] : request.sources) write_file(folder.path() / name, text);
-  if (request.output >= RunRequest::Output::summary) {
-    const auto faults = std::ranges::count_if(request.script.steps, [](const script::Step& step) {
-      return std::holds_alternative<script::Inject>(step.action);
-    });
-    fmt::print(stderr, "ordeal: {} on {}, {}, seed {}, {} planned\nordeal: run directory {}\n", plan.name,
-               request.target.name, counted(static_cast<std::uint64_t>(plan.nodes), "node"), *plan.seed,
-               counted(static_cast<std::uint64_t>(faults), "fault"), as_typed(folder.path()));
-  }
+  RunOrigin origin = origin_of(with_setup(target, plan, setup), test.build, test.command);
+  add_credentials(credentials_of_document(parse_document(test.target.yaml, "target.yaml")));
+  const Hosts hosts = connect_hosts(plan, test.target.yaml, setup);
+  const RunFolder folder = store_test(test, options);
+  if (origin.command.empty())
+    origin.command = fmt::format("{} replay {}", shell_word(program_as_typed()), shell_word(as_typed(folder.path())));
+  const SimulationInput input = test.clock.recorded.value_or(SimulationInput{
+      origin.command, origin.started, test.policy.keep_going, test.policy.time_limit_ns, simulated_environment()});
+  origin.started = input.started;
+  if (options.output >= RunOptions::Output::summary) announce_run(test, folder);
   const auto inside = [&] {
-    spdlog::info("{}: seed {}, target {}", plan.name, *plan.seed, request.target.name);
+    os::log_to_file(os::LogLevel::info, fmt::format("{}: seed {}, target {}", plan.name, test.seed(), target.name));
     RunDisplay display;
-    const PreparedRun prepared{request, setup, folder, hosts, origin, input.branch, display};
+    const PreparedRun prepared{test, options.output, setup, folder, hosts, origin, input.branch, display};
     const SimulatedCluster cluster = [&](const RunFolder& working, const std::function<void()>& finish) {
       return SandboxedRun(prepared, working).run(finish);
     };
-    return simulates ? run_simulated(folder, *plan.seed, {input, std::string(request.ordeal_version)}, cluster)
+    return simulates ? run_simulated(folder, test.seed(), {input, std::string(options.ordeal_version)}, cluster)
                      : cluster(folder, [] {});
   };
   return {folder.path(),
           run_in_sandbox_with_log(folder, inside, hosts.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine)};
+}
+
+bool only_missed_a_state(const RunOutcome& outcome) {
+  return outcome.verdict() == checker::Verdict::not_exercised &&
+         std::ranges::all_of(outcome.results->findings, [](const checker::Finding& finding) {
+           const checker::CheckKind kind = checker::check_kind(finding.check);
+           return kind == checker::CheckKind::steps || kind == checker::CheckKind::exercised ||
+                  finding.verdict != checker::Verdict::not_exercised;
+         });
+}
+
+}  // namespace
+
+RunOutcome EndedRun::outcome() const {
+  return classify_run(directory, W_EXITCODE(exit_code, 0), last_failure());
+}
+
+EndedRun run_test(const Test& test, const RunOptions& options) {
+  if (!test.unsupported.empty()) return {.exit_code = static_cast<int>(ExitCode::inconclusive)};
+  if (const Target& target = test.target.target; test.script.has_load || target.client.operations.empty()) {
+    if (const int code = try_adapter(target, test.settings().workload); code != 0) return {.exit_code = code};
+  }
+  EndedRun first = attempt_test(test, options);
+  if (!test.policy.repeats_after_miss || test.clock.is_simulated || interrupted()) return first;
+  const RunOutcome outcome = first.outcome();
+  if (!only_missed_a_state(outcome)) return first;
+  os::log_info("repeating {}; the first attempt was inconclusive: {}", test.settings().name, outcome.reason);
+  if (!options.directory.empty()) std::filesystem::remove_all(options.directory);
+  RunOptions again = options;
+  again.holds_test = false;
+  return attempt_test(test, again);
 }
 
 }  // namespace ordeal::harness

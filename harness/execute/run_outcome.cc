@@ -1,7 +1,6 @@
 #include "harness/execute/run_outcome.h"
 
 #include <fmt/format.h>
-#include <re2/re2.h>
 #include <signal.h>
 #include <sys/wait.h>
 
@@ -16,26 +15,12 @@
 namespace ordeal::harness {
 namespace {
 
-// The groups of the last match, concatenated. Patterns match at the start of a line. Quoted output of nodes is
-// indented, so it is never taken for a message of ordeal.
-std::string last_match(re2::StringPiece log, const std::string& pattern) {
-  const re2::RE2 regex("(?m)^" + pattern + "()", re2::RE2::Latin1);
-  std::string first, second;
-  while (re2::RE2::FindAndConsume(&log, regex, &first, &second)) continue;
-  return first + second;
-}
-
-RunOutcome outcome_of_signal(int signal, const std::string& log) {
+RunOutcome outcome_of_signal(int signal) {
   const char* name = ::sigabbrev_np(signal);
-  std::string reason =
+  const std::string reason =
       "ordeal ended with " + (name != nullptr ? fmt::format("SIG{}", name) : os::describe_status(signal));
   if (signal == SIGINT || signal == SIGTERM || signal == SIGHUP) {
     return {.status = RunStatus::inconclusive, .end = RunEnd::interrupted, .reason = reason};
-  }
-  // What the C or C++ runtime prints before it aborts. Other lines are only progress.
-  for (const char* pattern : {R"(ordeal: (?:[^:\n]*/)?([^:\n]+:\d+): .*(: Assertion `.*))",
-                              R"((terminate called.*)(?:\n ( what\(\):.*))?)"}) {
-    if (const std::string message = last_match(log, pattern); !message.empty()) reason += ": " + message;
   }
   return {.end = os::is_crash(W_EXITCODE(0, signal)) ? RunEnd::crashed : RunEnd::error, .reason = reason};
 }
@@ -87,14 +72,12 @@ RunOutcome classify_run(Results results) {
   return outcome;
 }
 
-RunOutcome classify_run(const std::filesystem::path& directory, int wait_status, const std::string& log) {
-  // A crash counts even if the run went on to a verdict, as a scenario does that is repeated.
-  if (const std::string crash = last_match(log, "ordeal: error: (ordeal crashed: .*)"); !crash.empty()) {
-    return {.end = RunEnd::crashed, .reason = crash};
-  }
+RunOutcome classify_run(const std::filesystem::path& directory, int wait_status, const Failure& failure) {
+  const std::string error = failure.message.substr(0, failure.message.find('\n'));
+  if (failure.is_crash) return {.end = RunEnd::crashed, .reason = error, .error = error};
   // A sandbox reports the signal that ended its harness as exit code 128 + signal.
   const int signal = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : WEXITSTATUS(wait_status) - 128;
-  if (signal > 0 && signal < NSIG) return outcome_of_signal(signal, log);
+  if (signal > 0 && signal < NSIG) return outcome_of_signal(signal);
   const RunFolder run(directory);
   const auto code = static_cast<ExitCode>(WEXITSTATUS(wait_status));
   if (code <= ExitCode::inconclusive && std::filesystem::exists(run.results())) return classify_run(results_in(run));
@@ -102,13 +85,8 @@ RunOutcome classify_run(const std::filesystem::path& directory, int wait_status,
     return {.status = RunStatus::inconclusive, .end = RunEnd::skipped, .reason = "not supported by the target"};
   }
   std::string reason = "ordeal ended with " + os::describe_status(wait_status);
-  if (const std::string error = last_error(log); !error.empty()) reason += ": " + error;
-  return {.end = code == ExitCode::usage ? RunEnd::rejected : stage_of_error(run), .reason = reason};
-}
-
-std::string last_error(const std::string& log) {
-  const std::string error = last_match(log, "ordeal: error: (.*)");
-  return error.empty() ? last_match(log, "(.+)") : error;
+  if (!error.empty()) reason += ": " + error;
+  return {.end = code == ExitCode::usage ? RunEnd::rejected : stage_of_error(run), .reason = reason, .error = error};
 }
 
 }  // namespace ordeal::harness

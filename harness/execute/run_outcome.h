@@ -9,6 +9,7 @@
 
 #include "harness/report/model/exit_code.h"
 #include "harness/report/model/results.h"
+#include "harness/run/process/failure.h"
 
 namespace ordeal::harness {
 
@@ -42,7 +43,8 @@ struct RunOutcome {
   RunEnd end = RunEnd::error;
   std::string reason{};              // why it did not pass
   std::optional<Results> results{};  // present if it ended as `checked` or `overloaded`
-  std::string log{};                 // its standard error
+  std::string error{};               // the first line of its Failure
+  std::string log{};                 // its standard error, for people
 
   bool saw_overload() const { return results && results->overloaded.count() > 0; }
   checker::Verdict verdict() const { return end == RunEnd::checked ? results->verdict : checker::Verdict::unknown; }
@@ -51,9 +53,6 @@ struct RunOutcome {
 RunOutcome classify_run(Results results);  // pure
 
 // Classifies a process of ordeal that has ended. Results that a crashed run left in `directory` never count.
-RunOutcome classify_run(const std::filesystem::path& directory, int wait_status, const std::string& log);
-
-// The last error in the output of ordeal, or else the last line.
-std::string last_error(const std::string& log);
+RunOutcome classify_run(const std::filesystem::path& directory, int wait_status, const Failure& failure);
 
 }  // namespace ordeal::harness

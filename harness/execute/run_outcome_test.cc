@@ -11,38 +11,35 @@ namespace ordeal::harness {
 namespace {
 
 TEST(ChildRun, IsAHarnessFailureByNameWhateverResultsItLeft) {
-  constexpr const char* assertion = "ordeal: /src/recorder.cc:77: void check(int) const: Assertion `ok' failed.\n";
-  const std::string crash = "ordeal: error: ordeal crashed: signal 11 (SIGSEGV)\n";
+  const Failure crash{"ordeal crashed: signal 11 (SIGSEGV)", true};
   const struct {
     int wait_status;
-    std::string output;
+    Failure failure;
     bool has_results;
     RunStatus status;
     const char* why;
   } table[] = {
-      {W_EXITCODE(0, 0), "", true, RunStatus::passed, ""},
-      {W_EXITCODE(0, SIGSEGV), "progress\n", true, RunStatus::harness_failure, "ordeal ended with SIGSEGV"},
-      {W_EXITCODE(0, SIGKILL), "", false, RunStatus::harness_failure, "ordeal ended with SIGKILL"},
-      {W_EXITCODE(128 + SIGABRT, 0), assertion, false, RunStatus::harness_failure,
-       "ordeal ended with SIGABRT: recorder.cc:77: Assertion `ok' failed."},
-      {W_EXITCODE(255, 0), crash + "ordeal: error: another one\n", true, RunStatus::harness_failure,
-       "ordeal crashed: signal 11 (SIGSEGV)"},
+      {W_EXITCODE(0, 0), {}, true, RunStatus::passed, ""},
+      {W_EXITCODE(0, SIGSEGV), {}, true, RunStatus::harness_failure, "ordeal ended with SIGSEGV"},
+      {W_EXITCODE(0, SIGKILL), {}, false, RunStatus::harness_failure, "ordeal ended with SIGKILL"},
+      {W_EXITCODE(128 + SIGABRT, 0), {}, false, RunStatus::harness_failure, "ordeal ended with SIGABRT"},
+      {W_EXITCODE(255, 0), crash, true, RunStatus::harness_failure, "ordeal crashed: signal 11 (SIGSEGV)"},
       {W_EXITCODE(0, 0), crash, true, RunStatus::harness_failure, "ordeal crashed: signal 11 (SIGSEGV)"},
-      {W_EXITCODE(0, SIGABRT), "terminate called after throwing an instance of 'E'\n  what():  boom\n", false,
+      {W_EXITCODE(255, 0),
+       {"n1 is not ready\n  raftd: a.cc:1: f(): Assertion `x' failed.\n"},
+       false,
        RunStatus::harness_failure,
-       "ordeal ended with SIGABRT: terminate called after throwing an instance of 'E' what():  boom"},
-      {W_EXITCODE(255, 0), "ordeal: error: n1 is not ready\n  raftd: a.cc:1: f(): Assertion `x' failed.\n", false,
-       RunStatus::harness_failure, "ordeal ended with exit status 255: n1 is not ready"},
-      {W_EXITCODE(0, 0), "", false, RunStatus::harness_failure, "ordeal ended with exit status 0"},
-      {W_EXITCODE(2, 0), "", false, RunStatus::inconclusive, "not supported by the target"},
-      {W_EXITCODE(0, SIGTERM), "", false, RunStatus::inconclusive, "ordeal ended with SIGTERM"},
+       "ordeal ended with exit status 255: n1 is not ready"},
+      {W_EXITCODE(0, 0), {}, false, RunStatus::harness_failure, "ordeal ended with exit status 0"},
+      {W_EXITCODE(2, 0), {}, false, RunStatus::inconclusive, "not supported by the target"},
+      {W_EXITCODE(0, SIGTERM), {}, false, RunStatus::inconclusive, "ordeal ended with SIGTERM"},
   };
   Results valid;
   valid.verdict = checker::Verdict::valid;
-  for (const auto& [wait_status, output, has_results, status, why] : table) {
+  for (const auto& [wait_status, failure, has_results, status, why] : table) {
     const TemporaryFolder folder;
     if (has_results) folder.write("results.json", to_json(valid));
-    const RunOutcome run = classify_run(folder.path(), wait_status, output);
+    const RunOutcome run = classify_run(folder.path(), wait_status, failure);
     EXPECT_EQ(run.status, status) << why;
     EXPECT_EQ(run.reason, why);
   }

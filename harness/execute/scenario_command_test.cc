@@ -438,6 +438,19 @@ TEST_F(ScenarioCommand, OnlyALeaderOfALaterTermIsElectedAndOneThatExploresGoesOn
   EXPECT_EQ(explores.exit_code, 0) << explores.output;
 }
 
+TEST_F(ScenarioCommand, AcceptsTheFlagsOfRunAloneAndInABatch) {
+  const std::string name = scenario("five", "  - await: {leader: L}\n  - invoke: {at: L, write: 1}\n");
+  std::vector<std::string> command{"scenario",        "--json",        "--keep-going",
+                                   "--time-limit=60", "--set=nodes=5", "--seed=3"};
+  for (const char* totals : {"1 passed", "2 passed"}) {
+    command.push_back(name);
+    const EndedProgram ended = ordeal(command);
+    EXPECT_EQ(ended.exit_code, 0) << ended.output;
+    EXPECT_THAT(ended.output, AllOf(HasSubstr(totals), HasSubstr(R"("verdict": "valid")"),
+                                    HasSubstr("5 members converged"), HasSubstr("--keep-going")));
+  }
+}
+
 TEST_F(ScenarioCommand, OnATargetWithoutStatusAssertionsOnItAreSkippedAloudAndTheRestIsPlayed) {
   const std::string without = raftd_without_status();
   const EndedProgram asserts = ordeal({"scenario", two_writes_that_show("2"), "--target", without});

@@ -25,4 +25,14 @@ script::Script from_plan(const Plan& plan, const nemesis::Schedule& schedule) {
   return compiled;
 }
 
+nemesis::Schedule schedule_in(const script::Script& script) {
+  nemesis::Schedule schedule;
+  for (const script::Step& step : script.steps) {
+    const auto* one = std::get_if<script::Inject>(&step.action);
+    if (one == nullptr || !one->at || !one->duration) continue;
+    schedule.push_back({schedule.size() + 1, *one->at, *one->duration, one->fault, one->seed, one->when, one->aim});
+  }
+  return schedule;
+}
+
 }  // namespace ordeal::harness

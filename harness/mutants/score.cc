@@ -58,7 +58,7 @@ RunScore score_of(const RunOutcome& outcome) {
   if (outcome.end == RunEnd::no_cluster) {
     return {.end = Detection::broken,
             .verdict = Verdict::unavailable,
-            .detail = "the cluster did not start: " + last_error(outcome.log)};
+            .detail = "the cluster did not start: " + outcome.error};
   }
   if (!outcome.results) return {.end = Detection::failed, .detail = outcome.reason};
   const Results& results = *outcome.results;

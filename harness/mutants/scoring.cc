@@ -57,18 +57,16 @@ const ScoredPlan* next_plan_of(const Trial& trial, Schedulers& schedulers) {
 RunSpec start_run_of(const Trial& trial, const ScoredPlan& plan, Schedulers& schedulers) {
   const auto left = std::chrono::floor<std::chrono::milliseconds>(trial.budget - trial.score.load);
   if (plan.campaign) return schedulers.at(&plan).start(left);
-  RunSpec run = plan.run;
-  run.seed = seed_of_run(trial.seed, turn_of(trial));
-  if (left < plan.duration && !needs_another_run(trial)) run.overrides.push_back("duration=" + plan_duration(left));
-  return run;
+  const bool is_shortened = left < plan.duration && !needs_another_run(trial);
+  return plan.source.run(seed_of_run(trial.seed, turn_of(trial)), is_shortened ? std::optional(left) : std::nullopt);
 }
 
 // Returns whether the run decides the trial.
 bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
   const bool search = is_search(trial);
-  if (outcome.end == RunEnd::rejected && (!search || trial.checked == 0)) throw ConfigError(last_error(outcome.log));
-  if (outcome.end == RunEnd::skipped && !search) throw ConfigError(run.file + ": " + outcome.reason);
-  if (outcome.end == RunEnd::not_started && !search) throw std::runtime_error(last_error(outcome.log));
+  if (outcome.end == RunEnd::rejected && (!search || trial.checked == 0)) throw ConfigError(outcome.error);
+  if (outcome.end == RunEnd::skipped && !search) throw ConfigError(run.test.settings().name + ": " + outcome.reason);
+  if (outcome.end == RunEnd::not_started && !search) throw std::runtime_error(outcome.error);
   if (outcome.results) ++trial.checked;
   const bool is_ignored =
       outcome.status == RunStatus::inconclusive && (search || (outcome.saw_overload() && may_repeat(trial)));
@@ -76,8 +74,7 @@ bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
     std::filesystem::remove_all(run.directory);
   } else {
     trial.evidence = run.directory;
-    trial.evidence_run =
-        fmt::format("{}, seed {}", std::filesystem::path(run.file).stem().string(), run.seed.value_or(0));
+    trial.evidence_run = fmt::format("{}, seed {}", run.test.settings().name, run.test.seed());
   }
   // A search tries many configurations, so a cluster that does not start there is no evidence against the build.
   const RunScore score =
@@ -119,7 +116,6 @@ void run_together(std::span<Trial> trials, const ScoringOptions& options) {
       ++trial.running;
       started.push_back({&trial, plan, run.id});
       run.id = started.size() - 1;
-      run.binary = trial.binary;
       run.directory = options.directory / trial.name / fmt::format("seed-{}/run-{}", trial.seed, ++trial.started);
       return run;
     }

@@ -18,8 +18,8 @@
 namespace ordeal::harness {
 
 struct ScoredPlan {
-  RunSpec run{};                         // a plan or scenario
-  std::chrono::nanoseconds duration{0};  // of a plan's load
+  TestSource source{};
+  std::chrono::nanoseconds duration{0};  // a run is shortened if less is left of the budget
   std::optional<Campaign> campaign{};    // generates the runs instead
 };
 
@@ -27,7 +27,6 @@ struct ScoredPlan {
 // A trial with a campaign is a search: it has the whole machine, and counts the wall-clock time that a user would wait.
 struct Trial {
   std::string name;
-  std::filesystem::path binary;   // empty: the target's own
   std::vector<ScoredPlan> plans;  // the runs take turns through them
   std::uint64_t seed = 1;
   Seconds budget{0};

@@ -1,7 +1,8 @@
-// The scoring with a script in place of `ordeal`. The name of a mutant's program tells it which run folder to write.
+// The scoring with a script in place of `ordeal`. The target file of a test tells it which run folder to write.
 
 #include "harness/mutants/scoring.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include "harness/children/testing/ended_program.h"
 #include "harness/cluster/testing/temporary_folder.h"
 #include "harness/config/config_error.h"
+#include "harness/config/units.h"
 #include "harness/report/model/results_json.h"
 
 namespace ordeal::harness {
@@ -17,22 +19,22 @@ namespace {
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 
-// ordeal run|scenario FILE --run-dir DIR --binary FILE --seed N [--set duration=D]
+// ordeal execute DIR
 constexpr const char* script = R"(#!/bin/sh
 here=$(dirname "$0")
-binary=$(basename "$6"); run=$4; seed=$8
-echo "$1 $binary $(basename "$2") $seed ${10}" >>"$here/calls"
-mkdir -p "$run"; exec >&2
+run=$2; read -r binary plan seed limit <"$run/target.yaml"
+echo "$binary $plan $seed $limit" >>"$here/calls"
+fail() { echo "{\"message\":\"$2\",\"is_crash\":false}"; exit "$1"; }
 end=$binary
-[ "$binary" = by-plan ] && end=$2
+[ "$binary" = by-plan ] && end=$plan
 [ "$binary" = killed-in-third-run ] && { end=valid; [ "$seed" = 2001 ] && end=killed; }
 case $end in
   late) until [ -e "$here/go" ]; do sleep 0.01; done; end=killed ;;
   slow-start) end=valid; mkdir "$here/tried" && { : >"$run/history.jsonl"; exit 255; } ;;
-  usage) echo "ordeal: error: plan.yaml:1:1: bad plan"; exit 254 ;;
-  no-sandbox) echo "ordeal: error: no namespaces here; ask the machine's owner"; exit 255 ;;
+  usage) fail 254 "plan.yaml:1:1: bad plan" ;;
+  no-sandbox) fail 255 "no namespaces here; ask the machine's owner" ;;
   never-ready) echo '{"value":"run-began"}' >"$run/history.jsonl"
-    echo "ordeal: error: n1: ended before all nodes were ready"; exit 255 ;;
+    fail 255 "n1: ended before all nodes were ready" ;;
   crashed-ordeal) echo '{"value":"load-began"}' >"$run/history.jsonl"; kill -SEGV $$ ;;
   hangs) echo '{"value":"load-began"}' >"$run/history.jsonl"; exec sleep 1000 ;;
 esac
@@ -62,11 +64,22 @@ class Scoring : public testing::Test {
 
   fs::path program() const { return folder_.path() / "ordeal"; }
 
+  static TestSource source(const std::string& plan, const std::string& binary) {
+    return {{.name = plan, .binary = binary}, [](const TestRequest& request) {
+              harness::Test test;
+              test.script.settings.name = request.name;
+              test.script.settings.seed = request.seed;
+              test.target.yaml = fmt::format("{} {} {} {}\n", request.binary, request.name, *request.seed,
+                                             request.time_limit ? plan_duration(*request.time_limit) : "");
+              if (request.binary == "hangs") test.script.settings.duration -= limits_of(test).timeout - 10ms;
+              return test;
+            }};
+  }
+
   static Trial trial(const std::string& name, std::uint64_t seed = 1) {
     Trial trial;
     trial.name = name;
-    trial.binary = "/bin/" + name;
-    trial.plans = {{.run = {.file = "kills.yaml"}, .duration = 20s}};
+    trial.plans = {{.source = source("kills.yaml", name), .duration = 20s}};
     trial.seed = seed;
     trial.budget = 50s;
     return trial;
@@ -75,7 +88,9 @@ class Scoring : public testing::Test {
   // A search with one run for each of these ends.
   static Trial search(const std::vector<std::string>& ends, const std::string& build = "by-plan") {
     Campaign campaign{.builds = {{}}, .seeds = {7}};
-    for (const std::string& end : ends) campaign.plans.push_back({.file = end});
+    for (const std::string& end : ends)
+      campaign.plans.push_back(
+          {.file = end, .fits = {{0, {source(end, build), [](std::uint64_t) { return RunProfile(); }}}}});
     Trial searching = trial(build);
     searching.plans = {{.campaign = campaign}};
     searching.budget = 1h;
@@ -102,7 +117,7 @@ TEST_F(Scoring, RunsUntilTheBudgetOfLoadIsUsedUp) {
   const auto scores = scored({trial("valid")});
   EXPECT_EQ(scores.at(0)->status, MutantStatus::survived);
   EXPECT_EQ(scores.at(0)->load, Seconds(60));
-  EXPECT_EQ(calls(), "run valid kills.yaml 1 \nrun valid kills.yaml 1001 \nrun valid kills.yaml 2001 duration=10s\n");
+  EXPECT_EQ(calls(), "valid kills.yaml 1 \nvalid kills.yaml 1001 \nvalid kills.yaml 2001 10s\n");
   EXPECT_FALSE(fs::exists(folder_.path() / "runs/valid/seed-1/run-1"));  // removed, because that run was not decisive
 }
 
@@ -118,19 +133,19 @@ TEST_F(Scoring, StopsAtTheRunThatKilledAndKeepsIt) {
 
 TEST_F(Scoring, TakesItsPlansInTurnAndAllOfThemWhenAsked) {
   Trial clean = trial("valid");
-  clean.plans.push_back({.run = {.file = "partitions.yaml"}, .duration = 20s});
+  clean.plans.push_back({.source = source("partitions.yaml", "valid"), .duration = 20s});
   clean.budget = 0s;
   clean.min_runs = 3;
   EXPECT_EQ(scored({clean}).at(0)->runs, 3);
-  EXPECT_EQ(calls(), "run valid kills.yaml 1 \nrun valid partitions.yaml 1001 \nrun valid kills.yaml 2001 \n");
+  EXPECT_EQ(calls(), "valid kills.yaml 1 \nvalid partitions.yaml 1001 \nvalid kills.yaml 2001 \n");
 }
 
 TEST_F(Scoring, AScenarioIsPlayedAgainAndAgainWithASeedForWhatItDrawsAndNoDuration) {
   Trial trial = Scoring::trial("valid");
-  trial.plans = {{.run = {.is_scenario = true, .file = "split-brain.yaml"}}};
+  trial.plans = {{.source = source("split-brain.yaml", "valid")}};
   trial.budget = 30s;
   EXPECT_EQ(scored({trial}).at(0)->runs, 2);
-  EXPECT_EQ(calls(), "scenario valid split-brain.yaml 1 \nscenario valid split-brain.yaml 1001 \n");
+  EXPECT_EQ(calls(), "valid split-brain.yaml 1 \nvalid split-brain.yaml 1001 \n");
 }
 
 TEST_F(Scoring, ASearchContinuesUntilACheckProvesTheBug) {
@@ -181,7 +196,7 @@ TEST_F(Scoring, AClusterThatOnlyStartsAloneRaisesNoAlarm) {
 TEST_F(Scoring, SearchesFollowEachOtherWithTheirRunsInParallel) {
   const auto scores = scored({search({"hangs", "killed"}), search({"last"}, "valid")}, 4);
   EXPECT_EQ(scores.at(0)->status, MutantStatus::killed);
-  EXPECT_TRUE(calls().ends_with("run valid last 7 \n")) << calls();
+  EXPECT_TRUE(calls().ends_with("valid last 7 \n")) << calls();
 }
 
 TEST_F(Scoring, OverloadedRunsNeverMakeAControlValid) {
@@ -204,9 +219,7 @@ TEST_F(Scoring, NeverBlamesTheTargetForTheHarness) {
 }
 
 TEST_F(Scoring, GivesUpARunThatHangs) {
-  Trial hanging = trial("hangs");
-  hanging.plans.front().run.limits.timeout = 10ms;
-  const auto scores = scored({hanging});
+  const auto scores = scored({trial("hangs")});
   EXPECT_TRUE(scores.at(0)->failed);
   EXPECT_EQ(scores.at(0)->detail, "ordeal hung and was killed");
 }

@@ -22,9 +22,9 @@ ordeal_library(harness_run PART_OF harness_waiting
   SOURCES load/cluster_recovery.cc machine/disk_probe.cc verdict/find_suspects.cc process/failure.cc record/fault_event.cc directory/frozen_copies.cc process/guarded_sandbox.cc process/interruption.cc verdict/judge.cc verdict/log_finding.cc machine/machine_strain.cc machine/machine_watch.cc verdict/online_check.cc process/outlive_readers.cc load/run_adapter.cc verdict/run_checks.cc verdict/run_coverage.cc record/run_events.cc directory/run_folder.cc
           verdict/exercise_check.cc verdict/obligations.cc
           verdict/growth_check.cc verdict/stage_findings.cc directory/behaviors.cc directory/small_folder.cc directory/sparse_file.cc directory/struck_schedule.cc
-          process/program.cc before_start.cc cluster_session.cc run_display.cc run_life.cc verdict/failure_evidence.cc
+          directory/test.cc directory/test_files.cc process/program.cc write_reports.cc before_start.cc cluster_session.cc run_display.cc run_life.cc verdict/failure_evidence.cc
           directory/exchanges_file.cc verdict/sdk_finding.cc directory/simulation_file.cc verdict/outside_files.cc
-  LINK harness_load harness_check harness_cluster harness_config harness_hosts harness_report harness_sandbox nemesis_inject nemesis_plan workloads
+  LINK harness_generate harness_load harness_check harness_cluster harness_config harness_hosts harness_report harness_sandbox nemesis_inject nemesis_plan workloads
        simulator checker_pipeline spdlog::spdlog ${CMAKE_DL_LIBS})
 ordeal_test(harness_run_test
   SOURCES directory/frozen_copies_test.cc verdict/history_source_test.cc verdict/judge_test.cc machine/machine_watch_test.cc load/run_adapter_test.cc record/run_events_test.cc directory/run_folder_test.cc

@@ -13,20 +13,10 @@
 #include "harness/run/directory/small_folder.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/write_reports.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
-
-RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesystem::path& store, const Plan& plan,
-                         const std::string& target_yaml) {
-  RunFolder made = folder.empty()
-                       ? RunFolder::create(store, plan.name, plan.seed.value(), std::chrono::system_clock::now())
-                       : RunFolder::create_at(folder);
-  if (folder.empty()) made.mark_latest();
-  write_file(made.plan(), to_yaml(plan));
-  write_file(made.target(), target_yaml);
-  return made;
-}
 
 int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>& story, SandboxNetwork network) {
   remember_interruptions();
@@ -38,7 +28,7 @@ int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>&
 }
 
 int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
-  const Judgement judged = judge(input);
+  const Judgement judged = check_run(input);
   const checker::Verdict verdict = judged.results.verdict;
   if (coverage_request() != nullptr) save_behaviors(input.folder.path(), judged.history.faults());
   try {

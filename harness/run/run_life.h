@@ -1,7 +1,5 @@
-// What is the same in the life of every run, whether the schedule of a plan or the steps of a scenario torment the
-// cluster:
+// The frame of a run:
 //
-//   new_run_folder()           the folder, with plan and target in it
 //   run_in_sandbox_with_log()  there a ClusterSession (cluster_session.h) starts, watches and stops the nodes
 //   judge_and_report()         verdict, reports, exit code; still in the sandbox, whose processes have ended by then
 //
@@ -19,10 +17,6 @@
 #include "harness/sandbox/sandbox.h"
 
 namespace ordeal::harness {
-
-// Makes exactly `folder`, or, if that is empty, a new one in the store. `plan` includes its seed.
-RunFolder new_run_folder(const std::filesystem::path& folder, const std::filesystem::path& store, const Plan& plan,
-                         const std::string& target_yaml);
 
 // Runs `story` like run_in_guarded_sandbox(), with the folder's ordeal.log as its log. From then on a signal is only
 // remembered (interruption.h) and does not end the process. Needs a process with a single thread.

@@ -233,11 +233,13 @@ Plan scenario_settings() {
   return settings;
 }
 
-Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name) {
-  const YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::scenario);
+Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name,
+                        const Names& overrides) {
+  YamlNode root = with_current_names(parse_document(yaml, file), AliasScope::scenario);
   if (root.kind != YamlNode::Kind::map) {
     refuse({root, ""}, "expected a scenario: a map with name, description and steps; see docs/reference/scenario.md");
   }
+  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value);
   const Section section({root, ""},
                         {"name", "description", "exploratory", "strict", "hosts", "nodes", "spares", "seed", "workload",
                          "load", "extra-args", "knobs", "join-args", "mutants", "fallback", "steps"});

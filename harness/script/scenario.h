@@ -27,8 +27,10 @@ inline constexpr std::string_view default_choice = "default";  // among such cho
 Plan scenario_settings();
 
 // Selects the `only` blocks and the arguments for the target with this name, but validates all of them. Throws
-// ConfigError (file:line:column: ...) for invalid input, and for a name that no earlier step binds.
-Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name);
+// ConfigError (file:line:column: ...) for invalid input, and for a name that no earlier step binds. `overrides` are the
+// arguments of --set.
+Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name,
+                        const Names& overrides = {});
 
 // One step per line. parse_scenario() returns an equal script for the target `script.settings.target`, except
 // for what compile() derives from the target, and the settings that only plans have.

@@ -1,5 +1,6 @@
 #include "harness/shrink/candidate.h"
 
+#include "harness/batch/import/test_importer.h"
 #include "harness/config/config_error.h"
 #include "harness/script/scenario.h"
 #include "harness/shrink/fault_script.h"
@@ -13,27 +14,19 @@ script::Script as_shrunk_scenario(script::Script script) {
   return script;
 }
 
-std::string file_text(const script::Script& script, ScriptForm form) {
-  return form == ScriptForm::plan ? to_yaml(to_plan(script)) : to_yaml(script);
+std::optional<Test> candidate_of_steps(const Test& original, const script::Script& changed) try {
+  const Test test = with_script(original, changed);
+  return test.unsupported.empty() ? std::optional(test) : std::nullopt;
+} catch (const ConfigError&) {
+  return std::nullopt;
 }
 
-std::optional<RecordedRun> candidate_run(const script::Script& script, ScriptForm form, const RecordedRun& original,
-                                         const Target& target) {
-  RecordedRun run{.plan = form == ScriptForm::plan ? to_plan(script) : script.settings,
-                  .target_yaml = original.target_yaml,
-                  .build = original.build};
-  run.plan.seed = original.plan.seed;
-  try {
-    if (form == ScriptForm::plan) {
-      parse_plan(file_text(script, form), "the candidate", {});
-    } else {
-      run.scenario = file_text(script, form);
-      script::parse_scenario(*run.scenario, script.settings.name + ".yaml", target.name);
-    }
-  } catch (const ConfigError&) {
-    return std::nullopt;
-  }
-  return run;
+std::optional<Test> candidate_of_faults(const Test& original, const script::Script& changed) try {
+  const Plan plan = parse_plan(to_yaml(to_plan(changed)), "the candidate", {});
+  require_support(plan, original.target.target, "the candidate");
+  return with_schedule(original, plan);
+} catch (const ConfigError&) {
+  return std::nullopt;
 }
 
 }  // namespace ordeal::harness

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "harness/batch/import/recorded_run.h"
 #include "harness/campaign/exact_replay.h"
-#include "harness/campaign/reproducer.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
 #include "harness/run/directory/scratch_directory.h"
@@ -13,73 +13,66 @@
 namespace ordeal::harness {
 namespace {
 
-bool fails_like(const RunOutcome& outcome, const RecordedRun& run) {
-  return outcome.status == RunStatus::failed && is_same_failure(*outcome.results, *run.results);
+RecordedRun on_chosen_build(RecordedRun run, const ExplainOptions& options) {
+  if (!options.binary.empty()) run.test.build = options.binary;
+  return run;
 }
 
 // A branch without faults is often inconclusive, which here means that it did not fail.
-Rate run_branches(RecordedRun run, std::int64_t moment, const ExplainOptions& options, const BatchOptions& batch) {
+Rate rate_of_branches(const Tally& tally) {
+  return {tally.rate.failed, tally.among_conclusive().runs + tally.inconclusive - tally.harness_failures};
+}
+
+Rate run_branches(const RecordedRun& run, std::int64_t moment, const ExplainOptions& options,
+                  const BatchOptions& batch) {
   const ScratchDirectory scratch(options.directory);
   // Time for the same failure to come a little later.
   const auto load = run.results->load_ended - run.results->load_began;
   const auto end = run.results->load_ended + std::min<std::chrono::nanoseconds>(load / 2, std::chrono::seconds(3));
-  std::vector<RunSpec> branches;
-  for (int number = 1; number <= options.runs; ++number) {
-    const std::filesystem::path directory = scratch.path() / std::to_string(number);
-    run.simulation->branch = {moment, *run.plan.seed + static_cast<std::uint64_t>(moment + number), end.count()};
-    RunSpec& branch = branches.emplace_back(stage_run(run, directory));
-    branch.binary = options.binary.empty() ? run.build.program : options.binary.string();
-    branch.directory = directory / "run";
-  }
-  Rate rate;
-  const auto count = [&](const RunSpec& branch, const RunOutcome& outcome) {
-    if (outcome.results) rate = {.failed = rate.failed + (fails_like(outcome, run) ? 1 : 0), .runs = rate.runs + 1};
-    std::filesystem::remove_all(branch.directory);
+  const auto branch = [&](Test test, std::uint64_t number) {
+    test.clock.recorded->branch = {moment, test.seed() + static_cast<std::uint64_t>(moment) + number, end.count()};
+    return test;
   };
   // Most moments lie far from the rise, which half of the branches suffice to show.
-  const auto is_clear = [&] { return rate.runs >= std::max(4, options.runs / 2) && rate.failed % rate.runs == 0; };
-  return run_in_order(std::move(branches), count, batch, is_clear) == BatchEnd::interrupted ? Rate() : rate;
+  const auto is_clear = [&](const Tally& so_far) {
+    const Rate rate = rate_of_branches(so_far);
+    return rate.runs >= std::max(4, options.runs / 2) && rate.failed % rate.runs == 0;
+  };
+  const auto remove = [](const RunSpec& ended, const RunOutcome&) { std::filesystem::remove_all(ended.directory); };
+  const Tally tally = trial(run.test, run.results, {batch, scratch.path(), options.runs, branch, is_clear, remove});
+  return batch.interrupted() ? Rate() : rate_of_branches(tally);
 }
 
 }  // namespace
 
 Causality test_repeatability(const RunFolder& folder, const ExplainOptions& options) {
-  RecordedRun run = read_recorded_run(folder);
-  retarget(run);  // in real time, other nodes win the elections
+  const RecordedRun run = on_chosen_build(read_recorded_run(folder), options);
   const ScratchDirectory scratch(options.directory);
-  ReplayOptions replays{.batch = options.batch,
-                        .binary = options.binary.empty() ? run.build.program : options.binary.string(),
-                        .directory = scratch.path()};
+  TrialOptions replays{.batch = options.batch, .directory = scratch.path()};
   update_causality(folder, [&](Causality& known) {
     if (known.identical_replays == 0 && known.divergence.empty()) {
-      const ExactTally tally = replay_exactly(folder, replays);
+      const ExactTally tally =
+          replay_exactly(folder, on_chosen_build(read_simulated_run(folder), options).test, replays);
       if (!tally.error.empty()) options.report("the exact replay ended with an error: " + tally.error);
       add_to_causality(tally, known);
     }
     if (known.real_time.runs >= options.runs) return;
     replays.times = options.runs - known.real_time.runs;
-    replays.finished = [&](const RunSpec&, const RunOutcome& outcome) {
-      if (!is_conclusive(outcome.status) || options.batch.interrupted()) return;
-      ++known.real_time.runs;
-      known.real_time.failed += fails_like(outcome, run) ? 1 : 0;
-    };
-    replay(run, replays);
+    // In real time, other nodes win the elections.
+    const Rate added = trial(retargeted(run.test), run.results, replays).among_conclusive();
+    known.real_time = {known.real_time.failed + added.failed, known.real_time.runs + added.runs};
   });
   return causality_in(folder);
 }
 
 void measure_causality(const RunFolder& folder, const ExplainOptions& options) {
-  const RecordedRun run = read_simulated_run(folder);
+  const RecordedRun run = on_chosen_build(read_simulated_run(folder), options);
   if (symptom_of(*run.results).starts_with("steps/"))
     return options.report("no causality curve: without the later faults, a correct system could fail this step, too");
   HistoryDigest history;
   if (exists(folder.history()))
     for_each_event(folder.history(), [&](const checker::Event& event) { history.observe(event); });
-  BatchOptions batch = options.batch;
-  batch.interruption_grace = {};
-  batch.interrupted = [&, start = std::chrono::steady_clock::now()] {
-    return options.batch.interrupted() || std::chrono::steady_clock::now() - start > options.budget;
-  };
+  const BatchOptions batch = options.batch.within(options.budget);
   CausalityCurve curve = causality_in(folder).curve;  // a second call continues the first
   const auto measure = [&](std::int64_t moment) {
     const auto place = std::ranges::lower_bound(curve, moment, {}, &CurvePoint::time_ns);

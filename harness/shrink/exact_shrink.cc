@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/campaign/reproducer.h"
+#include "harness/batch/import/recorded_run.h"
 #include "harness/generate/from_plan.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
@@ -24,10 +24,7 @@ class ExactShrinker {
   ExactShrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
 
   std::optional<Shrunk> shrink() {
-    const Script all = as_shrunk_scenario(
-        run_.scenario
-            ? compile(script::parse_scenario(*run_.scenario, run_.plan.name + ".yaml", target_.name), target_).script
-            : from_plan(run_.plan, *run_.schedule));
+    const Script all = as_shrunk_scenario(run_.test.script);
     std::optional<Script> best = reproduce(all);
     if (!best) {
       options_.report("no scenario with these steps failed; `ordeal replay` still repeats the whole run");
@@ -52,9 +49,9 @@ class ExactShrinker {
     constexpr std::uint64_t max_seeds = 30;
     const Results& results = *run_.results;
     for (std::uint64_t attempt = 0; attempt < max_seeds && !is_cut_short_; ++attempt) {
-      all.settings.seed = *run_.plan.seed + attempt;
+      all.settings.seed = run_.test.seed() + attempt;
       const Script prefix =
-          run_.scenario
+          run_.test.policy.checks_steps
               ? up_to_line(all, results.last_step_line)
               : up_to_time(all, std::chrono::ceil<std::chrono::milliseconds>(results.load_ended - results.load_began));
       for (const Script& script : {prefix, all}) {
@@ -69,13 +66,8 @@ class ExactShrinker {
   std::optional<bool> fails(const Script& candidate, const std::string& change) {
     const std::string text = to_yaml(candidate);
     if (digests_.contains(text)) return !digests_.at(text).empty();
-    BatchOptions batch = options_.batch;
-    batch.interruption_grace = {};
-    batch.interrupted = [this] {
-      return options_.batch.interrupted() || std::chrono::steady_clock::now() - start_ > options_.budget;
-    };
-    const std::string digest = execute(candidate, batch);
-    is_cut_short_ = batch.interrupted();
+    const std::string digest = execute(candidate, search_);
+    is_cut_short_ = search_.interrupted();
     if (is_cut_short_) return std::nullopt;
     digests_[text] = digest;
     options_.report(fmt::format("{:<7}with {}", digest.empty() ? "passes" : "fails", change));
@@ -84,30 +76,17 @@ class ExactShrinker {
 
   // Returns the digest of a run that fails as the recorded one did; otherwise an empty string.
   std::string execute(const Script& candidate, const BatchOptions& batch) const {
-    const std::optional<RecordedRun> staged = candidate_run(candidate, ScriptForm::scenario, run_, target_);
-    if (!staged) return "";
-    RunSpec spec = stage_run(*staged, scratch_.path());
-    spec.seed = candidate.settings.seed;
-    spec.binary = options_.binary;
-    spec.directory = scratch_.path() / "run";
-    spec.calibration = "off";
-    spec.deterministic = true;
-    std::string digest;
-    const auto note = [&](const RunSpec&, const RunOutcome& outcome) {
-      if (outcome.status == RunStatus::harness_failure)
-        options_.report("a candidate ended with an error: " + outcome.reason);
-      if (outcome.status == RunStatus::failed && is_same_failure(*outcome.results, *run_.results))
-        digest = read_simulation(spec.directory / simulation_file).digest();
-    };
-    run_in_order({spec}, note, batch);
-    return digest;
+    const std::optional<Test> test = candidate_of_steps(run_.test, candidate);
+    if (!test) return "";
+    const Tally tally = trial(*test, run_.results, {.batch = batch, .directory = scratch_.path()});
+    if (tally.harness_failures > 0) options_.report("a candidate ended with an error: " + tally.last_reason);
+    return tally.rate.failed > 0 ? read_simulation(scratch_.path() / "1" / simulation_file).digest() : "";
   }
 
   const RecordedRun& run_;
   const ShrinkOptions& options_;
-  const Target target_ = parse_target(run_.target_yaml, "target.yaml");
   const ScratchDirectory scratch_{options_.directory};
-  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  const BatchOptions search_ = options_.batch.within(options_.budget);
   std::map<std::string, std::string> digests_;  // by the text of the candidate
   bool is_cut_short_ = false;
 };

@@ -4,13 +4,14 @@
 
 #include <algorithm>
 
-#include "harness/campaign/exact_replay.h"
 #include "harness/batch/trial.h"
+#include "harness/campaign/exact_replay.h"
 #include "harness/cluster/version.h"
 #include "harness/config/config_error.h"
 #include "harness/config/pace.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/run/verdict/find_suspects.h"
+#include "harness/run/write_reports.h"
 #include "harness/script/scenario.h"
 #include "harness/shrink/ablation.h"
 #include "harness/shrink/candidate.h"
@@ -55,18 +56,19 @@ class Experimenter {
 
   Experiments run(const RunFolder& folder) && {
     if (std::filesystem::exists(folder.shrunk_scenario()))
-      try_scenario(read_file(folder.shrunk_scenario()), "shrunk-scenario", {}, "the shrunk scenario");
-    if (run_.scenario) {
-      try_scenario(*run_.scenario, run_.plan.name, run_.results->load_ended, "the recorded scenario");
+      try_steps(with_listing(run_.test, read_file(folder.shrunk_scenario()), "shrunk-scenario").script, {},
+                "the shrunk scenario");
+    if (!run_.test.policy.is_schedule) {
+      try_steps(run_.test.script, run_.results->load_ended, "the recorded scenario");
     } else {
       const std::size_t faults = faults_before_failure(run_);
       const Script once = last_faults(run_, faults, FaultTargets::chosen_again);
-      try_script({once, ScriptForm::plan}, "the recorded faults");
-      if (faults > 0) try_script({repeated(once), ScriptForm::plan}, "the recorded faults in random order");
+      try_script({once, candidate_of_faults}, "the recorded faults");
+      if (faults > 0) try_script({repeated(once), candidate_of_faults}, "the recorded faults in random order");
     }
     if (found_.baseline.failed > 0 && !asserts_invariant()) {
       const auto run = [&](const Script& script, int runs, int failures) {
-        return measure({script, best_.form}, runs, failures);
+        return measure({script, best_.make}, runs, failures);
       };
       const auto report = [&](const Experiment& one) { report_rate(one.without, "without " + one.description); };
       found_.all = ablate(best_.script, found_.baseline, target_,
@@ -83,22 +85,18 @@ class Experimenter {
  private:
   struct Candidate {
     Script script{};
-    ScriptForm form = ScriptForm::scenario;
+    MakeCandidate make = candidate_of_steps;
   };
 
   // With fewer faults, a correct system could break the invariant of a step too.
   bool asserts_invariant() const { return anomaly_.starts_with("steps/"); }
-  bool time_is_up() const {
-    return options_.batch.interrupted() || std::chrono::steady_clock::now() - start_ > options_.budget;
-  }
+  bool time_is_up() const { return batch_.interrupted(); }
 
   void report_rate(const Rate& rate, const std::string& what) const {
     options_.report(fmt::format("{:>2} of {:>2} runs failed {}", rate.failed, rate.runs, what));
   }
 
-  void try_scenario(const std::string& yaml, const std::string& name, script::Duration min_duration,
-                    const std::string& what) {
-    Script script = compile(script::parse_scenario(yaml, name + ".yaml", target_.name), target_).script;
+  void try_steps(Script script, script::Duration min_duration, const std::string& what) {
     if (!anomaly_.starts_with("growth/"))
       std::erase_if(script.steps,
                     [](const auto& step) { return std::holds_alternative<script::Resources>(step.action); });
@@ -117,36 +115,25 @@ class Experimenter {
     found_ = {.script = what, .baseline = rate};
   }
 
-  // A run that fails in another way may have ended before the failure in question was due, so it does not count.
   Rate measure(const Candidate& candidate, int runs, int failures) {
-    const std::optional<RecordedRun> staged = candidate_run(candidate.script, candidate.form, run_, target_);
-    if (!staged) return {};
-    Rate rate;
-    const auto count = [&](const RunSpec&, const RunOutcome& outcome) {
-      const bool failed = outcome.status == RunStatus::failed && is_same_failure(*outcome.results, *run_.results);
-      if (time_is_up() || !(failed || outcome.status == RunStatus::passed)) return;
-      rate = {.failed = rate.failed + (failed ? 1 : 0), .runs = rate.runs + 1};
-    };
-    BatchOptions batch = options_.batch;
-    batch.interrupted = [this] { return time_is_up(); };
-    batch.interruption_grace = {};
-    const ReplayTally tally = replay(*staged, {.batch = batch,
-                                               .binary = run_.build.program,
-                                               .directory = options_.directory,
-                                               .times = runs,
-                                               .is_enough = [&](const ReplayTally&) { return rate.failed >= failures; },
-                                               .finished = count});
+    const std::optional<Test> test = candidate.make(run_.test, candidate.script);
+    if (!test) return {};
+    const Tally tally =
+        trial(*test, run_.results,
+              {.batch = batch_, .directory = options_.directory, .times = runs, .is_enough = [&](const Tally& so_far) {
+                 return so_far.rate.failed >= failures;
+               }});
     std::filesystem::remove_all(options_.directory);
-    if (tally.rate.runs == 0 && tally.inconclusive > 0)
+    if (tally.among_conclusive().runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
-    return rate;
+    return tally.rate;
   }
 
   const RecordedRun& run_;
   const ExplainOptions& options_;
-  const Target target_ = parse_target(run_.target_yaml, "target.yaml");
+  const Target& target_ = run_.test.target.target;
   const std::string anomaly_ = anomaly_of_symptom(symptom_of(*run_.results));
-  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  const BatchOptions batch_ = options_.batch.within(options_.budget);
   Candidate best_;
   Experiments found_;
 };
@@ -155,14 +142,13 @@ class Experimenter {
 
 Experiments explain_run(const RunFolder& folder, const ExplainOptions& options) {
   RecordedRun run = read_recorded_run(folder);
-  if (!run.results || run.results->fingerprint.empty())
+  if (!run.has_failed())
     throw ConfigError(
         "nothing to explain: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict");
-  if (!options.binary.empty()) run.build.program = options.binary;
+  if (!options.binary.empty()) run.test.build = run.build.program = options.binary;
   const bool is_missing = !std::filesystem::exists(run.build.program);
   if (!run.build.sha256.empty() &&
-      (is_missing ||
-       build_of(parse_target(run.target_yaml, "target.yaml"), run.build.program).sha256 != run.build.sha256)) {
+      (is_missing || build_of(run.test.target.target, run.build.program).sha256 != run.build.sha256)) {
     throw ConfigError(fmt::format(
         "{} is {}; pass that build with --binary, or run `ordeal replay` and explain a failed replay",
         run.build.program, is_missing ? "the build that failed, but it is missing" : "not the build that failed"));

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "harness/config/nemesis_section.h"
+#include "harness/generate/from_plan.h"
 
 namespace ordeal::harness {
 namespace {
@@ -24,7 +25,7 @@ auto& fault_in(auto& step) {
 }
 
 nemesis::Schedule before_failure(const RecordedRun& run) {
-  nemesis::Schedule faults = *run.schedule;
+  nemesis::Schedule faults = schedule_in(run.test.script);
   std::erase_if(faults, [&](const nemesis::ScheduledFault& fault) { return fault.at >= time_to_failure(run); });
   return faults;
 }
@@ -39,7 +40,7 @@ Script last_faults(const RecordedRun& run, std::size_t count, FaultTargets targe
   const nemesis::Schedule all = before_failure(run);
   const auto last = std::span(all).last(count);
   const Duration skipped = count == 0 || count == all.size() ? 0s : std::max<Duration>(0s, last.front().at - 1s);
-  Script script{.settings = run.plan, .has_load = true};
+  Script script{.settings = run.test.settings(), .has_load = true};
   Duration& duration = script.settings.duration;
   duration = std::min<Duration>(duration, std::chrono::ceil<std::chrono::seconds>(time_to_failure(run) - skipped) + 5s);
   for (const nemesis::ScheduledFault& fault : last) {

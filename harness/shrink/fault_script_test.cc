@@ -12,20 +12,22 @@ using namespace std::chrono_literals;
 // Kills the leader every two seconds of a minute; 18 s of load end with a failure.
 RecordedRun failed_run() {
   RecordedRun run;
-  run.plan.name = "kills";
-  run.plan.duration = 60s;
+  Plan plan;
+  plan.name = "kills";
+  plan.duration = 60s;
   run.results = Results{};
   run.results->load_began = 2s;
   run.results->load_ended = 20s;
-  run.schedule.emplace();
+  nemesis::Schedule schedule;
   for (std::uint64_t id = 1; id <= 29; ++id) {
-    run.schedule->push_back({.id = id,
-                             .at = id * 2s,
-                             .lasting = id == 8 ? 0s : 1s,
-                             .fault = nemesis::Kill{{nemesis::NodeChoice::leader}},
-                             .draw = id,
-                             .aim = nemesis::Aim{.nodes = {"n2"}, .draw = id}});
+    schedule.push_back({.id = id,
+                        .at = id * 2s,
+                        .lasting = id == 8 ? 0s : 1s,
+                        .fault = nemesis::Kill{{nemesis::NodeChoice::leader}},
+                        .draw = id,
+                        .aim = nemesis::Aim{.nodes = {"n2"}, .draw = id}});
   }
+  run.test = with_schedule({}, plan, schedule);
   return run;
 }
 
@@ -61,7 +63,7 @@ TEST(LastFaults, AreRepeatedAsDenselyAsTheyWereRecorded) {
   EXPECT_EQ(apart.nemesis.interval, 2s);
   EXPECT_EQ(apart.nemesis.at_once, 1);
   EXPECT_GT(nemesis::draw_schedule(apart.nemesis, apart.duration, 1).size(), 6U);
-  run.schedule->at(6).lasting = 3s;  // until the next one has begun
+  std::get<script::Inject>(run.test.script.steps.at(6).action).duration = 3s;  // until the next one has begun
   EXPECT_EQ(to_plan(repeated(last_faults(run, 3, FaultTargets::chosen_again))).nemesis.at_once, 2);
 }
 

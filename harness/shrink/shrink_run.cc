@@ -10,6 +10,7 @@
 #include "harness/generate/from_plan.h"
 #include "harness/report/diagnosis/symptom.h"
 #include "harness/report/text/quantities.h"
+#include "harness/run/directory/scratch_directory.h"
 #include "harness/script/scenario.h"
 #include "harness/shrink/candidate.h"
 #include "harness/shrink/exact_shrink.h"
@@ -28,34 +29,30 @@ constexpr int runs_per_measurement = 10;
 class Shrinker {
  public:
   Shrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
-  ~Shrinker() {
-    std::error_code ignored;  // leftover files do no harm
-    std::filesystem::remove_all(options_.directory, ignored);
-  }
-  Shrinker(const Shrinker&) = delete;
-  Shrinker& operator=(const Shrinker&) = delete;
 
-  ShrunkRun shrink_scenario() {
-    const Script all = as_shrunk_scenario(compile(parse(*run_.scenario, run_.plan.name), target_).script);
+  ShrunkRun shrink_steps() {
+    batch_ = batch_.within(options_.budget + options_.overtime);
+    const Script all = as_shrunk_scenario(run_.test.script);
     if (!fails(all, "a scenario of " + counted(all.steps.size(), "step"))) return give_up();
     const Measured best = search(all);
-    return best.rate.failed == 0 ? give_up() : ShrunkRun{.scenario = result(best, all.steps.size())};
+    return best.rate.failed == 0 ? give_up()
+                                 : ShrunkRun{.scenario = result(best, all.steps.size(), to_yaml(best.script))};
   }
 
-  ShrunkRun shrink_plan() {
+  ShrunkRun shrink_schedule() {
+    make_candidate_ = candidate_of_faults;
     const std::optional<Script> first = reproduce_plan();
     Measured best = first ? search(*first) : Measured{};
     if (best.rate.failed == 0) return give_up();
     try_triggers(best);
     best.script.settings.seed.reset();  // it fails with other seeds, too
-    ShrunkRun shrunk{.plan = result(best, faults_before_failure(run_))};
+    ShrunkRun shrunk{.plan = result(best, faults_before_failure(run_), to_yaml(to_plan(best.script)))};
     if (best.script.steps.empty()) return shrunk;
 
-    form_ = ScriptForm::scenario;
-    Plan plan = to_plan(best.script);
-    plan.seed = run_.plan.seed;
-    const Script steps = as_shrunk_scenario(from_plan(plan, schedule_of(plan)));
-    if (fails(steps, "the plan as a scenario")) shrunk.scenario = result({steps, last_rate_}, steps.steps.size());
+    make_candidate_ = candidate_of_steps;
+    const Script steps = as_shrunk_scenario(with_schedule(run_.test, to_plan(best.script)).script);
+    if (fails(steps, "the plan as a scenario"))
+      shrunk.scenario = result({steps, last_rate_}, steps.steps.size(), to_yaml(steps));
     return shrunk;
   }
 
@@ -118,7 +115,7 @@ class Shrinker {
   }
 
   void try_triggers(Measured& best) {
-    for (const Script& triggered : with_triggers(best.script, target_)) {
+    for (const Script& triggered : with_triggers(best.script, run_.test.target.target)) {
       const int wanted = best.rate.failed + 2;  // one more failure in ten runs may be chance
       if (time_is_up() || wanted >= runs_per_measurement || !is_valid(triggered)) continue;
       const Rate rate = measure(triggered, wanted, runs_per_measurement);
@@ -141,40 +138,32 @@ class Shrinker {
   }
 
   Rate run(const Script& candidate, int times, const std::function<bool(const Rate&)>& is_enough) {
-    const std::optional<RecordedRun> staged = candidate_run(candidate, form_, run_, target_);
-    if (!staged) return {};
+    const std::optional<Test> test = make_candidate_(run_.test, candidate);
+    if (!test) return {};
     slowest_failure_ = std::chrono::seconds(2);
     const auto record_time = [&](const RunSpec&, const RunOutcome& outcome) {
       if (outcome.status != RunStatus::failed) return;
       const auto load = outcome.results->load_ended - outcome.results->load_began;
       slowest_failure_ = std::max(slowest_failure_, std::chrono::ceil<std::chrono::seconds>(load));
     };
-    BatchOptions batch = options_.batch;
-    batch.interrupted = [this] { return interrupted(); };
-    const ReplayTally tally =
-        replay(*staged, {.batch = batch,
-                         .binary = options_.binary,
-                         .directory = options_.directory / std::to_string(++batches_),
-                         .times = times,
-                         .vary_seed = true,
-                         .like = symptom_of(*run_.results),
-                         .is_enough = [&](const ReplayTally& so_far) { return is_enough(so_far.rate); },
-                         .finished = record_time});
-    if (tally.rate.runs == 0 && tally.inconclusive > 0)
+    const ScratchDirectory scratch(options_.directory);
+    const Tally tally = trial(*test, run_.results,
+                              {.batch = batch_,
+                               .directory = scratch.path(),
+                               .times = times,
+                               .vary = vary_seed,
+                               .is_enough = [&](const Tally& so_far) { return is_enough(so_far.among_conclusive()); },
+                               .finished = record_time});
+    last_rate_ = tally.among_conclusive();  // a candidate that mostly fails in another way is no use
+    if (last_rate_.runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
-    any_conclusive_ = any_conclusive_ || tally.rate.runs > 0;
-    return last_rate_ = tally.rate;
+    any_conclusive_ |= last_rate_.runs > 0;
+    return last_rate_;
   }
 
-  bool is_valid(const Script& candidate) const { return candidate_run(candidate, form_, run_, target_).has_value(); }
+  bool is_valid(const Script& candidate) const { return make_candidate_(run_.test, candidate).has_value(); }
 
-  script::Scenario parse(const std::string& yaml, const std::string& name) const {
-    return script::parse_scenario(yaml, name + ".yaml", target_.name);
-  }
-  bool interrupted() const {
-    return options_.batch.interrupted() ||
-           (run_.scenario && Clock::now() - start_ - options_.overtime > options_.budget);
-  }
+  bool interrupted() const { return batch_.interrupted(); }
   bool time_is_up() const { return Clock::now() - start_ > options_.budget || interrupted(); }
 
   bool report(bool failed, const std::string& what) const {
@@ -182,18 +171,16 @@ class Shrinker {
     return failed;
   }
 
-  Shrunk result(const Measured& best, std::size_t size_before) const {
+  Shrunk result(const Measured& best, std::size_t size_before, const std::string& yaml) const {
     return {best.script.steps.size(), size_before, best.rate,
-            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint,
-                        file_text(best.script, form_))};
+            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint, yaml)};
   }
 
   const RecordedRun& run_;
   const ShrinkOptions& options_;
-  const Target target_ = parse_target(run_.target_yaml, "target.yaml");
+  BatchOptions batch_ = options_.batch;
   const Clock::time_point start_ = Clock::now();
-  ScriptForm form_ = run_.scenario ? ScriptForm::scenario : ScriptForm::plan;  // of the candidates
-  int batches_ = 0;
+  MakeCandidate make_candidate_ = candidate_of_steps;
   bool any_conclusive_ = false;
   Rate last_rate_;                           // of the last batch
   std::chrono::seconds slowest_failure_{0};  // of the last batch, from the start of the load
@@ -202,7 +189,7 @@ class Shrinker {
 }  // namespace
 
 std::string why_not_shrunk(const RecordedRun& run) {
-  if (!run.results || run.results->fingerprint.empty()) {
+  if (!run.has_failed()) {
     return "nothing to shrink: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict";
   }
   const std::string& fingerprint = run.results->fingerprint;
@@ -215,9 +202,9 @@ std::string why_not_shrunk(const RecordedRun& run) {
 
 ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options) {
   if (const std::string why = why_not_shrunk(run); !why.empty()) throw ConfigError(why);
-  if (run.simulation) return {.scenario = shrink_exactly(run, options)};
+  if (run.test.clock.is_simulated) return {.scenario = shrink_exactly(run, options)};
   Shrinker shrinker(run, options);
-  return run.scenario ? shrinker.shrink_scenario() : shrinker.shrink_plan();
+  return run.test.policy.is_schedule ? shrinker.shrink_schedule() : shrinker.shrink_steps();
 }
 
 }  // namespace ordeal::harness

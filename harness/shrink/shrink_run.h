@@ -9,15 +9,15 @@
 #include <optional>
 #include <string>
 
-#include "harness/batch/run_batch.h"
 #include "harness/batch/import/recorded_run.h"
+#include "harness/batch/run_batch.h"
+#include "harness/batch/trial.h"
 #include "harness/report/model/rate.h"
 
 namespace ordeal::harness {
 
 struct ShrinkOptions {
   BatchOptions batch;
-  std::filesystem::path binary;     // empty: the target's own
   std::filesystem::path directory;  // for the runs; removed at the end
   // Limits the search. The reproduction and the measurement may exceed it; for a scenario by at most `overtime`.
   std::chrono::nanoseconds budget;

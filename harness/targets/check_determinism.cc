@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
 #include "harness/config/abilities.h"
 #include "harness/report/text/quantities.h"
@@ -35,16 +36,13 @@ std::string check_determinism(const TargetCheck& check) {
   };
   write_file(check.folder / "determinism.yaml", determinism_plan(check));
   const RunFolder first(check.folder / "deterministic-1"), second(check.folder / "deterministic-2");
-  std::vector<RunSpec> runs;
-  for (const RunFolder& folder : {first, second}) {
-    runs.push_back({.file = check.folder / "determinism.yaml",
-                    .target = check.file,
-                    .binary = check.binary,
-                    .seed = 1,
-                    .deterministic = true,
-                    .calibration = "off",
-                    .directory = folder.path()});
-  }
+  TestImporter importer;
+  const TestSource source{
+      {.name = check.folder / "determinism.yaml", .target = check.file, .binary = check.binary, .deterministic = true},
+      std::bind_front(&TestImporter::load, &importer)};
+  std::vector<RunSpec> runs(2, source.run(1));
+  runs.front().directory = first.path();
+  runs.back().directory = second.path();
   std::string problem;
   const auto note = [&](const RunSpec&, const RunOutcome& outcome) {
     if (!outcome.results) {

@@ -1,12 +1,12 @@
+// Imports a plan: makes its random choices, and fits it to the target.
+
 #include "harness/batch/import/test_importer.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <random>
 #include <variant>
 
-#include "harness/run/process/program.h"
 #include "harness/batch/import/target_binary.h"
 #include "harness/config/abilities.h"
 #include "harness/config/behaviors_section.h"
@@ -18,8 +18,12 @@
 #include "harness/config/pace.h"
 #include "harness/config/plain_text.h"
 #include "harness/config/plan_sections.h"
+#include "harness/config/schedule_file.h"
 #include "harness/config/timeouts.h"
+#include "harness/config/units.h"
+#include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
+#include "harness/run/process/program.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -31,14 +35,14 @@ bool sets(const std::vector<std::string>& overrides, std::string_view path) {
 
 // Most plans were written for a target whose clients can compare and set. On another one, whose clients cannot, they
 // are still worth playing, unless the user asks for that operation.
-void leave_out_cas(Plan& plan, const Target& target, const std::string& plan_file) {
+void leave_out_cas(Plan& plan, const Target& target, std::vector<std::string>& notes) {
   auto* registers = std::get_if<workloads::RegisterSpec>(&plan.workload);
   if (registers == nullptr || registers->cas_share == 0) return;
   if (registers->read_share == 0 && registers->write_share == 0) return;
   const std::string why = why_not_able(target.client, "cas", "linearizable");
   if (why.empty()) return;
   registers->cas_share = 0;
-  os::log_info("{}: running without cas operations: the client of {} {}", quotable_path(plan_file), target.name, why);
+  notes.push_back(fmt::format("running without cas operations: the client of {} {}", target.name, why));
 }
 
 // The overrides, and those that bring the cluster to a size that the target supports. What the user has set stays.
@@ -54,57 +58,68 @@ std::vector<std::string> with_supported_size(std::vector<std::string> overrides,
 }
 
 // As with cas. A plan that would be left without faults is rejected instead.
-void leave_out_excluded_faults(Plan& plan, const Target& target, const std::string& plan_file) {
+void leave_out_excluded_faults(Plan& plan, const Target& target, std::vector<std::string>& notes) {
   const auto is_excluded = [&](const nemesis::FaultSpec& fault) { return !why_excluded(fault, target).empty(); };
   if (std::ranges::all_of(plan.nemesis.faults, is_excluded)) return;
   for (const nemesis::FaultSpec& fault : plan.nemesis.faults) {
-    if (is_excluded(fault))
-      os::log_info("{}: skipping a fault: {}", quotable_path(plan_file), why_excluded(fault, target));
+    if (is_excluded(fault)) notes.push_back("skipping a fault: " + why_excluded(fault, target));
   }
   std::erase_if(plan.nemesis.faults, is_excluded);
 }
 
 }  // namespace
 
-std::uint64_t drawn_seed() {
-  std::random_device device;
-  // A seed has 53 bits, which survive every language's JSON reader and every spreadsheet.
-  return ((std::uint64_t{device()} << 32) | device()) >> 11;
+void require_support(const Plan& plan, const Target& target, const std::string& file) {
+  if (const std::string why = why_unsupported_size(plan.nodes, plan.spares, target); !why.empty())
+    throw ConfigError(fmt::format("{}: nodes: {}", quotable_path(file), why));
+  if (plan.pin == pin_to_leader && !target.leader)
+    throw ConfigError(fmt::format("{}: `pin: leader` needs `leader` in the target file", quotable_path(file)));
+  if (const std::string why = why_behaviors_unsupported(plan.behaviors, target); !why.empty())
+    throw ConfigError(fmt::format("{}: {}", quotable_path(file), why));
+  require_abilities(plan.nemesis, target, file);
+  require_client_for(plan.workload, target, file, plan.value_bytes);
+  with_knobs(target, plan, file);  // rejects unknown knobs
 }
 
-FittedPlan fitted_plan(const std::filesystem::path& file, const std::vector<std::string>& overrides,
-                       std::optional<std::uint64_t> seed, const std::string& binary, Calibrator* calibrator) {
-  const std::string path = find_plan(file, config_folder()), yaml = read_input_file(path, "plan");
-  FittedPlan fitted{.plan = parse_plan(yaml, path, overrides)};
-  Plan& plan = fitted.plan;
-  TargetFile target = load_target_file(plan.target, config_folder());
-  const bool is_on_another = sets(overrides, "target="), is_open = plan.any_workload || plan.nemesis.swarm;
-  if (is_open || is_on_another || plan.value_bytes > 0) ask_adapter(target.target);
-  fitted.binary = target_binary(binary, target.target);
-  if (calibrator != nullptr) fitted.calibration = calibrator->apply(target, fitted.binary, is_open, plan.hosts);
-  // The plan names the target, and the target determines the plan's defaults, so the plan is parsed twice.
-  plan = parse_plan(yaml, path, with_supported_size(overrides, plan, target.target), pace_of(target.target));
-  fitted.open_plan = plan;
-  if (seed) plan.seed = seed;
-  if (!plan.seed) plan.seed = drawn_seed();
-  draw_open_choices(plan, target.target);
-  if (const auto warning = impatience(fitted.open_plan)) {
-    os::log_warning("{}: {}", quotable_path(file), *warning);
+Test TestImporter::load_from_plan(TestRequest request) {
+  if (!plans_.contains(request.name)) {
+    const std::string found = find_plan(request.name, config_folder());
+    plans_.try_emplace(request.name, found, read_input_file(found, "plan"));
   }
-  if (is_on_another && !sets(overrides, "workload")) leave_out_cas(plan, target.target, file);
-  if (is_on_another && !sets(overrides, "nemesis.faults")) leave_out_excluded_faults(plan, target.target, file);
-  if (const std::string why = why_unsupported_size(plan.nodes, plan.spares, target.target); !why.empty())
-    throw ConfigError(fmt::format("{}: nodes: {}", quotable_path(file), why));
-  if (plan.pin == pin_to_leader && !target.target.leader)
-    throw ConfigError(fmt::format("{}: `pin: leader` needs `leader` in the target file", quotable_path(file)));
-  if (const std::string why = why_behaviors_unsupported(plan.behaviors, target.target); !why.empty())
-    throw ConfigError(fmt::format("{}: {}", quotable_path(file), why));
-  require_abilities(plan.nemesis, target.target, file);
-  require_client_for(plan.workload, target.target, file, plan.value_bytes);
-  with_knobs(target.target, plan, file);  // rejects unknown knobs
-  fitted.target = std::move(target.target);
-  fitted.target_yaml = std::move(target.yaml);
-  return fitted;
+  const auto& [path, yaml] = plans_.at(request.name);
+  std::vector<std::string> overrides = request.overrides;
+  if (!request.target.empty()) overrides.push_back("target=" + request.target);
+  if (request.time_limit) overrides.push_back("duration=" + plan_duration(*request.time_limit));
+  Plan plan = parse_plan(yaml, path, overrides);
+  const bool is_on_another = sets(overrides, "target="), is_open = plan.any_workload || plan.nemesis.swarm;
+  if (is_open || is_on_another || plan.value_bytes > 0)
+    ask_adapter(subject(plan.target, request.binary, /*may_measure=*/false, plan.hosts).target.target);
+  const Subject& tested = subject(plan.target, request.binary, is_open, plan.hosts);
+  const Target& target = tested.target.target;
+
+  // The plan names the target, and the target determines the plan's defaults, so the plan is parsed twice.
+  plan = parse_plan(yaml, path, with_supported_size(overrides, plan, target), pace_of(target));
+  if (const auto warning = impatience(plan); warning && printed_.insert(path + *warning).second)
+    os::log_warning("{}: {}", quotable_path(request.name), *warning);
+  if (!request.seed) request.seed = plan.seed.value_or(random_seed());
+  plan.seed = request.seed;
+  draw_open_choices(plan, target);
+  std::vector<std::string> notes;
+  if (is_on_another && !sets(overrides, "workload")) leave_out_cas(plan, target, notes);
+  if (is_on_another && !sets(overrides, "nemesis.faults")) leave_out_excluded_faults(plan, target, notes);
+  for (const std::string& note : notes) {
+    if (printed_.insert(path + note).second) os::log_info("{}: {}", quotable_path(request.name), note);
+  }
+  require_support(plan, target, request.name);
+
+  std::optional<nemesis::Schedule> schedule;
+  if (!request.schedule.empty()) {
+    schedule = schedule_from_json_lines(read_input_file(request.schedule, "schedule"), request.schedule);
+    require_schedule_of(plan, *schedule, request.schedule);
+  }
+  Test test = with_schedule({.target = tested.target, .build = tested.build}, plan, schedule);
+  test.command = repeat_command(request, tested);
+  return test;
 }
 
 }  // namespace ordeal::harness

@@ -8,8 +8,10 @@
 #include "harness/config/config_error.h"
 #include "harness/config/schedule_file.h"
 #include "harness/config/target.h"
+#include "harness/generate/from_plan.h"
 #include "harness/report/model/results_json.h"
 #include "harness/run/directory/struck_schedule.h"
+#include "harness/run/directory/test_files.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/history_source.h"
 #include "harness/script/names.h"
@@ -25,10 +27,8 @@ namespace {
 // A directed test stays complete: a replay with a fixed build must pass its later assertions too.
 void drop_steps_after(std::uint64_t line, RecordedRun& run) {
   using enum checker::EventType;
-  const Target target = parse_target(run.target_yaml, "target.yaml");
-  const script::Scenario scenario = script::parse_scenario(*run.scenario, run.plan.name + ".yaml", target.name);
-  if (!scenario.script.is_search()) return;
-  script::Script script = compile(scenario, target).script;
+  script::Script script = run.test.script;
+  if (!script.is_search()) return;
   auto end = std::ranges::find_if(script.steps, [&](const auto& step) { return std::cmp_greater(step.line, line); });
   // The step during which a violation or a crash occurred had not ended.
   if (end != script.steps.end() && (run.results->seen_online || !unexpected_exits(*run.results).empty())) ++end;
@@ -38,87 +38,81 @@ void drop_steps_after(std::uint64_t line, RecordedRun& run) {
   for (const script::Step& step : script.steps) scope.add(step);
   for (const std::string& request : scope.defined(script::Name::Kind::request))
     script.steps.push_back({script::Receive{request, {.types = {ok, fail, info}}}});
-  run.scenario = to_yaml(script);
+  run.test = with_script(run.test, script);
 }
 
 }  // namespace
 
-bool is_bundle(const RunFolder& folder) {
-  return fs::exists(folder.path() / bundle_manifest);
+bool is_bundle(const RunFolder& directory) {
+  return fs::exists(directory.path() / bundle_manifest);
 }
 
-void run_locally(RecordedRun& run) {
-  run.plan.hosts.clear();
-  if (!run.scenario) return;
-  const Target target = parse_target(run.target_yaml, "target.yaml");
-  script::Script script =
-      compile(script::parse_scenario(*run.scenario, run.plan.name + ".yaml", target.name), target).script;
-  if (!std::exchange(script.settings.hosts, {}).empty()) run.scenario = to_yaml(script);
-}
-
-RecordedRun read_recorded_run(const RunFolder& folder) {
-  const fs::path scenario = folder.path() / "scenario.yaml";
-  const bool plays_steps = fs::exists(scenario);
-  for (const fs::path& file : {folder.plan(), folder.target(), plays_steps ? scenario : folder.schedule()}) {
-    if (fs::exists(file)) continue;
-    throw ConfigError(
-        fmt::format("{}: not a run directory, because {} is missing; pass a directory such as store/latest",
-                    folder.path().string(), file.filename().string()));
-  }
-  RecordedRun run{.plan = load_plan(folder.plan(), {}), .target_yaml = load_target_file(folder.target(), {}).yaml};
-  nemesis::Schedule drawn;
-  if (plays_steps) {
-    run.scenario = read_file(scenario);
-  } else {
-    drawn = schedule_from_json_lines(read_file(folder.schedule()), folder.schedule().string());
-  }
-  StruckSchedule struck(std::move(drawn));
+RecordedRun read_recorded_run(const RunFolder& directory) {
+  RecordedRun run{read_test(directory)};
+  Test& test = run.test;
+  StruckSchedule struck(schedule_in(test.script));
   int line_at_crash = 0;  // under load, a script continues after a crash
   bool has_crashed = false;
-  if (fs::exists(folder.history())) {
-    for_each_event(folder.history(), [&](const checker::Event& event) {
+  if (fs::exists(directory.history())) {
+    for_each_event(directory.history(), [&](const checker::Event& event) {
       struck.observe(event);
       if (const auto began = run_began_of(event)) run.build = began->build;
       if (const auto exit = exit_of(event)) has_crashed |= !exit->expected;
       if (const auto step = step_of(event); step && !has_crashed) line_at_crash = std::max(line_at_crash, step->line);
     });
   }
-  if (!plays_steps) run.schedule = struck.schedule();
-  if (fs::exists(folder.results())) {
-    run.results = results_in(folder);
+  if (test.policy.is_schedule) test = with_schedule(test, test.settings(), struck.schedule());
+  if (fs::exists(directory.results())) {
+    run.results = results_in(directory);
     run.build = run.results->build;
     const bool is_crash = has_crashed && run.results->fingerprint.starts_with("exits/");
     const std::uint64_t line = is_crash ? static_cast<std::uint64_t>(line_at_crash) : run.results->last_step_line;
-    const bool is_decided = !run.results->fingerprint.empty() || run.results->verdict == checker::Verdict::valid;
-    if (plays_steps && is_decided && line > 0) drop_steps_after(line, run);
+    if (line > 0 && (run.has_failed() || run.results->verdict == checker::Verdict::valid)) drop_steps_after(line, run);
   }
-  if (is_bundle(folder)) {
+  if (is_bundle(directory)) {
     run.build.program.clear();  // the target names it
-    run_locally(run);
+    test = without_hosts(test);
   }
+  test.build = run.build.program;
+  test.clock = {};
+  test.command.clear();
+  // A replay keeps its evidence, ends at the first violation, and reaches the last step however long that takes.
+  test.policy.compact = test.policy.keep_going = false;
+  test.policy.time_limit_ns = Policy().time_limit_ns;
   return run;
 }
 
-RunSpec stage_run(const RecordedRun& run, const fs::path& directory) {
-  const auto write = [&](const fs::path& name, const std::string& content) {
-    fs::create_directories(directory / name.parent_path());
-    write_file(directory / name, content);
-    return fs::absolute(directory / name);
-  };
-  Plan plan = run.plan;
-  plan.target = write("target.yaml", run.target_yaml);
-  RunSpec spec{.file = write("plan.yaml", to_yaml(plan)), .seed = plan.seed, .limits = limits_of(plan)};
-  if (run.scenario) {
-    spec.is_scenario = true;
-    spec.file = write("scenario/" + plan.name + ".yaml", *run.scenario);  // a scenario is named after its file
-    spec.target = plan.target;
-    spec.limits = limits_of_scenario(spec.file, parse_target(run.target_yaml, plan.target));
-  } else if (run.schedule) {
-    spec.schedule = write("schedule.jsonl", nemesis::to_json_lines(*run.schedule));
+bool can_replay_exactly(const RunFolder& directory) {
+  return is_simulated(directory) && !is_bundle(directory) &&
+         read_simulation(directory.path() / simulation_file).is_complete;
+}
+
+RecordedRun read_simulated_run(const RunFolder& directory, bool must_be_complete) {
+  RecordedRun run = read_recorded_run(directory);
+  SimulationRecord record = read_simulation(directory.path() / simulation_file);
+  if (must_be_complete && !record.is_complete) {
+    throw ConfigError(
+        fmt::format("{}: the run was interrupted or ended with an error, so it cannot be repeated exactly; use "
+                    "--real-time, or run it again: {}",
+                    as_typed(directory.path()), record.input.command));
   }
-  spec.deterministic = run.simulation.has_value();
-  if (run.simulation) spec.simulation = write(simulation_file, to_json(SimulationRecord{*run.simulation}));
-  return spec;
+  record.input.debug.reset();
+  run.test = repeating(read_test(directory), record.input);
+  run.test.build = run.build.program;
+  run.test.policy.compact = false;
+  return run;
+}
+
+RecordedRun read_reproducer(const RunFolder& directory) {
+  RecordedRun run = read_recorded_run(directory);
+  const bool is_plan = fs::exists(directory.shrunk_plan());
+  const fs::path file = is_plan ? directory.shrunk_plan() : directory.shrunk_scenario();
+  if (!fs::exists(file) || read_file(file).starts_with(exactly_shrunk_mark)) return run;
+  const Test shrunk =
+      is_plan ? with_schedule(run.test, load_plan(file, {})) : with_listing(run.test, read_file(file), file.stem());
+  run.test = with_seed(is_bundle(directory) ? without_hosts(shrunk) : shrunk, run.test.seed());
+  run.shrunk = file.filename();
+  return run;
 }
 
 }  // namespace ordeal::harness

@@ -1,44 +1,43 @@
-// Reads from a run folder what is needed to play the run again. Any thread.
-
+// Imports a run directory of any version as the test that repeats the run. Executes nothing. Any thread.
 #pragma once
 
-#include <filesystem>
 #include <optional>
 #include <string>
 
-#include "harness/batch/run_spec.h"
-#include "harness/config/plan.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
-#include "harness/run/directory/simulation_file.h"
-#include "nemesis/plan/fault.h"
+#include "harness/run/directory/test.h"
 
 namespace ordeal::harness {
 
 struct RecordedRun {
-  Plan plan{};  // including its seed
-  std::string target_yaml{};
-  // As the faults really struck (struck_schedule.h); nullopt: it must be drawn from the plan.
-  std::optional<nemesis::Schedule> schedule{};
-  std::optional<std::string> scenario{};        // the text of a scenario, which has no schedule
-  Build build{};                                // the build that was tested
-  std::optional<Results> results{};             // nullopt: the run was never judged
-  std::optional<SimulationInput> simulation{};  // nullopt: it is repeated in real time
+  Test test{};
+  Build build{};                     // that was tested
+  std::optional<Results> results{};  // nullopt: the run has no verdict
+  std::string shrunk{};              // the file that `test` comes from; empty: it repeats the run itself
+
+  bool has_failed() const { return results && !results->fingerprint.empty(); }
 };
 
-// Marks a run directory as an unpacked bundle (bundle/write_bundle.h), which comes from another machine.
+// Marks a run directory as an unpacked bundle (write_bundle.h), which comes from another machine.
 inline constexpr const char* bundle_manifest = "bundle.json";
-bool is_bundle(const RunFolder& folder);
+bool is_bundle(const RunFolder& directory);
 
-// Removes the hosts on which the run was recorded.
-void run_locally(RecordedRun& run);
+// All readers throw ConfigError, with the directory and a hint.
 
-// Of a generated or exploratory scenario, returns only the steps up to its failure or its time limit.
-// Throws ConfigError, naming the folder and the cure, if it is no run folder.
-RecordedRun read_recorded_run(const RunFolder& folder);
+// For real time. A schedule has the faults as they were injected (struck_schedule.h). A search has only the steps up to
+// its failure or its time limit.
+RecordedRun read_recorded_run(const RunFolder& directory);
 
-// Writes the input files of the run into `directory`: plan.yaml, target.yaml, and the schedule or scenario. The result
-// executes them, once the caller has added a binary and a run directory.
-RunSpec stage_run(const RecordedRun& run, const std::filesystem::path& directory);
+// Whether the run was deterministic, reached its end, and comes from this machine.
+bool can_replay_exactly(const RunFolder& directory);
+// The test exactly as it was.
+RecordedRun read_simulated_run(const RunFolder& directory, bool must_be_complete = true);
+
+// Begins a shrunk scenario that was made for one simulated seed, and says little about real time.
+inline constexpr const char* exactly_shrunk_mark = "# Fails with --deterministic";
+// The smallest known test for the failure, in real time. Prefers the shrunk plan to the shrunk scenario, because its
+// failure rate rests on more runs.
+RecordedRun read_reproducer(const RunFolder& directory);
 
 }  // namespace ordeal::harness

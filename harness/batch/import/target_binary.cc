@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "harness/run/process/program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/image.h"
 #include "harness/cluster/version.h"
 #include "harness/config/config_error.h"
+#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {

@@ -1,35 +1,67 @@
-// A plan with everything that a run of it needs. Anything that makes the plan impossible for its target is found here,
-// before a run starts. Any thread.
-
+// Turns plans and scenarios into tests. Whatever makes a test impossible is found here, before a run starts. Files,
+// targets and calibrations are read once, so that all tests of a campaign agree. Use it while the process has a single
+// thread, since it starts adapters and calibration runs.
 #pragma once
 
 #include <cstdint>
-#include <filesystem>
-#include <optional>
+#include <map>
+#include <set>
 #include <string>
+#include <tuple>
+#include <utility>
 #include <vector>
 
 #include "harness/batch/import/calibrator.h"
-#include "harness/config/plan.h"
-#include "harness/config/target.h"
+#include "harness/batch/import/test_request.h"
+#include "harness/run/directory/test.h"
 
 namespace ordeal::harness {
 
-struct FittedPlan {
-  Plan plan{};      // with its seed, and with the choices of a swarm drawn from it
-  Target target{};  // as its file defines it
-  std::string target_yaml{};
-  std::filesystem::path binary{};  // the nodes' program
-  std::string calibration{};       // the value of --calibration that repeats the run
-  Plan open_plan{};                // before the seed has made its choices
+struct ScenarioFile {
+  std::string text;
+  script::Scenario parsed;
+};
+ScenarioFile read_scenario(const std::string& name, const std::string& target_name);  // by name or path
+
+// All members throw ConfigError.
+class TestImporter {
+ public:
+  explicit TestImporter(Calibrator::Options calibration = {}) : calibrator_(std::move(calibration)) {}
+
+  Test load(const TestRequest& request);
+  Test validate(const TestRequest& request);  // like load(), but calls no generator, whose script then stays empty
+  script::Script preview(const TestRequest& request);  // its script; quicker, because nothing is printed as a listing
+
+ private:
+  struct Subject {
+    TargetFile target;
+    std::filesystem::path build;
+    std::string calibration{};  // the value of --calibration that repeats a run
+    bool was_measured = false;
+  };
+
+  Test load_from_plan(TestRequest request);
+  Test load_from_scenario(TestRequest request);
+  static std::string repeat_command(const TestRequest& request, const Subject& tested);
+  const ScenarioFile& scenario_file(const std::string& name, const std::string& target_name);
+  Subject& scenario_subject(const TestRequest& request);
+  Subject& subject(const std::string& target, const std::string& binary, bool may_measure,
+                   const std::vector<std::string>& hosts = {});
+
+  Calibrator calibrator_;
+  std::map<std::tuple<std::string, std::string, std::vector<std::string>>, Subject> subjects_;
+  std::map<std::pair<std::string, std::string>, ScenarioFile> scenarios_;
+  std::map<std::string, std::pair<std::string, std::string>> plans_;  // the path and the text, by name
+  std::set<std::string> printed_;                                     // notes and warnings
 };
 
-// `seed` takes precedence over the plan's; if there is neither, one is drawn. `binary` replaces the target's program,
-// unless it is empty. Only a plan that leaves its faults or workload open makes the calibrator measure. Throws
-// ConfigError.
-FittedPlan fitted_plan(const std::filesystem::path& file, const std::vector<std::string>& overrides,
-                       std::optional<std::uint64_t> seed, const std::string& binary, Calibrator* calibrator = nullptr);
+std::vector<std::string> shipped_scenarios(const std::vector<std::string>& without = {});
+script::Names mutants_of(const TestRequest& request);  // the builds that the test should detect
+std::string target_of(const TestRequest& request);     // a name or a path
 
-std::uint64_t drawn_seed();
+// Throws ConfigError, which cites `file`, if the target cannot run the plan.
+void require_support(const Plan& plan, const Target& target, const std::string& file);
+
+std::uint64_t random_seed();
 
 }  // namespace ordeal::harness

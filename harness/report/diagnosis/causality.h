@@ -20,8 +20,6 @@
 
 namespace ordeal::harness {
 
-inline constexpr const char* causality_file = "causality.json";
-
 struct CurvePoint {
   std::int64_t time_ns = 0;
   Rate rate{};

@@ -22,18 +22,10 @@
 #include "checker/verdict.h"
 #include "harness/report/diagnosis/snapshots_seen.h"
 #include "harness/report/model/fault_spans.h"
+#include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
 
 namespace ordeal::harness {
-
-// A node said that it is the leader.
-struct Leadership {
-  std::chrono::nanoseconds since{0};
-  std::string node;
-  std::int64_t term = 0;                            // 0: not told
-  std::optional<std::chrono::nanoseconds> until{};  // when it said that it no longer is
-  bool inferred = false;                            // the node reported nothing
-};
 
 struct Surroundings {
   const std::vector<FaultSpan>& faults;

@@ -16,7 +16,6 @@
 #include "checker/pipeline/check_kind.h"
 #include "checker/statistics/history_statistics.h"
 #include "harness/report/diagnosis/snapshots_seen.h"
-#include "harness/report/diagnosis/suspects.h"
 #include "harness/report/model/failure_moment.h"
 #include "harness/report/model/fault_spans.h"
 #include "harness/report/model/results.h"
@@ -24,6 +23,15 @@
 #include "harness/report/model/time_slices.h"
 
 namespace ordeal::harness {
+
+// A node said that it is the leader.
+struct Leadership {
+  std::chrono::nanoseconds since{0};
+  std::string node;
+  std::int64_t term = 0;                            // 0: not told
+  std::optional<std::chrono::nanoseconds> until{};  // when it said that it no longer is
+  bool inferred = false;                            // the node reported nothing
+};
 
 class HistoryDigest {
  public:

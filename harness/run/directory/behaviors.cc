@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "harness/cluster/coverage_environment.h"
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/log_template.h"
-#include "harness/cluster/node_log.h"
 #include "harness/cluster/secrets.h"
 #include "harness/report/model/fault_spans.h"
 #include "harness/run/directory/run_folder.h"

@@ -30,10 +30,13 @@ class RunFolder {
   std::filesystem::path plan() const { return path_ / "plan.yaml"; }
   std::filesystem::path target() const { return path_ / "target.yaml"; }
   std::filesystem::path schedule() const { return path_ / "schedule.jsonl"; }
+  std::filesystem::path scenario() const { return path_ / "scenario.yaml"; }
+  std::filesystem::path test() const { return path_ / "test.json"; }
   std::filesystem::path history() const;  // or history.jsonl.zst, if only that exists
   std::filesystem::path shrunk_plan() const { return path_ / "shrunk.yaml"; }
   std::filesystem::path shrunk_scenario() const { return path_ / "shrunk-scenario.yaml"; }
   std::filesystem::path experiments() const { return path_ / "experiments.json"; }
+  std::filesystem::path causality() const { return path_ / "causality.json"; }
   std::filesystem::path results() const { return path_ / "results.json"; }
   std::filesystem::path junit() const { return path_ / "junit.xml"; }
   std::filesystem::path report() const { return path_ / "report.html"; }

@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 #include <fstream>
 
-#include "harness/cluster/node_log.h"
+#include "harness/cluster/log_marks.h"
 #include "harness/cluster/printable.h"
 #include "harness/cluster/sha256.h"
 #include "harness/config/config_error.h"
@@ -15,9 +15,6 @@
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(SimulationInput::Branch, (), (at_ns, seed, load_until_ns))
-BOOST_DESCRIBE_STRUCT(SimulationInput::Debug, (), (at_ns, node, socket))
-BOOST_DESCRIBE_STRUCT(SimulationInput, (), (command, started, keep_going, time_limit_ns, environment, branch, debug))
 BOOST_DESCRIBE_STRUCT(SimulationRecord, (), (input, ordeal_version, is_complete, events, trace_digest, files))
 
 namespace {

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <boost/describe/class.hpp>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -38,6 +39,9 @@ struct SimulationInput {
   };
   std::optional<Debug> debug{};
 };
+BOOST_DESCRIBE_STRUCT(SimulationInput::Branch, (), (at_ns, seed, load_until_ns))
+BOOST_DESCRIBE_STRUCT(SimulationInput::Debug, (), (at_ns, node, socket))
+BOOST_DESCRIBE_STRUCT(SimulationInput, (), (command, started, keep_going, time_limit_ns, environment, branch, debug))
 
 struct SimulationRecord {
   SimulationInput input{};

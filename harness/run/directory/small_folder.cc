@@ -9,7 +9,6 @@
 
 #include "harness/cluster/coverage_environment.h"
 #include "harness/history/open_sink.h"
-#include "harness/report/diagnosis/causality.h"
 #include "harness/run/directory/simulation_file.h"
 #include "harness/run/directory/sparse_file.h"
 
@@ -50,11 +49,12 @@ void leave_results(const RunFolder& folder) {
   const std::set<fs::path> left{folder.plan(),
                                 folder.target(),
                                 folder.schedule(),
-                                folder.path() / "scenario.yaml",
+                                folder.scenario(),
+                                folder.test(),
                                 folder.results(),
                                 folder.experiments(),
                                 folder.path() / simulation_file,
-                                folder.path() / causality_file,
+                                folder.causality(),
                                 folder.path() / "replays.json",
                                 folder.shrunk_plan(),
                                 folder.shrunk_scenario(),

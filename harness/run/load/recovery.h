@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/run/load/load.h"
+#include "harness/run/record/obligation_events.h"
 
 namespace ordeal::harness {
 
@@ -23,19 +24,6 @@ struct AskOptions {
   checker::Process first_process = 0;                          // this number and all larger ones must be unused
   // Whether nothing runs at the node any more, so that waiting for it is in vain. Empty: nobody knows.
   std::function<bool(const std::string& node)> has_ended{};
-};
-
-struct NodeRecovery {
-  std::string node;
-  // Time from the call until the node served; nullopt: it did not within the bound.
-  std::optional<std::chrono::nanoseconds> after;
-  std::uint64_t attempts = 0;
-  // The error of the last failed read that the bound did not cut short: "refused", "no_leader"; empty: there was none.
-  std::string last_error;
-  // Why the node need not serve: it refuses to run on damaged files, or only the leader serves, and it does. Empty: it
-  // must serve.
-  std::string excused{};
-  bool ended = false;  // its program had ended, so it was not asked until the bound
 };
 
 struct RecoveryReport {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/mman.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -14,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "harness/cluster/printable.h"
 #include "harness/report/model/exit_code.h"
@@ -28,11 +28,11 @@ constexpr std::size_t reason_bytes = 1024;
 // The C library keeps the message of a failed assertion or heap check in `__abort_msg` for crash reporters: a pointer
 // to an unsigned size that is followed by the text. nullptr: this library does not.
 const char* const* abort_message = nullptr;
-char* crash_reason = nullptr;  // shared with the supervisor; both pointers are set only in the harness process
 
 // Async-signal-safe. The first reason stays, since std::terminate ends in abort().
 void keep_reason(const char* text) {
-  if (crash_reason[0] == '\0') ::strncpy(crash_reason, text, reason_bytes - 1);
+  static bool is_kept = false;
+  if (!std::exchange(is_kept, true)) set_failure(text, /*is_crash=*/true);
 }
 
 void on_abort(int signal) {
@@ -52,37 +52,21 @@ void on_abort(int signal) {
   std::abort();
 }
 
-// Memory in which a forked process leaves the reason for its crash.
-class CrashReason {
- public:
-  CrashReason() : memory_(::mmap(nullptr, reason_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0)) {
-    if (memory_ == MAP_FAILED) throw std::system_error(errno, std::generic_category(), "sandbox: mmap");
-  }
-  ~CrashReason() { ::munmap(memory_, reason_bytes); }
-  CrashReason(const CrashReason&) = delete;
-  CrashReason& operator=(const CrashReason&) = delete;
+void collect_crash_reason() {
+  abort_message = static_cast<const char* const*>(::dlsym(RTLD_DEFAULT, "__abort_msg"));
+  struct sigaction action {};
+  action.sa_handler = on_abort;
+  action.sa_flags = static_cast<int>(SA_RESETHAND);
+  ::sigaction(SIGABRT, &action, nullptr);
+  std::set_terminate(on_terminate);
+}
 
-  void collect_in_this_process() const {
-    crash_reason = static_cast<char*>(memory_);
-    abort_message = static_cast<const char* const*>(::dlsym(RTLD_DEFAULT, "__abort_msg"));
-    struct sigaction action {};
-    action.sa_handler = on_abort;
-    action.sa_flags = static_cast<int>(SA_RESETHAND);
-    ::sigaction(SIGABRT, &action, nullptr);
-    std::set_terminate(on_terminate);
-  }
-
-  std::string text() const {
-    std::string_view reason = static_cast<const char*>(memory_);
-    if (constexpr std::string_view program = "ordeal: "; reason.starts_with(program))
-      reason.remove_prefix(program.size());
-    while (reason.ends_with('\n') || reason.ends_with('.')) reason.remove_suffix(1);
-    return printable(reason, reason_bytes);
-  }
-
- private:
-  void* memory_;
-};
+std::string printable_reason(std::string_view reason) {
+  if (constexpr std::string_view program = "ordeal: "; reason.starts_with(program))
+    reason.remove_prefix(program.size());
+  while (reason.ends_with('\n') || reason.ends_with('.')) reason.remove_suffix(1);
+  return printable(reason, reason_bytes);
+}
 
 std::string crash_message(int signal, const std::string& reason) {
   const char* const name = ::sigabbrev_np(signal);
@@ -96,15 +80,16 @@ std::string crash_message(int signal, const std::string& reason) {
 
 int run_in_guarded_sandbox(const std::function<int()>& inside, SandboxNetwork network,
                            const std::filesystem::path& log) {
-  const CrashReason reason;
+  set_failure("");
   const auto guarded = [&] {
-    reason.collect_in_this_process();
+    collect_crash_reason();
     return report_failure(inside);
   };
   const int code = run_in_sandbox(guarded, network);
   const int signal = code - 128;
   if (signal <= 0 || signal >= NSIG || signal == SIGINT || signal == SIGTERM || signal == SIGHUP) return code;
-  const std::string message = crash_message(signal, reason.text());
+  const std::string message = crash_message(signal, printable_reason(last_failure().message));
+  set_failure(message, /*is_crash=*/true);
   if (!log.empty()) std::ofstream(log, std::ios::app) << message << '\n';
   os::log_error("{}", message);
   return static_cast<int>(ExitCode::harness_failure);

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,11 +13,27 @@
 
 namespace ordeal::harness {
 
-// f "intent": what the run sets out to do. A history without it has none of the events below.
+// f "intent": what the run sets out to do. A history without it has no "read-back" or "convergence" either.
 struct RunIntent {
   std::vector<std::string> fault_kinds{};
   bool has_load = true;
-  bool is_directed = false;  // as opposed to a search: every step matters
+  bool is_directed = false;   // as opposed to a search: every step matters
+  bool checks_steps = false;  // this field and the next are those of the Policy
+  std::uint64_t min_operations = 100;
+};
+
+// f "recovery": whether one node served a read after healing.
+struct NodeRecovery {
+  std::string node;
+  // Time from the call until the node served; nullopt: it did not within the bound.
+  std::optional<std::chrono::nanoseconds> after;
+  std::uint64_t attempts = 0;
+  // The error of the last failed read that the bound did not cut short: "refused", "no_leader"; empty: there was none.
+  std::string last_error;
+  // Why the node need not serve: it refuses to run on damaged files, or only the leader serves, and it does. Empty: it
+  // must serve.
+  std::string excused{};
+  bool ended = false;  // its program had ended, so it was not asked until the bound
 };
 
 // f "read-back": the final reads. A key is what one operation reads, such as a register, a set, or all accounts.

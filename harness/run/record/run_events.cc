@@ -11,7 +11,7 @@
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(RunIntent, (), (fault_kinds, has_load, is_directed))
+BOOST_DESCRIBE_STRUCT(RunIntent, (), (fault_kinds, has_load, is_directed, checks_steps, min_operations))
 BOOST_DESCRIBE_STRUCT(ReadBack, (), (keys, read, read_at_every_node, failed, failure, is_loss, streams_behind))
 
 namespace {

@@ -25,7 +25,6 @@
 
 #include "checker/event.h"
 #include "harness/report/model/results.h"
-#include "harness/run/load/recovery.h"
 #include "harness/run/machine/machine_strain.h"
 #include "harness/run/record/obligation_events.h"
 #include "nemesis/inject/disk/outside_file.h"

@@ -14,7 +14,6 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::uint64_t min_operations_of_plan = 100;
 // So many attempts without a success are no longer chance.
 constexpr std::uint64_t decisive_errors = 10, decisive_rejections = 100, decisive_faults = 3;
 
@@ -48,11 +47,10 @@ void ExerciseCheck::observe(const checker::Event& event) {
 
 std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_operations() const {
   std::vector<Shortfall> missing;
-  if (stages_.steps.empty()) {
-    if (ok_ < min_operations_of_plan)
-      missing.push_back(
-          {fmt::format("fewer than {} operations succeeded: increase `duration`, or look at the client errors",
-                       min_operations_of_plan)});
+  if (const std::uint64_t required = stages_.intent_or_default().min_operations; required > 0) {
+    if (ok_ < required)
+      missing.push_back({fmt::format(
+          "fewer than {} operations succeeded: increase `duration`, or look at the client errors", required)});
   } else if (stages_.intent && stages_.intent->has_load) {
     // A short search may be over before its light load has begun, so that load gets the time after healing as well.
     const bool may_begin_late = !stages_.intent->is_directed && steps_wrote_;
@@ -69,7 +67,7 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_operations() const 
 }
 
 std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::vector<FaultSpan>& faults) const {
-  const RunIntent intent = stages_.intent.value_or(RunIntent());
+  const RunIntent intent = stages_.intent_or_default();
   std::map<std::string, Attempts> kinds;
   for (const FaultSpan& fault : faults) {
     Attempts& attempts = kinds[fault.kind];

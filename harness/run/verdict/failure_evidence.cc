@@ -5,12 +5,8 @@
 #include <algorithm>
 
 #include "checker/pipeline/check_kind.h"
-#include "harness/cluster/log_excerpt.h"
-#include "harness/cluster/packet_recorder.h"
-#include "harness/report/diagnosis/crash_report.h"
 
 namespace ordeal::harness {
-namespace {
 
 LogTiming log_timing_of(const Results& results, const HistoryDigest& history, const RunFolder& folder) {
   const std::filesystem::path samples = folder.path() / samples_file;
@@ -39,24 +35,8 @@ std::vector<FailureMoment> first_log_alarm(const Results& results, const RunFold
   return moments;
 }
 
-}  // namespace
-
 FailureWindow locate_failure(const Results& results, const HistoryDigest& history, const RunFolder& folder) {
   return failure_window(results, history, first_log_alarm(results, folder, log_timing_of(results, history, folder)));
-}
-
-FailureWindow add_failure_evidence(const Results& results, const HistoryDigest& history, const RunFolder& folder,
-                                   ReportLinks& links) {
-  LogTiming timing = log_timing_of(results, history, folder);
-  links.alarms = first_log_alarm(results, folder, timing);
-  FailureWindow window = failure_window(results, history, links.alarms);
-  std::vector<std::string> quoted;
-  for (const FailureMoment& alarm : links.alarms) quoted.push_back(alarm.text);
-  for (const NodeExit& exit : unexpected_exits(results)) quoted.push_back(crash_report(exit).cause);
-  links.log_lines = log_excerpt(folder.path(), window, timing, quoted);
-  links.samples = std::move(timing.samples);
-  if (std::filesystem::exists(folder.path() / pcap_file)) links.pcap = pcap_file;
-  return window;
 }
 
 }  // namespace ordeal::harness

@@ -1,18 +1,17 @@
-// Reads what a report shows of a failure from the logs and samples in the run directory. Any thread.
+// Finds the time of a failure from the logs and samples in the run directory. Any thread.
 
 #pragma once
 
-#include "harness/report/html/report_html.h"
+#include "harness/cluster/timed_log.h"
 #include "harness/report/model/failure_window.h"
 #include "harness/run/directory/run_folder.h"
 
 namespace ordeal::harness {
 
+LogTiming log_timing_of(const Results& results, const HistoryDigest& history, const RunFolder& folder);
+std::vector<FailureMoment> first_log_alarm(const Results& results, const RunFolder& folder, const LogTiming& timing);
+
 // Like failure_window(), with the time of the first log alarm.
 FailureWindow locate_failure(const Results& results, const HistoryDigest& history, const RunFolder& folder);
-
-// Sets the alarms, log lines, samples and pcap of `links`.
-FailureWindow add_failure_evidence(const Results& results, const HistoryDigest& history, const RunFolder& folder,
-                                   ReportLinks& links);
 
 }  // namespace ordeal::harness

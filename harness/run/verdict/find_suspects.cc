@@ -16,7 +16,6 @@
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/history_source.h"
-#include "harness/run/verdict/judge.h"
 #include "nemesis/plan/voting_group.h"
 #include "os/log.h"
 
@@ -142,17 +141,8 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
   return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
 }
 
-void refresh_suspects(const RunFolder& folder) {
-  if (!exists(folder.history())) return;
-  Results results = results_in(folder);
-  HistoryDigest digest;
-  for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
-  results.suspects = find_suspects(results, digest, folder, load_plan(folder.plan(), {}).nodes);
-  write_reports(results, digest, folder);
-}
-
 Causality causality_in(const RunFolder& folder) {
-  const std::filesystem::path file = folder.path() / causality_file;
+  const std::filesystem::path file = folder.causality();
   return exists(file) ? causality_from_json(read_file(file)) : Causality();
 }
 

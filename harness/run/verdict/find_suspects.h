@@ -18,9 +18,6 @@ namespace ordeal::harness {
 std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
                                        int nodes);
 
-// Writes the reports of a run again after experiments, unless its history is gone.
-void refresh_suspects(const RunFolder& folder);
-
 Causality causality_in(const RunFolder& folder);  // empty if the run has no such file
 
 }  // namespace ordeal::harness

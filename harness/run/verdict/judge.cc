@@ -15,17 +15,10 @@
 #include "checker/pipeline/other_keys.h"
 #include "harness/check/machine.h"
 #include "harness/cluster/crash_lines.h"
-#include "harness/cluster/start_log.h"
 #include "harness/config/nemesis_section.h"
 #include "harness/report/diagnosis/fingerprint.h"
-#include "harness/report/html/report_html.h"
-#include "harness/report/junit.h"
-#include "harness/report/model/operation_window.h"
-#include "harness/report/model/results_json.h"
-#include "harness/run/directory/exchanges_file.h"
 #include "harness/run/verdict/check_of_load.h"
 #include "harness/run/verdict/exercise_check.h"
-#include "harness/run/verdict/failure_evidence.h"
 #include "harness/run/verdict/find_suspects.h"
 #include "harness/run/verdict/growth_check.h"
 #include "harness/run/verdict/history_source.h"
@@ -107,8 +100,8 @@ class FinalCheck {
     if (plan_.seed) results.seed = *plan_.seed;
     out_.history.count_into(results);
     for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
-    results.coverage = coverage_of_run(coverage_.judged(), is_scenario() ? nullptr : &plan_, input_.target,
-                                       results.load_ended - results.load_began);
+    results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
+                                       input_.target, results.load_ended - results.load_began);
     check_assertions();
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
     permit_data_loss(stages_, results.findings);
@@ -123,7 +116,6 @@ class FinalCheck {
 
  private:
   bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
-  bool is_scenario() const { return !stages_.steps.empty(); }
 
   std::unique_ptr<checker::EventCheck> availability() const {
     return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
@@ -269,7 +261,7 @@ class FinalCheck {
 
 }  // namespace
 
-Judgement judge(const JudgeInput& input) {
+Judgement check_run(const JudgeInput& input) {
   return FinalCheck(input).run();
 }
 
@@ -278,30 +270,6 @@ void require_agreement(const Judgement& judged, const RunFolder& folder) {
   throw std::runtime_error(
       fmt::format("{}. This is a bug in ordeal, not in the target: please report it with the run directory {}",
                   judged.internal_errors.front(), folder.path().string()));
-}
-
-void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,
-                   std::optional<std::chrono::nanoseconds> at) {
-  write_file(folder.results(), to_json(results));
-  write_file(folder.junit(), to_junit(results));
-  ReportLinks links;
-  links.exchanges = load_exchanges(folder.path());
-  links.starts = load_starts(folder.path());
-  links.causality = causality_in(folder).curve;
-  links.plan_yaml = read_file(folder.plan());
-  links.history = folder.history().filename().string();
-  for (std::string* link : {&links.schedule, &links.history, &links.log, &links.nodes}) {
-    if (!std::filesystem::exists(folder.path() / *link)) link->clear();
-  }
-  const FailureWindow failure = add_failure_evidence(results, history, folder, links);
-  if (!at && failure.witness != nullptr) at = failure.witness->completion.time;
-  if (!at && !failure.moments.empty()) at = failure.moments.front().time;
-  if (at && !links.history.empty()) {
-    OperationWindow window(*at);
-    for_each_event(folder.history(), [&](const Event& event) { window.observe(event); });
-    links.operations = window.events();
-  }
-  write_file(folder.report(), to_html(results, history, links));
 }
 
 }  // namespace ordeal::harness

@@ -17,7 +17,7 @@
 #include "harness/report/model/history_digest.h"
 #include "harness/report/model/results.h"
 #include "harness/run/directory/run_folder.h"
-#include "harness/run/load/recovery.h"
+#include "harness/run/record/obligation_events.h"
 #include "harness/run/record/run_events.h"
 #include "harness/run/verdict/stage_findings.h"
 
@@ -40,16 +40,11 @@ struct Judgement {
 };
 
 // Reads the history piece by piece, and again only if a check must.
-Judgement judge(const JudgeInput& input);
+Judgement check_run(const JudgeInput& input);
 
 // Throws std::runtime_error if a check itself failed, with its name, or if the online check saw a violation that this
 // judgement does not confirm, so that one of the two is wrong. Both are failures of the harness and not findings about
 // the target. Call it after the reports are written, since they hold what the other checks found.
 void require_agreement(const Judgement& judged, const RunFolder& folder);
-
-// Writes results.json, junit.xml and report.html. The latter shows every operation around the time `at`; nullopt:
-// around the failure.
-void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,
-                   std::optional<std::chrono::nanoseconds> at = std::nullopt);
 
 }  // namespace ordeal::harness

@@ -57,7 +57,7 @@ struct WrittenRun {
   }
   void end() { recorder.record(stage_event(stage::ended)); }
   Results judged(const Plan& plan = plan_of_three(), const Target& target = {}) const {
-    return judge({.plan = plan, .target = target, .folder = folder}).results;
+    return check_run({.plan = plan, .target = target, .folder = folder}).results;
   }
 
   const TemporaryFolder temporary;
@@ -91,7 +91,7 @@ TEST(Agreement, IsRequiredUnlessTheViolationIsPermittedOrAnEarlierVersionRecorde
     run.operation("0", "read", {}, c.read);
     run.recorder.record(violation_event({.time = 3s, .check = c.seen_by, .summary = "seen", .ended_load = true}));
     run.end();
-    const Judgement judgement = judge({.plan = plan_of_three(), .target = {}, .folder = run.folder});
+    const Judgement judgement = check_run({.plan = plan_of_three(), .target = {}, .folder = run.folder});
     EXPECT_EQ(judgement.results.verdict, c.verdict);
     if (c.is_our_bug) {
       EXPECT_THROW(require_agreement(judgement, run.folder), std::runtime_error);
@@ -176,7 +176,7 @@ TEST_F(BrokenHistory, CostsTheCheckThatThrowsItsVerdictAndNoOther) {
 }
 
 TEST_F(BrokenHistory, IsAFailureOfOrdealByTheNameOfTheCheck) {
-  const Judgement judgement = judge({.plan = plan_of_three(), .target = target_, .folder = folder});
+  const Judgement judgement = check_run({.plan = plan_of_three(), .target = target_, .folder = folder});
   EXPECT_THAT(
       [&] { require_agreement(judgement, folder); },
       ::testing::ThrowsMessage<std::runtime_error>(testing::StartsWith("linearizable: the check itself failed: ")));

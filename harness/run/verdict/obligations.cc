@@ -37,12 +37,12 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
     require(data_directory, {});
     return obligations;
   }
-  const bool is_scenario = !stages.steps.empty();
+  const RunIntent intent = stages.intent_or_default();
   const std::string unrecorded =
       stages.intent ? "" : "the version of ordeal that recorded this run did not collect the evidence";
   const std::string decided = stages.failed_early ? "the run had already failed" : "";
   if (!stages.ended || stages.interrupted) require(complete, {});
-  if (is_scenario) require(steps, {});
+  if (intent.checks_steps) require(steps, {});
   obligations.push_back({operations, "operations"});
   for (const std::string& check : workloads::own_checks_of(plan.workload)) {
     if (const std::string waiver = unless_listed(plan, check); !waiver.empty())
@@ -57,8 +57,8 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(log_alarms, {unlisted(log_alarms)});
   require(exits, {});
   require(growth, {});
-  if (unlisted(steady_leader).empty() || !is_scenario) require(steady_leader, {});
-  require(exercised, {is_scenario ? unrecorded : ""});
+  if (unlisted(steady_leader).empty() || !intent.checks_steps) require(steady_leader, {});
+  require(exercised, {intent.min_operations == 0 ? unrecorded : ""});
   require(CheckKind::read_back, {unrecorded, decided});
   require(convergence, {unrecorded, decided, unlisted(liveness)});
   require(data_directory, {});

@@ -12,7 +12,7 @@
 #include "harness/config/plan.h"
 #include "harness/config/target.h"
 #include "harness/report/model/results.h"
-#include "harness/run/load/recovery.h"
+#include "harness/run/record/obligation_events.h"
 #include "harness/run/record/run_events.h"
 
 namespace ordeal::harness {
@@ -28,6 +28,11 @@ struct Overload {
 // Collects what the harness itself wrote into the history, event by event.
 class RunStages {
  public:
+  // A history without an intent had the policy of a scenario if it has steps, and otherwise that of a plan.
+  RunIntent intent_or_default() const {
+    return intent.value_or(steps.empty() ? RunIntent() : RunIntent{.checks_steps = true, .min_operations = 0});
+  }
+
   void observe(const checker::Event& event);
 
   std::optional<RunBegan> began;

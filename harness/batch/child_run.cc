@@ -1,0 +1,61 @@
+#include "harness/batch/child_run.h"
+
+#include <fmt/format.h>
+
+#include <boost/describe/class.hpp>
+#include <boost/json.hpp>
+
+#include "harness/batch/import/target_binary.h"
+#include "harness/config/config_error.h"
+#include "harness/report/text/escape.h"
+#include "harness/run/directory/test_files.h"
+#include "harness/run/load/run_adapter.h"
+
+namespace ordeal::harness {
+
+BOOST_DESCRIBE_STRUCT(Failure, (), (message, is_crash))
+
+namespace {
+
+os::Command stage_child(const std::filesystem::path& program, const RunSpec& run, int output, int errors) {
+  write_test(run.test, RunFolder::create_at(run.directory));
+  os::Command command{.arguments = {program, "execute", std::filesystem::absolute(run.directory)},
+                      .environment = run.environment,
+                      .output = output,
+                      .errors = errors,
+                      .dies_with_thread = true};
+  if (run.print_steps) command.arguments.emplace_back("--steps");
+  return command;
+}
+
+}  // namespace
+
+ChildRun::ChildRun(const std::filesystem::path& program, const RunSpec& run, int errors)
+    : directory_(run.directory), process_(stage_child(program, run, failure_.get(), errors)) {}
+
+std::optional<RunOutcome> ChildRun::outcome() {
+  const std::optional<int> status = process_.wait_status();
+  if (!status) return std::nullopt;
+  boost::system::error_code ignored;  // a child that was killed has printed nothing
+  const auto failure =
+      boost::json::try_value_to<Failure>(boost::json::parse(failure_.read_at(0, failure_.size()), ignored));
+  return classify_run(directory_, *status, failure ? *failure : Failure());
+}
+
+int run_as_child(RunOptions options) {
+  options.holds_test = true;
+  const int code = report_failure([&] {
+    const RunFolder directory(options.directory);
+    if (exists(directory.history()) || exists(directory.results()))
+      throw ConfigError(fmt::format("{}: this test has already run; use `ordeal replay`", directory.path().string()));
+    Test test = read_test(directory, ask_adapter);
+    test.build = target_binary(test.build, test.target.target);
+    return run_test(test, options).exit_code;
+  });
+  Failure failure = last_failure();
+  failure.message = valid_utf8(failure.message);
+  if (!failure.message.empty()) fmt::print("{}\n", boost::json::serialize(boost::json::value_from(failure)));
+  return code;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,112 @@
+// Imports a scenario from a file, or from a generator.
+
+#include <fmt/format.h>
+
+#include "harness/batch/import/test_importer.h"
+#include "harness/config/aliases.h"
+#include "harness/config/config_error.h"
+#include "harness/config/input_file.h"
+#include "harness/generate/growth_script.h"
+#include "harness/generate/mutate.h"
+#include "harness/generate/random_script.h"
+#include "harness/run/load/run_adapter.h"
+#include "harness/run/process/program.h"
+
+namespace ordeal::harness {
+namespace {
+
+bool names_generator(const TestRequest& request) {
+  return request.format == TestFormat::scenario &&
+         is_generated_scenario(current_name(AliasScope::scenario_name, "", request.name));
+}
+
+// --concurrency and --rate set keys that a scenario has under `load`.
+std::vector<std::string> scenario_overrides(const TestRequest& request, const script::Script& script) {
+  std::vector<std::string> overrides = request.overrides;
+  for (std::string& one : overrides) {
+    if (!one.starts_with("clients=") && !one.starts_with("rate=")) continue;
+    if (!script.has_load)
+      throw ConfigError(fmt::format("{0}: the scenario {1} has no background load; add one with --set load.{0}", one,
+                                    script.settings.name));
+    one.insert(0, "load.");
+  }
+  return overrides;
+}
+
+}  // namespace
+
+std::vector<std::string> shipped_scenarios(const std::vector<std::string>& without) {
+  std::vector<std::string> names = yaml_files(config_folder() / "scenarios");
+  for (const std::string& name : without) std::erase(names, name);
+  return names;
+}
+
+ScenarioFile read_scenario(const std::string& name, const std::string& target_name) {
+  const std::string path = find_named_file(name, {config_folder() / "scenarios"}, "scenario");
+  const std::string text = read_input_file(path, "scenario");
+  return {text, script::parse_scenario(text, path, target_name)};
+}
+
+const ScenarioFile& TestImporter::scenario_file(const std::string& name, const std::string& target_name) {
+  const std::pair key(name, target_name);
+  if (!scenarios_.contains(key)) scenarios_.emplace(key, read_scenario(name, target_name));
+  return scenarios_.at(key);
+}
+
+TestImporter::Subject& TestImporter::scenario_subject(const TestRequest& request) {
+  require_abilities(subject(target_of(request), request.binary, /*may_measure=*/false).target.target);
+  return subject(target_of(request), request.binary, request.is_in_suite || names_generator(request));
+}
+
+Test TestImporter::validate(const TestRequest& request) {
+  if (!names_generator(request)) return load(request);
+  const Subject& tested = scenario_subject(request);
+  return {.target = tested.target, .build = tested.build};
+}
+
+script::Script TestImporter::preview(const TestRequest& request) {
+  if (!names_generator(request)) return load(request).script;
+  const Target& target = scenario_subject(request).target.target;
+  const std::uint64_t seed = request.seed.value();
+  const auto shipped = [&](const std::string& name) { return scenario_file(name, target.name).parsed; };
+  script::Script script = request.name == varied_scenario
+                              ? generate::mutate_one_of(shipped_scenarios(request.without), shipped, seed, target)
+                          : request.name == growth_scenario ? generate::growth_script(seed, target)
+                                                            : generate::random_script(seed, target);
+  script.settings.name = request.name;  // as typed, so that scripts with an old name find their runs
+  return script;
+}
+
+script::Names mutants_of(const TestRequest& request) {
+  if (request.format == TestFormat::plan)
+    throw ConfigError("--matrix: a plan names no mutants; list them with --mutants");
+  return names_generator(request) ? script::Names() : read_scenario(request.name, "").parsed.mutants;
+}
+
+Test TestImporter::load_from_scenario(TestRequest request) {
+  if (!request.schedule.empty())
+    throw ConfigError("--schedule: a scenario generates no schedule that could be replaced; write the faults as steps");
+  request.target = target_of(request);
+  const Subject& tested = scenario_subject(request);
+  const std::string& target_name = tested.target.target.name;
+  Test test{.target = tested.target, .build = tested.build};
+  if (names_generator(request)) {
+    if (!request.seed) request.seed = random_seed();
+    test = with_script(test, preview(request));
+  } else {
+    const ScenarioFile& file = scenario_file(request.name, target_name);
+    test = with_scenario(test, file.parsed, file.text);
+  }
+  if (!request.overrides.empty()) {
+    const std::vector<std::string> overrides = scenario_overrides(request, test.script);
+    test = with_scenario(
+        test, script::parse_scenario(test.listing, test.settings().name + ".yaml", target_name, overrides), "");
+    if (test.unsupported.empty()) test = with_script(test, test.script);
+  }
+  if (request.seed) test = with_seed(test, *request.seed);
+  if (request.time_limit) test.policy.time_limit_ns = request.time_limit->count();
+  test.command = repeat_command(request, tested);
+  return test;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,74 @@
+#include "harness/batch/import/test_importer.h"
+
+#include <gmock/gmock.h>
+
+#include "harness/batch/import/recorded_run.h"
+#include "harness/cluster/testing/temporary_folder.h"
+#include "harness/config/config_error.h"
+#include "harness/run/directory/test_files.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::HasSubstr;
+
+TestRequest request_for(TestFormat format, const std::string& name, std::uint64_t seed = 7) {
+  return {.format = format, .name = name, .binary = "/bin/true", .seed = seed};
+}
+
+TEST(StoredTest, IsReadAsItWasWritten) {
+  std::vector<TestRequest> requests;
+  for (const std::string& name : shipped_scenarios()) requests.push_back(request_for(TestFormat::scenario, name));
+  for (std::uint64_t seed = 0; seed < 12; ++seed) {
+    for (const char* name : {"general", "swarm"}) requests.push_back(request_for(TestFormat::plan, name, seed));
+    for (const char* name : {"random", "varied"}) requests.push_back(request_for(TestFormat::scenario, name, seed));
+  }
+  TestImporter importer;
+  for (TestRequest& request : requests) {
+    request.time_limit = 90s;
+    request.keep_going = request.deterministic = *request.seed % 2 == 0;
+    const harness::Test written = importer.load(request);
+    SCOPED_TRACE(written.command);
+    const TemporaryFolder directory;
+    write_test(written, RunFolder(directory.path()));
+    const harness::Test read = read_test(RunFolder(directory.path()));
+    EXPECT_TRUE(read.script.steps == written.script.steps);
+    EXPECT_TRUE(read.script == written.script);
+    EXPECT_TRUE(read.policy == written.policy);
+    EXPECT_EQ(std::tie(read.target.yaml, read.build, read.clock.is_simulated, read.listing, read.command),
+              std::tie(written.target.yaml, written.build, request.deterministic, written.listing, written.command));
+  }
+}
+
+TEST(StoredTest, WithoutItsManifestGetsThePolicyOfItsFormatAndADamagedManifestIsNamed) {
+  for (const TestRequest& request :
+       {request_for(TestFormat::plan, "quickstart"), request_for(TestFormat::scenario, "split-brain")}) {
+    const TemporaryFolder root;
+    const RunFolder directory(root.path());
+    const harness::Test written = TestImporter().load(request);
+    write_test(written, directory);
+    root.write("test.json", "{\"build\":");
+    EXPECT_THAT([&] { read_test(directory); },
+                ::testing::ThrowsMessage<ConfigError>(HasSubstr("test.json: the file is damaged")));
+    std::filesystem::remove(directory.test());
+    const harness::Test replayed = read_recorded_run(directory).test;
+    EXPECT_TRUE(replayed.policy == written.policy && replayed.script == written.script) << request.name;
+  }
+}
+
+TEST(TestImporter, AppliesOverridesAndQuotesThemInTheRepeatCommandOfBothFormats) {
+  for (TestRequest request :
+       {request_for(TestFormat::plan, "quickstart"), request_for(TestFormat::scenario, "split-brain")}) {
+    request.overrides = {"knobs={timing: fast}"};
+    const harness::Test test = TestImporter().load(request);
+    EXPECT_EQ(test.settings().knobs.at("timing"), "fast");
+    EXPECT_THAT(test.command, HasSubstr(" --seed 7 --set 'knobs={timing: fast}'"));
+    request.overrides = {"nodez=3"};
+    EXPECT_THAT([&] { TestImporter().load(request); },
+                ::testing::ThrowsMessage<ConfigError>(HasSubstr("--set nodez=3")));
+  }
+}
+
+}  // namespace
+}  // namespace ordeal::harness

@@ -1,0 +1,20 @@
+// The names of a node's log files, and the lines that the harness adds to them. Constants; any thread.
+#pragma once
+
+#include <string_view>
+
+namespace ordeal::harness {
+
+inline constexpr const char* standard_output = "stdout.log";
+inline constexpr const char* standard_error = "stderr.log";
+inline constexpr const char* starts_file = "starts.jsonl";
+inline constexpr std::string_view harness_mark = "--- ordeal: ";  // begins every line that the harness writes
+// The parts of these lines that log_alarms.h searches for:
+inline constexpr std::string_view starting_mark = "starting ";  // at the beginning, when a node is started
+inline constexpr std::string_view disk_error_injected = "a disk error was injected";  // a reason why a node may end
+inline constexpr std::string_view may_end_mark = " may end: ";                        // followed by the reason
+inline constexpr std::string_view being_removed = "it is being removed";
+inline constexpr std::string_view unexpected_mark =
+    ", unexpectedly";  // at the end, when a node ended for no known reason
+
+}  // namespace ordeal::harness
