@@ -7,7 +7,6 @@
 #include "harness/config/aliases.h"
 #include "harness/config/document.h"
 #include "harness/config/plain_text.h"
-#include "harness/config/plan.h"
 #include "harness/config/units.h"
 
 namespace ordeal::harness {
@@ -64,7 +63,7 @@ YamlNode& child(YamlNode& parent, const Path& path, std::size_t depth, const Pla
 
 }  // namespace
 
-void apply_override(YamlNode& root, const std::string& path_and_value) {
+void apply_override(YamlNode& root, const std::string& path_and_value, const Shape& file) {
   const Place place{"--set " + quotable(path_and_value), 0, 0};
   const std::size_t equals = path_and_value.find('=');
   if (equals == std::string::npos) refuse(place, "", "missing \"=\"; use --set path=value, such as nodes=3");
@@ -72,7 +71,7 @@ void apply_override(YamlNode& root, const std::string& path_and_value) {
   Path path = split(std::string_view(path_and_value).substr(0, equals), place);
   YamlNode value = parse_document(std::string_view(path_and_value).substr(equals + 1), place.origin);
   YamlNode* node = &root;
-  ShapeCursor cursor(plan_shape());
+  ShapeCursor cursor(file);
   for (std::size_t depth = 0; depth < path.segments.size(); ++depth) {
     if (node->kind != YamlNode::Kind::list) cursor = cursor.enter(path.segments[depth]);
     node = &child(*node, path, depth, place);

@@ -296,7 +296,7 @@ Plan parse_plan(std::string_view yaml, const std::string& file, const std::vecto
                                    described({root, ""})));
   }
   refuse_other_files(root, file);
-  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value);
+  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value, plan_shape());
   Plan plan;
   Keys::read({root, ""}, [&](Keys& keys) { describe_plan(keys, plan, pace); });
   scale_to_pace(root, pace, plan);

@@ -294,11 +294,13 @@ Plan scenario_settings() {
   return settings;
 }
 
-Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name) {
-  const YamlNode root = with_current_names(parse_document(yaml, file), scenario_shape());
+Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name,
+                        const Names& overrides) {
+  YamlNode root = with_current_names(parse_document(yaml, file), scenario_shape());
   if (root.kind != YamlNode::Kind::map) {
     refuse({root, ""}, "expected a scenario: a map with name, description and steps; see docs/reference/scenario.md");
   }
+  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value, scenario_shape());
   Scenario scenario{.script = {.settings = scenario_settings()}};
   scenario.script.settings.target = target_name;
   Keys::read({root, ""}, [&](Keys& keys) { describe_scenario(keys, scenario, yaml); });

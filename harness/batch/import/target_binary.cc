@@ -1,12 +1,12 @@
-#include "harness/cli/target_binary.h"
+#include "harness/batch/import/target_binary.h"
 
 #include <fmt/format.h>
 
-#include "harness/cli/program.h"
 #include "harness/cluster/find_binary.h"
 #include "harness/cluster/image.h"
 #include "harness/cluster/version.h"
 #include "harness/config/config_error.h"
+#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {

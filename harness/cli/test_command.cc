@@ -1,0 +1,194 @@
+// `ordeal run` and `ordeal scenario`, which share their flags, and `ordeal execute`, which a batch calls for each run.
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <memory>
+
+#include "harness/batch/child_run.h"
+#include "harness/batch/import/test_importer.h"
+#include "harness/batch/suite.h"
+#include "harness/cli/run_flags.h"
+#include "harness/cli/subcommands.h"
+#include "harness/cli/version_text.h"
+#include "harness/config/aliases.h"
+#include "harness/config/config_error.h"
+#include "harness/config/input_file.h"
+#include "harness/config/suggestion.h"
+#include "harness/mutants/mutant_folder.h"
+#include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
+
+namespace ordeal::harness {
+namespace {
+
+struct TestFlags {
+  TestRequest request{};
+  std::string directory{}, calibration{};
+  std::vector<std::string> mutants{};  // for the matrix; empty: those that each scenario names
+  Suite suite{};
+  bool steps = false;
+
+  Calibrator::Options calibrator() const {
+    return {.given = calibration, .store = directory.empty() && !suite.is_matrix ? request.store : ""};
+  }
+  RunOptions options(RunOptions::Output output) const {
+    return {.store = request.store, .directory = directory, .output = output, .ordeal_version = version_text()};
+  }
+};
+
+int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
+  if (!flags.directory.empty() && names.size() > 1)
+    throw ConfigError("--run-dir: a run directory holds a single run; name one scenario, or use --store");
+  TestImporter importer(flags.calibrator());
+  for (const std::string& name : names) {
+    flags.request.name = name;
+    if (!flags.suite.is_matrix) {
+      const Test test = importer.load(flags.request);
+      flags.suite.rows.push_back({test.settings().name, test});
+      continue;
+    }
+    TestRequest request = flags.request;
+    for (const std::string& mutant : flags.mutants.empty() ? mutants_of(request) : flags.mutants) {
+      request.binary = mutant_binary(mutant, mutant_folder(), program_file());
+      const Test test = importer.load(request);
+      request.seed = test.seed();  // all mutants get the same test
+      flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});
+    }
+  }
+  return run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none));
+}
+
+int run_with_summary(const TestFlags& flags) {
+  if (flags.suite.is_matrix) return run_with_table(flags, {flags.request.name});
+  outlive_readers();
+  const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
+  return run_test(TestImporter(flags.calibrator()).load(flags.request), flags.options(output)).exit_code;
+}
+
+int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
+  const std::vector<std::string> shipped = shipped_scenarios();
+  if (names == std::vector<std::string>{"list"}) {
+    for (const std::string& name : shipped)
+      fmt::print("{:<36} {}\n", name, read_scenario(name, "").parsed.script.description);
+    return 0;
+  }
+  const bool is_all = names == std::vector<std::string>{"all"};
+  for (const std::string& name : flags.request.without) {
+    if (std::ranges::count(shipped, name) > 0 || (!is_all && std::ranges::count(names, varied_scenario) == 0)) continue;
+    throw ConfigError(
+        fmt::format("--without {}: no such scenario; {}", name, suggestion(name, {shipped.begin(), shipped.end()})));
+  }
+  flags.suite.may_skip = is_all && !flags.suite.is_matrix;
+  flags.request.is_in_suite = is_all || std::ranges::any_of(names, is_generated_scenario);
+  return run_with_table(flags, is_all ? shipped_scenarios(flags.request.without) : names);
+}
+
+void add_request_flags(CLI::App& app, TestRequest& request) {
+  add_set(app, request.overrides, "Override a key of the file, such as nodes=3 (repeatable)");
+  app.add_option("--target", request.target, "Name or path of the target (default: the plan's target, or raftd)")
+      ->type_name("TARGET");
+  app.add_option("--binary", request.binary, "Test this binary instead of the target's binary")->type_name("FILE");
+  add_maelstrom(app, [&request](const std::string& target, const std::string& binary) {
+    if (request.name.empty()) request.name = target;  // a shipped plan has the same name
+    request.target = target;
+    request.binary = binary;
+  });
+  app.add_option("--seed", request.seed,
+                 "Seed for the faults and the workload (default: the file's seed; otherwise 0 for a scenario file, and "
+                 "random for any other test)")
+      ->transform(seed_number());
+  add_time_limit(app, request.time_limit,
+                 "Duration of a plan, such as 60 or 5m; a scenario skips its remaining steps after this time");
+  app.add_option("--schedule", request.schedule,
+                 "Inject the faults of this schedule.jsonl instead of those of the plan")
+      ->type_name("FILE");
+  app.add_option("--without", request.without, "Exclude these shipped scenarios from `all` and `varied`")
+      ->delimiter(',')
+      ->type_name("NAME,...");
+  app.add_flag("--keep-going", request.keep_going, "Continue the workload after the first violation");
+  add_deterministic(app, request.deterministic);
+  app.add_option("--simulation", request.simulation, "Repeat the run of this simulation.json")->group("");
+  app.add_flag("--compact", request.compact,
+               "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "
+               "history of any other run");
+  add_store(app, request.store, "the runs");
+  add_jepsen_flags(app, request.overrides);
+}
+
+void add_test_flags(CLI::App& app, TestFlags& flags) {
+  add_request_flags(app, flags.request);
+  app.add_option(flag_names(app.get_name(), "--run-dir"), flags.directory,
+                 "Write a single run to this new or empty directory instead of the store")
+      ->type_name("DIR");
+  add_calibration(app, flags.calibration);
+  add_pcap(app);
+  app.add_flag("--matrix", flags.suite.is_matrix,
+               "Run each test against the mutants that it should detect (build them first)")
+      ->excludes("--run-dir");
+  app.add_option(
+         "--mutants", flags.mutants,
+         "With --matrix, use these mutants (names, or paths of binaries) instead of those that a scenario lists")
+      ->delimiter(',')
+      ->type_name("NAME,...");
+  add_jobs(app, flags.suite.jobs);
+  app.add_flag("--steps", flags.steps, "Print each step and fault, as a single run of a plan always does");
+  app.add_flag("--json", flags.suite.json,
+               "Print results.json on standard output; for several tests, an array of them");
+}
+
+}  // namespace
+
+Action declare_run(CLI::App& app) {
+  auto flags = std::make_shared<TestFlags>();
+  app.add_option("PLAN", flags->request.name, "Plan file, or the name of a shipped plan; optional with --maelstrom")
+      ->required();
+  add_test_flags(app, *flags);
+  app.footer(
+      "Example: ordeal run quickstart --seed 7 --set nodes=3 --set duration=20s\n"
+      "         ordeal run swarm --target ./my-server.yaml --set duration=1m\n\n"
+      "Exit codes:\n"
+      "  0    The run is valid\n"
+      "  1    The run is invalid or unavailable\n"
+      "  2    The run is unknown or not-exercised\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
+  return [flags] { return run_with_summary(*flags); };
+}
+
+Action declare_scenario(CLI::App& app) {
+  auto flags = std::make_shared<TestFlags>(TestFlags{{.format = TestFormat::scenario}});
+  auto names = std::make_shared<std::vector<std::string>>();
+  app.add_option("NAME", *names,
+                 "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
+                 "`random` (generate a scenario from the seed), `varied` (randomly modify a shipped scenario), "
+                 "`growth` (repeat random faults and look for resource leaks)")
+      ->required();
+  add_test_flags(app, *flags);
+  app.footer(
+      "Example: ordeal scenario list\n"
+      "         ordeal scenario all\n"
+      "         ordeal scenario all --matrix\n"
+      "         ordeal scenario random --seed 7\n"
+      "         ordeal scenario split-brain --steps --binary ./patched/raftd\n"
+      "\nExit codes:\n"
+      "  0    Every scenario passed (`all` skips scenarios that the target does not support)\n"
+      "  1    A scenario was invalid or unavailable\n"
+      "  2    A scenario was inconclusive, a named scenario was skipped, or a mutant survived\n"
+      "  254  Usage error\n"
+      "  255  Harness failure");
+  return [flags, names] { return run_scenarios(*flags, *names); };
+}
+
+Action declare_execute(CLI::App& app) {
+  auto flags = std::make_shared<TestFlags>();
+  app.group("");  // no help mentions it
+  app.add_option("DIR", flags->directory, "Directory that holds a test")->required();
+  app.add_flag("--steps", flags->steps, "Print each step and fault");
+  return [flags] {
+    return run_as_child(flags->options(flags->steps ? RunOptions::Output::log : RunOptions::Output::none));
+  };
+}
+
+}  // namespace ordeal::harness
