@@ -1,4 +1,4 @@
-"""Writes the C++ source that defines embedded_file() of harness/report/html/embedded_file.h.
+"""Writes the C++ source that defines embedded_file() of harness/text/embedded_file.h.
 
 embed.py OUTPUT FILE...
 """
@@ -14,7 +14,7 @@ def case(file: Path) -> str:
     return f'  if (name == "{file.name}") return {{R"embedded({text})embedded", "{sha256}"}};\n'
 
 
-Path(sys.argv[1]).write_text(f"""#include "harness/report/html/embedded_file.h"
+Path(sys.argv[1]).write_text(f"""#include "harness/text/embedded_file.h"
 
 ordeal::harness::EmbeddedFile ordeal::harness::embedded_file(std::string_view name) {{
 {"".join(case(Path(name)) for name in sys.argv[2:])}  return {{}};

@@ -70,10 +70,7 @@ const std::vector<std::string> checker_layers = {
 const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
                                                          "frontier", "search",  "witness",   "."};
 
-const std::vector<std::string> harness_layers = {"history", "http",    "check",    "config", "sandbox",  "report",
-                                                 "cluster", "clients", "children", "hosts",  "script",   "generate",
-                                                 "run",     "execute", "agent",    "batch",  "campaign", "serve",
-                                                 "bundle",  "bisect",  "mutants",  "shrink", "targets",  "cli"};
+const std::vector<std::string> harness_layers = {"text", "transport", "spec", "record", "cluster", "verdict", "report", "run", "batch", "study", "campaign", "cli"};
 
 struct Layering {
   std::string path;
@@ -85,7 +82,7 @@ const std::vector<Layering> layerings = {{"checker", checker_layers},
                                          {"harness", harness_layers, true}};
 
 // Pure directories inside a folder that is not pure. They may hold a std::filesystem::path as a value.
-const std::vector<std::string> pure_layers = {"harness/script", "harness/generate"};
+const std::vector<std::string> pure_layers = {"harness/spec/script", "harness/spec/generate"};
 
 // Standard headers that would let a pure folder act. <chrono> is allowed for its durations; its clocks are not.
 const std::set<std::string> acting_headers = {
@@ -131,7 +128,8 @@ auto layer_of(const Layering& layering, const std::string& path) {
 void check_layers(const std::string& where, const std::string& path, const std::string& include) {
   for (const Layering& layering : layerings) {
     if (!starts_with_path(path, layering.path) || !starts_with_path(include, layering.path)) continue;
-    if (!layering.binds_tests && path.ends_with("_test.cc")) continue;
+    const bool is_test_support = include.find("/testing/") != std::string::npos;
+    if (path.ends_with("_test.cc") && (!layering.binds_tests || is_test_support)) continue;
     const auto from = layer_of(layering, path), to = layer_of(layering, include);
     if (from == layering.layers.end() || to == layering.layers.end()) {
       report(where, "a directory of " + layering.path + "/ is in no layer", "add it in cmake/house_rules.cc");

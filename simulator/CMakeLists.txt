@@ -28,5 +28,5 @@ target_include_directories(simulator SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/
   $<TARGET_PROPERTY:Zydis::Zydis,INTERFACE_INCLUDE_DIRECTORIES>)
 target_compile_definitions(simulator PRIVATE ZYDIS_LIBRARY="$<TARGET_SONAME_FILE_NAME:Zydis::Zydis>")
 
-# The tests with real programs need a sandbox: harness/sandbox/simulator_test.cc.
+# The tests with real programs need a sandbox: harness/cluster/sandbox/simulator_test.cc.
 ordeal_test(simulator_test SOURCES model/tcp_test.cc supervisor/instructions_test.cc LINK simulator)

@@ -1,7 +1,7 @@
 // A history that is read in pieces, whichever program wrote it: an EventSource that can also give every event in full.
 // One thread at a time; pure, because the bytes come from a ByteSource.
 //
-//   const auto bytes = harness::open_bytes("history.jsonl.zst");     // harness/history/open_bytes.h
+//   const auto bytes = harness::open_bytes("history.jsonl.zst");     // harness/record/history/open_bytes.h
 //   const auto history = open_history(*bytes, "history.jsonl.zst");  // the bytes must outlive it
 //   options.nil_reads_say_nothing = history->nil_reads_say_nothing();
 //   check_linearizable(*history, options);

@@ -6,9 +6,9 @@
 #include <boost/json.hpp>
 
 #include "harness/batch/import/target_binary.h"
-#include "harness/config/config_error.h"
-#include "harness/report/text/escape.h"
-#include "harness/run/directory/test_files.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/escape.h"
+#include "harness/record/directory/test_files.h"
 #include "harness/run/load/run_adapter.h"
 
 namespace ordeal::harness {

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/batch/run_spec.h"
-#include "harness/execute/execute.h"
+#include "harness/run/execute.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

@@ -13,8 +13,8 @@
 #include "harness/batch/child_run.h"
 #include "harness/batch/machine_use.h"
 #include "harness/batch/throttle.h"
-#include "harness/cluster/probe_cache.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/record/directory/run_directory.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/batch/run_spec.h"
-#include "harness/execute/run_outcome.h"
+#include "harness/run/run_outcome.h"
 #include "harness/run/process/interruption.h"
 
 namespace ordeal::harness {

@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 
 #include "harness/batch/trial.h"
-#include "harness/cluster/probe_cache.h"
-#include "harness/cluster/testing/temporary_folder.h"
-#include "harness/report/model/results_json.h"
-#include "harness/script/script.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/record/results/results_json.h"
+#include "harness/spec/script/script.h"
 
 namespace ordeal::harness {
 namespace {

@@ -1,6 +1,6 @@
 #include "harness/batch/run_spec.h"
 
-#include "harness/config/config_error.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/batch/import/test_request.h"
-#include "harness/run/directory/test.h"
+#include "harness/record/directory/test.h"
 
 namespace ordeal::harness {
 

@@ -8,9 +8,9 @@
 #include <set>
 
 #include "harness/batch/run_batch.h"
-#include "harness/report/model/results_json.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
+#include "harness/record/results/results_json.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
 #include "harness/run/process/outlive_readers.h"
 
 namespace ordeal::harness {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/execute/execute.h"
+#include "harness/run/execute.h"
 
 namespace ordeal::harness {
 

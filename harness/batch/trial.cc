@@ -1,6 +1,6 @@
 #include "harness/batch/trial.h"
 
-#include "harness/report/diagnosis/symptom.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "harness/batch/run_batch.h"
-#include "harness/report/model/rate.h"
+#include "harness/record/results/rate.h"
 
 namespace ordeal::harness {
 

@@ -1,21 +1,33 @@
-# What is done with many runs. Pure: rate <- recorded_run (how to play one again) <- replay.
-# Pure: campaign (its file), drawn_run (which run comes
-# next), known_failures, kept_folders <- campaign_index (SQLite) <- run_campaign <- night (what it found),
-# outcome <- night_* (its reports), merge. Pure: shards (on a cluster) <- slurm <- run_on_slurm.
-# Pure: feature_filter <- run_profile <- run_scheduler (which runs are executed) <- run_campaign.
+# Spends a budget on many tests, and indexes, summarizes and serves their outcomes.
 find_package(SQLite3 REQUIRED)
-ordeal_library(harness_campaign PART_OF harness_waiting
-  SOURCES campaign.cc campaign_index.cc database.cc drawn_run.cc kept_folders.cc known_failures.cc
-          make_build.cc merge.cc moved_folder.cc night.cc night_html.cc night_texts.cc outcome.cc run_campaign.cc run_on_slurm.cc
-          feature_filter.cc run_profile.cc run_scheduler.cc shards.cc slurm.cc
-          dead_links.cc exact_replay.cc failure_groups.cc indexed_run.cc regressions.cc trend_plot.cc
-          coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc coverage/coverage_report.cc
-          coverage/toolchain.cc
-  LINK harness_batch harness_children harness_run harness_config harness_report harness_cluster nemesis_plan checker SQLite::SQLite3 Boost::json)
+harness_library(campaign
+  SOURCES
+    campaign.cc feature_filter.cc fitted_campaign.cc numbered_run.cc run_campaign.cc run_profile.cc run_scheduler.cc
+    study_failures.cc
+    coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc
+    coverage/coverage_report.cc coverage/toolchain.cc
+    index/campaign_index.cc index/database.cc index/indexed_run.cc index/retention.cc
+    mutants/mutant.cc mutants/mutant_directory.cc mutants/score.cc mutants/scores_json.cc mutants/scores_table.cc
+    mutants/scoring.cc
+    serve/active_runs.cc serve/admission.cc serve/listen_address.cc serve/pages.cc serve/remembered_runs.cc
+    serve/served_file.cc serve/server.cc serve/single_runs.cc serve/site.cc
+    shards/death_watch.cc shards/merge.cc shards/move_directory.cc shards/run_on_slurm.cc shards/shards.cc
+    shards/slurm.cc
+    summary/campaign_report.cc summary/campaign_summary.cc summary/dead_links.cc summary/failure_groups.cc
+    summary/known_failures.cc summary/outcome.cc summary/regressions.cc summary/summary_html.cc
+    summary/summary_texts.cc summary/trend_plot.cc
+  LINK harness_study SQLite::SQLite3)
+
 ordeal_test(harness_campaign_test
-  SOURCES campaign_index_test.cc campaign_test.cc drawn_run_test.cc kept_folders_test.cc known_failures_test.cc
-          dead_links_test.cc make_build_test.cc
-          merge_test.cc moved_folder_test.cc outcome_test.cc feature_filter_test.cc shards_test.cc
-          run_profile_test.cc run_scheduler_test.cc failure_groups_test.cc regressions_test.cc trend_plot_test.cc
-          coverage/behavior_curve_test.cc coverage/coverage_collector_test.cc
-  LINK harness_campaign)
+  SOURCES
+    campaign_test.cc feature_filter_test.cc numbered_run_test.cc run_profile_test.cc run_scheduler_test.cc
+    coverage/behavior_curve_test.cc coverage/coverage_collector_test.cc
+    index/campaign_index_test.cc index/retention_test.cc
+    mutants/mutant_test.cc mutants/score_test.cc mutants/scores_json_test.cc mutants/scoring_test.cc
+    serve/admission_test.cc serve/pages_test.cc serve/remembered_runs_test.cc serve/served_file_test.cc
+    serve/site_test.cc
+    shards/merge_test.cc shards/move_directory_test.cc shards/shards_test.cc
+    summary/dead_links_test.cc summary/failure_groups_test.cc summary/known_failures_test.cc summary/outcome_test.cc
+    summary/regressions_test.cc summary/trend_plot_test.cc
+  LINK harness_campaign
+  DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "harness/config/aliases.h"
-#include "harness/config/input_file.h"
-#include "harness/config/keys.h"
-#include "harness/config/path_setting.h"
-#include "harness/config/plan.h"
-#include "harness/config/suggestion.h"
-#include "harness/config/target.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/keys.h"
+#include "harness/spec/schema/path_setting.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 namespace {

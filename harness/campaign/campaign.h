@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "harness/batch/run_spec.h"
-#include "harness/campaign/make_build.h"
+#include "harness/batch/make_build.h"
 #include "harness/campaign/run_profile.h"
 
 namespace ordeal::harness {
@@ -74,6 +74,6 @@ std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::d
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const std::filesystem::path& config_folder);
 
 struct Shape;
-const Shape& campaign_shape();  // the keys of a campaign file (config/shape.h)
+const Shape& campaign_shape();  // the keys of a campaign file (spec/schema/shape.h)
 
 }  // namespace ordeal::harness

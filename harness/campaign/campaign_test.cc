@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/config/input_file.h"
-#include "harness/config/plan.h"
-#include "harness/config/testing/refusal.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {

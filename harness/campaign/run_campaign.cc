@@ -8,19 +8,19 @@
 #include <stdexcept>
 
 #include "harness/campaign/coverage/coverage_collector.h"
-#include "harness/campaign/dead_links.h"
-#include "harness/campaign/kept_folders.h"
-#include "harness/campaign/moved_folder.h"
+#include "harness/campaign/summary/dead_links.h"
+#include "harness/campaign/index/retention.h"
+#include "harness/campaign/shards/move_directory.h"
 #include "harness/campaign/run_scheduler.h"
-#include "harness/config/plan.h"
-#include "harness/report/model/history_digest.h"
-#include "harness/report/model/results.h"
-#include "harness/report/text/quantities.h"
-#include "harness/run/directory/run_folder.h"
-#include "harness/run/directory/small_folder.h"
-#include "harness/run/verdict/history_source.h"
-#include "harness/run/verdict/judge.h"
-#include "harness/run/write_reports.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/record/events/history_digest.h"
+#include "harness/record/results/results.h"
+#include "harness/text/quantities.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/directory/compact_directory.h"
+#include "harness/record/history/history_source.h"
+#include "harness/verdict/check_run.h"
+#include "harness/report/write_reports.h"
 
 namespace ordeal::harness {
 namespace {

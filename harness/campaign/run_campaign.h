@@ -12,8 +12,8 @@
 
 #include "harness/batch/run_batch.h"
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/campaign_index.h"
-#include "harness/campaign/drawn_run.h"
+#include "harness/campaign/index/campaign_index.h"
+#include "harness/campaign/numbered_run.h"
 
 namespace ordeal::harness {
 

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/config/target.h"
-#include "harness/script/script.h"
+#include "harness/spec/target/target.h"
+#include "harness/spec/script/script.h"
 
 namespace ordeal::harness {
 namespace {

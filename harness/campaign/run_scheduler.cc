@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/config/input_file.h"
-#include "harness/report/text/quantities.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/text/quantities.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {

@@ -1,4 +1,4 @@
-// Spends a campaign's budget: decides which of its numbered runs (drawn_run.h) are executed, and for how long. Pure;
+// Spends a campaign's budget: decides which of its numbered runs (numbered_run.h) are executed, and for how long. Pure;
 // one thread.
 //
 // If the FeatureFilter objects to a run, another seed of the same plan with about as many faults takes its number.
@@ -24,9 +24,9 @@
 #include <set>
 #include <vector>
 
-#include "harness/campaign/campaign_index.h"
-#include "harness/campaign/drawn_run.h"
-#include "harness/execute/run_outcome.h"
+#include "harness/campaign/index/campaign_index.h"
+#include "harness/campaign/numbered_run.h"
+#include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
 

@@ -8,10 +8,10 @@
 #include <memory>
 
 #include "harness/cli/subcommands.h"
-#include "harness/clients/adapter_check.h"
-#include "harness/clients/adapter_program.h"
-#include "harness/config/config_error.h"
-#include "harness/report/model/exit_code.h"
+#include "harness/cluster/adapter/adapter_check.h"
+#include "harness/cluster/adapter/adapter_program.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/guarded_sandbox.h"
 
 namespace ordeal::harness {

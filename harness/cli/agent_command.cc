@@ -4,9 +4,9 @@
 #include <chrono>
 #include <memory>
 
-#include "harness/agent/agent.h"
-#include "harness/agent/host_lock.h"
-#include "harness/agent/undo_host.h"
+#include "harness/run/agent/agent.h"
+#include "harness/run/agent/host_lock.h"
+#include "harness/run/agent/undo_host.h"
 #include "harness/cli/subcommands.h"
 
 namespace ordeal::harness {

@@ -7,15 +7,15 @@
 #include <cmath>
 #include <memory>
 
-#include "harness/bisect/bisect_run.h"
-#include "harness/campaign/indexed_run.h"
+#include "harness/study/bisect/bisect_run.h"
+#include "harness/campaign/index/indexed_run.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/cluster/probe_cache.h"
-#include "harness/config/config_error.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
 #include "harness/run/process/outlive_readers.h"
 #include "os/log.h"
 

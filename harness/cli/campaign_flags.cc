@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <charconv>
 
-#include "harness/campaign/slurm.h"
+#include "harness/campaign/shards/slurm.h"
 #include "harness/cli/run_flags.h"
-#include "harness/config/aliases.h"
-#include "harness/config/config_error.h"
-#include "harness/config/input_file.h"
-#include "harness/config/suggestion.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/suggestion.h"
 #include "harness/run/process/program.h"
 
 namespace ordeal::harness {

@@ -8,12 +8,12 @@
 #include <sstream>
 
 #include <malloc.h>
-#include "harness/check/machine.h"
-#include "harness/config/config_error.h"
-#include "harness/config/reserved_keys.h"
-#include "harness/config/units.h"
-#include "harness/history/open_bytes.h"
-#include "harness/history/recorded_test.h"
+#include "harness/verdict/resources/machine.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/schema/units.h"
+#include "harness/record/history/open_bytes.h"
+#include "harness/record/history/jepsen_metadata.h"
 #include "harness/run/process/interruption.h"
 #include "workloads/mixed.h"
 

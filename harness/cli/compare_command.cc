@@ -15,11 +15,11 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/report/comparison.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/run/verdict/history_source.h"
+#include "harness/record/history/history_source.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -14,9 +14,9 @@
 
 #include "harness/cli/fault_list.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/input_file.h"
-#include "harness/mutants/mutant_folder.h"
-#include "harness/report/model/exit_code.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/campaign/mutants/mutant_directory.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
 
 namespace ordeal::harness {

@@ -10,8 +10,8 @@
 #include <memory>
 
 #include "harness/cli/subcommands.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/cluster/sandbox/sandbox.h"
 
 namespace ordeal::harness {
 namespace {

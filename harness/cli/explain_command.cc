@@ -9,12 +9,12 @@
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/cluster/probe_cache.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/report/terminal/terminal_text.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/text/terminal_text.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/run/verdict/find_suspects.h"
-#include "harness/shrink/explain_run.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/study/explain/explain_run.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -4,8 +4,8 @@
 
 #include <span>
 
-#include "harness/config/fault_values.h"
-#include "harness/config/plan.h"
+#include "harness/spec/plan/fault_values.h"
+#include "harness/spec/plan/plan.h"
 
 namespace ordeal::harness {
 namespace {

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/known_failures.h"
-#include "harness/config/aliases.h"
-#include "harness/script/scenario.h"
+#include "harness/campaign/summary/known_failures.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/script/scenario.h"
 
 namespace ordeal::harness {
 

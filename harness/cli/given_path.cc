@@ -7,9 +7,9 @@
 #include <system_error>
 #include <vector>
 
-#include "harness/config/config_error.h"
-#include "harness/config/plain_text.h"
-#include "harness/config/suggestion.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/plain_text.h"
+#include "harness/spec/schema/suggestion.h"
 
 namespace ordeal::harness {
 namespace {

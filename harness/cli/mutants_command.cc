@@ -1,4 +1,4 @@
-// `ordeal mutants`: the mutation score. The flags give the trials (harness/mutants/scoring.h), their scores a table.
+// `ordeal mutants`: the mutation score. The flags give the trials (harness/campaign/mutants/scoring.h), their scores a table.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,26 +12,26 @@
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/cli/campaign_flags.h"
-#include "harness/cli/fitted_campaign.h"
-#include "harness/cli/playable_scenarios.h"
+#include "harness/campaign/fitted_campaign.h"
+#include "harness/cli/supported_scenarios.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/config_error.h"
-#include "harness/config/input_file.h"
-#include "harness/config/plan.h"
-#include "harness/config/suggestion.h"
-#include "harness/mutants/mutant_folder.h"
-#include "harness/mutants/scores_json.h"
-#include "harness/mutants/scores_table.h"
-#include "harness/mutants/scoring.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/suggestion.h"
+#include "harness/campaign/mutants/mutant_directory.h"
+#include "harness/campaign/mutants/scores_json.h"
+#include "harness/campaign/mutants/scores_table.h"
+#include "harness/campaign/mutants/scoring.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
-#include "harness/script/scenario.h"
+#include "harness/spec/script/scenario.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

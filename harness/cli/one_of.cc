@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/config/plain_text.h"
-#include "harness/config/suggestion.h"
+#include "harness/spec/schema/plain_text.h"
+#include "harness/spec/schema/suggestion.h"
 
 namespace ordeal::harness {
 

@@ -10,10 +10,10 @@
 #include "harness/batch/import/test_importer.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/plan.h"
-#include "harness/report/model/exit_code.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/before_start.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/program.h"
 #include "os/log.h"
 

@@ -8,25 +8,25 @@
 #include <memory>
 #include <optional>
 
-#include "harness/bundle/write_bundle.h"
-#include "harness/campaign/indexed_run.h"
+#include "harness/study/bundle/write_bundle.h"
+#include "harness/campaign/index/indexed_run.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
-#include "harness/config/config_error.h"
-#include "harness/config/units.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/report/model/history_digest.h"
-#include "harness/report/model/results_json.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/units.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/record/events/history_digest.h"
+#include "harness/record/results/results_json.h"
 #include "harness/report/terminal/summary.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/program.h"
-#include "harness/run/verdict/history_source.h"
-#include "harness/run/verdict/judge.h"
-#include "harness/run/write_reports.h"
+#include "harness/record/history/history_source.h"
+#include "harness/verdict/check_run.h"
+#include "harness/report/write_reports.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,9 +8,9 @@
 #include <cstdlib>
 
 #include "harness/cli/one_of.h"
-#include "harness/cluster/packet_recorder.h"
-#include "harness/config/config_error.h"
-#include "harness/config/units.h"
+#include "harness/cluster/probes/packet_recorder.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/units.h"
 
 namespace ordeal::harness {
 namespace {

@@ -12,9 +12,9 @@
 
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/config_error.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/serve/server.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/campaign/serve/server.h"
 
 namespace ordeal::harness {
 namespace {

@@ -6,18 +6,18 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
-#include "harness/campaign/exact_replay.h"
+#include "harness/study/replay/exact_replay.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/cluster/probe_cache.h"
-#include "harness/config/shell_word.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
-#include "harness/shrink/shrink_run.h"
+#include "harness/study/shrink/shrink_run.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

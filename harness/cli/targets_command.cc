@@ -11,14 +11,14 @@
 #include "harness/batch/import/target_binary.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/config/abilities.h"
-#include "harness/config/config_error.h"
-#include "harness/config/target.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/target/target.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/program.h"
-#include "harness/targets/check_target.h"
-#include "harness/targets/explain.h"
+#include "harness/study/target/check_target.h"
+#include "harness/study/target/explain.h"
 
 namespace ordeal::harness {
 namespace {

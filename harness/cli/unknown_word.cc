@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/cli/fault_list.h"
-#include "harness/config/suggestion.h"
+#include "harness/spec/schema/suggestion.h"
 
 namespace ordeal::harness {
 namespace {

@@ -1,30 +1,62 @@
-# Node processes of a target: start, ready, leader, exits, logs.
-# sources are listed one by one, never globbed
-ordeal_library(harness_cluster PART_OF harness_waiting
-  SOURCES bring_up.cc build_files.cc cluster_access.cc secrets.cc setup_steps.cc container.cc find_binary.cc image.cc json_field.cc launch.cc log_alarms.cc log_excerpt.cc
-          protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
-          crash_lines.cc log_limit.cc log_tail.cc log_template.cc log_time.cc packet_recorder.cc run_sampler.cc timed_log.cc
-          node_changes.cc node_clocks.cc node_description.cc node_ends.cc node_log.cc output_pipes.cc node_processes.cc node_question.cc node_starts.cc printable.cc
-          credentials.cc sdk_assertions.cc start_log.cc
-          cluster_observer.cc node_probes.cc probe_cache.cc probe_result.cc process_table.cc
-          leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
-          target_control.cc reported_status.cc resource_usage.cc sha256.cc traffic_capture.cc version.cc
-  LINK checker harness_http harness_report harness_config harness_sandbox nemesis_inject boost_io Boost::json ${RE2_LIBRARY} OpenSSL::Crypto)
+# The system under test: its sandbox or hosts, nodes, probes and clients.
+harness_library(cluster
+  SOURCES
+    builds/build_files.cc builds/container.cc builds/find_binary.cc builds/image.cc builds/version.cc
+    hosts/agent_script.cc hosts/evidence_text.cc hosts/frames.cc hosts/host_address.cc hosts/host_connection.cc
+    hosts/host_injector.cc hosts/host_packet_watch.cc hosts/host_traffic.cc hosts/hosted_nodes.cc hosts/hosts.cc
+    hosts/node_setup.cc
+    leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
+    nodes/bring_up.cc nodes/cluster_access.cc nodes/launch.cc nodes/node_changes.cc nodes/node_clocks.cc
+    nodes/node_description.cc nodes/node_ends.cc nodes/node_log.cc nodes/node_probes.cc nodes/node_processes.cc
+    nodes/node_starts.cc nodes/output_pipes.cc nodes/process_table.cc nodes/setup_steps.cc nodes/start_log.cc
+    probes/cluster_observer.cc probes/node_probe.cc probes/packet_recorder.cc probes/probe_cache.cc
+    probes/probe_result.cc probes/reported_status.cc probes/resource_usage.cc probes/run_sampler.cc
+    probes/target_control.cc probes/traffic_capture.cc
+    protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
+    sandbox/init.cc sandbox/network.cc sandbox/private_home.cc sandbox/probe.cc sandbox/refusal.cc
+    sandbox/root_filesystem.cc sandbox/sandbox.cc sandbox/shared_loopback.cc
+  BUSY
+    adapter/adapter.cc adapter/adapter_check.cc adapter/adapter_client.cc adapter/adapter_dialogue.cc
+    adapter/adapter_program.cc adapter/adapter_protocol.cc
+    clients/classify.cc clients/client.cc clients/etcd_client.cc clients/etcd_response.cc clients/key_mapping.cc
+    clients/key_value_client.cc clients/odd_node.cc clients/raftd_client.cc clients/redirected_client.cc
+    clients/retrying_client.cc clients/template_response.cc clients/templated_client.cc clients/traced_http.cc
+    clients/watch_response.cc clients/wire_value.cc
+  LINK harness_record Threads::Threads)
 
-# A server that misbehaves as written; only tests link it.
-ordeal_library(harness_cluster_testing
-  SOURCES testing/scripted_server.cc
-  LINK Threads::Threads)
+ordeal_test(harness_cluster_test
+  SOURCES
+    adapter/adapter_check_test.cc adapter/adapter_protocol_test.cc adapter/adapter_test.cc
+    builds/container_test.cc builds/find_binary_test.cc builds/version_test.cc
+    clients/classify_test.cc clients/client_behaviors_test.cc clients/etcd_client_test.cc clients/protocols_test.cc
+    clients/raftd_client_test.cc clients/redirected_client_test.cc clients/set_and_counter_test.cc
+    clients/templated_client_test.cc clients/watch_response_test.cc
+    hosts/frames_test.cc
+    leader/leader_inference_test.cc leader/leader_tracker_test.cc
+    nodes/bring_up_test.cc nodes/cluster_access_test.cc nodes/launch_test.cc nodes/node_clocks_test.cc
+    nodes/node_ends_test.cc nodes/node_log_test.cc nodes/node_processes_sandbox_test.cc nodes/node_processes_test.cc
+    nodes/node_programs_test.cc nodes/process_table_test.cc
+    probes/cluster_observer_test.cc probes/leader_claims_test.cc probes/node_probe_test.cc
+    probes/packet_recorder_test.cc probes/reported_status_test.cc probes/resource_usage_test.cc
+    probes/run_sampler_test.cc probes/target_control_test.cc
+    sandbox/names_test.cc sandbox/network_test.cc sandbox/packet_watch_test.cc sandbox/packets_test.cc
+    sandbox/partition_test.cc sandbox/probe_test.cc sandbox/refusal_test.cc sandbox/sandbox_test.cc
+    sandbox/shared_loopback_test.cc sandbox/simulator_test.cc
+    sandbox/testing/world.cc
+  LINK harness_cluster harness_cluster_testing
+  DEFINE FAKE_NODE="$<TARGET_FILE:fake_node>" TEST_ADAPTER="${CMAKE_CURRENT_SOURCE_DIR}/testdata/adapter.py"
+    SHIPPED_ADAPTERS="${PROJECT_SOURCE_DIR}/configs/targets/adapters"
+    SIMULATED_PROGRAMS="${PROJECT_SOURCE_DIR}/simulator/supervisor/testdata/programs.py"
+  RUNS fake_node)
 
 if(ORDEAL_TESTS)
+  ordeal_library(harness_cluster_testing SOURCES clients/testing/key_value_server.cc testing/scripted_server.cc
+    LINK harness_cluster)
+  target_compile_options(harness_cluster_testing PRIVATE ${quick_to_compile})
   add_executable(fake_node testing/fake_node.cc)
+  foreach(system Redis ZooKeeper Ovsdb PostgreSql MongoDb Maelstrom)
+    add_test(NAME ShippedAdapters.UnderstandRareRepliesOf${system}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/adapter/shipped_adapters_test.py ${system})
+    set_tests_properties(ShippedAdapters.UnderstandRareRepliesOf${system} PROPERTIES SKIP_RETURN_CODE 77)
+  endforeach()
 endif()
-ordeal_test(harness_cluster_test
-  SOURCES bring_up_test.cc cluster_access_test.cc container_test.cc find_binary_test.cc launch_test.cc cluster_observer_test.cc leader_claims_test.cc log_alarms_test.cc log_excerpt_test.cc log_limit_test.cc log_tail_test.cc log_template_test.cc log_time_test.cc node_log_test.cc
-          node_ends_test.cc node_processes_sandbox_test.cc node_processes_test.cc node_question_test.cc printable_test.cc process_table_test.cc reported_status_test.cc resource_usage_test.cc target_control_test.cc version_test.cc node_programs_test.cc node_clocks_test.cc
-          secrets_test.cc
-          crash_lines_test.cc packet_recorder_test.cc run_sampler_test.cc leader/leader_inference_test.cc leader/leader_tracker_test.cc
-          ../sandbox/testing/world.cc
-  LINK harness_cluster harness_cluster_testing
-  DEFINE FAKE_NODE="$<TARGET_FILE:fake_node>"
-  RUNS fake_node)

@@ -8,7 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "harness/report/table.h"
-#include "harness/report/text/quantities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/model/fault_spans.h"
-#include "harness/report/model/results.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

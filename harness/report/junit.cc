@@ -8,9 +8,9 @@
 #include <cstddef>
 
 #include "harness/report/html/markup.h"
-#include "harness/report/model/exit_code.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/report/text/verdict_words.h"
-#include "harness/report/text/witness_text.h"
+#include "harness/record/results/witness_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

@@ -1,37 +1,41 @@
-# sources are listed one by one, never globbed
+# From a test to a record: executes the script on a cluster.
+harness_library(run
+  SOURCES
+    before_start.cc cluster_session.cc execute.cc freeze_cluster.cc measure_target.cc run_display.cc run_life.cc
+    run_outcome.cc simulated_run.cc
+    agent/agent.cc agent/agent_files.cc agent/agent_work.cc agent/host_lock.cc agent/undo_host.cc
+    evidence/behaviors.cc evidence/frozen_copies.cc
+    executor/bulk_clients.cc executor/client_oracle.cc executor/cluster_clients.cc executor/convergence.cc
+    executor/executor.cc executor/fault_driver.cc executor/fault_driver_membership.cc executor/fault_steps.cc
+    executor/outcome.cc executor/progress.cc executor/request_steps.cc executor/resource_watch.cc executor/scheduler.cc
+    executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
+    executor/trigger_watch.cc
+    load/cluster_recovery.cc load/run_adapter.cc
+    machine/disk_probe.cc machine/machine_watch.cc
+    process/failure.cc process/guarded_sandbox.cc process/interruption.cc process/outlive_readers.cc process/program.cc
+  BUSY
+    load/acknowledged_writes.cc load/client_progress.cc load/load.cc load/read_back.cc load/recorded_client.cc
+    load/recovery.cc
+  LINK harness_report ${CMAKE_DL_LIBS})
 
-# The recorder, the load, and the reads after healing.
-ordeal_library(harness_load PART_OF harness_busy
-  SOURCES load/client_progress.cc load/load.cc load/recorded_client.cc record/recorder.cc load/recovery.cc load/reply_check.cc
-          record/exchange_log.cc load/acknowledged_writes.cc load/read_back.cc
-  LINK harness_clients harness_history checker checker_formats workloads boost_io)
-
-# A correct raftd of one node; only tests and the benchmark link it.
-ordeal_library(harness_load_testing
-  SOURCES testing/register_stub.cc
-  LINK boost_io)
-
-ordeal_test(harness_load_test
-  SOURCES load/load_test.cc record/recorder_test.cc load/recovery_test.cc load/acknowledged_writes_test.cc
-  LINK harness_load harness_load_testing harness_clients_testing)
-
-ordeal_program(load-bench SOURCES load/load_bench.cc LINK harness_load harness_load_testing)
-
-# The run itself: folder, nemesis, online check, judgement.
-ordeal_library(harness_run PART_OF harness_waiting
-  SOURCES load/cluster_recovery.cc machine/disk_probe.cc verdict/find_suspects.cc process/failure.cc record/fault_event.cc directory/frozen_copies.cc process/guarded_sandbox.cc process/interruption.cc verdict/judge.cc verdict/log_finding.cc machine/machine_strain.cc machine/machine_watch.cc verdict/online_check.cc process/outlive_readers.cc load/run_adapter.cc verdict/run_checks.cc verdict/run_coverage.cc record/run_events.cc directory/run_folder.cc
-          verdict/exercise_check.cc verdict/obligations.cc
-          verdict/growth_check.cc verdict/stage_findings.cc directory/behaviors.cc directory/small_folder.cc directory/sparse_file.cc directory/struck_schedule.cc
-          directory/test.cc directory/test_files.cc process/program.cc write_reports.cc before_start.cc cluster_session.cc run_display.cc run_life.cc verdict/failure_evidence.cc
-          directory/exchanges_file.cc verdict/sdk_finding.cc directory/simulation_file.cc verdict/outside_files.cc
-  LINK harness_generate harness_load harness_check harness_cluster harness_config harness_hosts harness_report harness_sandbox nemesis_inject nemesis_plan workloads
-       simulator checker_pipeline spdlog::spdlog ${CMAKE_DL_LIBS})
 ordeal_test(harness_run_test
-  SOURCES directory/frozen_copies_test.cc verdict/history_source_test.cc verdict/judge_test.cc machine/machine_watch_test.cc load/run_adapter_test.cc record/run_events_test.cc directory/run_folder_test.cc
-          verdict/obligations_test.cc
-          verdict/growth_check_test.cc verdict/online_check_test.cc directory/small_folder_test.cc verdict/stage_findings_test.cc directory/struck_schedule_test.cc
-          directory/exchanges_file_test.cc verdict/sdk_finding_test.cc verdict/outside_files_test.cc
-  LINK harness_run harness_clients_testing)
-ordeal_test(harness_guarded_sandbox_test
-  SOURCES process/guarded_sandbox_test.cc ../sandbox/testing/world.cc
-  LINK harness_run)
+  SOURCES
+    run_outcome_test.cc
+    ../cluster/sandbox/testing/world.cc
+    evidence/frozen_copies_test.cc
+    executor/executor_test.cc executor/fault_driver_test.cc executor/outcome_test.cc executor/progress_test.cc
+    executor/resource_watch_test.cc
+    load/acknowledged_writes_test.cc load/load_test.cc load/recovery_test.cc load/run_adapter_test.cc
+    machine/machine_watch_test.cc
+    process/guarded_sandbox_test.cc
+  LINK harness_run harness_cluster_testing harness_load_testing)
+
+# A correct raftd of one node, for tests and the benchmark.
+ordeal_library(harness_load_testing SOURCES testing/register_stub.cc LINK harness_transport)
+ordeal_program(load-bench SOURCES load/load_bench.cc LINK harness_run harness_load_testing)
+
+# The test makes four hosts itself, each with an sshd.
+if(ORDEAL_TESTS)
+  add_test(NAME Hosts.RunNodesAndAreLeftAsTheyWere COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/agent/hosts_test.py $<TARGET_FILE:ordeal>)
+  set_tests_properties(Hosts.RunNodesAndAreLeftAsTheyWere PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600 LABELS cluster)
+endif()

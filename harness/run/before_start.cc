@@ -6,12 +6,12 @@
 #include <string>
 #include <variant>
 
-#include "harness/cluster/find_binary.h"
-#include "harness/cluster/image.h"
-#include "harness/cluster/probe_cache.h"
-#include "harness/config/config_error.h"
-#include "harness/config/nemesis_section.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/cluster/builds/find_binary.h"
+#include "harness/cluster/builds/image.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/plan/nemesis_section.h"
+#include "harness/cluster/sandbox/sandbox.h"
 #include "nemesis/inject/clock/clock_patch.h"
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/plan/schedule.h"

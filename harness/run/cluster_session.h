@@ -20,17 +20,17 @@
 #include <string>
 #include <vector>
 
-#include "harness/cluster/node_processes.h"
-#include "harness/cluster/target_control.h"
-#include "harness/config/plan.h"
-#include "harness/config/target.h"
-#include "harness/hosts/hosts.h"
+#include "harness/cluster/nodes/node_processes.h"
+#include "harness/cluster/probes/target_control.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/target.h"
+#include "harness/cluster/hosts/hosts.h"
 #include "harness/run/before_start.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/load/read_back.h"
 #include "harness/run/machine/machine_watch.h"
-#include "harness/run/record/recorder.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/record/events/recorder.h"
+#include "harness/cluster/sandbox/sandbox.h"
 #include "nemesis/inject/injector.h"
 
 namespace ordeal::harness {

@@ -5,15 +5,15 @@
 #include <chrono>
 #include <cstdio>
 
-#include "harness/cluster/coverage_environment.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/report/model/results_json.h"
+#include "harness/record/directory/coverage_environment.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/record/results/results_json.h"
 #include "harness/report/terminal/summary.h"
-#include "harness/run/directory/behaviors.h"
-#include "harness/run/directory/small_folder.h"
+#include "harness/run/evidence/behaviors.h"
+#include "harness/record/directory/compact_directory.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/run/process/interruption.h"
-#include "harness/run/write_reports.h"
+#include "harness/report/write_reports.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -11,10 +11,10 @@
 #include <functional>
 #include <string>
 
-#include "harness/config/plan.h"
-#include "harness/run/directory/run_folder.h"
-#include "harness/run/verdict/judge.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/verdict/check_run.h"
+#include "harness/cluster/sandbox/sandbox.h"
 
 namespace ordeal::harness {
 
@@ -24,7 +24,7 @@ int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>&
                             SandboxNetwork network = SandboxNetwork::own);
 
 struct Reporting {
-  bool compact = false;  // keep only a small folder (small_folder.h)
+  bool compact = false;  // keep only a small folder (compact_directory.h)
   // Called unless the run has passed, before the reports are written. May be empty.
   std::function<void(const Judgement&)> save_evidence{};
   // Called when the reports are written, to tell the user. May be empty.

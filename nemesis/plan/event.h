@@ -23,7 +23,7 @@ enum class EventKind : std::uint8_t {
   fsync,      // a node is about to sync a file with `text` in its path; the call is held up until the fault has struck
   synced,     // such a sync is done, but the node learns of it only after the fault has struck
   append,     // the leader sends a packet with payload to a peer; it is held up until the fault has struck
-  condition,  // the condition in `text` is true (harness/config/condition.h)
+  condition,  // the condition in `text` is true (harness/spec/script/condition.h)
   sent,       // a node sends a packet with payload to a peer; held like that of `append`
   received,   // a node receives such a packet
   received_bytes,  // likewise, the packet that contains payload byte number `count`

@@ -26,7 +26,7 @@
 // row has a receiver and the senders that it does not hear, or whose packets are affected:
 //   {"id":14,...,"draw":5,"strikes":{"nodes":["n2"]}}   or {"grudge":{"n1":["n2","n3"]}} or {"links":{"n1":["n2"]}}
 //
-// Times are nanoseconds since the load began. harness/config/schedule_file.h reads it back.
+// Times are nanoseconds since the load began. harness/spec/plan/schedule_file.h reads it back.
 
 #pragma once
 

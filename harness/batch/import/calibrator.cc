@@ -4,11 +4,11 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "harness/cluster/sha256.h"
-#include "harness/cluster/version.h"
-#include "harness/config/limits_section.h"
-#include "harness/execute/measure_target.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/text/sha256.h"
+#include "harness/cluster/builds/version.h"
+#include "harness/spec/target/limits_section.h"
+#include "harness/run/measure_target.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "os/log.h"
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/config/target.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

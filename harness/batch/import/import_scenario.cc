@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include "harness/batch/import/test_importer.h"
-#include "harness/config/aliases.h"
-#include "harness/config/config_error.h"
-#include "harness/config/input_file.h"
-#include "harness/generate/growth_script.h"
-#include "harness/generate/mutate.h"
-#include "harness/generate/random_script.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/generate/growth_script.h"
+#include "harness/spec/generate/mutate.h"
+#include "harness/spec/generate/random_script.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
 

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "harness/cluster/find_binary.h"
-#include "harness/cluster/image.h"
-#include "harness/cluster/version.h"
-#include "harness/config/config_error.h"
+#include "harness/cluster/builds/find_binary.h"
+#include "harness/cluster/builds/image.h"
+#include "harness/cluster/builds/version.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/run/process/program.h"
 
 namespace ordeal::harness {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/config/target.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

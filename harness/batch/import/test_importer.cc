@@ -5,9 +5,9 @@
 #include <random>
 
 #include "harness/batch/import/target_binary.h"
-#include "harness/config/input_file.h"
-#include "harness/config/shell_word.h"
-#include "harness/config/units.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/spec/schema/units.h"
 #include "harness/run/process/program.h"
 
 namespace ordeal::harness {

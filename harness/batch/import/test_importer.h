@@ -13,7 +13,7 @@
 
 #include "harness/batch/import/calibrator.h"
 #include "harness/batch/import/test_request.h"
-#include "harness/run/directory/test.h"
+#include "harness/record/directory/test.h"
 
 namespace ordeal::harness {
 

@@ -2,10 +2,10 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/batch/import/recorded_run.h"
-#include "harness/cluster/testing/temporary_folder.h"
-#include "harness/config/config_error.h"
-#include "harness/run/directory/test_files.h"
+#include "harness/record/directory/recorded_run.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/record/directory/test_files.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "harness/report/table.h"
-#include "harness/report/text/quantities.h"
-#include "harness/run/verdict/sdk_finding.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/sdk_finding.h"
 
 namespace ordeal::harness {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/campaign/night.h"
+#include "harness/campaign/summary/campaign_summary.h"
 #include "harness/report/html/markup.h"
 
 namespace ordeal::harness {

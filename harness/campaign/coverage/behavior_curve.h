@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/campaign_index.h"
+#include "harness/campaign/index/campaign_index.h"
 #include "harness/report/html/markup.h"
 
 namespace ordeal::harness {

@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/cluster/secrets.h"
-#include "harness/cluster/testing/temporary_folder.h"
-#include "harness/report/model/fault_spans.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/record/events/fault_spans.h"
 
 namespace ordeal::harness {
 namespace {

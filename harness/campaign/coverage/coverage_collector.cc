@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/campaign/coverage/coverage_report.h"
-#include "harness/cluster/coverage_environment.h"
+#include "harness/record/directory/coverage_environment.h"
 
 namespace ordeal::harness {
 

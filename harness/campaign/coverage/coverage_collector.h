@@ -13,7 +13,7 @@
 
 #include "harness/batch/run_spec.h"
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/campaign_index.h"
+#include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/coverage/toolchain.h"
 
 namespace ordeal::harness {

@@ -8,9 +8,9 @@
 #include <cstdlib>
 
 #include "harness/campaign/coverage/coverage_report.h"
-#include "harness/cluster/coverage_environment.h"
-#include "harness/cluster/testing/temporary_folder.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/record/directory/coverage_environment.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/record/directory/run_directory.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

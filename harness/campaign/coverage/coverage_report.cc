@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "harness/report/html/markup.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
+#include "harness/record/directory/run_directory.h"
 
 namespace ordeal::harness {
 namespace {

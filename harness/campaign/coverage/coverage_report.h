@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/campaign/campaign_index.h"
+#include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/coverage/code_coverage.h"
 
 namespace ordeal::harness {

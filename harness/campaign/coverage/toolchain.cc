@@ -12,9 +12,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/cluster/find_binary.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/cluster/builds/find_binary.h"
+#include "harness/text/terminal_text.h"
+#include "harness/record/directory/run_directory.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "harness/cluster/leader/packet_classifier.h"
-#include "harness/report/model/inferred_leader.h"
+#include "harness/record/events/inferred_leader.h"
 
 namespace ordeal::harness {
 

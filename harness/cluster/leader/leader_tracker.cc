@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checker/status/affected.h"
-#include "harness/cluster/leader_claims.h"
+#include "harness/cluster/probes/leader_claims.h"
 #include "nemesis/plan/fault.h"
 #include "os/log.h"
 

@@ -14,7 +14,7 @@
 
 #include "checker/event.h"
 #include "harness/cluster/leader/leader_inference.h"
-#include "harness/config/condition.h"
+#include "harness/spec/script/condition.h"
 
 namespace ordeal::harness {
 

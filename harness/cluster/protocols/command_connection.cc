@@ -8,8 +8,8 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/cluster/cluster_error.h"
-#include "harness/cluster/exit_watch.h"
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/cluster/nodes/exit_watch.h"
 #include "harness/cluster/protocols/connection.h"
 
 namespace ordeal::harness {

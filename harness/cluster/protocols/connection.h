@@ -1,13 +1,13 @@
 // Sends requests to one node in any protocol that a target file can describe. Must be used only by the thread that runs
 // its executor, for one request at a time.
 //
-// Every protocol reports its result as an HttpAnswer, with a status of its own (config/protocol.h), and guarantees:
+// Every protocol reports its result as an HttpAnswer, with a status of its own (spec/target/protocol.h), and guarantees:
 //
 // - `reach` is below `sent` only if the request can never arrive.
 // - A status comes from the target. A timeout or a lost connection never has one.
 // - A request is sent at most once.
 // - A request without a complete response ends its connection, so a late response is never taken for the next one.
-//   With `pipelines`, a late response is discarded by its position instead (http/pipelines.h).
+//   With `pipelines`, a late response is discarded by its position instead (transport/pipelines.h).
 
 #pragma once
 
@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/http/http_message.h"
+#include "harness/transport/http_message.h"
 
 namespace ordeal::harness {
 

@@ -8,13 +8,13 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "harness/cluster/cluster_error.h"
-#include "harness/cluster/json_field.h"
-#include "harness/cluster/printable.h"
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/text/json_field.h"
+#include "harness/record/redaction/printable.h"
 #include "harness/cluster/protocols/connection.h"
-#include "harness/http/tls.h"
-#include "harness/http/transport.h"
-#include "harness/report/html/embedded_file.h"
+#include "harness/transport/tls.h"
+#include "harness/transport/transport.h"
+#include "harness/text/embedded_file.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

@@ -263,7 +263,7 @@ class Method:
         return json.dumps(fields, separators=(",", ":"))
 
 
-# The names that harness/http/transport.cc uses. The first match counts.
+# The names that harness/transport/transport.cc uses. The first match counts.
 ERRORS = {socket.timeout: "timeout", ConnectionRefusedError: "refused", ConnectionError: "reset", EOFError: "closed",
           ssl.SSLEOFError: "closed", ssl.SSLZeroReturnError: "closed", ssl.SSLError: "tls", OSError: "unreachable",
           BadResponse: "bad-answer", DecodeError: "bad-answer", h2.exceptions.H2Error: "bad-answer"}

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "harness/cluster/json_field.h"
-#include "harness/config/protocol.h"
-#include "harness/config/units.h"
+#include "harness/text/json_field.h"
+#include "harness/spec/target/protocol.h"
+#include "harness/spec/schema/units.h"
 
 namespace ordeal::harness {
 namespace {

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/http/http_message.h"
+#include "harness/transport/http_message.h"
 
 namespace ordeal::harness {
 

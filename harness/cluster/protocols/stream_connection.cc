@@ -6,11 +6,11 @@
 #include <optional>
 #include <utility>
 
-#include "harness/cluster/json_field.h"
+#include "harness/text/json_field.h"
 #include "harness/cluster/protocols/connection.h"
 #include "harness/cluster/protocols/resp.h"
-#include "harness/http/pipelines.h"
-#include "harness/http/transport.h"
+#include "harness/transport/pipelines.h"
+#include "harness/transport/transport.h"
 
 namespace ordeal::harness {
 namespace {

@@ -13,8 +13,8 @@
 #include <mutex>
 #include <thread>
 
-#include "harness/cluster/node_processes.h"
-#include "harness/cluster/testing/temporary_folder.h"
+#include "harness/cluster/nodes/node_processes.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 

@@ -7,7 +7,7 @@
 
 #include "harness/report/html/chart_frame.h"
 #include "harness/report/table.h"
-#include "harness/report/text/quantities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "harness/report/diagnosis/causality.h"
+#include "harness/verdict/diagnosis/causality.h"
 #include "harness/report/html/markup.h"
 
 namespace ordeal::harness {

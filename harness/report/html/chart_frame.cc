@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "harness/report/text/quantities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 

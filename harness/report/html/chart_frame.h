@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/report/html/svg.h"
-#include "harness/report/model/time_slices.h"
+#include "harness/record/events/time_slices.h"
 
 namespace ordeal::harness {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/report/html/chart_frame.h"
-#include "harness/report/model/fault_spans.h"
-#include "harness/report/model/results.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

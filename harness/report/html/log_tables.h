@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/report/html/markup.h"
-#include "harness/report/model/log_line.h"
+#include "harness/record/results/log_line.h"
 
 namespace ordeal::harness {
 

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "checker/formats/text/utf8.h"
-#include "harness/report/html/embedded_file.h"
+#include "harness/text/embedded_file.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "checker/event.h"
 #include "harness/report/html/markup.h"
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

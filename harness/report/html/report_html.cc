@@ -11,7 +11,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/http/url.h"
+#include "harness/transport/url.h"
 #include "harness/report/html/causality_plot.h"
 #include "harness/report/html/evidence_html.h"
 #include "harness/report/html/log_tables.h"
@@ -20,15 +20,15 @@
 #include "harness/report/html/sequence_diagram.h"
 #include "harness/report/html/witness_cycle.h"
 #include "harness/report/html/witness_timeline.h"
-#include "harness/report/model/exit_code.h"
-#include "harness/report/model/fault_spans.h"
-#include "harness/report/model/operations.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/events/operations.h"
 #include "harness/report/table.h"
-#include "harness/report/terminal/terminal_text.h"
+#include "harness/text/terminal_text.h"
 #include "harness/report/text/coverage_words.h"
 #include "harness/report/text/headlines.h"
-#include "harness/report/text/promise_words.h"
-#include "harness/report/text/quantities.h"
+#include "harness/report/text/consistency_words.h"
+#include "harness/text/quantities.h"
 #include "harness/report/text/verdict_words.h"
 
 namespace ordeal::harness {

@@ -10,11 +10,11 @@
 #include "harness/report/html/chart_frame.h"
 #include "harness/report/html/fault_lanes.h"
 #include "harness/report/html/svg.h"
-#include "harness/report/model/fault_spans.h"
-#include "harness/report/model/leader_spans.h"
-#include "harness/report/model/time_slices.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/report/html/leader_spans.h"
+#include "harness/record/events/time_slices.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "harness/report/html/markup.h"
-#include "harness/report/model/history_digest.h"
-#include "harness/report/model/results.h"
+#include "harness/record/events/history_digest.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "harness/report/html/svg.h"
-#include "harness/report/terminal/terminal_text.h"
+#include "harness/text/terminal_text.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {

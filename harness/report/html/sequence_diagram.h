@@ -8,7 +8,7 @@
 #pragma once
 
 #include "harness/report/html/markup.h"
-#include "harness/report/model/sequence.h"
+#include "harness/report/html/sequence.h"
 
 namespace ordeal::harness {
 

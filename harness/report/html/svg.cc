@@ -5,7 +5,7 @@
 #include <cassert>
 #include <cmath>
 
-#include "harness/report/terminal/terminal_text.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 

@@ -5,7 +5,7 @@
 
 #include "checker/transactions/transaction_check.h"
 #include "harness/report/html/witness_timeline.h"
-#include "harness/report/model/operations.h"
+#include "harness/record/events/operations.h"
 
 namespace ordeal::harness {
 namespace {

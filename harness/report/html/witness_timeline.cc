@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "harness/report/html/witness_cycle.h"
-#include "harness/report/model/operations.h"
+#include "harness/record/events/operations.h"
 #include "harness/report/table.h"
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
-#include "harness/report/text/witness_text.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
+#include "harness/record/results/witness_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/report/terminal/terminal_text.h"
-#include "harness/report/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

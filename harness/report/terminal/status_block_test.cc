@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/terminal/terminal_text.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

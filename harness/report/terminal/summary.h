@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 #include "harness/report/text/headlines.h"
 
 namespace ordeal::harness {

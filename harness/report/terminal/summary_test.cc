@@ -5,7 +5,7 @@
 #include <sstream>
 #include <string>
 
-#include "harness/report/terminal/terminal_text.h"
+#include "harness/text/terminal_text.h"
 #include "harness/report/testing/sample_runs.h"
 
 namespace ordeal::harness {

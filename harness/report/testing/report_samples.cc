@@ -8,7 +8,7 @@
 
 #include "harness/report/html/report_html.h"
 #include "harness/report/junit.h"
-#include "harness/report/model/results_json.h"
+#include "harness/record/results/results_json.h"
 #include "harness/report/terminal/summary.h"
 #include "harness/report/testing/sample_runs.h"
 

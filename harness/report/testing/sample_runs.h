@@ -11,7 +11,7 @@
 #include "checker/event.h"
 #include "checker/verdict.h"
 #include "harness/report/html/report_html.h"
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "harness/report/text/escape.h"
+#include "harness/text/escape.h"
 
 namespace ordeal::harness {
 namespace {

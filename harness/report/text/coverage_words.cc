@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checker/pipeline/check_kind.h"
-#include "harness/report/text/quantities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 

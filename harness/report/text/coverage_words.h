@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

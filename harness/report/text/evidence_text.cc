@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "harness/report/model/operations.h"
-#include "harness/report/text/quantities.h"
+#include "harness/record/events/operations.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

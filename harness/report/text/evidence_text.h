@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/model/exchange.h"
-#include "harness/report/model/node_start.h"
-#include "harness/report/model/results.h"
+#include "harness/record/results/exchange.h"
+#include "harness/record/results/node_start.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "checker/pipeline/check_kind.h"
-#include "harness/report/diagnosis/crash_report.h"
-#include "harness/report/model/failure_window.h"
+#include "harness/record/events/crash_report.h"
+#include "harness/record/events/failure_window.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/model/results.h"
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

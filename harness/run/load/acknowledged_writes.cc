@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/config/reserved_keys.h"
+#include "harness/spec/script/reserved_keys.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {

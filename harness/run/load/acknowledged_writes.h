@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "harness/config/promise_section.h"
+#include "harness/spec/plan/consistency_section.h"
 
 namespace ordeal::harness {
 

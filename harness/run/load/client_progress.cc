@@ -1,7 +1,7 @@
 #include "harness/run/load/client_progress.h"
 
-#include "harness/clients/classify.h"
-#include "harness/http/pipelines.h"
+#include "harness/cluster/clients/classify.h"
+#include "harness/transport/pipelines.h"
 #include "harness/run/load/recorded_client.h"
 
 namespace ordeal::harness {

@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "harness/cluster/node_processes.h"
+#include "harness/cluster/nodes/node_processes.h"
 #include "harness/run/load/recovery.h"
 
 namespace ordeal::harness {

@@ -19,9 +19,9 @@
 #include <unordered_set>
 #include <utility>
 
-#include "harness/clients/classify.h"
-#include "harness/config/client_abilities.h"
-#include "harness/http/pipelines.h"
+#include "harness/cluster/clients/classify.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/transport/pipelines.h"
 #include "harness/run/load/recorded_client.h"
 #include "nemesis/plan/draw.h"
 

@@ -21,11 +21,11 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "harness/config/bursts.h"
-#include "harness/config/client_behaviors.h"
-#include "harness/config/target.h"
+#include "harness/spec/plan/bursts.h"
+#include "harness/spec/plan/client_behaviors.h"
+#include "harness/spec/target/target.h"
 #include "harness/run/load/client_progress.h"
-#include "harness/run/record/recorder.h"
+#include "harness/record/events/recorder.h"
 #include "nemesis/plan/range.h"
 #include "workloads/workload.h"
 
@@ -88,7 +88,7 @@ class Load {
   void begin_stop();
 
   // Starts no new operations and returns when all open ones have returned. Each does so within the time that
-  // Client::invoke (harness/clients/client.h) promises. May be called twice, and after a failure.
+  // Client::invoke (harness/cluster/clients/client.h) promises. May be called twice, and after a failure.
   void stop();
 
   LoadCounts counts() const;

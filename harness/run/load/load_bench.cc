@@ -21,9 +21,9 @@
 #include <thread>
 #include <vector>
 
-#include "harness/clients/client.h"
+#include "harness/cluster/clients/client.h"
 #include "harness/run/load/load.h"
-#include "harness/run/record/recorder.h"
+#include "harness/record/events/recorder.h"
 #include "harness/run/testing/register_stub.h"
 #include "workloads/workload.h"
 

@@ -14,7 +14,7 @@
 
 #include "harness/run/load/acknowledged_writes.h"
 #include "harness/run/load/recovery.h"
-#include "harness/run/record/obligation_events.h"
+#include "harness/record/events/obligation_events.h"
 
 namespace ordeal::harness {
 

@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "harness/clients/retrying_client.h"
-#include "harness/run/load/reply_check.h"
-#include "harness/run/record/exchange_log.h"
+#include "harness/cluster/clients/retrying_client.h"
+#include "harness/verdict/reply_check.h"
+#include "harness/record/events/exchange_log.h"
 #include "workloads/lock.h"
 
 namespace ordeal::harness {

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "harness/clients/client.h"
-#include "harness/run/record/recorder.h"
+#include "harness/cluster/clients/client.h"
+#include "harness/record/events/recorder.h"
 
 namespace ordeal::harness {
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "harness/run/load/load.h"
-#include "harness/run/record/obligation_events.h"
+#include "harness/record/events/obligation_events.h"
 
 namespace ordeal::harness {
 

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "harness/cluster/testing/scripted_server.h"
-#include "harness/config/templates_section.h"
+#include "harness/spec/target/templates_section.h"
 #include "harness/run/load/read_back.h"
-#include "harness/run/testing/recorded_history.h"
+#include "harness/record/testing/recorded_history.h"
 #include "harness/run/testing/register_stub.h"
 
 namespace ordeal::harness {

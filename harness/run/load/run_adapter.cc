@@ -7,10 +7,10 @@
 #include <iterator>
 #include <sstream>
 
-#include "harness/clients/adapter_program.h"
-#include "harness/config/config_error.h"
+#include "harness/cluster/adapter/adapter_program.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/run/process/guarded_sandbox.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/cluster/sandbox/sandbox.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

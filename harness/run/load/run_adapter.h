@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
-#include "harness/clients/adapter.h"
-#include "harness/config/target.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/cluster/adapter/adapter.h"
+#include "harness/spec/target/target.h"
+#include "harness/record/directory/run_directory.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "harness/run/machine/disk_probe.h"
-#include "harness/run/record/run_events.h"
+#include "harness/record/events/run_events.h"
 #include "os/procfs.h"
 #include "simulator/guest/guest.h"
 

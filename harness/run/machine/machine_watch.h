@@ -11,8 +11,8 @@
 #include <optional>
 #include <thread>
 
-#include "harness/run/machine/machine_strain.h"
-#include "harness/run/record/recorder.h"
+#include "harness/record/events/machine_strain.h"
+#include "harness/record/events/recorder.h"
 
 namespace ordeal::harness {
 

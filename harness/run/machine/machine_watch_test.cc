@@ -8,11 +8,11 @@
 #include <atomic>
 #include <thread>
 
-#include "harness/cluster/testing/temporary_folder.h"
+#include "harness/record/testing/temporary_directory.h"
 #include "harness/run/machine/disk_probe.h"
-#include "harness/run/record/run_events.h"
-#include "harness/run/testing/recorded_history.h"
-#include "harness/sandbox/sandbox.h"
+#include "harness/record/events/run_events.h"
+#include "harness/record/testing/recorded_history.h"
+#include "harness/cluster/sandbox/sandbox.h"
 
 namespace ordeal::harness {
 namespace {

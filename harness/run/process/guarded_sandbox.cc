@@ -15,8 +15,8 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/cluster/printable.h"
-#include "harness/report/model/exit_code.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/failure.h"
 #include "os/log.h"
 

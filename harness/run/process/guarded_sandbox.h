@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <functional>
 
-#include "harness/sandbox/sandbox.h"
+#include "harness/cluster/sandbox/sandbox.h"
 
 namespace ordeal::harness {
 

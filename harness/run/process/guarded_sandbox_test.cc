@@ -8,10 +8,10 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/cluster/testing/temporary_folder.h"
-#include "harness/run/directory/run_folder.h"
-#include "harness/run/record/recorder.h"
-#include "harness/sandbox/testing/world.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/events/recorder.h"
+#include "harness/cluster/sandbox/testing/world.h"
 
 namespace ordeal::harness {
 namespace {

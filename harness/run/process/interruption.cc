@@ -7,7 +7,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "harness/report/model/exit_code.h"
+#include "harness/record/results/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <system_error>
 
-#include "harness/cluster/find_binary.h"
-#include "harness/run/directory/run_folder.h"
+#include "harness/cluster/builds/find_binary.h"
+#include "harness/record/directory/run_directory.h"
 
 namespace ordeal::harness {
 

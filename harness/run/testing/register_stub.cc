@@ -20,7 +20,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "harness/http/message_io.h"
+#include "harness/transport/message_io.h"
 
 namespace ordeal::harness {
 namespace {

@@ -1,0 +1,454 @@
+#include "harness/campaign/index/campaign_index.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <sstream>
+#include <string_view>
+
+#include "harness/spec/schema/config_error.h"
+#include "harness/verdict/diagnosis/symptom.h"
+
+namespace ordeal::harness {
+namespace {
+
+// Each entry upgrades a file from the previous version to its own, which is its position in the list, from 1. Never
+// edit a released entry; add another one instead.
+constexpr const char* migrations[] = {
+    R"(CREATE TABLE campaign (
+         id INTEGER PRIMARY KEY, name TEXT NOT NULL, started TEXT NOT NULL, ended TEXT NOT NULL DEFAULT '',
+         seed INTEGER NOT NULL, folder TEXT NOT NULL, spent_s REAL NOT NULL DEFAULT 0);
+       CREATE INDEX campaign_by_name ON campaign (name, id);
+       CREATE TABLE run (
+         id INTEGER PRIMARY KEY, campaign INTEGER NOT NULL REFERENCES campaign, number INTEGER NOT NULL,
+         plan TEXT NOT NULL, workload TEXT NOT NULL, build TEXT NOT NULL, build_text TEXT NOT NULL, target TEXT NOT NULL,
+         seed INTEGER NOT NULL, started TEXT NOT NULL, outcome INTEGER NOT NULL, verdict TEXT NOT NULL,
+         fingerprint TEXT NOT NULL, why TEXT NOT NULL, folder TEXT NOT NULL, kept INTEGER NOT NULL,
+         bytes INTEGER NOT NULL, load_s REAL NOT NULL, longest_stall_s REAL NOT NULL, first_verdict_s REAL NOT NULL,
+         ok_operations INTEGER NOT NULL, replays INTEGER NOT NULL DEFAULT 0,
+         replays_failed INTEGER NOT NULL DEFAULT 0, shrunk TEXT NOT NULL DEFAULT '', UNIQUE (campaign, number));
+       CREATE INDEX run_by_fingerprint ON run (fingerprint);
+       CREATE TABLE coverage (
+         run INTEGER NOT NULL REFERENCES run, is_fault INTEGER NOT NULL, what TEXT NOT NULL, times INTEGER NOT NULL,
+         with_effect INTEGER NOT NULL);
+       CREATE INDEX coverage_by_run ON coverage (run);)",
+    R"(ALTER TABLE run ADD COLUMN shrunk_to TEXT NOT NULL DEFAULT '';
+       ALTER TABLE coverage RENAME COLUMN is_fault TO kind;)",
+    R"(ALTER TABLE campaign ADD COLUMN shards TEXT NOT NULL DEFAULT '';
+       ALTER TABLE campaign ADD COLUMN shard_count INTEGER NOT NULL DEFAULT 0;
+       ALTER TABLE campaign ADD COLUMN definition TEXT NOT NULL DEFAULT '';
+       CREATE TABLE problem (
+         campaign INTEGER NOT NULL REFERENCES campaign, kind INTEGER NOT NULL, subject TEXT NOT NULL,
+         text TEXT NOT NULL, UNIQUE (campaign, kind, subject));
+       CREATE TABLE known (
+         campaign INTEGER NOT NULL REFERENCES campaign, failure TEXT NOT NULL, link TEXT NOT NULL,
+         until TEXT NOT NULL);)",
+    R"(CREATE TABLE avoided (
+         campaign INTEGER NOT NULL REFERENCES campaign, number INTEGER NOT NULL, build TEXT NOT NULL,
+         feature TEXT NOT NULL, reason TEXT NOT NULL, UNIQUE (campaign, number));)",
+    R"(CREATE TABLE behavior (
+         campaign INTEGER NOT NULL REFERENCES campaign, kind INTEGER NOT NULL, text TEXT NOT NULL,
+         first_run INTEGER NOT NULL, PRIMARY KEY (campaign, kind, text)) WITHOUT ROWID;
+       CREATE TABLE code_coverage (
+         campaign INTEGER NOT NULL REFERENCES campaign, position INTEGER NOT NULL, build TEXT NOT NULL,
+         lines INTEGER NOT NULL, lines_reached INTEGER NOT NULL, branches INTEGER NOT NULL,
+         branches_taken INTEGER NOT NULL, limitation TEXT NOT NULL, error TEXT NOT NULL,
+         PRIMARY KEY (campaign, position));)",
+    R"(CREATE TABLE git_build (
+         campaign INTEGER NOT NULL REFERENCES campaign, name TEXT NOT NULL, repository TEXT NOT NULL,
+         hash TEXT NOT NULL, command TEXT NOT NULL, binary TEXT NOT NULL, PRIMARY KEY (campaign, name));)",
+    R"(ALTER TABLE run ADD COLUMN symptom TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN faults TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN was_tested INTEGER NOT NULL DEFAULT 0;
+       ALTER TABLE run ADD COLUMN needs TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN needed_faults TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN guess TEXT NOT NULL DEFAULT '';)",
+    "ALTER TABLE run ADD COLUMN repeatability TEXT NOT NULL DEFAULT '';",
+};
+constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
+
+constexpr const char* file_name = "campaigns.sqlite";
+constexpr std::string_view any_failure = "failed";  // in place of a verdict
+
+constexpr const char* run_columns =
+    "run.id, number, plan, workload, build, build_text, target, run.seed, run.started, outcome, verdict, fingerprint, "
+    "why, run.folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
+    "replays, replays_failed, shrunk, shrunk_to, symptom, faults, was_tested, needs, needed_faults, guess, "
+    "repeatability";
+
+std::string kinds_column(const std::set<std::string>& kinds) {
+  return fmt::to_string(fmt::join(kinds, " "));
+}
+
+std::set<std::string> kinds_in_column(const std::string& column) {
+  std::istringstream words(column);
+  return {std::istream_iterator<std::string>(words), std::istream_iterator<std::string>()};
+}
+
+std::vector<RunRow> runs_of(Statement rows) {
+  std::vector<RunRow> runs;
+  RunRow run;
+  std::string faults, needed;
+  while (rows.next(run.id, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed,
+                   run.started, run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes,
+                   run.load_s, run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.replays.runs,
+                   run.replays.failed, run.shrunk, run.shrunk_to, run.symptom, faults, run.cause.was_tested,
+                   run.cause.needs, needed, run.cause.guess, run.cause.repeatability)) {
+    run.faults = kinds_in_column(faults);
+    run.cause.needed_faults = kinds_in_column(needed);
+    runs.push_back(run);
+  }
+  return runs;
+}
+
+constexpr const char* campaign_columns =
+    "SELECT id, name, started, ended, seed, folder, spent_s, shards, shard_count, definition FROM campaign ";
+
+std::vector<CampaignRow> campaigns_of(Statement rows) {
+  std::vector<CampaignRow> campaigns;
+  CampaignRow row;
+  for (std::string list; rows.next(row.id, row.name, row.started, row.ended, row.seed, row.folder, row.spent_s, list,
+                                   row.shard_count, row.definition);) {
+    campaigns.push_back(row);
+    std::istringstream shards(list);
+    for (std::uint64_t shard = 0; shards >> shard;) campaigns.back().shards.push_back(shard);
+  }
+  return campaigns;
+}
+
+std::filesystem::path file_in(const std::filesystem::path& store) {
+  std::filesystem::create_directories(store);
+  return store / file_name;
+}
+
+// Runs end in any order.
+constexpr const char* keep_first_run =
+    "ON CONFLICT (campaign, kind, text) DO UPDATE SET first_run = excluded.first_run WHERE excluded.first_run < "
+    "first_run";
+
+void add_behaviors(Database& database, std::int64_t campaign, std::uint64_t run, const Behaviors& behaviors) {
+  for (const BehaviorKind kind : {BehaviorKind::log_template, BehaviorKind::interruption}) {
+    const auto count = database.prepare("SELECT count(*) FROM behavior WHERE campaign = ? AND kind = ?", campaign, kind)
+                           .single<std::size_t>();
+    for (const Behavior& behavior : behaviors) {
+      if (behavior.kind != kind || count >= max_behaviors) continue;
+      database.run(fmt::format("INSERT INTO behavior VALUES (?, ?, ?, ?) {}", keep_first_run), campaign, kind,
+                   behavior.text, run);
+    }
+  }
+}
+
+}  // namespace
+
+void record_results(const Results& results, RunRow& run) {
+  const auto seconds = [](std::chrono::nanoseconds time) { return std::chrono::duration<double>(time).count(); };
+  run.target = results.target;
+  run.build_text = build_text(results.build);
+  run.verdict = checker::to_string(results.verdict);
+  run.fingerprint = results.fingerprint;
+  run.load_s = seconds(results.load_ended - results.load_began);
+  run.longest_stall_s = seconds(results.longest_stall);
+  run.ok_operations = all_operations(results).ok;
+  if (results.seen_online) run.first_verdict_s = seconds(results.seen_online->time - results.load_began);
+  run.symptom = symptom_of(results);
+  if (run.symptom.empty()) return;
+  for (const auto& [fault, counts] : results.faults) run.faults.insert(fault.substr(0, fault.find(' ')));
+  const auto guess =
+      std::ranges::find_if(results.suspects, [](const auto& line) { return line.starts_with("Guess: "); });
+  run.cause.guess = guess == results.suspects.end() ? "" : guess->substr(guess->find(' ') + 1);
+}
+
+bool matches(const RunFilter& filter, const RunRow& run) {
+  const auto fits = [](const std::string& wanted, const std::string& is) { return wanted.empty() || wanted == is; };
+  const bool verdict =
+      filter.verdict == any_failure ? run.outcome == RunStatus::failed : fits(filter.verdict, run.verdict);
+  return verdict && fits(filter.plan, run.plan) && fits(filter.build, run.build) &&
+         fits(filter.fingerprint, run.fingerprint);
+}
+
+CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(file_in(store)) {
+  database_.run_all("PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL");
+  if (database_.user_version() == newest_version) return;  // many open it, and few have to write
+  Transaction transaction(database_);
+  const std::int64_t found = database_.user_version();  // another process may have been quicker
+  if (found > newest_version) {
+    throw ConfigError(
+        fmt::format("{}: written by a newer ordeal (index version {}; this version supports up to {}); upgrade ordeal",
+                    database_.file(), found, newest_version));
+  }
+  for (std::int64_t at = found; at < newest_version; ++at) database_.run_all(migrations[at]);
+  database_.run_all(fmt::format("PRAGMA user_version = {}", newest_version));
+  transaction.commit();
+}
+
+std::int64_t CampaignIndex::begin_campaign(const CampaignRow& campaign) {
+  database_.run(
+      "INSERT INTO campaign (name, started, ended, seed, folder, shards, shard_count, definition) "
+      "VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+      campaign.name, campaign.started, campaign.ended, campaign.seed, campaign.folder,
+      fmt::format("{}", fmt::join(campaign.shards, " ")), campaign.shard_count, campaign.definition);
+  return database_.last_id();
+}
+
+void CampaignIndex::spend(std::int64_t campaign, double spent_s) {
+  database_.run("UPDATE campaign SET spent_s = ? WHERE id = ?", spent_s, campaign);
+}
+
+void CampaignIndex::end_campaign(std::int64_t campaign, const std::string& ended) {
+  database_.run("UPDATE campaign SET ended = ? WHERE id = ?", ended, campaign);
+}
+
+std::vector<CampaignRow> CampaignIndex::nights(const std::string& name, int most) {
+  return campaigns_of(database_.prepare(
+      std::string(campaign_columns) + "WHERE ? IN (name, '') ORDER BY started DESC, id DESC LIMIT ?", name, most));
+}
+
+std::optional<CampaignRow> CampaignIndex::newest(const std::string& name) {
+  const std::vector<CampaignRow> found = nights(name, 1);
+  return found.empty() ? std::nullopt : std::optional(found.front());
+}
+
+std::optional<CampaignRow> CampaignIndex::campaign(std::int64_t id) {
+  const auto found = campaigns_of(database_.prepare(std::string(campaign_columns) + "WHERE id = ?", id));
+  return found.empty() ? std::nullopt : std::optional(found.front());
+}
+
+void CampaignIndex::begin_attempt(std::int64_t campaign, const std::vector<KnownFailure>& known) {
+  Transaction transaction(database_);
+  database_.run("DELETE FROM problem WHERE campaign = ?", campaign);
+  database_.run("DELETE FROM known WHERE campaign = ?", campaign);
+  for (const KnownFailure& one : known) {
+    database_.run("INSERT INTO known VALUES (?, ?, ?, ?)", campaign, one.failure, one.link, one.until);
+  }
+  transaction.commit();
+}
+
+std::vector<KnownFailure> CampaignIndex::known_failures(std::int64_t campaign) {
+  return database_.prepare("SELECT failure, link, until FROM known WHERE campaign = ? ORDER BY rowid", campaign)
+      .rows(&KnownFailure::failure, &KnownFailure::link, &KnownFailure::until);
+}
+
+void CampaignIndex::add_problem(std::int64_t campaign, const Problem& problem) {
+  database_.run("INSERT OR IGNORE INTO problem VALUES (?, ?, ?, ?)", campaign, problem.kind, problem.subject,
+                problem.text);
+}
+
+std::vector<Problem> CampaignIndex::problems(std::int64_t campaign) {
+  return database_.prepare("SELECT kind, subject, text FROM problem WHERE campaign = ? ORDER BY rowid", campaign)
+      .rows(&Problem::kind, &Problem::subject, &Problem::text);
+}
+
+void CampaignIndex::set_git_build(std::int64_t campaign, const GitBuild& build) {
+  database_.run("REPLACE INTO git_build VALUES (?, ?, ?, ?, ?, ?)", campaign, build.name, build.repository,
+                build.commit, build.command, build.binary);
+}
+
+std::vector<GitBuild> CampaignIndex::git_builds(std::int64_t campaign) {
+  return database_.prepare("SELECT name, repository, hash, command, binary FROM git_build WHERE campaign = ?", campaign)
+      .rows(&GitBuild::name, &GitBuild::repository, &GitBuild::commit, &GitBuild::command, &GitBuild::binary);
+}
+
+void CampaignIndex::add_avoided(std::int64_t campaign, const AvoidedRun& run) {
+  database_.run("INSERT OR REPLACE INTO avoided VALUES (?, ?, ?, ?, ?)", campaign, run.number, run.build, run.feature,
+                run.reason);
+}
+
+std::vector<AvoidedFeature> CampaignIndex::avoided(std::int64_t campaign) {
+  // SQLite takes `reason` from the row that has the maximum.
+  return database_
+      .prepare(
+          "SELECT build, feature, reason, count(*), max(number) FROM avoided WHERE campaign = ? "
+          "GROUP BY build, feature ORDER BY count(*) DESC, build, feature",
+          campaign)
+      .rows(&AvoidedFeature::build, &AvoidedFeature::feature, &AvoidedFeature::reason, &AvoidedFeature::runs);
+}
+
+void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std::optional<Results>& results,
+                            const Behaviors& behaviors) {
+  Transaction transaction(database_);
+  database_.run(
+      "INSERT INTO run (campaign, number, plan, workload, build, build_text, target, seed, started, outcome, verdict, "
+      "fingerprint, why, folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
+      "symptom, faults, guess) "
+      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      campaign, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed, run.started,
+      run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes, run.load_s,
+      run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.symptom, kinds_column(run.faults),
+      run.cause.guess);
+  const std::int64_t id = database_.last_id();
+  add_behaviors(database_, campaign, run.number, behaviors);
+  const auto cover = [&](Covered kind, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
+    database_.run("INSERT INTO coverage VALUES (?, ?, ?, ?, ?)", id, kind, what, times, with_effect);
+  };
+  if (results) {
+    for (const auto& [fault, counts] : results->faults)
+      cover(Covered::faults, fault, counts.injected, counts.with_effect);
+    for (const auto& [f, counts] : results->operations) {
+      cover(Covered::operations, f, counts.ok + counts.fail + counts.info, counts.ok);
+    }
+    for (const SituationSeen& seen : results->coverage.situations) {
+      if (seen.visible) cover(Covered::situations, seen.name, seen.times, seen.times > 0 ? 1 : 0);
+      for (const auto& [fault, times] : seen.under) {
+        cover(Covered::situations_under_faults, fmt::format("{}/{}", seen.name, fault), times, 1);
+      }
+    }
+  }
+  transaction.commit();
+}
+
+void CampaignIndex::add_runs_of(const std::filesystem::path& store, const CampaignRow& from,
+                                const CampaignRow& campaign) {
+  const AttachedDatabase other(database_, store / file_name, "other");
+  Transaction transaction(database_);
+  const auto last_before = database_.prepare("SELECT ifnull(max(id), 0) FROM main.run").single<std::int64_t>();
+  database_.run(
+      "INSERT OR REPLACE INTO main.avoided SELECT ?, number, build, feature, reason FROM other.avoided "
+      "WHERE campaign = ?",
+      campaign.id, from.id);
+  database_.run(
+      "INSERT OR IGNORE INTO main.git_build SELECT ?, name, repository, hash, command, binary FROM other.git_build "
+      "WHERE campaign = ?",
+      campaign.id, from.id);
+  constexpr const char* same =
+      "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
+      "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to, "
+      "symptom, faults, was_tested, needs, needed_faults, guess, repeatability";
+  database_.run(fmt::format("INSERT INTO main.run (campaign, folder, {0}) "
+                            "SELECT ?, ? || substr(folder, length(?) + 1), {0} FROM other.run WHERE campaign = ? "
+                            "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
+                            same),
+                campaign.id, campaign.folder, from.folder, from.id, campaign.id);
+  database_.run(
+      "INSERT INTO main.coverage SELECT mine.id, kind, what, times, with_effect FROM main.run AS mine "
+      "JOIN other.run AS theirs ON theirs.campaign = ? AND theirs.number = mine.number "
+      "JOIN other.coverage AS covered ON covered.run = theirs.id WHERE mine.id > ?",
+      from.id, last_before);
+  database_.run(fmt::format("INSERT INTO main.behavior SELECT ?, kind, text, first_run FROM other.behavior "
+                            "WHERE campaign = ? {}",
+                            keep_first_run),
+                campaign.id, from.id);
+  transaction.commit();
+}
+
+void CampaignIndex::keep_no_folder_of(std::int64_t campaign) {
+  database_.run("UPDATE run SET kept = 0, bytes = 0 WHERE campaign = ?", campaign);
+}
+
+void CampaignIndex::keep(std::int64_t run, Kept kept, std::uint64_t bytes) {
+  database_.run("UPDATE run SET kept = ?, bytes = ? WHERE id = ?", kept, bytes, run);
+}
+
+void CampaignIndex::record_replays(std::int64_t run, const Rate& rate) {
+  database_.run("UPDATE run SET replays = ?, replays_failed = ? WHERE id = ?", rate.runs, rate.failed, run);
+}
+
+void CampaignIndex::record_cause(std::int64_t run, const RunCause& cause) {
+  database_.run(
+      "UPDATE run SET was_tested = ?, needs = ?, needed_faults = ?, guess = ?, repeatability = ? WHERE id = ?",
+      cause.was_tested, cause.needs, kinds_column(cause.needed_faults), cause.guess, cause.repeatability, run);
+}
+
+void CampaignIndex::record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to) {
+  database_.run("UPDATE run SET shrunk = ?, shrunk_to = ? WHERE id = ?", file, shrunk_to, run);
+}
+
+std::vector<RunRow> CampaignIndex::runs(std::int64_t campaign) {
+  return runs_of(
+      database_.prepare(fmt::format("SELECT {} FROM run WHERE campaign = ? ORDER BY number", run_columns), campaign));
+}
+
+std::vector<RunRow> CampaignIndex::kept_runs(const std::string& campaign_name) {
+  return runs_of(database_.prepare(fmt::format("SELECT {} FROM run JOIN campaign ON campaign.id = run.campaign "
+                                               "WHERE name = ? AND kept > 0 ORDER BY run.started DESC, run.id DESC",
+                                               run_columns),
+                                   campaign_name));
+}
+
+std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) {
+  std::string sql = fmt::format("SELECT {} FROM run WHERE 1", run_columns);
+  std::vector<std::string> values;
+  const auto demand = [&](const char* column, const std::string& value) {
+    if (value.empty()) return;
+    sql += fmt::format(" AND {} = ?", column);
+    values.push_back(value);
+  };
+  if (filter.campaign != 0) sql += fmt::format(" AND campaign = {}", filter.campaign);
+  if (filter.verdict == any_failure) {
+    sql += fmt::format(" AND outcome = {}", static_cast<int>(RunStatus::failed));
+  } else {
+    demand("verdict", filter.verdict);
+  }
+  demand("plan", filter.plan);
+  demand("build", filter.build);
+  demand("fingerprint", filter.fingerprint);
+  Statement rows = database_.prepare(sql + fmt::format(" ORDER BY run.id DESC LIMIT {}", most));
+  for (std::size_t at = 0; at < values.size(); ++at) rows.bind(static_cast<int>(at) + 1, values[at]);
+  return runs_of(std::move(rows));
+}
+
+std::vector<CampaignTally> CampaignIndex::tallies(int most) {
+  std::vector<CampaignTally> tallies;
+  for (const CampaignRow& campaign : nights("", most)) {
+    CampaignTally tally{.campaign = campaign, .has_problems = !problems(campaign.id).empty()};
+    Statement sums = database_.prepare(
+        "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3) FROM run WHERE campaign = ?",
+        campaign.id);
+    sums.next(tally.passed, tally.failed, tally.silent, tally.harness_failures);
+    tallies.push_back(tally);
+  }
+  return tallies;
+}
+
+std::vector<CoverageRow> CampaignIndex::coverage(std::int64_t campaign, Covered what) {
+  return database_
+      .prepare(
+          "SELECT what, sum(times), sum(with_effect) FROM coverage JOIN run ON run.id = coverage.run "
+          "WHERE campaign = ? AND kind = ? GROUP BY what ORDER BY what",
+          campaign, what)
+      .rows(&CoverageRow::what, &CoverageRow::times, &CoverageRow::with_effect);
+}
+
+std::vector<FirstSeen> CampaignIndex::behaviors(std::int64_t campaign, BehaviorKind kind) {
+  return database_
+      .prepare("SELECT text, first_run FROM behavior WHERE campaign = ? AND kind = ? ORDER BY first_run, text",
+               campaign, kind)
+      .rows(&FirstSeen::text, &FirstSeen::run);
+}
+
+void CampaignIndex::set_code_coverage(std::int64_t campaign, const BuildCoverage& build) {
+  const CoverageTotals& totals = build.totals;
+  database_.run("REPLACE INTO code_coverage VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", campaign, build.position, build.name,
+                totals.lines, totals.lines_reached, totals.branches, totals.branches_taken, build.limitation,
+                build.error);
+}
+
+std::vector<BuildCoverage> CampaignIndex::code_coverage(std::int64_t campaign) {
+  Statement rows = database_.prepare(
+      "SELECT position, build, lines, lines_reached, branches, branches_taken, limitation, error FROM code_coverage "
+      "WHERE campaign = ? ORDER BY position",
+      campaign);
+  std::vector<BuildCoverage> builds;
+  for (BuildCoverage row; rows.next(row.position, row.name, row.totals.lines, row.totals.lines_reached,
+                                    row.totals.branches, row.totals.branches_taken, row.limitation, row.error);) {
+    builds.push_back(row);
+  }
+  return builds;
+}
+
+std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaign_name) {
+  return database_
+      .prepare(
+          "SELECT fingerprint, min(CASE WHEN name = ? THEN campaign END), max(run.started) "
+          "FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY fingerprint",
+          campaign_name)
+      .rows(&SeenFailure::fingerprint, &SeenFailure::first_campaign, &SeenFailure::last_seen);
+}
+
+std::string CampaignIndex::first_started() {
+  return database_.prepare("SELECT min(started) FROM campaign").single<std::string>();
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,73 @@
+#include "harness/campaign/serve/pages.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/report/testing/text_parts.h"
+
+namespace ordeal::harness {
+namespace {
+
+constexpr const char* hostile = "<script>alert(1)</script>\"'&";
+
+RunRow run(const std::string& started) {
+  return {.plan = hostile,
+          .build = hostile,
+          .started = started,
+          .outcome = RunStatus::failed,
+          .verdict = "invalid",
+          .fingerprint = hostile,
+          .why = hostile,
+          .folder = std::string("a/") + hostile,
+          .kept = Kept::all};
+}
+
+TEST(Pages, ShowTextsOfTargetsAsText) {
+  const RunRow one = run("2026-12-24T09:00:00Z");
+  const StoreEntry entry{.name = hostile, .is_folder = false, .size = 1};
+  const CampaignTally campaign{.campaign = {.id = 1, .name = hostile, .folder = hostile}, .failed = 1};
+  const PlayingRun playing{.folder = hostile, .last_lines = hostile};
+  const RunFilter filter{.campaign = 1, .verdict = hostile, .plan = hostile, .build = hostile, .fingerprint = hostile};
+  Night night{.campaign = campaign.campaign};
+  night.failures.push_back({.fingerprint = hostile, .runs = {one}});
+  for (const std::string& page :
+       {overview_page({playing}, {campaign}, {one}),
+        runs_page({.filter = filter,
+        .campaign = campaign.campaign,
+        .number = 2,
+        .runs = {one},
+        .latest = {one},
+        .has_more = true}),
+        campaigns_page({campaign}), campaign_page(night), playing_page({playing}),
+        folder_page({.folder = hostile, .entries = {entry}, .nodes = {{hostile, {entry}}}, .run = one}),
+        folder_page({.folder = hostile, .is_run = true}), refusal_page(hostile, hostile)}) {
+    EXPECT_FALSE(contains(page, "<script"));
+    EXPECT_FALSE(contains(page, "\"'&"));
+    EXPECT_TRUE(contains(page, "&lt;script&gt;"));
+  }
+}
+
+TEST(Pages, OfRunsLinkTheirNeighboursWithTheSameFilter) {
+  const std::string page = runs_page({.filter = {.campaign = 7, .verdict = "failed"}, .number = 2, .has_more = true});
+  EXPECT_TRUE(contains(page, "href=\"/runs?campaign=7&amp;verdict=failed\">newer")) << page;
+  EXPECT_TRUE(contains(page, "href=\"/runs?campaign=7&amp;page=3&amp;verdict=failed\">older"));
+}
+
+TEST(Runs, LinkWhatSaysMostAboutThem) {
+  RunRow one = run("1");
+  one.folder = "campaigns/night/1/00007";
+  EXPECT_TRUE(contains(runs_page({.runs = {one}}), "href=\"/store/campaigns/night/1/00007/report.html\""));
+  one.kept = Kept::nothing;
+  EXPECT_FALSE(contains(runs_page({.runs = {one}}), "campaigns/night/1/00007")) << "it was removed";
+  one.verdict = "harness failure";
+  EXPECT_TRUE(contains(runs_page({.runs = {one}}), "href=\"/store/campaigns/night/1/00007.log\""));
+}
+
+TEST(Runs, OfCampaignsAndSingleOnesStandInOneOrder) {
+  const std::vector<RunRow> newest = newest_of({run("5"), run("3"), run("1")}, {run("4"), run("2")}, 4);
+  std::string order;
+  for (const RunRow& one : newest) order += one.started;
+  EXPECT_EQ(order, "5432");
+}
+
+}  // namespace
+}  // namespace ordeal::harness

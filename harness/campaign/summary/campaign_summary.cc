@@ -1,0 +1,215 @@
+#include "harness/campaign/summary/campaign_summary.h"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <ctime>
+#include <map>
+#include <set>
+
+#include "checker/coverage/situations.h"
+#include "harness/campaign/summary/regressions.h"
+
+namespace ordeal::harness {
+namespace {
+
+constexpr int most_nights = 14;
+
+std::string month_before(const std::string& today) {
+  std::tm time{};
+  ::strptime(today.c_str(), "%F", &time);
+  time.tm_mday -= 30;
+  return fmt::format("{:%F}", fmt::gmtime(::timegm(&time)));
+}
+
+std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs, const std::vector<KnownFailure>& known,
+                                    const std::string& today) {
+  return group_failures(runs, [&](const RunRow& run) { return find_known(known, run.fingerprint, today) != nullptr; });
+}
+
+std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRow>& runs) {
+  struct Sum {
+    TrendRow row;
+    double load_s = 0;
+    std::uint64_t ok = 0;
+    std::vector<double> first_verdicts;
+  };
+  std::map<std::string, Sum> builds;
+  for (const RunRow& run : runs) {
+    Sum& sum = builds[run.build];
+    ++sum.row.runs;
+    sum.row.failed += run.outcome == RunStatus::failed ? 1 : 0;
+    sum.row.silent += is_conclusive(run.outcome) ? 0 : 1;
+    sum.row.longest_stall_s = std::max(sum.row.longest_stall_s, run.longest_stall_s);
+    sum.load_s += run.load_s;
+    sum.ok += run.ok_operations;
+    if (run.first_verdict_s > 0) sum.first_verdicts.push_back(run.first_verdict_s);
+  }
+  std::vector<TrendRow> rows;
+  for (auto& [build, sum] : builds) {
+    sum.row.night = night.started;
+    sum.row.build = build;
+    if (sum.load_s > 0) sum.row.ok_per_second = static_cast<double>(sum.ok) / sum.load_s;
+    std::ranges::sort(sum.first_verdicts);
+    if (!sum.first_verdicts.empty()) sum.row.first_verdict_s = sum.first_verdicts[sum.first_verdicts.size() / 2];
+    rows.push_back(sum.row);
+  }
+  return rows;
+}
+
+std::vector<PlanTally> tally_plans(const std::vector<RunRow>& runs) {
+  std::map<std::pair<std::string, std::string>, PlanTally> tallies;
+  for (const RunRow& run : runs) {
+    PlanTally& tally = tallies.try_emplace({run.plan, run.build}, PlanTally{run.plan, run.build}).first->second;
+    ++(run.outcome == RunStatus::failed ? tally.failed
+       : is_conclusive(run.outcome)     ? tally.passed
+                                        : tally.inconclusive);
+  }
+  std::vector<PlanTally> rows;
+  std::map<std::string, std::uint64_t> failed;  // by plan, so that its builds stay side by side
+  for (const auto& [key, tally] : tallies) {
+    rows.push_back(tally);
+    failed[tally.plan] += tally.failed;
+  }
+  std::ranges::stable_sort(rows, std::greater(), [&](const PlanTally& row) { return failed.at(row.plan); });
+  return rows;
+}
+
+// The index may hold one that another version has counted.
+checker::Situation situation_called(std::string_view name) {
+  const auto found = std::ranges::find(checker::situations(), name, &checker::Situation::name);
+  return found != checker::situations().end() ? *found : checker::Situation{.name = name, .words = name};
+}
+
+std::string why_never(const std::vector<std::string_view>& needed_faults, const std::vector<CoverageRow>& injected) {
+  const auto is_needed = [&](const CoverageRow& fault) {
+    return fault.times > 0 && std::ranges::count(needed_faults, fault.what) > 0;
+  };
+  if (needed_faults.empty() || std::ranges::any_of(injected, is_needed)) return "not reached in any run";
+  return fmt::format("needs a fault that no run injected: {}", fmt::join(needed_faults, ", "));
+}
+
+void count_situations(CampaignIndex& index, Night& night) {
+  const std::vector<CoverageRow> under_faults = index.coverage(night.campaign.id, Covered::situations_under_faults);
+  std::uint64_t times = 0;
+  for (const CoverageRow& row : index.coverage(night.campaign.id, Covered::situations)) {
+    const checker::Situation kind = situation_called(row.what);
+    NightSituation situation{.name = row.what, .times = row.times, .runs = row.with_effect};
+    const std::string prefix = row.what + "/";
+    for (const CoverageRow& under : under_faults) {
+      if (under.what.starts_with(prefix)) situation.under[under.what.substr(prefix.size())] = under.times;
+    }
+    if (row.times == 0) situation.why_never = why_never(kind.faults, night.faults);
+    night.situations.push_back(std::move(situation));
+    times += row.times;
+  }
+  const double minutes = night.campaign.spent_s / 60;
+  if (minutes > 0)
+    night.situations_a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));
+}
+
+// A known failure counts as long not seen only if the index goes back that far.
+void sort_out_known(const std::vector<KnownFailure>& known, const std::string& today, CampaignIndex& index,
+                    Night& night) {
+  const std::vector<SeenFailure> seen = index.failures_seen(night.campaign.name);
+  for (FailureGroup& group : night.failures) {
+    const KnownFailure* found = find_known(known, group.fingerprint, today);
+    if (found != nullptr) group.link = found->link;
+    group.seen_before = std::ranges::all_of(group.runs, [&](const RunRow& run) {
+      const auto first = std::ranges::find(seen, run.fingerprint, &SeenFailure::fingerprint);
+      return first != seen.end() && first->first_campaign != night.campaign.id;
+    });
+  }
+  std::ranges::stable_sort(night.failures, [](const FailureGroup& a, const FailureGroup& b) {
+    if (a.is_known != b.is_known) return !a.is_known;
+    if (a.seen_before != b.seen_before) return !a.seen_before;
+    return a.runs.size() > b.runs.size();
+  });
+  const std::string long_ago = month_before(today);
+  const bool looked_for_long = index.first_started() < long_ago;
+  for (const KnownFailure& one : known) {
+    const bool lately = std::ranges::any_of(seen, [&](const SeenFailure& failure) {
+      return matches(one, failure.fingerprint) && failure.last_seen >= long_ago;
+    });
+    if (!one.until.empty() && today > one.until) {
+      night.expired.push_back(one);
+    } else if (!lately && looked_for_long) {
+      night.long_not_seen.push_back(one);
+    }
+  }
+}
+
+}  // namespace
+
+const char* status_of(const FailureGroup& group) {
+  return group.is_known ? "known" : group.seen_before ? "recurring" : "new";
+}
+
+std::string folder_name(const RunRow& run) {
+  return run.folder.substr(run.folder.rfind('/') + 1);
+}
+
+int Night::new_failures() const {
+  return static_cast<int>(std::ranges::count(failures, false, &FailureGroup::is_known));
+}
+
+Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vector<KnownFailure>& known,
+               const std::string& today) {
+  Night night{.campaign = index.campaign(campaign.id).value_or(campaign),
+              .recorded_problems = index.problems(campaign.id)};
+  std::map<std::string, bool> build_is_conclusive;
+  std::set<std::string> workloads;
+  const std::vector<RunRow> runs = index.runs(campaign.id);
+  for (const RunRow& run : runs) {
+    night.passed += run.outcome == RunStatus::passed ? 1 : 0;
+    night.failed += run.outcome == RunStatus::failed ? 1 : 0;
+    build_is_conclusive[run.build] |= is_conclusive(run.outcome);
+    if (run.outcome == RunStatus::harness_failure) night.harness_failures.push_back(run);
+    night.load_s += run.load_s;
+    if (run.outcome == RunStatus::inconclusive) night.silent_runs.push_back(run);
+    if (!run.workload.empty()) workloads.insert(run.workload);
+  }
+  night.silent = static_cast<int>(night.silent_runs.size());
+  for (const auto& [build, conclusive] : build_is_conclusive) {
+    if (!conclusive) night.inconclusive_builds.push_back(build);
+  }
+  night.workloads = {workloads.begin(), workloads.end()};
+  night.avoided = index.avoided(campaign.id);
+  night.failures = groups_of(runs, known, today);
+  sort_out_known(known, today, index, night);
+  night.faults = index.coverage(campaign.id, Covered::faults);
+  night.operations = index.coverage(campaign.id, Covered::operations);
+  count_situations(index, night);
+  for (const BehaviorKind kind : {BehaviorKind::log_template, BehaviorKind::interruption}) {
+    BehaviorCurve curve = behavior_curve(kind, index.behaviors(campaign.id, kind), runs);
+    if (!curve.behaviors.empty()) night.curves.push_back(std::move(curve));
+  }
+  night.code_coverage = index.code_coverage(campaign.id);
+  night.plans = tally_plans(runs);
+  std::vector<TestedCommit> commits;
+  for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {
+    if (other.started > campaign.started) continue;
+    const std::vector<RunRow> its_runs = other.id == campaign.id ? runs : index.runs(other.id);
+    const std::vector<TrendRow> rows = trend_of(other, its_runs);
+    night.trend.insert(night.trend.end(), rows.begin(), rows.end());
+    for (const GitBuild& build : index.git_builds(other.id)) commits.push_back(tested_commit(build, its_runs));
+  }
+  const std::vector<GitBuild> builds = index.git_builds(campaign.id);
+  for (FailureGroup& group : night.failures) {
+    if (!group.is_known) group.bisect = suggest_bisect(group.runs, builds, commits, index.store());
+  }
+  return night;
+}
+
+std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
+                                      const std::vector<KnownFailure>& known, const std::string& today) {
+  Night night{.campaign = campaign};
+  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX), known, today);
+  if (!night.failures.empty()) sort_out_known(known, today, index, night);
+  return std::move(night.failures);
+}
+
+}  // namespace ordeal::harness

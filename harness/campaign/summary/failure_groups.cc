@@ -1,0 +1,87 @@
+#include "harness/campaign/summary/failure_groups.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <tuple>
+
+#include "harness/verdict/diagnosis/symptom.h"
+
+namespace ordeal::harness {
+namespace {
+
+// By its own experiments, or else by its recorded faults. A transfer that a step requests is not among those.
+bool may_need(const RunRow& run, const std::string& kind) {
+  if (!run.cause.needed_faults.empty()) return run.cause.needed_faults.contains(kind);
+  const bool restarted =
+      run.faults.contains("power-failure") || run.faults.contains("stop") || run.faults.contains("crash-loop");
+  return kind == no_fault_needed || run.faults.contains(kind) || (kind == "kill" && restarted);
+}
+
+std::size_t faults_needed_by(const RunRow& run) {
+  return run.cause.needed_faults.size() - run.cause.needed_faults.count(no_fault_needed);
+}
+
+std::string group_name(const RunRow& run, const std::vector<RunRow>& explained) {
+  if (run.symptom.empty()) return run.fingerprint;  // an older version recorded it
+  const std::string anomaly = anomaly_of_symptom(run.symptom);
+  if (anomaly != inconsistency_anomaly && anomaly != outage_symptom) return run.symptom;
+  for (const RunRow& example : explained) {
+    const std::set<std::string>& needed = example.cause.needed_faults;
+    const auto is_missing = [&](const std::string& kind) { return !may_need(run, kind); };
+    if (example.build == run.build && anomaly_of_symptom(example.symptom) == anomaly &&
+        std::ranges::none_of(needed, is_missing))
+      return fmt::format("{}, needs {}", anomaly,
+                         needed.contains(no_fault_needed) ? "no fault" : fmt::to_string(fmt::join(needed, " and ")));
+  }
+  return run.symptom;
+}
+
+}  // namespace
+
+bool is_shrunk(const RunRow& run) {
+  return !run.shrunk.empty() && run.kept != Kept::nothing;
+}
+
+std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
+                                         const std::function<bool(const RunRow&)>& is_known) {
+  std::vector<RunRow> explained;
+  std::ranges::copy_if(runs, std::back_inserter(explained),
+                       [&](const RunRow& run) { return !run.cause.needed_faults.empty() && !is_known(run); });
+  // What needs fewer faults explains more runs.
+  std::ranges::stable_sort(explained, {}, faults_needed_by);
+  std::map<std::pair<bool, std::string>, std::vector<RunRow>> members;
+  for (const RunRow& run : runs) {
+    if (run.outcome == RunStatus::failed)
+      members[{is_known(run), is_known(run) ? run.fingerprint : group_name(run, explained)}].push_back(run);
+  }
+  std::vector<FailureGroup> groups;
+  for (auto& [key, group] : members) {
+    std::ranges::stable_sort(group, {}, [](const RunRow& run) {
+      return std::tuple(run.cause.needs.empty(), run.cause.needed_faults.empty(), faults_needed_by(run),
+                        !is_shrunk(run), -static_cast<int>(run.kept), run.bytes);
+    });
+    groups.push_back({.fingerprint = group.front().fingerprint,
+                      .runs = std::move(group),
+                      .is_known = key.first,
+                      .name = key.second});
+  }
+  return groups;
+}
+
+std::vector<FailureGroup> split_by_fingerprint(const FailureGroup& group) {
+  std::vector<FailureGroup> parts;
+  for (const RunRow& run : group.runs) {
+    auto part = std::ranges::find(parts, run.fingerprint, &FailureGroup::fingerprint);
+    if (part == parts.end())
+      part = parts.insert(
+          part, {run.fingerprint, {}, group.is_known, group.link, group.seen_before, group.name, group.bisect});
+    part->runs.push_back(run);
+  }
+  return parts;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,56 @@
+#include "harness/campaign/summary/known_failures.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+
+#include "harness/spec/schema/keys.h"
+
+namespace ordeal::harness {
+namespace {
+
+// Days are compared as texts, which gives the right order.
+std::string day_of(const Setting& setting) {
+  const std::string day = text_of(setting);
+  if (::fnmatch("[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]", day.c_str(), 0) != 0)
+    refuse(setting, described(setting) + " is not a date; expected YYYY-MM-DD, such as 2027-03-01");
+  return day;
+}
+
+ValueType<std::vector<KnownFailure>> a_known_failure_list() {
+  const auto entry = a_section<KnownFailure>([](Keys& keys, KnownFailure& known) {
+    keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
+             {.hint = "add the fingerprint of the known failure", .required = true});
+    keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
+    keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");
+  });
+  return a_list(entry, "[{failure: linearizable/stale/links, link: ...}]");
+}
+
+}  // namespace
+
+std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std::string& file) {
+  const YamlNode root = parse_document(yaml, file);
+  if (root.kind == YamlNode::Kind::null) return {};
+  return a_known_failure_list().read({root, ""});
+}
+
+const Shape& known_failures_shape() {
+  static const Shape shape = Keys::expand(a_known_failure_list());
+  return shape;
+}
+
+bool matches(const KnownFailure& known, std::string_view fingerprint) {
+  const std::string_view text = known.failure;
+  return text.ends_with('*') ? fingerprint.starts_with(text.substr(0, text.size() - 1)) : fingerprint == text;
+}
+
+const KnownFailure* find_known(const std::vector<KnownFailure>& known, std::string_view fingerprint,
+                               std::string_view today) {
+  const auto found = std::ranges::find_if(known, [&](const KnownFailure& one) {
+    return matches(one, fingerprint) && (one.until.empty() || today <= one.until);
+  });
+  return found == known.end() ? nullptr : &*found;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,37 @@
+#include "harness/campaign/summary/known_failures.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/spec/testing/refusal.h"
+
+namespace ordeal::harness {
+namespace {
+
+TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
+  const auto known = parse_known_failures(R"(- {failure: linearizable/stale/links, link: "https://example.org/12"}
+- {failure: status/*, until: 2026-12-24}
+)",
+                                          "known.yaml");
+  const auto link = [&](const char* fingerprint, const char* today) {
+    const KnownFailure* found = find_known(known, fingerprint, today);
+    return found == nullptr ? "new" : found->failure;
+  };
+  EXPECT_EQ(link("linearizable/stale/links", "2030-01-01"), "linearizable/stale/links");
+  EXPECT_EQ(link("linearizable/stale/nodes", "2026-12-01"), "new");
+  EXPECT_EQ(link("status/two-leaders/kill", "2026-12-24"), "status/*");
+  EXPECT_EQ(link("status/two-leaders/kill", "2026-12-25"), "new");
+  EXPECT_TRUE(parse_known_failures("", "known.yaml").empty());
+}
+
+TEST(KnownFailures, WhatIsWrongIsSaidWithItsPlace) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"- {link: x}", "known.yaml:1:3: [0].failure: missing required key; add the fingerprint of the known failure"},
+      {"- {failure: x, until: soon}",
+       "known.yaml:1:23: [0].until: \"soon\" is not a date; expected YYYY-MM-DD, such as 2027-03-01"}};
+  for (const auto& one : cases) {
+    EXPECT_EQ(refusal_by([&] { parse_known_failures(one.first, "known.yaml"); }), one.second);
+  }
+}
+
+}  // namespace
+}  // namespace ordeal::harness

@@ -1,0 +1,101 @@
+#include "harness/campaign/summary/outcome.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/campaign/summary/summary_reports.h"
+
+namespace ordeal::harness {
+namespace {
+
+Night green_night() {
+  return {.campaign = {.name = "night", .started = "2026-12-18T05:00:00Z", .ended = "2026-12-18T06:00:00Z"},
+          .passed = 3};
+}
+
+void add_crash(Night& night) {
+  const std::uint64_t number = night.harness_failures.size() + 1;
+  night.harness_failures.push_back({.number = number, .why = fmt::format("SIGABRT in pid {}", number)});
+}
+
+void add_failure(Night& night, bool is_known) {
+  night.failures.push_back({.fingerprint = "exits/x", .runs = {RunRow{}}, .is_known = is_known});
+  ++night.failed;
+}
+
+TEST(CampaignOutcome, IsTheSameInEveryReport) {
+  const struct {
+    void (*change)(Night&);
+    int exit_code;
+    const char* headline;
+  } table[] = {
+      {[](Night&) {}, 0, "no new failure; 3 runs passed"},
+      {[](Night& night) {
+         night.operations = {{"cas", 39, 0}, {"read", 9, 9}};
+         night.faults = {{"dns-failure", 2, 0}, {"kill leader", 1, 0}, {"kill one", 1, 1}};
+       },
+       0, "no new failure; 3 runs passed; never worked: cas operations, dns-failure faults"},
+      {[](Night& night) { night.silent = 1; }, 0, "no new failure; 3 runs passed, 1 inconclusive"},
+      {[](Night& night) {
+         night.passed = 0;
+         add_failure(night, true);
+       },
+       0, "no new failure, 1 known; 1 of 1 run failed, 0 passed"},
+      {[](Night& night) { add_failure(night, false); }, 1, "1 new failure; 1 of 4 runs failed, 3 passed"},
+      {[](Night& night) { night.passed = 0; }, 2, "INCOMPLETE (no run was conclusive); no new failure; 0 runs passed"},
+      {[](Night& night) { night.campaign.ended.clear(); }, 2, "INCOMPLETE (the campaign was interrupted"},
+      {[](Night& night) { night.inconclusive_builds = {"mine"}; }, 2,
+       "INCOMPLETE (no run of build mine was conclusive)"},
+      {[](Night& night) { night.recorded_problems = {{.kind = ProblemKind::build_failed, .text = "build mine"}}; }, 2,
+       "INCOMPLETE (build mine)"},
+      {[](Night& night) {
+         add_crash(night);
+         add_crash(night);
+       },
+       255, "HARNESS FAILURE (run 1 and 1 other: SIGABRT in pid 1); no new failure; 3 runs passed, 2 harness failures"},
+      {[](Night& night) {
+         add_crash(night);
+         add_failure(night, false);
+       },
+       1, "HARNESS FAILURE (run 1: SIGABRT in pid 1); 1 new failure"},
+      {[](Night& night) {
+         add_crash(night);
+         night.recorded_problems = {{.kind = ProblemKind::build_failed, .text = "build mine"}};
+       },
+       255, "HARNESS FAILURE (run 1: SIGABRT in pid 1) and 1 other problem"},
+      {[](Night& night) { night.recorded_problems = {{.kind = ProblemKind::aborted, .text = "disk full"}}; }, 255,
+       "HARNESS FAILURE (disk full)"},
+  };
+  for (const auto& [change, exit_code, expected] : table) {
+    SCOPED_TRACE(expected);
+    Night night = green_night();
+    change(night);
+    EXPECT_EQ(static_cast<int>(outcome_of(night).code), exit_code);
+    std::string markdown = to_markdown(night, "store");
+    std::erase(markdown, '`');
+    const std::string page = to_html(night), junit = to_junit(night), json = to_json(night);
+    for (const std::string& report : {markdown, page, junit, json}) EXPECT_THAT(report, testing::HasSubstr(expected));
+    EXPECT_THAT(json, testing::HasSubstr(fmt::format("\"exit_code\":{},", exit_code)));
+    EXPECT_EQ(page.find("<header class=\"valid\">") != std::string::npos, exit_code == 0);
+    EXPECT_EQ(junit.find("failures=\"0\" errors=\"0\"") != std::string::npos, exit_code == 0);
+  }
+}
+
+TEST(CampaignOutcome, KeepsNamesAndMessagesAsText) {
+  const std::string hostile = "<i>[x](y)`\x1b";
+  Night night = green_night();
+  night.campaign.name = hostile;
+  night.recorded_problems = {{.kind = ProblemKind::build_failed, .subject = hostile, .text = hostile}};
+  add_failure(night, true);
+  night.failures.front().link = hostile;
+  std::string markdown = to_markdown(night, "");
+  const std::string quoted = "`<i>[x](y)'\\x1b`";
+  for (std::size_t at = 0; (at = markdown.find(quoted)) != std::string::npos;) markdown.erase(at, quoted.size());
+  for (const std::string& report : {markdown, to_html(night), to_junit(night)}) {
+    EXPECT_THAT(report, testing::Not(testing::AnyOf(testing::HasSubstr("<i>"), testing::HasSubstr("\x1b"))));
+  }
+}
+
+}  // namespace
+}  // namespace ordeal::harness

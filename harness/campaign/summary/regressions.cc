@@ -1,0 +1,56 @@
+#include "harness/campaign/summary/regressions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/spec/schema/shell_word.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
+
+namespace ordeal::harness {
+namespace {
+
+const GitBuild* last_good_build(const RunRow& run, const GitBuild& bad, const std::vector<TestedCommit>& tested) {
+  std::set<std::string> failing{bad.commit};
+  for (const TestedCommit& one : tested) {
+    const auto is_same = [&](const std::string& fingerprint) {
+      return equal_except_for_fault(fingerprint, run.fingerprint);
+    };
+    if (std::ranges::any_of(one.fingerprints, is_same)) failing.insert(one.build.commit);
+  }
+  const GitBuild* other_build = nullptr;
+  for (const TestedCommit& one : tested) {
+    if (one.build.repository != bad.repository || failing.contains(one.build.commit)) continue;
+    if (!one.passed_plans.contains(run.plan)) continue;
+    if (one.build.name == bad.name) return &one.build;
+    if (other_build == nullptr) other_build = &one.build;
+  }
+  return other_build;
+}
+
+}  // namespace
+
+TestedCommit tested_commit(const GitBuild& build, const std::vector<RunRow>& runs_of_campaign) {
+  TestedCommit tested{.build = build};
+  for (const RunRow& run : runs_of_campaign) {
+    if (run.build != build.name) continue;
+    if (run.outcome == RunStatus::passed) tested.passed_plans.insert(run.plan);
+    if (run.outcome == RunStatus::failed) tested.fingerprints.insert(run.fingerprint);
+  }
+  return tested;
+}
+
+std::string suggest_bisect(const std::vector<RunRow>& failed, const std::vector<GitBuild>& builds,
+                           const std::vector<TestedCommit>& tested, const std::filesystem::path& store) {
+  for (const RunRow& run : failed) {
+    const auto bad = std::ranges::find(builds, run.build, &GitBuild::name);
+    if (bad == builds.end() || run.kept == Kept::nothing) continue;
+    if (const GitBuild* good = last_good_build(run, *bad, tested)) {
+      return fmt::format("ordeal bisect {} --good {:.12} --bad {:.12}", shell_word((store / run.folder).string()),
+                         good->commit, bad->commit);
+    }
+  }
+  return "";
+}
+
+}  // namespace ordeal::harness

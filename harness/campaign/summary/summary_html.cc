@@ -1,0 +1,178 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/campaign/coverage/assertion_coverage.h"
+#include "harness/campaign/coverage/coverage_report.h"
+#include "harness/campaign/summary/summary_reports.h"
+#include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/trend_plot.h"
+#include "harness/transport/url.h"
+#include "harness/report/table.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+std::string seconds_text(double seconds) {
+  return duration_text(std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(seconds)));
+}
+
+Markup run_link(const RunRow& run, const char* page) {
+  const std::string name = fmt::format("run {}", run.number), directory = url_segment(folder_name(run));
+  if (run.outcome == RunStatus::harness_failure || run.verdict == missing_verdict)
+    return hyperlink(directory + ".log", name);
+  return run.kept == Kept::nothing ? name : hyperlink(directory + "/" + page, name);
+}
+
+TemplateList fingerprint_items(const FailureGroup& group, const char* run_page) {
+  constexpr std::size_t most_links = 12;
+  TemplateList items;
+  for (const FailureGroup& part : split_by_fingerprint(group)) {
+    Markup links;
+    for (std::size_t at = 0; at < std::min(part.runs.size(), most_links); ++at)
+      links += (at == 0 ? "" : ", ") + run_link(part.runs[at], run_page);
+    if (part.runs.size() > most_links) links += fmt::format(" and {} more", part.runs.size() - most_links);
+    items.push_back({{"fingerprint", part.fingerprint}, {"runs", links}});
+  }
+  return items;
+}
+
+Markup failure_part(const FailureGroup& group, const char* run_page) {
+  const RunRow& best = group.runs.front();
+  std::set<std::string> builds;
+  for (const RunRow& run : group.runs) builds.insert(run.build);
+  const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
+  const std::string shrunk = url_path(folder_name(best) + "/" + best.shrunk);
+  return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
+                                          {"status", status_of(group)},
+                                          {"bisect", group.bisect},
+                                          {"name", group.name},
+                                          {"why", elided(best.why, 2000)},
+                                          {"count", counted(group.runs.size(), "run")},
+                                          {"builds", fmt::to_string(fmt::join(builds, ", "))},
+                                          {"plan", best.plan},
+                                          {"fingerprints", fingerprint_items(group, run_page)},
+                                          {"needs", best.cause.needs},
+                                          {"repeatability", best.cause.repeatability},
+                                          {"guess", best.cause.guess},
+                                          {"tracker", web ? hyperlink(group.link, group.link) : group.link},
+                                          {"replays", best.replays.runs > 0 ? to_string(best.replays) : ""},
+                                          {"shrunk", is_shrunk(best) ? hyperlink(shrunk, best.shrunk) : ""},
+                                          {"shrunk_to", best.shrunk_to}});
+}
+
+Markup named_item(std::string_view name, const std::string& text) {
+  return render("campaign.html#item", {{"name", name}, {"text", elided(text, 2000)}});
+}
+
+Markup counts_table(const std::vector<CoverageRow>& counts, const char* what, const char* times, const char* effect) {
+  ReportTable table{.columns = {{what}, {times, "number"}, {effect, "number"}}};
+  for (const CoverageRow& row : counts) {
+    table.add({row.what, grouped(row.times), grouped(row.with_effect)}, row.with_effect == 0 ? "weak" : "");
+  }
+  return table.html();
+}
+
+Markup coverage(const Night& night) {
+  Markup curves;
+  for (const BehaviorCurve& curve : night.curves) curves += curve_html(curve);
+  TemplateList builds;
+  for (const BuildCoverage& build : night.code_coverage) {
+    const std::string totals = totals_text(build.totals);
+    builds.push_back({{"build", build.name},
+                      {"totals", build.totals.lines == 0 ? totals : hyperlink(coverage_file(build, "html"), totals)},
+                      {"note", coverage_note(build)}});
+  }
+  return render("campaign.html#coverage", {{"workloads", fmt::to_string(fmt::join(night.workloads, ", "))},
+                                           {"builds", builds},
+                                           {"curves", curves},
+                                           {"assertions", assertion_table(night)},
+                                           {"operations", counts_table(night.operations, "operation", "invoked", "ok")},
+                                           {"faults", counts_table(night.faults, "fault", "injected", "took effect")}});
+}
+
+Markup recent_campaigns(const Night& night) {
+  ReportTable table{.columns = {{"started (UTC)"}, {"build"}}, .style = "list"};
+  for (const char* name : {"runs", "failed", "inconclusive", "ok ops/s", "longest stall", "median time to failure"}) {
+    table.columns.push_back({name, "number"});
+  }
+  for (const TrendRow& row : night.trend) {
+    table.add({row.night.substr(0, 16), row.build, std::to_string(row.runs), std::to_string(row.failed),
+               std::to_string(row.silent), grouped(static_cast<std::uint64_t>(row.ok_per_second)),
+               seconds_text(row.longest_stall_s), row.first_verdict_s > 0 ? seconds_text(row.first_verdict_s) : ""},
+              row.failed > 0 ? "bad" : "");
+  }
+  return table.html();
+}
+
+Markup runs_without_verdict(const std::vector<RunRow>& runs, const char* run_page) {
+  constexpr std::size_t most = 50;
+  ReportTable table{.columns = {{"run", "short"}, {"plan"}, {"build", "short"}, {"reason"}}};
+  for (const RunRow& run : runs) {
+    if (table.rows.size() < most) table.add({run_link(run, run_page), run.plan, run.build, run.why});
+  }
+  return table.html();
+}
+
+Markup avoided_runs(const Night& night) {
+  ReportTable table{.columns = {{"runs"}, {"avoided", "number"}, {"build", "short"}, {"reason"}}};
+  for (const AvoidedFeature& one : night.avoided) table.add({one.feature, grouped(one.runs), one.build, one.reason});
+  return table.html();
+}
+
+const char* header_class(ExitCode code) {
+  if (code == ExitCode::valid) return "valid";
+  if (code == ExitCode::violated) return "invalid";
+  return code == ExitCode::inconclusive ? "not-exercised" : "unavailable";
+}
+
+}  // namespace
+
+ReportTable plan_table(const std::vector<PlanTally>& plans) {
+  ReportTable table{
+      .columns = {{"plan"}, {"build", "soft"}, {"failed", "number"}, {"passed", "number"}, {"inconclusive", "number"}},
+      .style = "list"};
+  for (const PlanTally& row : plans) {
+    table.add({for_terminal(row.plan), for_terminal(row.build), grouped(row.failed), grouped(row.passed),
+               grouped(row.inconclusive)},
+              row.failed > 0 ? "bad" : "");
+  }
+  return table;
+}
+
+Markup to_sections(const Night& night, const char* run_page) {
+  const CampaignOutcome outcome = outcome_of(night);
+  Markup problems, failures, not_seen, expired;
+  for (const Problem& problem : outcome.problems) problems += named_item(problem_name(problem.kind), problem.text);
+  for (const FailureGroup& group : night.failures) failures += failure_part(group, run_page);
+  for (const KnownFailure& known : night.long_not_seen) not_seen += named_item(known.failure, known.link);
+  for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
+  return render("campaign.html#campaign", {{"style", header_class(outcome.code)},
+                                           {"name", night.campaign.name},
+                                           {"headline", headline(night)},
+                                           {"started", night.campaign.started},
+                                           {"load", seconds_text(night.load_s)},
+                                           {"seed", night.campaign.seed},
+                                           {"problems", problems},
+                                           {"plans", plan_table(night.plans).html()},
+                                           {"trend", trend_plot(night.trend)},
+                                           {"failures", failures},
+                                           {"avoided", avoided_runs(night)},
+                                           {"has_known", !not_seen.empty() || !expired.empty()},
+                                           {"not_seen", not_seen},
+                                           {"expired", expired},
+                                           {"harness_failures", runs_without_verdict(night.harness_failures, run_page)},
+                                           {"coverage", coverage(night)},
+                                           {"inconclusive", runs_without_verdict(night.silent_runs, run_page)},
+                                           {"recent", recent_campaigns(night)}});
+}
+
+std::string to_html(const Night& night) {
+  return html_page(night.campaign.name, to_sections(night, "report.html"));
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,338 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <boost/json.hpp>
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+
+#include "harness/campaign/coverage/assertion_coverage.h"
+#include "harness/campaign/coverage/coverage_report.h"
+#include "harness/campaign/summary/summary_reports.h"
+#include "harness/campaign/summary/outcome.h"
+#include "harness/report/junit.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/escape.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace json = boost::json;
+
+// Markdown has no effect within backquotes, except that the text may contain backquotes itself.
+std::string code(const std::string& text) {
+  std::string quoted = for_terminal(text);
+  std::ranges::replace(quoted, '`', '\'');
+  return "`" + quoted + "`";
+}
+
+// Returns the text as it is if it contains only letters, digits and `harmless` characters, and as code otherwise.
+std::string plain_or_code(const std::string& text, std::string_view harmless) {
+  const bool is_plain = std::ranges::all_of(text, [&](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || harmless.find(c) != std::string_view::npos;
+  });
+  return is_plain ? text : code(text);
+}
+
+// The kinds of operations and faults that were tried and did not work in any run.
+std::vector<std::string> never_worked(const Night& night) {
+  std::vector<std::string> kinds;
+  for (const auto& [rows, noun] : {std::pair(&night.operations, " operations"), std::pair(&night.faults, " faults")}) {
+    std::map<std::string, std::uint64_t> worked;
+    for (const CoverageRow& row : *rows) {
+      if (row.times > 0) worked[row.what.substr(0, row.what.find(' '))] += row.with_effect;  // "kill leader" is a kill
+    }
+    for (const auto& [kind, count] : worked) {
+      if (count == 0) kinds.push_back(valid_utf8(kind) + noun);
+    }
+  }
+  return kinds;
+}
+
+// `quote` escapes the text of the problem.
+std::string headline_with(const Night& night, std::string (*quote)(const std::string&)) {
+  constexpr std::size_t longest_problem = 500;
+  const std::vector<Problem> problems = outcome_of(night).problems;
+  std::string text;
+  if (!problems.empty()) {
+    const ProblemKind kind = problems.front().kind;
+    const char* label = kind == ProblemKind::rejected          ? "NOT STARTED"
+                        : kind <= ProblemKind::harness_failure ? "HARNESS FAILURE"
+                                                               : "INCOMPLETE";
+    text = fmt::format("{} ({})", label, quote(elided(for_terminal(problems.front().text), longest_problem)));
+    if (problems.size() > 1) text += " and " + counted(problems.size() - 1, "other problem");
+    if (night.campaign.started.empty()) return text;  // nothing is known about its runs
+    text += "; ";
+  }
+  const auto fresh = static_cast<std::uint64_t>(night.new_failures());
+  const std::size_t known = night.failures.size() - fresh;
+  text += fresh == 0 ? "no new failure" : counted(fresh, "new failure");
+  if (known > 0) text += fmt::format(", {} known", known);
+  const auto runs =
+      static_cast<std::uint64_t>(night.failed + night.passed + night.silent + std::ssize(night.harness_failures));
+  text += night.failed > 0
+              ? fmt::format("; {} of {} failed, {} passed", night.failed, counted(runs, "run"), night.passed)
+              : fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
+  if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
+  if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
+  if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
+    text += "; never worked: " + quote(for_terminal(fmt::to_string(fmt::join(kinds, ", "))));
+  return text;
+}
+
+json::value json_of(const RunRow& run) {
+  return {{"number", run.number},
+          {"plan", valid_utf8(run.plan)},
+          {"workload", run.workload},
+          {"build", valid_utf8(run.build)},
+          {"target", valid_utf8(run.target)},
+          {"seed", run.seed},
+          {"started", run.started},
+          {"verdict", run.verdict},
+          {"why", valid_utf8(run.why)},
+          {"symptom", valid_utf8(run.symptom)},
+          {"needs", valid_utf8(run.cause.needs)},
+          {"guess", run.cause.guess},
+          {"folder", run.kept == Kept::nothing ? "" : valid_utf8(run.folder)},
+          {"repeatability", valid_utf8(run.cause.repeatability)},
+          {"replays", run.replays.runs},
+          {"replays_failed", run.replays.failed},
+          {"shrunk", is_shrunk(run) ? valid_utf8(run.folder + "/" + run.shrunk) : ""},
+          {"shrunk_to", valid_utf8(run.shrunk_to)}};
+}
+
+json::array json_of(const std::vector<AvoidedFeature>& avoided) {
+  json::array all;
+  for (const AvoidedFeature& one : avoided) {
+    all.push_back({{"feature", valid_utf8(one.feature)},
+                   {"build", valid_utf8(one.build)},
+                   {"runs", one.runs},
+                   {"reason", valid_utf8(one.reason)}});
+  }
+  return all;
+}
+
+json::array json_of(const std::vector<CoverageRow>& rows, const char* counted) {
+  json::array all;
+  for (const CoverageRow& row : rows) {
+    all.push_back({{"name", valid_utf8(row.what)}, {"times", row.times}, {counted, row.with_effect}});
+  }
+  return all;
+}
+
+json::array json_of(const std::vector<NightSituation>& situations) {
+  json::array all;
+  for (const NightSituation& one : situations) {
+    json::object under;
+    for (const auto& [fault, times] : one.under) under[valid_utf8(fault)] = times;
+    all.push_back({{"name", valid_utf8(one.name)},
+                   {"times", one.times},
+                   {"runs", one.runs},
+                   {"under", std::move(under)},
+                   {"why_never", one.why_never}});
+  }
+  return all;
+}
+
+json::object json_of(const std::vector<BehaviorCurve>& curves) {
+  json::object all;
+  for (const BehaviorCurve& curve : curves) {
+    json::array seen;
+    for (const FirstSeen& one : curve.behaviors)
+      seen.push_back({{"text", valid_utf8(one.text)}, {"first_run", one.run}});
+    all[curve.kind == BehaviorKind::log_template ? "log_templates" : "interruptions"] = {
+        {"count", curve.behaviors.size()},
+        {"recently_new", curve.recently_new()},
+        {"trend", curve_trend(curve)},
+        {"seen", std::move(seen)}};
+  }
+  return all;
+}
+
+json::array json_of(const std::vector<BuildCoverage>& builds) {
+  json::array all;
+  for (const BuildCoverage& build : builds) {
+    all.push_back({{"build", valid_utf8(build.name)},
+                   {"lines", build.totals.lines},
+                   {"lines_reached", build.totals.lines_reached},
+                   {"branches", build.totals.branches},
+                   {"branches_taken", build.totals.branches_taken},
+                   {"note", valid_utf8(coverage_note(build))}});
+  }
+  return all;
+}
+
+// The plans that failed on some build. A code block stays aligned in terminals, and in chats that have no tables.
+std::string failed_plans_markdown(const Night& night) {
+  constexpr std::size_t most_rows = 12;
+  std::vector<PlanTally> rows;
+  PlanTally rest{.plan = "(all others)"};
+  for (const PlanTally& row : night.plans) {
+    const auto has_failed = [&](const PlanTally& other) { return other.plan == row.plan && other.failed > 0; };
+    if (rows.size() < most_rows && std::ranges::any_of(night.plans, has_failed)) {
+      rows.push_back(row);
+    } else {
+      rest.failed += row.failed;
+      rest.passed += row.passed;
+      rest.inconclusive += row.inconclusive;
+    }
+  }
+  if (rows.empty() || night.plans.size() == 1) return "";
+  if (rows.size() < night.plans.size()) rows.push_back(rest);
+  std::string table = plan_table(rows).text();
+  std::ranges::replace(table, '`', '\'');
+  return "\n```\n" + table + "\n```\n";
+}
+
+std::string coverage_markdown(const Night& night) {
+  std::string text;
+  for (const BehaviorCurve& curve : night.curves) text += fmt::format("- {}\n", curve_summary(curve));
+  if (const std::string summary = assertion_summary(night); !summary.empty()) text += "- " + summary + "\n";
+  for (const BuildCoverage& build : night.code_coverage) {
+    const std::string note = coverage_note(build);
+    text += fmt::format("- Code of build {}: {}.{}\n", code(build.name), totals_text(build.totals),
+                        note.empty() ? "" : " " + plain_or_code(note, " ,.;-") + ".");
+  }
+  return text.empty() ? "" : "\nCoverage:\n" + text;
+}
+
+}  // namespace
+
+std::string headline(const Night& night) {
+  return headline_with(night, [](const std::string& text) { return text; });
+}
+
+std::string to_markdown(const Night& night, const std::string& folder) {
+  std::string text = fmt::format("**{}**: {}\n", plain_or_code(night.campaign.name, "-"), headline_with(night, code));
+  for (const Problem& problem : outcome_of(night).problems) {
+    text += fmt::format("\n- {}: {}\n", problem_name(problem.kind), code(problem.text));
+  }
+  text += failed_plans_markdown(night);
+  for (const FailureGroup& group : night.failures) {
+    const RunRow& best = group.runs.front();
+    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.name), counted(group.runs.size(), "run"),
+                        code(best.why));
+    if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
+    if (!best.cause.needs.empty())
+      text += fmt::format("  - needs, by experiment: {}\n", plain_or_code(best.cause.needs, " ,;:-()"));
+    if (!best.cause.guess.empty()) text += fmt::format("  - guess: {}\n", plain_or_code(best.cause.guess, " ,.'"));
+    std::vector<std::string> fingerprints;
+    for (const FailureGroup& part : split_by_fingerprint(group))
+      fingerprints.push_back(fmt::format("{} ({})", code(part.fingerprint), part.runs.size()));
+    if (group.name != group.fingerprint) text += fmt::format("  - fingerprints: {}\n", fmt::join(fingerprints, ", "));
+    if (!best.cause.repeatability.empty())
+      text += fmt::format("  - {}\n", plain_or_code(best.cause.repeatability, " ,.:"));
+    if (best.replays.runs > 0) text += fmt::format("  - failed replays: {}\n", to_string(best.replays));
+    if (is_shrunk(best)) {
+      text += fmt::format("  - shrunk to {}: {}\n", for_terminal(best.shrunk_to),
+                          code(fmt::format("{}/{}/{}", folder, folder_name(best), best.shrunk)));
+    }
+    if (!group.bisect.empty()) text += fmt::format("  - find the commit: {}\n", code(group.bisect));
+    if (best.kept != Kept::nothing) {
+      text += fmt::format("  - {}\n", code(fmt::format("{}/{}/report.html", folder, folder_name(best))));
+    }
+  }
+  for (const AvoidedFeature& one : night.avoided) {
+    text += fmt::format("\n- avoided {} {} (build: {}), because {}\n", counted(one.runs, "run"),
+                        plain_or_code(one.feature, " -:"), plain_or_code(one.build, " -"),
+                        plain_or_code(one.reason, " -,/"));
+  }
+  for (const KnownFailure& one : night.long_not_seen) {
+    text += fmt::format("\n- known failure that has not occurred for 30 days: {}\n", code(one.failure));
+  }
+  text += coverage_markdown(night);
+  return folder.empty() ? text : text + fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));
+}
+
+std::string to_junit(const Night& night) {
+  std::vector<JunitCase> cases;
+  for (const FailureGroup& group : night.failures) {
+    const RunRow& best = group.runs.front();
+    cases.push_back({.name = group.fingerprint,
+                     .element = group.is_known ? "skipped" : "failure",
+                     .message = group.is_known ? "known: " + group.link : best.why,
+                     .text = fmt::format("{} of build {}, plan {}, seed {}; {}", counted(group.runs.size(), "run"),
+                                         best.build, best.plan, best.seed, best.folder)});
+  }
+  for (const Problem& problem : outcome_of(night).problems) {
+    std::string name(problem_name(problem.kind));
+    if (!problem.subject.empty()) name += ": " + problem.subject;
+    cases.push_back({.name = name, .element = "error", .message = problem.text});
+  }
+  cases.push_back({.name = "runs", .text = headline(night), .time_s = night.load_s});
+  return junit_suite(night.campaign.name, night.campaign.started, cases);
+}
+
+std::string to_json(const Night& night) {
+  const CampaignOutcome outcome = outcome_of(night);
+  json::array problems, failures, trend, silent, harness_failures;
+  for (const Problem& problem : outcome.problems) {
+    problems.push_back({{"kind", std::string(problem_name(problem.kind))}, {"text", valid_utf8(problem.text)}});
+  }
+  for (const RunRow& run : night.harness_failures) harness_failures.push_back(json_of(run));
+  std::vector<FailureGroup> parts;
+  for (const FailureGroup& group : night.failures)
+    std::ranges::move(split_by_fingerprint(group), std::back_inserter(parts));
+  for (const FailureGroup& group : parts) {
+    json::array runs;
+    for (const RunRow& run : group.runs) runs.push_back(json_of(run));
+    failures.push_back({{"fingerprint", group.fingerprint},
+                        {"group", group.name},
+                        {"known", group.is_known},
+                        {"link", valid_utf8(group.link)},
+                        {"seen_before", group.seen_before},
+                        {"bisect", valid_utf8(group.bisect)},
+                        {"runs", std::move(runs)}});
+  }
+  for (const RunRow& run : night.silent_runs) silent.push_back(json_of(run));
+  for (const TrendRow& row : night.trend) {
+    trend.push_back({{"night", row.night},
+                     {"build", valid_utf8(row.build)},
+                     {"runs", row.runs},
+                     {"failed", row.failed},
+                     {"silent", row.silent},
+                     {"ok_per_second", row.ok_per_second},
+                     {"longest_stall_s", row.longest_stall_s},
+                     {"first_verdict_s", row.first_verdict_s}});
+  }
+  json::array plans, workloads;
+  for (const PlanTally& row : night.plans) {
+    plans.push_back({{"plan", valid_utf8(row.plan)},
+                     {"build", valid_utf8(row.build)},
+                     {"failed", row.failed},
+                     {"passed", row.passed},
+                     {"inconclusive", row.inconclusive}});
+  }
+  for (const std::string& name : night.workloads) workloads.emplace_back(name);
+  const json::value all{{"campaign", valid_utf8(night.campaign.name)},
+                        {"outcome", std::string(outcome_name(outcome.code))},
+                        {"exit_code", static_cast<int>(outcome.code)},
+                        {"headline", headline(night)},
+                        {"never_worked", json::value_from(never_worked(night))},
+                        {"problems", std::move(problems)},
+                        {"started", night.campaign.started},
+                        {"seed", night.campaign.seed},
+                        {"new_failures", night.new_failures()},
+                        {"passed", night.passed},
+                        {"failed", night.failed},
+                        {"silent", night.silent},
+                        {"load_s", night.load_s},
+                        {"failures", std::move(failures)},
+                        {"plans", std::move(plans)},
+                        {"avoided", json_of(night.avoided)},
+                        {"silent_runs", std::move(silent)},
+                        {"harness_failures", std::move(harness_failures)},
+                        {"workloads", std::move(workloads)},
+                        {"faults", json_of(night.faults, "with_effect")},
+                        {"operations", json_of(night.operations, "ok")},
+                        {"behaviors", json_of(night.curves)},
+                        {"code_coverage", json_of(night.code_coverage)},
+                        {"situations", json_of(night.situations)},
+                        {"situations_a_minute", night.situations_a_minute},
+                        {"trend", std::move(trend)}};
+  return json::serialize(all) + "\n";
+}
+
+}  // namespace ordeal::harness

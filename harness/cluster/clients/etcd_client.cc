@@ -1,0 +1,114 @@
+#include "harness/cluster/clients/etcd_client.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <boost/asio/io_context.hpp>
+#include <cassert>
+
+#include "harness/cluster/clients/etcd_response.h"
+#include "harness/cluster/clients/watch_response.h"
+#include "harness/cluster/clients/wire_value.h"
+#include "harness/transport/base64.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::List;
+using checker::Value;
+using workloads::Operation;
+
+std::string encoded(const Value& value, std::uint64_t bytes) {
+  return to_base64(wire_text(value, bytes));
+}
+
+// The condition that the key holds the value, or does not exist.
+std::string comparison(const std::string& key, const Value& expected, std::uint64_t bytes) {
+  if (expected.is_nil()) {
+    return fmt::format(R"({{"key":"{}","target":"VERSION","result":"EQUAL","version":"0"}})", key);
+  }
+  return fmt::format(R"({{"key":"{}","target":"VALUE","result":"EQUAL","value":"{}"}})", key, encoded(expected, bytes));
+}
+
+std::string put_request(const std::string& key, const Value& value, std::uint64_t bytes) {
+  return fmt::format(R"({{"request_put":{{"key":"{}","value":"{}"}}}})", to_base64(key), encoded(value, bytes));
+}
+
+// Sets all keys if each holds the expected value.
+std::string etcd_cas(const List& changes, std::uint64_t bytes) {
+  std::vector<std::string> compares, puts;
+  for (const Value& item : changes) {
+    const List& change = *item.get_if<List>();
+    const std::string& key = *change[0].get_if<std::string>();
+    compares.push_back(comparison(to_base64(key), change[1], bytes));
+    puts.push_back(put_request(key, change[2], bytes));
+  }
+  return fmt::format(R"({{"compare":[{}],"success":[{}]}})", fmt::join(compares, ","), fmt::join(puts, ","));
+}
+
+std::string etcd_change(const checker::Map& change, std::uint64_t bytes) {
+  std::vector<std::string> operations;
+  for (const auto& [key, value] : change) {
+    operations.push_back(value.is_nil() ? fmt::format(R"({{"request_delete_range":{{"key":"{}"}}}})", to_base64(key))
+                                        : put_request(key, value, bytes));
+  }
+  return fmt::format(R"({{"compare":[],"success":[{}]}})", fmt::join(operations, ","));
+}
+
+// Watches the keys of the workload, which are numbers: from "0" to ":". etcd includes the first revision, hence the
+// + 1.
+std::string watch_body(const Value& asked) {
+  return fmt::format(R"({{"create_request":{{"key":"MA==","range_end":"Og==","start_revision":"{}","prev_kv":true}}}})",
+                     *asked.find("from")->get_if<std::int64_t>() + 1);
+}
+
+// One request with all accesses in their order, without conditions.
+std::string etcd_transaction(const List& accesses, std::uint64_t bytes) {
+  std::vector<std::string> operations;
+  for (const Value& item : accesses) {
+    const List& access = *item.get_if<List>();
+    const std::string& key = *access[1].get_if<std::string>();
+    operations.push_back(access[0] == Value("r") ? fmt::format(R"({{"request_range":{{"key":"{}"}}}})", to_base64(key))
+                                                 : put_request(key, access[2], bytes));
+  }
+  return fmt::format(R"({{"compare":[],"success":[{}]}})", fmt::join(operations, ","));
+}
+
+HttpRequest etcd_request(const Operation& operation, bool serializable, std::uint64_t bytes) {
+  const auto txn = [](std::string body) { return HttpRequest{"POST", "/v3/kv/txn", std::move(body)}; };
+  const List* items = operation.value.get_if<List>();
+  if (operation.f == "txn") return txn(etcd_transaction(*items, bytes));
+  if (operation.f == "cas") return txn(etcd_cas(List{Value(List{operation.key, items->at(0), items->at(1)})}, bytes));
+  if (operation.f == "cas-all") return txn(etcd_cas(*items, bytes));
+  if (operation.f == "change") return txn(etcd_change(*operation.value.get_if<checker::Map>(), bytes));
+  if (operation.f == "watch") return {"POST", "/v3/watch", watch_body(operation.value)};
+  const std::string key = to_base64(operation.key);
+  if (operation.f == "read") {
+    return {"POST", "/v3/kv/range",
+            fmt::format(R"({{"key":"{}"{}}})", key, serializable ? R"(,"serializable":true)" : "")};
+  }
+  assert(operation.f == "write");  // the configuration allows no other workload for this client
+  if (operation.value.is_nil()) return {"POST", "/v3/kv/deleterange", fmt::format(R"({{"key":"{}"}})", key)};
+  return {"POST", "/v3/kv/put", fmt::format(R"({{"key":"{}","value":"{}"}})", key, encoded(operation.value, bytes))};
+}
+
+}  // namespace
+
+EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io)
+    : connection_(options, options.address, io.get_executor()),
+      serializable_(options.read_mode == "local"),
+      value_bytes_(options.value_bytes) {}
+
+boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
+  const HttpRequest message = etcd_request(operation, serializable_, value_bytes_);
+  if (operation.f == "watch") {
+    const HttpAnswer stream = co_await connection_.listen(
+        message, timeout, listening_of(operation, timeout),
+        [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::etcd); });
+    co_return watch_outcome(operation, stream, WatchDialect::etcd);
+  }
+  const HttpAnswer answer = co_await connection_.exchange(message, timeout);
+  co_return etcd_outcome(operation, answer, &revisions_);
+}
+
+}  // namespace ordeal::harness

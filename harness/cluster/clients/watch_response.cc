@@ -1,0 +1,148 @@
+#include "harness/cluster/clients/watch_response.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/value.hpp>
+#include <charconv>
+#include <string_view>
+#include <utility>
+
+#include "checker/watch/watch_check.h"
+#include "harness/cluster/clients/wire_value.h"
+#include "harness/text/json_field.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/transport/base64.h"
+#include "workloads/watch.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace json = boost::json;
+using checker::EventType;
+using checker::List;
+using checker::Value;
+using workloads::Operation;
+
+constexpr std::size_t very_much = 512 << 10;
+
+struct Heard {
+  List changes = {};
+  std::size_t whole = 0;      // how many of them belong to complete revisions
+  std::int64_t revision = 0;  // the last complete one
+  std::string error = {};     // the error that ended the stream
+};
+
+std::string_view text_in_line(const json::value& value, std::string_view name) {
+  return string_field(value, name).value_or("");
+}
+
+void hear_change(std::int64_t revision, std::string key, Value value, Value previous, bool more, Heard& heard) {
+  heard.changes.push_back(List{revision, std::move(key), std::move(value), std::move(previous)});
+  if (more) return;
+  heard.whole = heard.changes.size();
+  heard.revision = revision;
+}
+
+// A line without a key says that nothing has changed, or why the stream ends.
+void hear_raftd(const json::value& line, Heard& heard) {
+  const auto value_at = [&](const char* name) -> Value {
+    const std::optional<std::string_view> text = string_field(line, name);
+    return text ? history_value(*text) : Value();
+  };
+  const json::value* revision = field_of(line, "revision");
+  if (field_of(line, "key") == nullptr || revision == nullptr || !revision->is_int64()) {
+    heard.error = text_in_line(line, "code");
+    return;
+  }
+  hear_change(revision->get_int64(), std::string(text_in_line(line, "key")), value_at("value"), value_at("previous"),
+              field_of(line, "more") != nullptr, heard);
+}
+
+Value decoded(const json::value* pair) {
+  if (pair == nullptr) return {};
+  return history_value(from_base64(text_in_line(*pair, "value")).value_or("no base64"));
+}
+
+void hear_etcd(const json::value& line, Heard& heard) {
+  const json::value* result = field_of(line, "result");
+  if (result == nullptr) {
+    heard.error = "closed";
+    return;
+  }
+  if (field_of(*result, "compact_revision") != nullptr) heard.error = "compacted";
+  const json::value* events = field_of(*result, "events");
+  if (events == nullptr || !events->is_array()) return;
+  for (const json::value& event : events->get_array()) {
+    const json::value* pair = field_of(event, "kv");
+    const std::string_view digits = pair == nullptr ? std::string_view() : text_in_line(*pair, "mod_revision");
+    std::int64_t revision = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), revision);
+    const bool is_deleted = text_in_line(event, "type") == "DELETE";
+    hear_change(revision, pair == nullptr ? "" : from_base64(text_in_line(*pair, "key")).value_or("no base64"),
+                is_deleted ? Value() : decoded(pair), decoded(field_of(event, "prev_kv")), /*more=*/false, heard);
+  }
+}
+
+// Parses the complete lines of a stream.
+Heard heard_in(std::string_view stream, WatchDialect dialect) {
+  Heard heard;
+  for (std::size_t end = 0; (end = stream.find('\n')) != std::string_view::npos; stream.remove_prefix(end + 1)) {
+    const json::value line = json_or_null(stream.substr(0, end));
+    if (line.is_null()) continue;
+    dialect == WatchDialect::raftd ? hear_raftd(line, heard) : hear_etcd(line, heard);
+  }
+  return heard;
+}
+
+std::int64_t newest_revision(const List& changes) {
+  return changes.empty() ? 0 : *changes.back().get_if<List>()->front().get_if<std::int64_t>();
+}
+
+}  // namespace
+
+std::chrono::nanoseconds listening_of(const Operation& watch, std::chrono::nanoseconds timeout) {
+  const std::int64_t milliseconds = watch.value.field_or<std::int64_t>("for");
+  return milliseconds == 0 ? timeout : std::chrono::milliseconds(milliseconds);
+}
+
+bool is_enough(const Operation& watch, const std::string& heard, WatchDialect dialect) {
+  const std::int64_t until = watch.value.field_or<std::int64_t>("until");
+  // One line may be longer than the limit. It must arrive whole, and is parsed only once.
+  if (heard.size() < (until == 0 ? very_much : 2) || heard.back() != '\n') return false;
+  const std::size_t end = heard.size() - 1;
+  const std::size_t before = heard.rfind('\n', end - 1);
+  const std::size_t begin = before == std::string::npos ? 0 : before + 1;
+  return heard_in(std::string_view(heard).substr(begin, end + 1 - begin), dialect).revision >=
+         std::max<std::int64_t>(until, 1);
+}
+
+// A watch changes nothing, so one without an answer has failed for certain, as if it had never been sent.
+Outcome watch_outcome(const Operation& watch, const HttpAnswer& answer, WatchDialect dialect) {
+  if (answer.reach != Reach::answered) return {EventType::fail, watch.value, answer.transport_error};
+  if (answer.status != 200) {
+    const std::string code = heard_in(answer.body + "\n", WatchDialect::raftd).error;
+    return {EventType::fail, watch.value, code.empty() ? fmt::format("http-{}", answer.status) : code};
+  }
+  Heard heard = heard_in(answer.body, dialect);
+  if (heard.whole == 0 && !heard.error.empty()) return {EventType::fail, watch.value, heard.error};
+  heard.changes.resize(heard.whole);
+  return watch_outcome(watch, std::move(heard.changes));
+}
+
+Outcome watch_outcome(const Operation& watch, List changes) {
+  const std::int64_t received = newest_revision(changes), until = watch.value.field_or<std::int64_t>("until");
+  // The check accepts gaps between revisions, but no change that the workload did not request.
+  const std::size_t skipped = std::erase_if(changes, [](const Value& change) {
+    return is_reserved_key(*change.get_if<List>()->at(1).get_if<std::string>());
+  });
+  if (skipped > 0 && (until == 0 ? changes.empty() : received < until)) {
+    const Operation rest =
+        until == 0 ? workloads::watch_for(received, watch.value.field_or<std::int64_t>("for")) : watch;
+    return {EventType::fail, rest.value, std::string(workloads::watch_backlog)};
+  }
+  if (newest_revision(changes) < until) return {EventType::fail, watch.value, std::string(checker::not_reported)};
+  return {EventType::ok, std::move(changes), ""};
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,38 @@
+#include "harness/cluster/hosts/node_setup.h"
+
+#include <boost/json/value_from.hpp>
+#include <boost/json/value_to.hpp>
+#include <utility>
+
+#include "harness/spec/plan/open_choices.h"
+
+namespace ordeal::harness {
+
+Target with_setup(Target target, const Plan& plan, const NodeSetup& setup) {
+  const auto append = [](auto& to, const auto& arguments) { to.insert(to.end(), arguments.begin(), arguments.end()); };
+  append(target.command, setup.arguments);
+  if (target.members) append(target.members->join, setup.join_arguments);
+  return with_knobs(std::move(target), plan, "plan");
+}
+
+// The agent is a copy of this program, so the numbers of the mechanisms agree. The binaries are sent separately.
+boost::json::value to_json(const NodeSetup& setup) {
+  boost::json::array mechanisms;
+  for (const nemesis::Mechanism mechanism : setup.mechanisms) mechanisms.push_back(static_cast<int>(mechanism));
+  return {{"mechanisms", mechanisms},
+          {"firewall", setup.uses_firewall},
+          {"arguments", boost::json::value_from(setup.arguments)},
+          {"join", boost::json::value_from(setup.join_arguments)}};
+}
+
+NodeSetup node_setup_of(const boost::json::value& json) {
+  NodeSetup setup{.uses_firewall = json.at("firewall").as_bool(),
+                  .arguments = boost::json::value_to<std::vector<std::string>>(json.at("arguments")),
+                  .join_arguments = boost::json::value_to<std::vector<std::string>>(json.at("join"))};
+  for (const boost::json::value& number : json.at("mechanisms").as_array()) {
+    setup.mechanisms.insert(static_cast<nemesis::Mechanism>(number.as_int64()));
+  }
+  return setup;
+}
+
+}  // namespace ordeal::harness

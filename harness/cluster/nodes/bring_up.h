@@ -1,0 +1,14 @@
+// Brings up a cluster: starts the nodes, waits until they are ready, and does the target's setup steps.
+
+#pragma once
+
+#include "harness/cluster/nodes/node_processes.h"
+#include "harness/spec/target/target.h"
+
+namespace ordeal::harness {
+
+// Blocks the calling thread. If a step wants it, starts the first node alone before the others. Throws ClusterError if
+// a node does not start or is not ready in time, and if a step does not succeed in time, with its last answer.
+void bring_up(NodeProcesses& cluster, const Target& target);
+
+}  // namespace ordeal::harness

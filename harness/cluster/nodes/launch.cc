@@ -1,0 +1,48 @@
+#include "harness/cluster/nodes/launch.h"
+
+#include <fcntl.h>
+#include <linux/close_range.h>
+#include <sched.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <string>
+#include <utility>
+
+#include "harness/cluster/builds/container.h"
+#include "harness/cluster/sandbox/private_home.h"
+#include "nemesis/inject/disk/disk_filter.h"
+
+namespace ordeal::harness {
+
+namespace {
+
+void close_others_on_exec() {
+  if (::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0) return;
+  // For kernels before 5.11.
+  for (int other = STDERR_FILENO + 1; other < 65536; ++other) ::fcntl(other, F_SETFD, FD_CLOEXEC);
+}
+
+}  // namespace
+
+os::Process launch(os::Command command, const SandboxNode& node, int disk_socket) {
+  const auto enter_image = node.container ? node.container->adapt(command) : nullptr;
+  const int home = node.private_home ? node.private_home->mount_namespace() : -1;
+  // Entering a mount namespace resets the working directory.
+  const std::string directory =
+      home < 0 ? "" : (std::filesystem::current_path() / std::exchange(command.directory, {})).native();
+  command.before_exec = [&]() -> const char* {
+    if (home >= 0 && ::setns(home, CLONE_NEWNS) != 0) return "cannot enter the private home directory";
+    if (home >= 0 && ::chdir(directory.c_str()) != 0) return "cannot change to its working directory";
+    errno = node.network_namespace < 0 ? 0 : enter_node(node);
+    if (errno != 0) return "cannot enter the node's namespaces";
+    if (const char* step = enter_image ? enter_image() : nullptr) return step;
+    close_others_on_exec();
+    errno = disk_socket < 0 ? 0 : nemesis::install_disk_filter(disk_socket);
+    return errno == 0 ? nullptr : "cannot intercept its system calls, which disk faults require (see `ordeal doctor`)";
+  };
+  return os::Process(command);
+}
+
+}  // namespace ordeal::harness

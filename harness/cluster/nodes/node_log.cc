@@ -1,0 +1,87 @@
+#include "harness/cluster/nodes/node_log.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/record/events/reason_for_end.h"
+#include "simulator/guest/guest.h"
+
+namespace ordeal::harness {
+
+namespace {
+
+constexpr std::array<const char*, 2> log_files = {standard_output, standard_error};
+
+// Writes a separate line, even after one that the node left unfinished. One write, since the node may write as well.
+os::Descriptor append_mark(const std::filesystem::path& path, std::string_view text) {
+  os::Descriptor file = os::open_file(path, O_RDWR | O_CREAT | O_APPEND);
+  if (!file.is_open()) return file;
+  const std::uint64_t size = file.size();
+  file.write_all(fmt::format("{}{}{}\n", size == 0 || file.read_at(size - 1, 1) == "\n" ? "" : "\n", harness_mark,
+                             redacted(text)));
+  return file;
+}
+
+std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t begin, std::size_t at_most) {
+  constexpr std::uint64_t farthest = 64 * 1024;  // so that the stacks of a hundred goroutines don't hide their cause
+  const os::Descriptor file = os::open_file(path);
+  const std::uint64_t from = std::max(begin + farthest, file.size()) - farthest;
+  const std::string bytes = file.read_at(from, farthest);
+  std::vector<std::string> lines;
+  std::string_view rest = bytes;
+  // Leaves out the rest of a line that began before `from`.
+  if (from > begin && rest.find('\n') < rest.size()) rest.remove_prefix(rest.find('\n') + 1);
+  while (!rest.empty()) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    if (!line.starts_with(harness_mark)) lines.push_back(printable(line));
+  }
+  if (lines.size() <= at_most) return lines;
+  const std::size_t last = lines.size() - at_most;
+  const auto first =
+      lines.begin() + static_cast<std::ptrdiff_t>(std::min(last, line_that_says_why(lines).value_or(last)));
+  return {first, first + static_cast<std::ptrdiff_t>(at_most)};
+}
+
+}  // namespace
+
+std::array<os::Descriptor, 2> NodeLog::open_for_start(std::string_view mark) {
+  const std::lock_guard lock(mutex_);
+  pipes_.reset();
+  std::array<os::Descriptor, 2> files;
+  for (std::size_t i = 0; i < log_files.size(); ++i) {
+    const std::filesystem::path path = folder_ / log_files[i];
+    files[i] = append_mark(path, mark);
+    if (!files[i].is_open())
+      throw ClusterError(fmt::format("{}: cannot be opened: {}", path.native(), std::strerror(errno)));
+    begin_[i] = files[i].size();
+  }
+  if (simulator::guest::is_active) return files;  // the simulator protects them, without a thread switch for each line
+  return pipes_.emplace(std::move(files)).take_write_ends();
+}
+
+void NodeLog::flush() const {
+  const std::lock_guard lock(mutex_);
+  if (pipes_) pipes_->flush();
+}
+
+void NodeLog::mark(std::string_view text) const {
+  flush();
+  for (const char* name : log_files) append_mark(folder_ / name, text);
+}
+
+std::vector<std::string> NodeLog::last_lines(std::size_t at_most) const {
+  flush();
+  const std::vector<std::string> error = tail(folder_ / standard_error, begin_[1], at_most);
+  std::vector<std::string> lines = tail(folder_ / standard_output, begin_[0], at_most - error.size());
+  lines.insert(lines.end(), error.begin(), error.end());
+  return lines;
+}
+
+}  // namespace ordeal::harness

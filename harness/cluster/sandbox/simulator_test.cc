@@ -1,0 +1,101 @@
+// The simulator's supervisor with real programs. It is tested here because it needs a sandbox.
+
+#include <gmock/gmock.h>
+
+#include "harness/cluster/sandbox/testing/world.h"
+#include "os/process.h"
+#include "simulator/guest/guest.h"
+#include "simulator/supervisor/simulate.h"
+
+namespace ordeal::harness::testing {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::HasSubstr;
+
+std::string why_no_simulator() {
+  return why_no_sandbox() + simulator::why_unavailable();
+}
+using Simulator = SkippedFor<why_no_simulator>;
+
+int run_program(const std::string& name, const os::Descriptor& output) {
+  ask(simulator::guest::StartClock{0});
+  const int status = os::Process({.arguments = {"/usr/bin/python3", "-BS", SIMULATED_PROGRAMS, name},
+                                  .directory = "/run",
+                                  .output = output.get(),
+                                  .errors = output.get()})
+                         .wait();
+  output.write_all(os::describe_status(status));
+  return 0;
+}
+
+struct SimulatedProgram {
+  std::string output, trace;
+  bool operator==(const SimulatedProgram&) const = default;
+};
+
+SimulatedProgram simulate_program(const std::string& name, simulator::Options options = {}) {
+  const os::Descriptor output = os::memory_file(), trace = os::memory_file();
+  options.trace = [&](const simulator::TraceEvent& event) { trace.write_all(to_string(event) + "\n"); };
+  const auto simulate = [&] {
+    try {
+      EXPECT_EQ(simulator::simulate(options, [&] { return run_program(name, output); }), 0);
+    } catch (const simulator::Unsupported& error) {
+      output.write_all(error.what());
+    }
+  };
+  EXPECT_EQ(in_own_sandbox(simulate), 0);
+  return {output.read_at(0, output.size()), trace.read_at(0, trace.size())};
+}
+
+TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
+  for (const std::string name :
+       {"blocking_transfers_are_complete", "a_stream_can_be_half_closed", "closing_with_unread_data_resets",
+        "a_closed_port_refuses", "a_shutdown_ends_a_blocked_accept", "waits_end_at_their_timeouts",
+        "a_signal_interrupts_or_restarts_a_call", "children_are_stopped_killed_and_awaited",
+        "exec_ends_the_other_threads", "a_loop_around_the_clock_lets_others_run"}) {
+    SCOPED_TRACE(name);
+    const os::Descriptor real = os::memory_file();
+    in_own_sandbox([&] { run_program(name, real); });
+    EXPECT_EQ(real.read_at(0, real.size()), "exit status 0");
+    const SimulatedProgram simulated = simulate_program(name);
+    EXPECT_EQ(simulated.output, "exit status 0");
+    EXPECT_TRUE(simulated == simulate_program(name));
+  }
+}
+
+// Only virtual time guarantees that the read has blocked by then.
+TEST_F(Simulator, LetsABlockedReadKeepItsFileWhenTheDescriptorIsReused) {
+  EXPECT_EQ(simulate_program("a_blocked_read_keeps_its_file").output, "exit status 0");
+}
+
+TEST_F(Simulator, LetsTheSeedAloneDecideWhatAProgramObserves) {
+  const std::string first = simulate_program("observe", {.seed = 1}).output;
+  EXPECT_THAT(first, ::testing::EndsWith("exit status 0"));
+  EXPECT_EQ(simulate_program("observe", {.seed = 1}).output, first);
+  const auto thread_order = [](const std::string& output) { return output.substr(0, output.find(']')); };
+  EXPECT_NE(thread_order(simulate_program("observe", {.seed = 2}).output), thread_order(first));
+  const std::string branch = simulate_program("observe", {.seed = 1, .reseeds = {{30min, 2}}}).output;
+  EXPECT_EQ(thread_order(branch), thread_order(first));
+  EXPECT_NE(branch, first);
+}
+
+TEST_F(Simulator, NamesWhatItCannotSimulate) {
+  EXPECT_THAT(simulate_program("call_signalfd").output, HasSubstr("made the unsupported system call signalfd4"));
+  EXPECT_THAT(simulate_program("spin", {.spin_limit = 1s}).output,
+              HasSubstr("\"python3\" of the harness or its adapter spins"));
+  EXPECT_THAT(simulate_program("wait_for_a_file_lock", {.spin_limit = 2s}).output, HasSubstr("blocks in flock"));
+}
+
+TEST_F(Simulator, NeedsNoPrivileges) {
+  for_every_user([] {
+    const auto main = [] {
+      return os::run({.arguments = {"sh", "-c", "sleep 61; date -u +%FT%R"}}, 2min).output == "2027-01-01T00:01\n" ? 0
+                                                                                                                   : 1;
+    };
+    EXPECT_EQ(simulator::simulate({}, main), 0);
+  });
+}
+
+}  // namespace
+}  // namespace ordeal::harness::testing

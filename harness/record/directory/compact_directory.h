@@ -1,0 +1,26 @@
+// Makes run folders small, for users who keep many of them. `ordeal report` and `ordeal replay` still work afterwards.
+// One thread at a time.
+
+#pragma once
+
+#include <cstdint>
+
+#include "checker/verdict.h"
+#include "harness/record/directory/run_directory.h"
+
+namespace ordeal::harness {
+
+// Compresses history.jsonl to history.jsonl.zst, about a tenth of its size. Does nothing if there is no history.jsonl.
+void pack_history(const RunFolder& folder);
+
+// Removes everything except the plan, the target, the schedule or scenario, and the results. Write the reports again
+// afterwards, since their links lead to files that existed before.
+void leave_results(const RunFolder& folder);
+
+// What `compact` means for a finished run: one that is valid, or would prove nothing, keeps only its results; any other
+// one keeps everything, in less room.
+void make_small(const RunFolder& folder, checker::Verdict verdict);
+
+std::uint64_t bytes_of(const RunFolder& folder);  // what its files take on the disk
+
+}  // namespace ordeal::harness

@@ -1,0 +1,78 @@
+#include "harness/record/directory/test_files.h"
+
+#include <fmt/format.h>
+
+#include <boost/describe/class.hpp>
+#include <boost/json.hpp>
+
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/plan/schedule_file.h"
+#include "harness/spec/generate/from_plan.h"
+#include "nemesis/plan/schedule_text.h"
+
+namespace ordeal::harness {
+
+// The content of test.json.
+struct TestManifest {
+  std::string build, command;
+  TestClock clock;
+  Policy policy;
+};
+BOOST_DESCRIBE_STRUCT(TestManifest, (), (build, command, clock, policy))
+BOOST_DESCRIBE_STRUCT(TestClock, (), (is_simulated, recorded))
+BOOST_DESCRIBE_STRUCT(Policy, (),
+                      (is_schedule, checks_steps, min_operations, stops_at_crash, accepts_new_client,
+                       repeats_after_miss, keep_going, time_limit_ns, compact))
+
+namespace {
+
+std::optional<TestManifest> read_test_manifest(const std::filesystem::path& file) {
+  if (!exists(file)) return std::nullopt;
+  boost::json::parse_options options;
+  options.allow_invalid_utf8 = true;  // a path may hold any bytes
+  boost::system::error_code error;
+  const auto manifest =
+      boost::json::try_value_to<TestManifest>(boost::json::parse(read_file(file), error, {}, options));
+  if (manifest) return *manifest;
+  throw ConfigError(fmt::format("{}: the file is damaged: {}; remove it, since a replay can do without it",
+                                file.string(), (error ? error : manifest.error()).message()));
+}
+
+}  // namespace
+
+void write_test(const Test& test, const RunFolder& directory) {
+  write_file(directory.plan(), to_yaml(test.settings()));
+  write_file(directory.target(), test.target.yaml);
+  if (test.policy.is_schedule) {
+    write_file(directory.schedule(), nemesis::to_json_lines(schedule_in(test.script)));
+  } else {
+    write_file(directory.scenario(), test.listing);
+  }
+  const TestManifest manifest{test.build, test.command, test.clock, test.policy};
+  write_file(directory.test(), boost::json::serialize(boost::json::value_from(manifest)) + "\n");
+}
+
+Test read_test(const RunFolder& directory, const std::function<void(Target&)>& inspect) {
+  const std::optional<TestManifest> manifest = read_test_manifest(directory.test());
+  const bool is_schedule = manifest ? manifest->policy.is_schedule : !exists(directory.scenario());
+  const std::filesystem::path steps = is_schedule ? directory.schedule() : directory.scenario();
+  for (const std::filesystem::path& file : {directory.plan(), directory.target(), steps}) {
+    if (exists(file)) continue;
+    throw ConfigError(
+        fmt::format("{}: not a run directory, because {} is missing; pass a directory such as store/latest",
+                    directory.path().string(), file.filename().string()));
+  }
+  const Plan plan = load_plan(directory.plan(), {});
+  Test test{.target = load_target_file(directory.target(), {})};
+  if (inspect) inspect(test.target.target);
+  test = is_schedule ? with_schedule(test, plan, schedule_from_json_lines(read_file(steps), steps))
+                     : with_seed(with_listing(test, read_file(steps), plan.name), plan.seed.value_or(0));
+  if (!manifest) return test;
+  test.build = manifest->build;
+  test.command = manifest->command;
+  test.clock = manifest->clock;
+  test.policy = manifest->policy;
+  return test;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,18 @@
+// Stores a test in a run directory: plan.yaml, target.yaml, schedule.jsonl or scenario.yaml, and test.json for the
+// rest. Reading what was written gives an equal test. Any thread.
+#pragma once
+
+#include <functional>
+
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/directory/test.h"
+
+namespace ordeal::harness {
+
+void write_test(const Test& test, const RunFolder& directory);
+
+// Also reads directories without test.json. `inspect` may add what the target's adapter supports, before the script is
+// fitted to it; nothing else is executed. Throws ConfigError if this is no run directory.
+Test read_test(const RunFolder& directory, const std::function<void(Target&)>& inspect = {});
+
+}  // namespace ordeal::harness

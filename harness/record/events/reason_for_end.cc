@@ -1,0 +1,73 @@
+#include "harness/record/events/reason_for_end.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <csignal>
+#include <span>
+#include <string_view>
+
+namespace ordeal::harness {
+namespace {
+
+// In lower case. Written by Go, C, C++, Java, and loggers of text or JSON.
+constexpr std::array<std::string_view, 8> announcements = {"panic: ", "fatal error",      "assertion",
+                                                           "what():", "terminate called", "exception in thread",
+                                                           "fatal:",  R"("fatal")"};
+constexpr std::array<std::string_view, 4> complaints = {"error", "exception", "cannot", "failed"};
+// How Go, Rust and the sanitizers report a crash. They then exit with an ordinary status.
+constexpr std::array<std::string_view, 4> runtime_crashes = {"panic: ", "fatal error: ", "panicked at", "sanitizer:"};
+constexpr std::array<std::string_view, 14> usage_or_environment = {"usage:",
+                                                                   "unknown option",
+                                                                   "unknown flag",
+                                                                   "unrecognized option",
+                                                                   "invalid option",
+                                                                   "unrecognised option",
+                                                                   "flag provided but not",
+                                                                   "address already in use",
+                                                                   "address in use",
+                                                                   "cannot assign requested address",
+                                                                   "permission denied",
+                                                                   "no such file or directory",
+                                                                   "out of memory",
+                                                                   "too many open files"};
+// Lines that a program may write while it shuts down in good order after an error. MongoDB writes thirty.
+constexpr std::size_t orderly_end = 50;
+
+std::optional<std::size_t> last_with(const std::vector<std::string>& lines, std::span<const std::string_view> words) {
+  for (std::size_t at = lines.size(); at-- > 0;) {
+    std::string line = lines[at];
+    std::ranges::transform(line, line.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    if (std::ranges::any_of(words, [&](std::string_view word) { return line.find(word) != std::string::npos; })) {
+      return at;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::size_t> line_that_says_why(const std::vector<std::string>& lines) {
+  if (const auto announced = last_with(lines, announcements)) return announced;
+  const auto complaint = last_with(lines, complaints);
+  return complaint && lines.size() - *complaint <= orderly_end ? complaint : std::nullopt;
+}
+
+bool crashed_during_setup(const std::string& status, const std::vector<std::string>& last_lines) {
+  // Only from the line that gives the reason on: a starting server may well mention a missing file before it.
+  const auto reason = static_cast<std::ptrdiff_t>(line_that_says_why(last_lines).value_or(last_lines.size()));
+  const std::vector<std::string> ending(last_lines.begin() + reason, last_lines.end());
+  if (last_with(ending, usage_or_environment)) return false;
+  for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP}) {
+    if (status == "signal " + std::to_string(signal)) return true;
+    if (status == "exit status " + std::to_string(128 + signal)) return true;
+  }
+  return status.starts_with("exit status") && last_with(last_lines, runtime_crashes).has_value();
+}
+
+std::string reason_for_end(const std::vector<std::string>& lines) {
+  if (const auto line = line_that_says_why(lines)) return lines[*line];
+  return lines.empty() ? "" : lines.back();
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,64 @@
+#include "harness/record/events/reason_for_end.h"
+
+#include <gtest/gtest.h>
+
+namespace ordeal::harness {
+namespace {
+
+TEST(ReasonForEnd, IsTheLineThatAnnouncesItWhateverFollows) {
+  struct Case {
+    const char* name;
+    std::vector<std::string> lines;
+    std::string reason;
+  };
+  std::vector<std::string> busy(60, "served");
+  busy.front() = "n2 failed to answer";
+  const Case cases[] = {
+      {"an error of long ago", busy, "served"},
+      {"nothing was written", {}, ""},
+      {"Go", {"term 5", "panic: term went back", "", "goroutine 1 [running]:", "main.vote()"}, "panic: term went back"},
+      {"Go, while it panicked", {"panic: first", "\tpanic: second", "main.vote()"}, "\tpanic: second"},
+      {"C++",
+       {"terminate called after throwing an instance of 'std::runtime_error'", "  what():  disk full"},
+       "  what():  disk full"},
+      {"C",
+       {"raftd: log.cc:7: append: Assertion `index == 4' failed."},
+       "raftd: log.cc:7: append: Assertion `index == 4' failed."},
+      {"a logger that writes JSON",
+       {R"({"level":"fatal","msg":"no peer"})", "bye"},
+       R"({"level":"fatal","msg":"no peer"})"},
+      {"Python", {"Traceback (most recent call last):", "  File \"a.py\"", "ValueError: 7", ""}, "ValueError: 7"},
+      {"a usual line before a plain end", {"leader of term 5", "good bye"}, "good bye"},
+  };
+  for (const Case& c : cases) {
+    SCOPED_TRACE(c.name);
+    EXPECT_EQ(reason_for_end(c.lines), c.reason);
+  }
+}
+
+TEST(CrashedDuringSetup, IsACrashThatTheCommandLineAndTheMachineDoNotExplain) {
+  const struct {
+    const char* status;
+    std::vector<std::string> lines;
+    bool crashed;
+  } cases[] = {
+      {"signal 11", {}, true},
+      {"signal 11", {"snapshot: No such file or directory", "starting with an empty log"}, true},
+      {"signal 6", {"kvd: log.c:12: append: Assertion `n > 0' failed."}, true},
+      {"exit status 139", {"Segmentation fault"}, true},
+      {"exit status 2", {"panic: runtime error: index out of range", "goroutine 1 [running]:"}, true},
+      {"exit status 101", {"thread 'main' panicked at src/log.rs:3:5:"}, true},
+      {"exit status 2", {"panic: listen tcp :8100: bind: address already in use"}, false},
+      {"signal 6", {"terminate called after throwing", "  what():  unrecognised option '--idd'"}, false},
+      {"exit status 1", {"error: unknown flag --idd"}, false},
+      {"exit status 127", {"sh: kvd: not found"}, false},
+      {"exit status 0", {}, false},
+      {"signal 9", {}, false},
+  };
+  for (const auto& [status, lines, crashed] : cases) {
+    EXPECT_EQ(crashed_during_setup(status, lines), crashed) << status << ": " << reason_for_end(lines);
+  }
+}
+
+}  // namespace
+}  // namespace ordeal::harness

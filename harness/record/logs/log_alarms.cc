@@ -1,0 +1,221 @@
+// Each log is read in blocks. A line is searched when it is complete; a line that is longer than a block is searched in
+// pieces. Two pieces overlap by one byte less than the longest alarm, so that an alarm across their border is found:
+//
+//   alarm "panic:", pieces of one line "....pan" + "ic: nil"  ->  the second is searched as "..pan" "ic: nil"
+
+#include "harness/record/logs/log_alarms.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <memory>
+#include <stdexcept>
+#include <string_view>
+
+#include "harness/record/logs/log_marks.h"
+#include "harness/record/redaction/printable.h"
+
+namespace ordeal::harness {
+
+namespace {
+
+constexpr std::size_t block_size = 64 * 1024;
+constexpr std::size_t longest_match = 4096;  // length of a match that can be found across the border of two pieces
+
+bool in_path(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+         std::string_view("/._-+~%@").find(c) != std::string_view::npos;
+}
+
+// Whether [begin, end) lies within a path, that is, within a run of characters used in paths that contains a slash.
+// Looks no further than a path can be long, since a line may be megabytes of junk.
+bool within_path(std::string_view text, std::size_t begin, std::size_t end) {
+  if (!std::ranges::all_of(text.substr(begin, end - begin), in_path)) return false;
+  constexpr std::size_t longest = 4096;
+  const std::size_t first = begin - std::min(begin, longest);
+  const std::size_t last = std::min(text.size(), end + longest);
+  while (begin > first && in_path(text[begin - 1])) --begin;
+  while (end < last && in_path(text[end])) ++end;
+  return text.substr(begin, end - begin).find('/') != std::string_view::npos;
+}
+
+// A folder may have any name: "recovered from /store/wal-corrupt/n1" is no alarm for "corrupt".
+std::size_t find_outside_paths(std::string_view text, const std::string& alarm) {
+  const bool names_path = alarm.find('/') != std::string::npos;
+  std::size_t at = text.find(alarm);
+  while (at != std::string_view::npos && !names_path && within_path(text, at, at + alarm.size())) {
+    at = text.find(alarm, at + 1);
+  }
+  return at;
+}
+
+// Takes the bytes of one log and collects its alarms.
+class Scanner {
+ public:
+  Scanner(const AlarmMatcher& alarms, std::size_t at_most)
+      : alarms_(alarms), at_most_(at_most), overlap_(alarms.overlap()) {}
+
+  bool wants_more() const { return !alarms_.empty() && counted_ < at_most_; }
+
+  void feed(std::string_view bytes) {
+    while (!bytes.empty() && wants_more()) {
+      const std::size_t newline = bytes.find('\n');
+      pending_.append(bytes.substr(0, newline));
+      if (newline == std::string_view::npos) break;
+      end_line();
+      bytes.remove_prefix(newline + 1);
+    }
+    if (pending_.size() > block_size) {
+      search(pending_, true);
+      pending_.erase(0, pending_.size() - overlap_);
+      in_pieces_ = true;
+    }
+  }
+
+  void end_line() {
+    if (!in_pieces_ && pending_.starts_with(harness_mark)) {
+      read_mark(std::string_view(pending_).substr(harness_mark.size()));
+    } else if (wants_more()) {
+      search(pending_, false);
+    }
+    pending_.clear();
+    in_pieces_ = false;
+    line_found_ = false;
+    ++line_;
+  }
+
+  std::vector<LogAlarm> take() { return std::move(found_); }
+
+ private:
+  // Reads a line of the harness. If the node crashed, nothing in that life is excused, whatever was done to it.
+  void read_mark(std::string_view mark) {
+    if (mark.starts_with(starting_mark)) {
+      permitted_because_.clear();
+      life_began_ = found_.size();
+    } else if (mark.ends_with(unexpected_mark)) {
+      for (std::size_t i = life_began_; i < found_.size(); ++i) found_[i].permitted_because.clear();
+      counted_ = static_cast<std::size_t>(std::ranges::count(found_, std::string(), &LogAlarm::permitted_because));
+    } else if (const std::size_t may_end = mark.find(may_end_mark); may_end != std::string_view::npos) {
+      permitted_because_ = mark.substr(may_end + may_end_mark.size());
+    }
+  }
+
+  void search(std::string_view piece, bool continues) {
+    if (line_found_ || (!in_pieces_ && piece.starts_with(harness_mark))) return;
+    const std::size_t first = alarms_.find(piece, in_pieces_);
+    if (first == std::string_view::npos) return;
+    line_found_ = true;
+    if (permitted_because_.empty()) ++counted_;
+    // Excused alarms count after all if the node crashes before its next start; even then no more than these are
+    // needed.
+    if (!permitted_because_.empty() && found_.size() - life_began_ >= at_most_) return;
+    constexpr std::size_t shown_before = 100;
+    const std::size_t begin = first > shown_before ? first - shown_before : 0;
+    const bool cut = begin > 0 || in_pieces_;
+    std::string text = (cut ? "..." : "") + printable(piece.substr(begin));
+    if (continues && !text.ends_with("...")) text += "...";
+    found_.push_back(
+        {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
+  }
+
+  const AlarmMatcher& alarms_;
+  std::size_t at_most_;
+  std::size_t overlap_;
+  std::string pending_;
+  std::size_t line_ = 1;
+  bool in_pieces_ = false;   // `pending_` continues a line whose first part was searched already
+  bool line_found_ = false;  // a line counts only once
+  std::vector<LogAlarm> found_;
+  std::size_t counted_ = 0;        // how many of found_ are not permitted
+  std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
+  std::string permitted_because_;  // applies to what the node writes now
+};
+
+std::vector<LogAlarm> scan_file(const std::filesystem::path& file, Scanner scanner) {
+  std::ifstream in(file, std::ios::binary);
+  if (!in) throw std::runtime_error(fmt::format("{}: cannot be read: {}", file.native(), std::strerror(errno)));
+  std::vector<char> block(block_size);
+  while (scanner.wants_more() && in) {
+    in.read(block.data(), static_cast<std::streamsize>(block.size()));
+    scanner.feed({block.data(), static_cast<std::size_t>(in.gcount())});
+  }
+  if (in.bad()) throw std::runtime_error(fmt::format("{}: read error before the end of the file", file.native()));
+  scanner.end_line();
+  return scanner.take();
+}
+
+// Puts n2 before n10.
+bool in_order_of_number(const std::string& a, const std::string& b) {
+  return a.size() != b.size() ? a.size() < b.size() : a < b;
+}
+
+std::vector<std::string> node_folders(const std::filesystem::path& nodes) {
+  std::vector<std::string> names;
+  if (std::filesystem::is_directory(nodes))
+    for (const auto& entry : std::filesystem::directory_iterator(nodes)) names.push_back(entry.path().filename());
+  std::sort(names.begin(), names.end(), in_order_of_number);
+  return names;
+}
+
+}  // namespace
+
+AlarmMatcher::AlarmMatcher(const std::vector<std::string>& alarms, const std::vector<std::string>& patterns) {
+  for (const std::string& alarm : alarms)
+    if (!alarm.empty()) alarms_.push_back(alarm);
+  for (const std::string& pattern : patterns) patterns_.push_back(std::make_shared<re2::RE2>(pattern, re2::RE2::Quiet));
+}
+
+std::size_t AlarmMatcher::overlap() const {
+  std::size_t overlap = patterns_.empty() ? 0 : longest_match;
+  for (const std::string& alarm : alarms_) overlap = std::max(overlap, alarm.size() - 1);
+  return overlap;
+}
+
+std::size_t AlarmMatcher::find(std::string_view piece, bool continues_line) const {
+  // The Antithesis SDK for Python prints this only because ordeal asks for its output, and "Assertion" is a usual
+  // alarm.
+  if (piece.starts_with("Assertion output will be sent to: ")) return std::string_view::npos;
+  std::size_t first = std::string_view::npos;
+  for (const std::string& alarm : alarms_) first = std::min(first, find_outside_paths(piece, alarm));
+  const re2::StringPiece text(piece.data(), piece.size());
+  const std::size_t from = continues_line && !piece.empty() ? 1 : 0;
+  for (const auto& pattern : patterns_) {
+    re2::StringPiece match;
+    if (!pattern->Match(text, from, text.size(), re2::RE2::UNANCHORED, &match, 1)) continue;
+    first = std::min(first, static_cast<std::size_t>(match.data() - text.data()));
+  }
+  return first;
+}
+
+bool AlarmMatcher::may_be_in(std::string_view lines) const {
+  return !patterns_.empty() || std::ranges::any_of(alarms_, [&](const std::string& alarm) {
+    return ::memmem(lines.data(), lines.size(), alarm.data(), alarm.size()) != nullptr;
+  });
+}
+
+std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const std::vector<std::string>& alarms,
+                                std::size_t per_node, const std::vector<std::string>& patterns) {
+  const AlarmMatcher matcher(alarms, patterns);
+  std::vector<LogAlarm> all;
+  for (const std::string& node : node_folders(run_folder / "nodes")) {
+    std::size_t left = per_node;
+    for (const char* name : {standard_error, standard_output}) {
+      const std::filesystem::path file = std::filesystem::path("nodes") / node / name;
+      if (left == 0 || !std::filesystem::exists(run_folder / file)) continue;
+      for (LogAlarm& alarm : scan_file(run_folder / file, Scanner(matcher, left))) {
+        alarm.node = node;
+        alarm.file = file;
+        if (alarm.permitted_because.empty() && left-- == 0) break;
+        all.push_back(std::move(alarm));
+      }
+    }
+  }
+  return all;
+}
+
+}  // namespace ordeal::harness

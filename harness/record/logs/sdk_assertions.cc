@@ -1,0 +1,114 @@
+#include "harness/record/logs/sdk_assertions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <set>
+#include <utility>
+
+#include "harness/text/json_field.h"
+#include "harness/record/redaction/printable.h"
+#include "os/descriptor.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+class SdkFileReader {
+ public:
+  SdkFileReader(const fs::path& file, SdkAssertions& found) : file_(file), found_(found) {}
+
+  void read(std::uint64_t& bytes_left) {
+    constexpr std::uint64_t piece_bytes = 1 << 20, max_line_bytes = 16 << 20;
+    const os::Descriptor in = os::open_file(file_);
+    std::string rest;
+    for (std::uint64_t at = 0; at < in.size();) {
+      const std::string piece = in.read_at(at, std::min(piece_bytes, bytes_left));
+      if (piece.empty() || rest.size() > max_line_bytes) return found_.unread.push_back(name_);
+      at += piece.size();
+      bytes_left -= piece.size();
+      rest += piece;
+      std::size_t begin = 0;
+      for (std::size_t end = 0; (end = rest.find('\n', begin)) != std::string::npos; begin = end + 1) {
+        if (!take_line(std::string_view(rest).substr(begin, end - begin))) ++found_.malformed_lines;
+      }
+      rest.erase(0, begin);
+    }
+    take_line(rest);
+  }
+
+ private:
+  // False: the line is a malformed assertion.
+  bool take_line(std::string_view line) {
+    ++line_;
+    if (line.find("\"antithesis_assert\"") == std::string_view::npos) return true;
+    found_.is_used = true;
+    line.remove_prefix(line.rfind('\0') + 1);  // a child process that truncates the file leaves a hole
+    boost::json::parse_options options;
+    options.max_depth = 200;
+    options.allow_invalid_utf8 = true;
+    boost::system::error_code error;
+    const boost::json::value parsed = boost::json::parse(line, error, {}, options);
+    const boost::json::value* assertion = field_of(parsed, "antithesis_assert");
+    if (assertion != nullptr) take_assertion(*assertion);
+    return !error;
+  }
+
+  void take_assertion(const boost::json::value& assertion) {
+    constexpr std::size_t max_goals = 2000;
+    constexpr int max_failures = 20;
+    const auto field = [&](std::string_view name) { return printable(as_text(field_of(assertion, name))); };
+    const std::string message = field("message"), type = field("assert_type");
+    const bool is_hit = field("hit") == "true";
+    if (field("must_hit") == "true" && (found_.goals.size() < max_goals || found_.goals.contains(message)))
+      found_.goals[message] += is_hit && (type != "sometimes" || field("condition") == "true") ? 1U : 0U;
+    const bool is_unreachable = type == "reachability" && field("must_hit") == "false";
+    const bool has_failed = is_hit && (is_unreachable || (type == "always" && field("condition") == "false"));
+    if (!has_failed || std::ranges::count(found_.failures, node_, &FailedSdkAssertion::node) >= max_failures) return;
+    const std::string source = field("/location/file"), details = field("details");
+    found_.failures.push_back({.node = node_,
+                               .message = message,
+                               .is_unreachable = is_unreachable,
+                               .source = source.empty() ? "" : source + ":" + field("/location/begin_line"),
+                               .details = details == "null" || details == "{}" ? "" : details,
+                               .place = fmt::format("{}:{}", name_, line_)});
+  }
+
+  const fs::path& file_;
+  SdkAssertions& found_;
+  const std::string node_ = file_.parent_path().filename();
+  const std::string name_ = fs::path("nodes") / node_ / file_.filename();
+  std::uint64_t line_ = 0;
+};
+
+}  // namespace
+
+fs::path sdk_output_file(const fs::path& node_folder, int start) {
+  return node_folder / fmt::format("antithesis-{}.jsonl", start);
+}
+
+std::vector<fs::path> sdk_output_files(const fs::path& node_folder) {
+  std::vector<fs::path> files;
+  std::error_code missing;
+  for (const fs::directory_entry& entry : fs::directory_iterator(node_folder, missing)) {
+    const std::string name = entry.path().filename();
+    if (name.starts_with("antithesis-") && name.ends_with(".jsonl") && entry.is_regular_file(missing))
+      files.push_back(entry.path());
+  }
+  std::ranges::sort(files, {}, [](const fs::path& file) { return std::pair(file.native().size(), file.native()); });
+  return files;
+}
+
+SdkAssertions read_sdk_assertions(const fs::path& run, std::uint64_t max_bytes) {
+  std::error_code no_nodes;
+  const std::set<fs::path> nodes(fs::directory_iterator(run / "nodes", no_nodes), fs::directory_iterator{});
+  SdkAssertions found;
+  for (const fs::path& node : nodes) {
+    for (const fs::path& file : sdk_output_files(node)) SdkFileReader(file, found).read(max_bytes);
+  }
+  return found;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,129 @@
+#include "harness/record/redaction/secrets.h"
+
+#include <fcntl.h>
+#include <re2/re2.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+#include <cctype>
+#include <mutex>
+
+#include "harness/transport/base64.h"
+#include "harness/transport/url.h"
+#include "os/descriptor.h"
+
+namespace ordeal::harness {
+namespace {
+
+struct RedactorAccess {
+  std::unique_lock<std::mutex> lock;
+  Redactor& locked;
+};
+
+RedactorAccess process_redactor() {
+  static std::mutex mutex;
+  static Redactor redactor;
+  return {std::unique_lock(mutex), redactor};
+}
+
+bool is_whole_word_at(std::string_view text, std::size_t at, std::string_view word) {
+  const auto is_alphanumeric = [&](std::size_t index) {
+    return index < text.size() && std::isalnum(static_cast<unsigned char>(text[index])) != 0;
+  };
+  return text.substr(at).starts_with(word) && (at == 0 || !is_alphanumeric(at - 1)) &&
+         !is_alphanumeric(at + word.size());
+}
+
+}  // namespace
+
+void Redactor::add(const std::string& value, bool is_ambiguous) {
+  constexpr std::size_t shortest_unambiguous = 6;
+  if (value.find_first_not_of(mask_) == value.npos) return;
+  const std::string quoted = boost::json::serialize(boost::json::string_view(value));
+  const std::string escaped = quoted.substr(1, quoted.size() - 2), base64 = to_base64(value),
+                    percent = percent_encoded(value);
+  longest_ = std::max({longest_, escaped.size(), base64.size(), percent.size()});
+  if (is_ambiguous || value.size() < shortest_unambiguous) {
+    ambiguous_.insert({value, escaped, percent});
+    return;
+  }
+  forms_.emplace(value, value.size());
+  forms_.emplace(base64, base64.size());
+  forms_[escaped] = forms_[percent] = value.size();
+}
+
+void Redactor::add_secret(const std::string& value) {
+  add(value, /*is_ambiguous=*/false);
+}
+
+void Redactor::add_credentials(const Credentials& values, std::string_view vocabulary) {
+  static const re2::RE2 word_or_number(R"([A-Za-z][a-z]{0,11}|[A-Z]{1,12}|[\d.:]{1,21})");
+  for (const std::string& value : values)
+    add(value, re2::RE2::FullMatch(value, word_or_number) || vocabulary.find(value) != vocabulary.npos);
+}
+
+bool Redactor::has_ambiguous_secret(std::string_view text) const {
+  for (const std::string& secret : ambiguous_) {
+    for (std::size_t at = text.find(secret); at != text.npos; at = text.find(secret, at + 1)) {
+      if (is_whole_word_at(text, at, secret)) return true;
+    }
+  }
+  return false;
+}
+
+std::string Redactor::redact(std::string_view text, TextSyntax syntax, bool keep_size) const {
+  std::string result(text);
+  if (has_ambiguous_secret(text)) {
+    for (const std::string_view credential : find_credentials(text, syntax)) {
+      const auto at = static_cast<std::size_t>(credential.data() - text.data());
+      for (const std::string& secret : ambiguous_) {
+        if (!is_whole_word_at(text, at, secret)) continue;
+        // A number may lack quotes, as in JSON, so it stays usable only as a number.
+        const bool stays_number = mask_ != '*' && secret.find_first_not_of("0123456789") == secret.npos;
+        result.replace(at, secret.size(), secret.size(), stays_number ? '9' : mask_);
+      }
+    }
+  }
+  std::set<std::size_t> surplus;  // positions of the bytes that escapes have added
+  for (const auto& [form, size] : forms_) {
+    for (std::size_t at = text.find(form); at != text.npos; at = text.find(form, at + 1)) {
+      result.replace(at, form.size(), form.size(), mask_);
+      for (std::size_t offset = size; !keep_size && offset < form.size(); ++offset) surplus.insert(at + offset);
+    }
+  }
+  for (auto at = surplus.rbegin(); at != surplus.rend(); ++at) result.erase(*at, 1);
+  return result;
+}
+
+void add_secret(const std::string& value) {
+  process_redactor().locked.add_secret(value);
+}
+
+void add_credentials(const Credentials& values) {
+  process_redactor().locked.add_credentials(values);
+}
+
+std::string redacted(std::string_view text) {
+  return process_redactor().locked.redact(text);
+}
+
+std::string without_credentials(std::string_view text, TextSyntax syntax) {
+  std::string result = redacted(text);
+  for (const std::string_view credential : find_credentials(text, syntax))
+    std::fill_n(result.begin() + (credential.data() - text.data()), credential.size(), '*');
+  return result;
+}
+
+void redact_file(const std::filesystem::path& path) {
+  constexpr std::size_t step = 1 << 20, longest_name = 256;
+  const std::size_t longest = process_redactor().locked.longest();
+  if (longest == 0) return;
+  const os::Descriptor file = os::open_file(path, O_RDWR | O_NOFOLLOW);
+  for (std::uint64_t at = 0; at < file.size(); at += step) {
+    const std::string bytes = file.read_at(at, step + longest_name + longest), clean = redacted(bytes);
+    if (clean != bytes && ::pwrite(file.get(), clean.data(), clean.size(), static_cast<off_t>(at)) < 0) return;
+  }
+}
+
+}  // namespace ordeal::harness

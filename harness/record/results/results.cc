@@ -1,0 +1,36 @@
+#include "harness/record/results/results.h"
+
+#include <algorithm>
+#include <functional>
+
+namespace ordeal::harness {
+
+OutcomeCounts all_operations(const Results& results) {
+  OutcomeCounts all;
+  for (const auto& [f, counts] : results.operations) all = all + counts;
+  return all;
+}
+
+std::vector<NodeExit> unexpected_exits(const Results& results) {
+  std::vector<NodeExit> exits = results.exits;
+  std::erase_if(exits, [](const NodeExit& exit) { return exit.expected; });
+  return exits;
+}
+
+std::vector<checker::Finding> worst_first(std::vector<checker::Finding> findings) {
+  std::ranges::stable_sort(findings, std::greater(), &checker::Finding::verdict);
+  return findings;
+}
+
+std::vector<std::pair<std::string, std::uint64_t>> most_frequent_first(
+    const std::map<std::string, std::uint64_t>& counts) {
+  std::vector<std::pair<std::string, std::uint64_t>> sorted(counts.begin(), counts.end());
+  std::ranges::stable_sort(sorted, [](const auto& a, const auto& b) { return a.second > b.second; });
+  return sorted;
+}
+
+std::string build_text(const Build& build) {
+  return (build.version.empty() ? "" : "version " + build.version + ", ") + "sha256 " + build.sha256;
+}
+
+}  // namespace ordeal::harness

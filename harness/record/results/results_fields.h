@@ -1,0 +1,58 @@
+// The fields of results.json (results_json.h) and of the events that the harness records
+// (harness/record/events/run_events.h), in the order of the file. A field has the name of its member, plus "_ns" for a
+// duration. Released names must not change, so a renamed member needs an entry in stored_name(). Any thread.
+
+#pragma once
+
+#include <boost/describe/class.hpp>
+#include <boost/describe/members.hpp>
+#include <boost/mp11/algorithm.hpp>
+#include <string>
+#include <type_traits>
+
+#include "harness/record/results/results.h"
+
+namespace ordeal::checker {
+
+BOOST_DESCRIBE_STRUCT(LastState, (), (state, pending, why_not))
+BOOST_DESCRIBE_STRUCT(Contradiction, (), (one, other, operations, sentence))
+BOOST_DESCRIBE_STRUCT(Witness, (),
+                      (key, explanation, call, completion, last_states, operations, states, prefix_operations,
+                       operations_in_all, begins, order, blocks, transactions, cycle, confirmed))
+BOOST_DESCRIBE_STRUCT(Finding, (), (check, verdict, summary, details, witness, skipped, not_checked))
+
+}  // namespace ordeal::checker
+
+namespace ordeal::harness {
+
+BOOST_DESCRIBE_STRUCT(OutcomeCounts, (), (ok, fail, info))
+BOOST_DESCRIBE_STRUCT(FaultCounts, (), (injected, with_effect))
+BOOST_DESCRIBE_STRUCT(Latencies, (), (p50, p99, max))
+BOOST_DESCRIBE_STRUCT(NodeExit, (), (node, time, expected, status, last_lines))
+BOOST_DESCRIBE_STRUCT(SeenViolation, (), (time, check, summary, ended_load))
+BOOST_DESCRIBE_STRUCT(FrozenNode, (), (node, folder, files, bytes, status, skipped))
+BOOST_DESCRIBE_STRUCT(Build, (), (version, sha256, program))
+BOOST_DESCRIBE_STRUCT(SituationSeen, (), (name, meaning, times, under, why_never, visible))
+BOOST_DESCRIBE_STRUCT(RunCoverage, (), (a_minute, situations))
+BOOST_DESCRIBE_STRUCT(Results, (),
+                      (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
+                       ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
+                       suspects, seen_online, frozen, build, coverage, fingerprint, overloaded, leader_inferred_from,
+                       last_step_line, firewall))
+
+inline std::string stored_name(const std::string& member, bool is_duration) {
+  if (member == "latencies") return "latencies_of_ok";
+  if (member == "a_minute") return "situations_a_minute";
+  return is_duration ? member + "_ns" : member;
+}
+
+// Calls field("name", &T::member) for each field.
+template <typename T>
+void for_each_field(auto&& field) {
+  boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>([&](auto member) {
+    constexpr bool is_duration = std::is_same_v<decltype(member.pointer), std::chrono::nanoseconds T::*const>;
+    field(stored_name(member.name, is_duration).c_str(), member.pointer);
+  });
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,49 @@
+#include "harness/report/text/consistency_words.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <utility>
+
+#include "checker/pipeline/catalogue.h"
+
+namespace ordeal::harness {
+
+std::string promise_words(std::string_view check) {
+  using Words = std::pair<std::string_view, std::string_view>;
+  constexpr std::array<Words, 20> table = {{
+      {"linearizable",
+       "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
+       "value."},
+      {"set", "Every acknowledged element appears in all later reads."},
+      {"counter", "Each increment is applied exactly once and is visible to all later reads."},
+      {"queue", "Each enqueued element is dequeued exactly once, in order."},
+      {"lock", "Only one client at a time holds a lock."},
+      {"bank", "The total balance is the same in every read."},
+      {"long-fork", "No two clients see two writes in different orders."},
+      {"causal-reverse", "A read that sees a write also sees every write that completed before that write began."},
+      {"monotonic",
+       "A client never sees an increasing value go backwards, and no two increments return the same value."},
+      {"txn",
+       "Transactions satisfy the declared isolation level. Serializable transactions appear to run one at a time."},
+      {"status", "Each term has at most one leader, and nodes that applied the same entries have the same state."},
+      {"liveness", "Every node serves requests again after all faults are healed."},
+      {"read-back", "Every acknowledged write can be read after all faults are healed."},
+      {"convergence", "Every member catches up with the others after all faults are healed."},
+      {"availability", "Writes succeed whenever a majority of nodes is running and connected."},
+      {"log-alarms", "No node logs a crash or data corruption."},
+      {"assertions", "The assertions in the code of the target hold."},
+      {"exits", "No node exits unexpectedly."},
+      {"steady-leader", "A healthy leader is not deposed."},
+      {"steps", "Every step of the scenario has the expected result."},
+  }};
+  const auto found = std::ranges::find(table, check, &Words::first);
+  if (found != table.end()) return std::string(found->second);
+  const checker::Judge* judge = checker::judge_named(check);  // such as watch, or a promise weaker than linearizable
+  if (judge == nullptr) return "";
+  std::string sentence = std::string(judge->promise) + ".";
+  sentence.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(sentence.front())));
+  return sentence;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,21 @@
+// Writes the files of a run directory that derive from its verdict. One thread at a time.
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "harness/record/events/history_digest.h"
+#include "harness/record/results/results.h"
+#include "harness/record/directory/run_directory.h"
+
+namespace ordeal::harness {
+
+// Writes results.json, junit.xml and report.html. The latter shows every operation around the time `at`; nullopt:
+// around the failure.
+void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,
+                   std::optional<std::chrono::nanoseconds> at = std::nullopt);
+
+// Writes the reports of a run again after experiments, unless its history is gone.
+void refresh_suspects(const RunFolder& folder);
+
+}  // namespace ordeal::harness

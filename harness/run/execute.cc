@@ -1,0 +1,410 @@
+#include "harness/run/execute.h"
+
+#include <fmt/format.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <random>
+#include <set>
+#include <utility>
+
+#include "checker/pipeline/check_kind.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/spec/target/pace.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/run/executor/cluster_clients.h"
+#include "harness/run/executor/executor.h"
+#include "harness/run/executor/fault_cutoff.h"
+#include "harness/run/freeze_cluster.h"
+#include "harness/run/simulated_run.h"
+#include "harness/text/quantities.h"
+#include "harness/run/before_start.h"
+#include "harness/record/directory/exchanges_file.h"
+#include "harness/record/directory/test_files.h"
+#include "harness/run/load/run_adapter.h"
+#include "harness/run/process/interruption.h"
+#include "harness/run/process/program.h"
+#include "harness/run/run_display.h"
+#include "harness/run/run_life.h"
+#include "harness/verdict/online_check.h"
+#include "harness/spec/script/scenario.h"
+#include "os/log.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+
+// What is decided before the sandbox is entered.
+struct PreparedRun {
+  const Test& test;
+  RunOptions::Output output;
+  const NodeSetup& setup;
+  const RunFolder& folder;
+  const Hosts& hosts;
+  const RunOrigin& origin;
+  std::optional<SimulationInput::Branch> branch;
+  RunDisplay& display;
+};
+
+RunIntent intent_of_test(const Test& test) {
+  const script::Script& script = test.script;
+  std::set<std::string> kinds;
+  for (const script::Step& step : script.steps) {
+    if (const auto* inject = std::get_if<script::Inject>(&step.action)) kinds.insert(nemesis::kind_of(inject->fault));
+    const auto* change = std::get_if<script::ChangeMember>(&step.action);
+    if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
+      kinds.insert(nemesis::kind_of(nemesis::Membership{}));
+  }
+  return {{kinds.begin(), kinds.end()},
+          script.has_load,
+          !script.is_search(),
+          test.policy.checks_steps,
+          test.policy.min_operations};
+}
+
+// Everything that happens inside the sandbox.
+class SandboxedRun {
+ public:
+  // The nodes see the run directory as `working`.
+  SandboxedRun(const PreparedRun& run, const RunFolder& working)
+      : test_(run.test),
+        output_(run.output),
+        folder_(run.folder),
+        working_(working),
+        branch_(run.branch),
+        target_(with_setup(test_.target.target, plan_, run.setup)),
+        display_(run.display),
+        session_({.plan = plan_,
+                  .target = target_,
+                  .binary = test_.build,
+                  .folder = working,
+                  .origin = run.origin,
+                  .mechanisms = run.setup.mechanisms,
+                  .uses_firewall = run.setup.uses_firewall,
+                  .print = [this](const std::string& line) { print(line); },
+                  .hosts = run.hosts.empty() ? nullptr : &run.hosts}) {}
+
+  int run(const std::function<void()>& before_verdict) {
+    test_cluster();
+    before_verdict();
+    return conclude();
+  }
+
+ private:
+  void test_cluster() {
+    enter("starting");
+    if (!session_.start()) return;
+    await_first_election();
+    const bool steps_hold = execute();
+    enter("recovery");
+    bool has_failed = violated_ || !steps_hold;
+    if (violated_ || (!steps_hold && script_.is_search())) {
+      session_.await_majority(clients_.probe(), clients_.next_process());
+    } else if (!session_.await_recovery(clients_.probe(), clients_.next_process())) {
+      has_failed |= checks_liveness_;
+    }
+    has_failed |= session_.lost_a_node();
+    if (has_failed) session_.recorder().record(stage_event(stage::failed));
+    // This comes first, because some targets append reads to their log, which could free a stuck follower.
+    if (!has_failed && checks_liveness_) compare_members();
+    read_keys_back(has_failed);
+    enter("stopping");
+    session_.stop();
+  }
+
+  void compare_members() {
+    enter("convergence");
+    const std::vector<MemberProgress> members = executor_->await_convergence();
+    if (supervise() != RunState::running) return;  // the wait was cut short
+    for (const MemberProgress& member : members) session_.recorder().record(to_event(member));
+  }
+
+  // After a failure, the reads only help to explain it.
+  void read_keys_back(bool has_failed) {
+    enter("final reads");
+    std::vector<workloads::Operation> reads = clients_.final_reads();
+    if (!has_failed) std::ranges::shuffle(reads, std::mt19937_64(*plan_.seed));  // so that any prefix is a fair sample
+    session_.read_at_the_end(reads, {.within = has_failed ? 0s : plan_.recovery_within,
+                                     .budget = has_failed ? 10s : plan_.recovery_within + session_.recorder().now(),
+                                     .at_every_node = !has_failed && checks_liveness_ && plan_.pin.empty(),
+                                     .value_bytes = plan_.value_bytes,
+                                     .writes = &clients_.acknowledged(),
+                                     .interrupted = interrupted,
+                                     .progress = [&](std::size_t done) { show(done, reads.size()); }});
+  }
+
+  // A node may be ready long before the first election. The first faults would then hit a cluster without any data.
+  void await_first_election() {
+    if (load_ == nullptr) return;
+    const Scheduler::Time deadline = scheduler_.now() + 2 * pace_of(target_, plan_.knobs).extra_outage;
+    while (scheduler_.now() < deadline && !session_.cluster().leader() && !interrupted()) scheduler_.sleep(20ms);
+  }
+
+  // False: a step has proved the target invalid or unavailable.
+  bool execute() {
+    Recorder& recorder = session_.recorder();
+    capture_ = script::needs_packet_capture(script_, target_) ? session_.cluster().capture_traffic() : nullptr;
+    // A directed test continues to the step that fails, which explains more than the history does.
+    if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
+    recorder.record(to_event(intent_of_test(test_)));
+    recorder.record(stage_event(stage::load_began));
+    if (load_ != nullptr) load_->start();
+    Executor& executor = executor_.emplace(script_, session_.target(),
+                                           Executor::Context{.environment = environment_,
+                                                             .faults = faults_.emplace(environment_),
+                                                             .clients = clients_,
+                                                             .traffic = [this] { return capture_->traffic(); },
+                                                             .supervise = [this] { return supervise(); }});
+    enter("load");
+    const bool steps_hold = executor.run(script::Duration(test_.policy.time_limit_ns));
+    if (load_ == nullptr) recorder.record(stage_event(stage::load_ended));
+    enter("healing");
+    executor.finish();
+    session_.restart_ended_nodes();
+    if (load_ != nullptr) end_load(executor, /*awaits_write=*/steps_hold);
+    online_.reset();
+    capture_.reset();
+    load_has_ended_ = true;
+    return steps_hold;
+  }
+
+  // After healing, the clients continue until one of them has written: a cluster that serves reads but no writes has
+  // not recovered. If that takes too long, the availability check reports it.
+  void end_load(const Executor& executor, bool awaits_write) {
+    enter("first write after healing");
+    load_->set_paused(false);
+    const std::uint64_t before = load_->counts().written;
+    const Scheduler::Time deadline = scheduler_.now() + plan_.availability_within + 1s;
+    Scheduler::Time next_write = test_.policy.accepts_new_client ? scheduler_.now() + 100ms : Scheduler::never;
+    while (awaits_write && workloads::writes(plan_.workload) && supervise() == RunState::running &&
+           load_->counts().written == before && scheduler_.now() < deadline) {
+      scheduler_.sleep(10ms);
+      if (scheduler_.now() < next_write || load_->counts().ok == 0) continue;
+      if (executor.accepts_writes()) break;
+      next_write = scheduler_.now() + 250ms;
+    }
+    load_->stop();
+    rethrow_failures();
+    session_.recorder().record(stage_event(stage::load_ended));
+  }
+
+  RunState supervise() {
+    rethrow_failures();
+    if (online_ && !violation_reported_) check_online();
+    if (online_ && scheduler_.now() >= next_refresh_) {
+      next_refresh_ = scheduler_.now() + online_look_interval;
+      online_->look(load_ != nullptr ? load_->take_retired_keys() : std::vector<std::string>());
+      const LoadCounts counts = load_counts();
+      show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
+    }
+    if (violated_ || (test_.policy.stops_at_crash && session_.lost_a_node())) return RunState::decided;
+    if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
+      return RunState::decided;
+    if (!session_.interrupted()) return RunState::running;
+    if (load_ != nullptr) load_->begin_stop();
+    return RunState::interrupted;
+  }
+
+  // Of the rest of a run with a violation only the final reads matter: they distinguish a lost write from a stale read.
+  void check_online() {
+    const std::optional<checker::Finding> violation = online_->violation();
+    if (!violation) return;
+    violation_reported_ = true;
+    violated_ = !test_.policy.keep_going;
+    if (violated_) faults_->abort();
+    session_.tell_violation(*violation, /*ends_load=*/violated_);
+    if (!violated_) return;  // pausing all nodes for a copy would be a fault of its own
+    if (load_ != nullptr) load_->begin_stop();
+    enter("copying node data");
+    freeze_cluster(session_, *faults_, working_);
+  }
+
+  int conclude() {
+    enter("checking");
+    const JudgeInput input{
+        .plan = plan_,
+        .target = target_,
+        .folder = folder_,
+        .progress = [this](std::size_t decided, std::size_t total) { show(decided, total); },
+        // A signal that was recorded before has already had its effect, and must not cut the checks short.
+        .cancelled = session_.interruption_recorded() ? std::function<bool()>() : interrupted};
+    const auto print_verdict = [this](const Judgement& judged) {
+      if (output_ < RunOptions::Output::summary) return;
+      display_.erase();
+      for (const std::string& warning : judged.warnings) os::log_warning("{}", warning);
+      print_results(judged, as_typed(folder_.report()), output_ == RunOptions::Output::json);
+    };
+    const auto save = [this](const Judgement& judged) {
+      save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
+      if (judged.results.verdict >= checker::Verdict::unavailable)
+        session_.save_observations(folder_, judged.results, judged.history);
+    };
+    return judge_and_report(input, {.compact = test_.policy.compact, .save_evidence = save, .tell = print_verdict});
+  }
+
+  void rethrow_failures() const {
+    session_.rethrow_failures();
+    for (const std::exception_ptr& failure :
+         {faults_->failure(), load_ != nullptr ? load_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
+      if (failure) std::rethrow_exception(failure);
+    }
+  }
+
+  LoadCounts load_counts() const { return load_ != nullptr ? load_->counts() : LoadCounts(); }
+
+  void print(const std::string& line) {
+    if (output_ != RunOptions::Output::none) display_.print(line);
+  }
+
+  void enter(std::string phase) {
+    phase_ = std::move(phase);
+    show(0, 0);
+  }
+
+  void show(std::size_t checked, std::size_t total) {
+    if (output_ < RunOptions::Output::summary) return;
+    const LoadCounts counts = load_counts();
+    Status status;
+    status.elapsed = session_.recorder().now();
+    status.duration = plan_.duration;
+    status.phase = phase_;
+    status.counts = {.ok = counts.ok, .fail = counts.fail, .info = counts.info};
+    for (const FaultState& fault : faults_ ? faults_->active() : std::vector<FaultState>())
+      status.faults.push_back(to_string(fault));
+    status.leader = session_.cluster().leader().value_or("");
+    status.checked = checked;
+    status.total = total;
+    status.live = online_.has_value();
+    display_.show(std::move(status));
+  }
+
+  // In the order of their construction.
+  const Test& test_;
+  const RunOptions::Output output_;
+  const script::Script& script_ = test_.script;
+  const Plan& plan_ = script_.settings;
+  const bool checks_liveness_ = std::ranges::count(plan_.checks, "liveness") > 0;
+  const RunFolder &folder_, &working_;
+  const std::optional<SimulationInput::Branch> branch_;
+  const Target target_;
+  Scheduler& scheduler_ = real_time();
+  RunDisplay& display_;
+  ClusterSession session_;
+  ClusterClients clients_{script_, session_};
+  Load* const load_ = clients_.load();
+  FaultCutoff injector_{session_.make_injector(),
+                        [this] { return branch_ && session_.recorder().now().count() > branch_->at_ns; }};
+  const Environment environment_{
+      .scheduler = scheduler_,
+      .cluster = session_.cluster(),
+      .injector = injector_,
+      .control = session_.control(),
+      .status = session_.observer(),
+      .recorder = session_.recorder(),
+      .log = [this](const std::string& line) { session_.say(line); },
+      .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); }};
+  std::optional<FaultDriver> faults_;
+  std::optional<OnlineCheck> online_;
+  std::unique_ptr<TrafficCapture> capture_;
+  std::optional<Executor> executor_;
+
+  std::string phase_;
+  Scheduler::Time next_refresh_;
+  bool load_has_ended_ = false;
+  bool violation_reported_ = false;
+  bool violated_ = false;  // so the run ends early
+};
+
+// A simulation is not prepared for the faults of other seeds, so that a plan runs exactly like its scenario.
+script::Script without_unscheduled_faults(script::Script script) {
+  script.settings.nemesis.faults.clear();
+  return script;
+}
+
+RunFolder store_test(const Test& test, const RunOptions& options) {
+  if (options.holds_test) return RunFolder(std::filesystem::absolute(options.directory));
+  RunFolder directory = options.directory.empty() ? RunFolder::create(options.store, test.settings().name, test.seed(),
+                                                                      std::chrono::system_clock::now())
+                                                  : RunFolder::create_at(options.directory);
+  if (options.directory.empty()) directory.mark_latest();
+  write_test(test, directory);
+  return directory;
+}
+
+void announce_run(const Test& test, const RunFolder& directory) {
+  const auto faults = std::ranges::count_if(
+      test.script.steps, [](const script::Step& step) { return std::holds_alternative<script::Inject>(step.action); });
+  os::log_info("{} on {}, {}, seed {}, {} planned", test.settings().name, test.target.target.name,
+               counted(static_cast<std::uint64_t>(test.settings().nodes), "node"), test.seed(),
+               counted(static_cast<std::uint64_t>(faults), "fault"));
+  os::log_info("run directory {}", as_typed(directory.path()));
+}
+
+EndedRun attempt_test(const Test& test, const RunOptions& options) {
+  const Plan& plan = test.settings();
+  const Target& target = test.target.target;
+  const bool simulates = test.clock.is_simulated;
+  if (simulates) require_simulation_of(test.script);
+  const NodeSetup setup =
+      setup_for(simulates ? without_unscheduled_faults(test.script) : test.script, target, test.build);
+  if (plan.hosts.empty() && !simulates) require_mechanisms(setup.mechanisms);  // each host checks its own
+  RunOrigin origin = origin_of(with_setup(target, plan, setup), test.build, test.command);
+  add_credentials(credentials_of_document(parse_document(test.target.yaml, "target.yaml")));
+  const Hosts hosts = connect_hosts(plan, test.target.yaml, setup);
+  const RunFolder folder = store_test(test, options);
+  if (origin.command.empty())
+    origin.command = fmt::format("{} replay {}", shell_word(program_as_typed()), shell_word(as_typed(folder.path())));
+  const SimulationInput input = test.clock.recorded.value_or(SimulationInput{
+      origin.command, origin.started, test.policy.keep_going, test.policy.time_limit_ns, simulated_environment()});
+  origin.started = input.started;
+  if (options.output >= RunOptions::Output::summary) announce_run(test, folder);
+  const auto inside = [&] {
+    os::log_to_file(os::LogLevel::info, fmt::format("{}: seed {}, target {}", plan.name, test.seed(), target.name));
+    RunDisplay display;
+    const PreparedRun prepared{test, options.output, setup, folder, hosts, origin, input.branch, display};
+    const SimulatedCluster cluster = [&](const RunFolder& working, const std::function<void()>& finish) {
+      return SandboxedRun(prepared, working).run(finish);
+    };
+    return simulates ? run_simulated(folder, test.seed(), {input, std::string(options.ordeal_version)}, cluster)
+                     : cluster(folder, [] {});
+  };
+  return {folder.path(),
+          run_in_sandbox_with_log(folder, inside, hosts.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine)};
+}
+
+bool only_missed_a_state(const RunOutcome& outcome) {
+  return outcome.verdict() == checker::Verdict::not_exercised &&
+         std::ranges::all_of(outcome.results->findings, [](const checker::Finding& finding) {
+           const checker::CheckKind kind = checker::check_kind(finding.check);
+           return kind == checker::CheckKind::steps || kind == checker::CheckKind::exercised ||
+                  finding.verdict != checker::Verdict::not_exercised;
+         });
+}
+
+}  // namespace
+
+RunOutcome EndedRun::outcome() const {
+  return classify_run(directory, W_EXITCODE(exit_code, 0), last_failure());
+}
+
+EndedRun run_test(const Test& test, const RunOptions& options) {
+  if (!test.unsupported.empty()) return {.exit_code = static_cast<int>(ExitCode::inconclusive)};
+  if (const Target& target = test.target.target; test.script.has_load || target.client.operations.empty()) {
+    if (const int code = try_adapter(target, test.settings().workload); code != 0) return {.exit_code = code};
+  }
+  EndedRun first = attempt_test(test, options);
+  if (!test.policy.repeats_after_miss || test.clock.is_simulated || interrupted()) return first;
+  const RunOutcome outcome = first.outcome();
+  if (!only_missed_a_state(outcome)) return first;
+  os::log_info("repeating {}; the first attempt was inconclusive: {}", test.settings().name, outcome.reason);
+  if (!options.directory.empty()) std::filesystem::remove_all(options.directory);
+  RunOptions again = options;
+  again.holds_test = false;
+  return attempt_test(test, again);
+}
+
+}  // namespace ordeal::harness

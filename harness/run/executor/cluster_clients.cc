@@ -1,0 +1,242 @@
+#include "harness/run/executor/cluster_clients.h"
+
+#include <algorithm>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
+#include <map>
+#include <thread>
+#include <tuple>
+#include <utility>
+
+#include "checker/status/leader_claim.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/run/load/recorded_client.h"
+#include "harness/verdict/reply_check.h"
+#include "harness/record/events/run_events.h"
+
+namespace ordeal::harness {
+
+// The coroutines take copies, since they outlive the step.
+struct ClusterClients::StepClients {
+  // A session guarantee holds for one connection, so each connection of a client is a process of its own.
+  using ConnectionKey = std::tuple<std::string, std::string, std::string, std::uint64_t, script::Names>;
+  struct Connection {
+    RecordedClient client;
+    ClientProcess process;
+    std::uint64_t last_call = 0;
+  };
+
+  StepClients(Recorder& history, Load* load)
+      : recorder(history), numbers(load != nullptr ? load->processes() : own_numbers) {}
+
+  boost::asio::awaitable<checker::Event> recorded(script::Call call, ClientOptions options) {
+    const ConnectionKey key{call.client, call.at, options.read_mode, call.bytes, call.retry_at};
+    if (!connections.contains(key)) {
+      close_least_recently_used();
+      connections[key] = std::make_shared<Connection>(Connection{{{options}, io, recorder}, ClientProcess(numbers)});
+    }
+    const std::shared_ptr<Connection> connection = connections.at(key);
+    connection->last_call = ++calls;
+    const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
+    co_return co_await connection->client.invoke(connection->process, operation, call.timeout);
+  }
+
+  // A long script names thousands of clients. A connection with a request in flight closes after the response.
+  void close_least_recently_used() {
+    constexpr std::size_t max_connections = 64;
+    if (connections.size() < max_connections) return;
+    connections.erase(std::ranges::min_element(connections, {}, [](const auto& one) { return one.second->last_call; }));
+  }
+
+  boost::asio::awaitable<checker::Event> unrecorded(script::Call call, ClientOptions options) {
+    const std::unique_ptr<Client> client = make_client(options, io);
+    const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
+    const Outcome outcome = co_await client->invoke(operation, call.timeout);
+    if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(call.at, operation, outcome));
+    checker::Event completion{.type = outcome.type, .f = call.f, .value = outcome.value, .error = outcome.error};
+    co_return completion;
+  }
+
+  boost::asio::awaitable<KeyReading> read(script::Call call, ClientOptions options) {
+    RecordedClient client({options}, io, recorder);
+    ClientProcess process(numbers);
+    const workloads::Operation operation{.f = call.f, .key = call.key, .value = {}};
+    KeyReading reading;
+    reading.completion = co_await client.invoke(process, operation, call.timeout);
+    reading.revisions = client.revisions();
+    co_return reading;
+  }
+
+  boost::asio::awaitable<std::vector<Outcome>> read_each(std::vector<std::string> keys, ClientOptions options,
+                                                         script::Duration timeout) {
+    const std::unique_ptr<Client> client = make_client(options, io);
+    std::vector<Outcome> outcomes;
+    for (const std::string& key : keys) {
+      const workloads::Operation operation{.f = "read", .key = key, .value = {}};
+      outcomes.push_back(co_await client->invoke(operation, timeout));
+      if (outcomes.back().type != checker::EventType::ok) break;
+    }
+    co_return outcomes;
+  }
+
+  template <typename Result>
+  std::future<Result> spawn(boost::asio::awaitable<Result> work_item) {
+    if (!thread.joinable()) thread = std::jthread([this] { io.run(); });
+    return boost::asio::co_spawn(io, std::move(work_item), boost::asio::use_future);
+  }
+
+  Recorder& recorder;
+  ProcessNumbers own_numbers{0};
+  ProcessNumbers& numbers;
+  boost::asio::io_context io{1};
+  std::map<ConnectionKey, std::shared_ptr<Connection>> connections;  // used only by the loop's thread
+  std::uint64_t calls = 0;                                           // likewise
+  std::jthread thread;  // starts with the first call, and ends after `work`
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
+};
+
+ClusterClients::ClusterClients(const script::Script& script, ClusterSession& session)
+    : session_(session),
+      uses_only_leaders_(script.settings.pin == pin_to_leader),
+      acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target())),
+      largest_value_(std::max<std::uint64_t>(script.settings.value_bytes, 1)) {
+  if (const Plan& plan = script.settings; script.has_load) {
+    LoadOptions options{.clients = plan.clients,
+                        .rate = plan.rate,
+                        .bursts = plan.bursts,
+                        .seed = *plan.seed,
+                        .value_bytes = plan.value_bytes,
+                        .timeout = plan.timeout,
+                        .read_modes = read_modes_of(plan.workload, session.target().client),
+                        .endpoints = session.endpoints(),
+                        .client = session.target().client,
+                        .behaviors = plan.behaviors.value_or(ClientBehaviors()),
+                        .fails_over = plan.promises.empty() && session.target().promises.empty()};
+    if (uses_only_leaders_) {
+      options.is_used = [this](const std::string& node) { return leaders().contains(node); };
+      options.fails_over = false;
+    } else if (!plan.pin.empty()) {
+      std::erase_if(options.endpoints, [&](const Endpoint& one) { return one.node != plan.pin; });
+    }
+    generator_ = workloads::make_generator(plan.workload, *plan.seed);
+    load_ = std::make_unique<Load>(std::move(options), *generator_, session.recorder());
+  }
+  steps_ = std::make_unique<StepClients>(session.recorder(), load());
+  if (has_bulk(script)) bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
+  session.recorder().listen(this, [this, has_load = script.has_load](const checker::Event& event) {
+    if (event.key && (!has_load || event.key->starts_with(key_marker))) step_keys_.observe(event);
+    acknowledged_.observe(event);
+    if (uses_only_leaders_) track_leaders(event);
+  });
+}
+
+void ClusterClients::track_leaders(const checker::Event& event) {
+  const std::lock_guard lock(leaders_mutex_);
+  if (const auto exit = exit_of(event)) leaders_.erase(exit->node);
+  const auto claim = checker::leader_claim_of(event);
+  if (claim) leaders_.erase(claim->node);
+  if (claim && claim->leads) leaders_.insert(claim->node);
+}
+
+nemesis::Nodes ClusterClients::leaders() const {
+  const std::lock_guard lock(leaders_mutex_);
+  return leaders_;
+}
+
+ClusterClients::~ClusterClients() {
+  session_.recorder().unlisten(this);
+}
+
+ClientOptions ClusterClients::options_for(const script::Call& call) const {
+  ClientOptions options{.client = session_.target().client,
+                        .node = call.at,
+                        .address = session_.cluster().endpoint(call.at),
+                        .read_mode = call.read_modes.front(),
+                        .value_bytes = call.bytes};
+  for (const nemesis::Node& node : call.retry_at) options.retry_at.push_back(session_.cluster().endpoint(node));
+  // The request may be redirected only by the node that the step names. If the client could find the leader in another
+  // way, a partitioned node would seem to serve.
+  if (auto& guide = options.client.guide) {
+    auto without_leader = std::make_shared<ClusterGuide>(*guide);
+    without_leader->leader = nullptr;
+    guide = without_leader;
+  }
+  return options;
+}
+
+std::future<BulkCounts> ClusterClients::send_bulk(const script::Bulk& bulk, std::stop_token stop) {
+  largest_value_ = std::max(largest_value_, bulk.bytes);
+  return bulk_->send(bulk, options_for(typical_call(bulk)), std::move(stop));
+}
+
+std::future<checker::Event> ClusterClients::send(const script::Call& call) {
+  if (const nemesis::Nodes nodes = leaders(); call.f == "read" && !nodes.empty() && !nodes.contains(call.at)) {
+    script::Call moved = call;
+    moved.at = *nodes.begin();
+    return send(moved);
+  }
+  const ClientOptions options = options_for(call);
+  if (call.recorded) keys_.insert(call.key);
+  return steps_->spawn(call.recorded ? steps_->recorded(call, options) : steps_->unrecorded(call, options));
+}
+
+std::future<KeyReading> ClusterClients::read(const nemesis::Node& node, const std::string& key) {
+  const script::Call call{.at = node, .f = "read", .key = key};
+  return steps_->spawn(steps_->read(call, options_for(call)));
+}
+
+// A load that has never written may ask for something that the target does not support.
+void ClusterClients::expect_progress(const nemesis::Nodes& nodes) {
+  if (load_ && load_->counts().written > 0 && !uses_only_leaders_) load_->expect_progress(nodes);
+}
+
+bool ClusterClients::switch_load(bool on) {
+  if (load_) load_->set_paused(!on);
+  return on || !load_ || load_->counts().open == 0;
+}
+
+workloads::Operation ClusterClients::probe() {
+  if (generator_) return generator_->probe();
+  return {.f = "read", .key = keys_.empty() ? script::Call().key : *keys_.begin(), .value = {}};
+}
+
+std::vector<workloads::Operation> ClusterClients::final_reads() {
+  std::vector<workloads::Operation> reads;
+  if (generator_) reads = generator_->final_reads();
+  const std::vector<StepKey> keys = step_keys_.all();
+  for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
+    if (key->was_changed || keys_.contains(key->name)) reads.push_back({.f = "read", .key = key->name, .value = {}});
+  }
+  return reads;
+}
+
+LocalReads ClusterClients::read_locally(const nemesis::Nodes& nodes) {
+  constexpr std::uint64_t sampled_bytes = 8 << 20;
+  std::vector<StepKey> keys;
+  for (const workloads::Operation& read : final_reads()) {
+    if (read.f == "read" && read.steps == nullptr && acknowledged_.contains(read.key))
+      keys.push_back({.name = read.key, .was_changed = true});
+  }
+  LocalReads reads{sample_keys(keys, std::clamp<std::uint64_t>(sampled_bytes / largest_value_, 6, 199))};
+  reads.is_sample = reads.keys.size() < keys.size();
+  reads.keys.emplace(reads.keys.begin(), probe_key);
+  std::map<nemesis::Node, std::future<std::vector<Outcome>>> responses;
+  for (const nemesis::Node& node : nodes) {
+    const script::Call call{.at = node, .f = "read", .read_modes = {"local"}};
+    ClientOptions options = options_for(call);
+    options.client.guide.reset();
+    responses[node] = steps_->spawn(steps_->read_each(reads.keys, options, call.timeout));
+  }
+  for (auto& [node, response] : responses) reads.outcomes[node] = response.get();
+  return reads;
+}
+
+checker::Process ClusterClients::next_process() const {
+  return steps_->numbers.first_unused();
+}
+
+}  // namespace ordeal::harness

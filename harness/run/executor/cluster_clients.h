@@ -1,0 +1,64 @@
+// The clients of a real cluster: the background load, and those that a script's steps name. Each group runs on an event
+// loop with a thread of its own. One thread calls this class.
+
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/run/executor/bulk_clients.h"
+#include "harness/run/executor/environment.h"
+#include "harness/run/cluster_session.h"
+#include "harness/run/load/load.h"
+
+namespace ordeal::harness {
+
+class ClusterClients final : public Clients {
+ public:
+  ClusterClients(const script::Script& script, ClusterSession& session);  // the session must outlive it
+  ~ClusterClients() override;                                             // waits for open operations
+
+  std::future<checker::Event> send(const script::Call& call) override;
+  std::future<BulkCounts> send_bulk(const script::Bulk& bulk, std::stop_token stop) override;
+  bool switch_load(bool on) override;
+  void expect_progress(const nemesis::Nodes& nodes) override;
+  LoadProgress load_progress() const override { return load_ ? load_->progress() : LoadProgress(); }
+  const StepKeys& keys() const override { return step_keys_; }
+  std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) override;
+  LocalReads read_locally(const nemesis::Nodes& nodes) override;
+
+  Load* load() { return load_.get(); }  // nullptr: the script has none
+
+  // Call these when the load has stopped.
+  workloads::Operation probe();                     // a read that shows whether a node serves
+  std::vector<workloads::Operation> final_reads();  // of all keys, the newest first
+  const AcknowledgedWrites& acknowledged() const { return acknowledged_; }
+  checker::Process next_process() const;  // the first number that was never used
+
+ private:
+  struct StepClients;
+
+  ClientOptions options_for(const script::Call& call) const;
+
+  void track_leaders(const checker::Event& event);
+  nemesis::Nodes leaders() const;
+
+  ClusterSession& session_;
+  const bool uses_only_leaders_;
+  mutable std::mutex leaders_mutex_;
+  nemesis::Nodes leaders_;  // whose last report was that they lead; guarded by the mutex
+  std::unique_ptr<workloads::Generator> generator_;
+  std::unique_ptr<Load> load_;
+  std::unique_ptr<StepClients> steps_;
+  std::unique_ptr<BulkClients> bulk_;  // nullptr: the script has no such step
+  std::set<std::string> keys_;         // of the steps' recorded calls
+  StepKeys step_keys_;                 // those of bulk steps as well
+  AcknowledgedWrites acknowledged_;
+  std::uint64_t largest_value_;  // bytes
+};
+
+}  // namespace ordeal::harness

@@ -1,0 +1,164 @@
+// Finds out whether members catch up, from what each of them reports or holds itself.
+//
+// The idea: a linearizable read at a follower is served by the leader, and so proves nothing. Instead, take the largest
+// commit and applied index that any member reports, and wait until all have reached them. Without a state hash in the
+// status, also wait until local reads return the same values at all members.
+//
+// Writes can free a stuck follower, for example by triggering a snapshot. Yet some correct followers need a write:
+// their leader sends its commit index only with entries, or their applied index skips no-op entries. So a wait sends a
+// single write, and only after the members have had time to catch up without it:
+//
+//   n1 at 44, n2 at 43    one write    n1 at 45, n2 at 44    n2 has converged
+//   n1 at 44, n2 at 0     one write    n1 at 45, n2 at 0     n2 is behind when the bound has passed
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/run/executor/executor.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+using MemberState = MemberProgress::State;
+using IndexGoals = std::map<std::string, std::pair<std::int64_t, nemesis::Node>>;  // by field, with who reported it
+
+constexpr std::chrono::seconds quiet_catch_up{1};
+constexpr std::int64_t convergence_marker = 2;  // no other probe writes this value
+
+bool is_pending(const MemberProgress& member) {
+  return member.state == MemberState::behind || member.state == MemberState::unresponsive;
+}
+
+MemberProgress compare_indexes(const nemesis::Node& node, const NodeView& view, const IndexGoals& goals) {
+  if (!view.silent.empty()) return {node, MemberState::unresponsive, "its status is unavailable: " + view.silent};
+  if (goals.empty()) return {node, MemberState::unobservable, ""};
+  for (const auto& [field, goal] : goals) {
+    const auto index = reported_index(view, field);
+    if (!index && goal.first > 0) return {node, MemberState::unresponsive, "its status has no " + field};
+    if (index.value_or(0) >= goal.first) continue;
+    return {node, MemberState::behind,
+            fmt::format("its {} is {}, but {} had reached {}", field, *index, goal.second, goal.first)};
+  }
+  return {node, MemberState::converged, "status"};
+}
+
+MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& reference, const LocalReads& reads) {
+  const std::vector<Outcome>&own = reads.outcomes.at(node), &expected = reads.outcomes.at(reference);
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    if (own[i].error == not_leader) return {node, MemberState::unobservable, "it redirects local reads to the leader"};
+    if (own[i].type != checker::EventType::ok)
+      return {node, MemberState::unresponsive,
+              fmt::format("its local read of key {} fails with {}", reads.keys[i], own[i].error)};
+    if (i >= expected.size() || expected[i].type != checker::EventType::ok || own[i].value == expected[i].value)
+      continue;
+    return {node, MemberState::behind,
+            fmt::format("its local read of key {} returns {:.100}, but that of {} returns {:.100}", reads.keys[i],
+                        to_string(own[i].value), reference, to_string(expected[i].value))};
+  }
+  return {node, MemberState::converged,
+          fmt::format("local reads of {}{}", reads.is_sample ? "a sample of " : "", counted(own.size(), "key"))};
+}
+
+}  // namespace
+
+std::vector<MemberProgress> Executor::await_convergence() const {
+  const nemesis::Nodes failed = failed_nodes();
+  nemesis::Nodes members;
+  std::vector<MemberProgress> progress;
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    if (failed.contains(node) || faults_.roster().joining.contains(node)) {
+      progress.push_back({node, MemberState::unobservable,
+                          faults_.damaged().contains(node)               ? "a fault corrupted its files"
+                          : environment_.cluster.processes(node).empty() ? "it is not running"
+                                                                         : "its membership is undecided"});
+    } else {
+      members.insert(node);
+    }
+  }
+  if (members.size() == 1) progress.push_back({*members.begin(), MemberState::converged, ""});
+  if (members.size() < 2) return progress;
+
+  const Duration timeout = script_.settings.recovery_within + faults_.remaining_tcp_backoff();
+  std::vector<MemberProgress> compared = await_indexes(members, timeout);
+  const bool is_behind = std::ranges::count(compared, MemberState::behind, &MemberProgress::state) > 0;
+  if (!is_behind && why_not_able(target_.client, "read", "local").empty() && !reports_state_hash(*members.begin())) {
+    const std::vector<MemberProgress> by_values = await_local_reads(members, timeout);
+    for (std::size_t i = 0; i < compared.size(); ++i) {
+      if (by_values[i].state != MemberState::unobservable || compared[i].state == MemberState::unobservable)
+        compared[i] = by_values[i];
+    }
+  }
+  for (MemberProgress& member : compared) {
+    if (member.detail.empty())
+      member.detail = "the target defines neither `status` with a commit or applied index, nor local reads";
+    progress.push_back(member);
+  }
+  return progress;
+}
+
+// The status check compares the hashes.
+bool Executor::reports_state_hash(const nemesis::Node& node) const {
+  if (std::ranges::count(script_.settings.checks, "status") == 0) return false;
+  const auto status = environment_.status.query({node}, /*status=*/true, /*metrics=*/false)[node].status;
+  return status.contains("applied_index") && status.contains("state_hash") &&
+         std::holds_alternative<std::string>(status.at("state_hash"));
+}
+
+std::vector<MemberProgress> Executor::await_indexes(const nemesis::Nodes& members, Duration timeout) const {
+  std::vector<std::string> fields{"commit_index", "applied_index"};
+  std::erase_if(fields, [this](const std::string& field) { return !reports(target_, field); });
+  IndexGoals goals;
+  nemesis::Nodes responded;  // only a member's first response raises the goals, which must not keep moving
+  return await_members(timeout, 1, [&] {
+    std::map<std::string, NodeView> views;
+    if (!fields.empty()) views = environment_.status.query(members, /*status=*/true, /*metrics=*/false);
+    for (const auto& [node, view] : views) {
+      if (!view.silent.empty() || !responded.insert(node).second) continue;
+      for (const std::string& field : fields) {
+        if (const auto index = reported_index(view, field)) goals[field] = std::max(goals[field], {*index, node});
+      }
+    }
+    std::vector<MemberProgress> progress;
+    for (const nemesis::Node& node : members) progress.push_back(compare_indexes(node, views[node], goals));
+    return progress;
+  });
+}
+
+// The marker shows a member that is behind even if the sample of keys does not.
+std::vector<MemberProgress> Executor::await_local_reads(const nemesis::Nodes& members, Duration timeout) const {
+  try_write(convergence_marker);
+  return await_members(timeout, convergence_marker, [&] {
+    const LocalReads reads = clients_.read_locally(members);
+    // The reference has the marker, and as many members as possible agree with it.
+    const auto rank = [&](const auto& one) {
+      const auto agrees = [&](const auto& other) { return other.second == one.second; };
+      return std::pair(one.second.front().value == checker::Value(convergence_marker),
+                       std::ranges::count_if(reads.outcomes, agrees));
+    };
+    const nemesis::Node& reference = std::ranges::max_element(reads.outcomes, {}, rank)->first;
+    std::vector<MemberProgress> progress;
+    for (const nemesis::Node& node : members) progress.push_back(compare_values(node, reference, reads));
+    return progress;
+  });
+}
+
+std::vector<MemberProgress> Executor::await_members(Duration timeout, std::int64_t written,
+                                                    const std::function<std::vector<MemberProgress>()>& compare) const {
+  const Time began = now();
+  Time next_write = began + std::min<Duration>(quiet_catch_up, timeout / 3);
+  std::vector<MemberProgress> progress;
+  poll(timeout, [&] {
+    const bool all_respond = std::ranges::count(progress, MemberState::unresponsive, &MemberProgress::state) == 0;
+    if (now() >= next_write && (all_respond || now() - began > timeout / 2))
+      next_write = try_write(written).holds == true ? Scheduler::never : now() + quiet_catch_up;
+    progress = compare();
+    return Observation{.holds = std::ranges::none_of(progress, is_pending)};
+  });
+  return progress;
+}
+
+}  // namespace ordeal::harness

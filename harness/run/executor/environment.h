@@ -1,0 +1,77 @@
+// The seam between a script and the outside world. The executor, the fault driver and the triggers reach time,
+// processes and the network only through these interfaces. run_script.cc connects them to a real cluster, and
+// run/testing/fake_environment.h to a model in virtual time.
+
+#pragma once
+
+#include <functional>
+#include <future>
+#include <map>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "harness/cluster/clients/client.h"
+#include "harness/spec/script/cluster_status.h"
+#include "harness/cluster/probes/resource_usage.h"
+#include "harness/run/executor/scheduler.h"
+#include "harness/run/executor/step_keys.h"
+#include "harness/run/load/client_progress.h"
+#include "harness/record/events/recorder.h"
+#include "harness/spec/script/script.h"
+#include "nemesis/inject/control.h"
+#include "nemesis/inject/injector.h"
+
+namespace ordeal::harness {
+
+// Everything in it must outlive its users.
+struct Environment {
+  Scheduler& scheduler;
+  nemesis::Cluster& cluster;
+  nemesis::Injector& injector;
+  nemesis::Control& control;
+  ClusterStatus& status;
+  Recorder& recorder;
+  std::function<void(const std::string&)> log = [](const std::string&) {};  // any thread
+  std::function<ResourceUsage(const nemesis::Node&)> resources{};
+};
+
+struct BulkCounts {
+  std::uint64_t ok = 0, fail = 0, info = 0;
+  std::string last_error{};
+};
+
+struct KeyReading {
+  checker::Event completion;
+  Revisions revisions{};
+};
+
+// What each node holds itself. The first key is the probe key.
+struct LocalReads {
+  std::vector<std::string> keys{};
+  bool is_sample = false;
+  std::map<nemesis::Node, std::vector<Outcome>> outcomes{};  // in the order of the keys, up to the first failure
+};
+
+// The clients of a script. Only the executor's thread calls them.
+class Clients {
+ public:
+  virtual ~Clients() = default;
+  // The call names its nodes as n1, n2, ... The completion arrives within the time that Client::invoke guarantees.
+  virtual std::future<checker::Event> send(const script::Call& call) = 0;
+  // Likewise. No request starts after a stop was requested, and the result arrives when the last one has completed.
+  virtual std::future<BulkCounts> send_bulk(const script::Bulk& bulk, std::stop_token stop) = 0;
+  // Pauses or resumes the background load. False: operations from before the pause are still open.
+  virtual bool switch_load(bool on) = 0;
+  // As in run/load/load.h. Without a load, nobody waits.
+  virtual void expect_progress(const nemesis::Nodes& nodes) = 0;
+  virtual LoadProgress load_progress() const = 0;
+
+  virtual const StepKeys& keys() const = 0;
+  // A recorded, linearizable read on a new connection.
+  virtual std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) = 0;
+  // These reads follow no redirect and stay out of the history. The load must have stopped.
+  virtual LocalReads read_locally(const nemesis::Nodes& nodes) = 0;
+};
+
+}  // namespace ordeal::harness

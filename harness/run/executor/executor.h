@@ -1,0 +1,174 @@
+// Executes the steps of a script in order, and records the outcome of each. Ends at the first step on which the later
+// ones cannot build (outcome.h), or when the run must end for another reason. One thread.
+
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/spec/target/target.h"
+#include "harness/run/executor/environment.h"
+#include "harness/run/executor/fault_driver.h"
+#include "harness/run/executor/outcome.h"
+#include "harness/run/executor/progress.h"
+#include "harness/run/executor/resource_watch.h"
+#include "harness/spec/script/script.h"
+
+namespace ordeal::harness {
+
+enum class RunState : std::uint8_t {
+  running,
+  interrupted,  // by a signal
+  decided       // the verdict is certain, so further steps would only delay it
+};
+
+class Executor {
+ public:
+  struct Context {
+    Environment environment;
+    FaultDriver& faults;
+    Clients& clients;
+    std::function<Traffic()> traffic;     // needed if script::needs_packet_capture()
+    std::function<RunState()> supervise;  // called after every step, and at least every 50 ms while one waits
+  };
+  // The script and the target must outlive it.
+  Executor(const script::Script& script, const Target& target, Context context);
+  ~Executor() { stop_bulk_.request_stop(); }
+
+  // False: a step has proved the target invalid or unavailable. No step starts after `time_limit`, but one that has
+  // started ends as usual, with its service probe.
+  bool run(script::Duration time_limit = script::Duration::max());
+  void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
+  bool accepts_writes() const { return try_write().holds == true; }
+  std::vector<MemberProgress> await_convergence() const;  // call it after finish(), once the load has stopped
+
+ private:
+  using Time = Scheduler::Time;
+  using Duration = script::Duration;
+
+  // executor.cc
+  StepOutcome outcome_of(const script::Step& step);
+  void bind_defaults(const script::Step& step);
+  void record(const PlayedStep& step) const;
+  StepOutcome execute(const script::Await& await);
+  StepOutcome execute(const script::Assert& assertion);
+  StepOutcome execute(const script::Resources& step);
+  StepOutcome execute(const script::Let& let);
+  Observation observe(const script::Leader& leader);
+  Observation observe(const script::Conditions& conditions);
+  Observation observe(const script::LogLine& line) const;
+  Observation observe(const script::Progress& progress);
+  Observation observe(const script::Elapsed& elapsed) const;
+  Observation bind(const script::Leader& wanted, const nemesis::Node& leader);
+  void bind_any(const script::Leader& wanted);
+  std::optional<Observation> find_unresponsive_leader(const script::Leader& wanted);
+  void query(const Mentioned& mentioned);
+  // Repeats `observe` until its result holds or can never be decided, at most for `within`. Returns the last result.
+  Observation poll(Duration within, const std::function<Observation()>& observe) const;
+  void back_off(Time began) const;
+
+  // fault_steps.cc
+  std::size_t schedule_leading_faults(std::span<const script::Step> steps);
+  Bindings bindings_for(std::span<const script::Step> steps) const;
+  StepOutcome execute(const script::Inject& inject);
+  StepOutcome execute(const script::Heal& heal);
+  StepOutcome inject_now(const script::Inject& inject, std::vector<FaultId>& injected);
+  StepOutcome restore(script::Heal::Kind kind, const script::Names& names);
+  std::vector<FaultId> faults_healed_by(script::Heal::Kind kind, const nemesis::Node& node) const;
+  Observation observe(const script::FaultInjected& awaited) const;
+  Observation observe(const nemesis::Trigger& trigger) const;
+  Observation observe_start_of(FaultId id) const;
+  bool background_fault_was_missed() const;
+  void report_background_faults_without_effect() const;
+
+  // request_steps.cc
+  StepOutcome execute(const script::Invoke& invoke);
+  StepOutcome execute(const script::Send& send);
+  StepOutcome execute(const script::Receive& receive);
+  StepOutcome execute(script::Bulk bulk);
+  StepOutcome execute(const script::SwitchLoad& load);
+  StepOutcome execute(const script::ChangeMember& change);
+  StepOutcome execute(const script::TransferLeadership& step);
+  std::future<checker::Event> send(script::Call call) const;
+  nemesis::Reconfiguration::Progress reconfigure(const script::ChangeMember& change, Duration within);
+  Observation observe(const script::SameMembers& among) const;
+
+  // client_oracle.cc
+  StepOutcome await_clients(const script::Await& await);
+  StepOutcome diagnose_clients(Duration bound) const;
+  Observation observe(const script::ClientsContinue& clients) const;
+  nemesis::Nodes nodes_that_write(const nemesis::Nodes& nodes) const;
+  bool has_active_fault() const;
+
+  // state_oracle.cc
+  struct SavedState {
+    std::uint64_t writes = 0, roster_revision = 0;  // at the time
+    std::vector<std::string> keys{};
+    std::vector<KeyReading> readings{};
+    nemesis::Nodes listing{};  // the nodes that listed `members`
+    std::string members{};
+  };
+  StepOutcome execute(const script::CompareState& step);
+  SavedState save_state(const nemesis::Nodes& nodes) const;
+  std::vector<KeyReading> read_keys(const nemesis::Nodes& nodes, const std::vector<std::string>& keys) const;
+  std::string difference_from_saved(const KeyReading& reading) const;
+  std::string settled_members() const;
+  std::string members_listed_by(const nemesis::Node& node) const;
+  Observation observe_saved_members(const nemesis::Nodes& nodes) const;
+
+  // service_probe.cc
+  StepOutcome probe_service(const script::Step& step, const std::string& missed);
+  nemesis::Nodes voters() const;
+  nemesis::Nodes failed_nodes() const;
+  nemesis::Nodes healthy_voters() const;
+  Observation try_write(std::int64_t value = 1) const;
+
+  // convergence.cc
+  std::vector<MemberProgress> await_indexes(const nemesis::Nodes& members, Duration timeout) const;
+  std::vector<MemberProgress> await_local_reads(const nemesis::Nodes& members, Duration timeout) const;
+  std::vector<MemberProgress> await_members(Duration timeout, std::int64_t written,
+                                            const std::function<std::vector<MemberProgress>()>& compare) const;
+  bool reports_state_hash(const nemesis::Node& node) const;
+
+  Time now() const { return environment_.scheduler.now(); }
+  bool must_end() const { return supervise_() != RunState::running; }
+  const nemesis::Node& node(const std::string& name) const { return bindings_.nodes.at(name); }
+  nemesis::Nodes nodes(const script::Names& names) const;
+  std::optional<nemesis::Node> find_leader(const nemesis::Nodes& except = {}) const {
+    return environment_.status.find_leader(except, /*newly_elected=*/false);
+  }
+
+  const script::Script& script_;
+  const Target& target_;
+  const Environment environment_;
+  FaultDriver& faults_;
+  Clients& clients_;
+  const std::function<RunState()> supervise_;
+  const Time run_start_ = now() - environment_.recorder.now();
+  const Duration service_bound_ = script_.settings.availability_within;  // for a connected majority
+  const Duration default_timeout_ = std::max<Duration>(std::chrono::seconds(15), service_bound_);
+
+  ProgressWatch progress_;
+  std::optional<ResourceWatch> resources_;  // from the first step that needs it
+  Bindings bindings_;
+  std::optional<SavedState> saved_;
+  bool on_course_ = true;  // every step so far has reached its state
+  std::map<std::string, FaultId> named_faults_;
+  std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background
+  std::map<std::string, std::shared_future<checker::Event>> requests_;  // sent and not yet received
+  std::vector<std::shared_future<BulkCounts>> bulk_results_;
+  std::stop_source stop_bulk_;
+
+  nemesis::Nodes learners_;   // a step has added them, and no step has promoted them
+  nemesis::Nodes doubtful_;   // their addition or removal is indeterminate
+  nemesis::Nodes attempted_;  // a step expected their addition or removal to fail for the time being
+};
+
+}  // namespace ordeal::harness

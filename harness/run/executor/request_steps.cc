@@ -1,0 +1,162 @@
+// The steps that send requests: client operations, membership changes and leadership transfers.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "harness/cluster/clients/client.h"
+#include "harness/run/executor/executor.h"
+#include "harness/text/quantities.h"
+#include "nemesis/inject/membership/leadership_transfer.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+using ChangeKind = script::ChangeMember::Kind;
+
+constexpr std::chrono::milliseconds change_timeout = 2s;     // of one request that will be retried
+constexpr std::chrono::milliseconds successor_timeout = 5s;  // after a transfer, until the request is repeated
+
+}  // namespace
+
+std::future<checker::Event> Executor::send(script::Call call) const {
+  call.at = node(call.at);
+  for (std::string& name : call.retry_at) name = node(name);
+  return clients_.send(call);
+}
+
+StepOutcome Executor::execute(const script::Invoke& invoke) {
+  const Time began = now(), deadline = began + std::max(invoke.call.timeout, service_bound_);
+  script::Call call = invoke.call;
+  // The node that a step names may be losing its leadership, so a write is retried at the current leader.
+  const bool follows_leader = call.f == "write";
+  // A search does not know who will still lead, so it does not wait long at any one node.
+  if (follows_leader && script_.is_search()) call.timeout = std::min<Duration>(call.timeout, 2s);
+  bool accepts_small_writes = false;
+  for (int attempts = 1;; ++attempts, back_off(began)) {
+    const checker::Event completion = send(call).get();
+    const bool retryable = is_retryable(invoke.expectation, completion);
+    // A target may limit the size of values. Retrying such a write for the whole bound would look like an outage.
+    if (call.bytes > 0 && retryable) {
+      if (accepts_small_writes) {
+        return {StepEnd::missed, fmt::format("the target accepts small writes, but not a value of {} bytes ({})",
+                                             call.bytes, completion.error)};
+      }
+      accepts_small_writes = try_write().holds == true;
+    }
+    if (!should_retry(invoke.expectation, completion, attempts, now() > deadline) || must_end()) {
+      return outcome_of_response(invoke.expectation, completion, retryable);
+    }
+    if (completion.error == not_leader || follows_leader) call.at = find_leader().value_or(invoke.call.at);
+  }
+}
+
+StepOutcome Executor::execute(const script::Send& request) {
+  assert(!requests_.contains(request.name));
+  requests_.emplace(request.name, send(request.call));
+  return passed("");
+}
+
+StepOutcome Executor::execute(const script::Receive& receive) {
+  assert(requests_.contains(receive.name));
+  return outcome_of_response(receive.expectation, requests_.extract(receive.name).mapped().get());
+}
+
+StepOutcome Executor::execute(script::Bulk bulk) {
+  bulk.at = node(bulk.at);
+  const auto& result = bulk_results_.emplace_back(clients_.send_bulk(bulk, stop_bulk_.get_token()));
+  const auto has_ended = [&] { return Observation{.holds = result.wait_for(0s) == std::future_status::ready}; };
+  if (!bulk.waits || poll(Duration::max(), has_ended).holds != true) return passed("started");
+  const BulkCounts& counts = result.get();
+  return passed(fmt::format("{} ok, {} fail, {} info{}{}", counts.ok, counts.fail, counts.info,
+                            counts.last_error.empty() ? "" : "; last error: ", counts.last_error));
+}
+
+StepOutcome Executor::execute(const script::SwitchLoad& load) {
+  poll(Duration::max(), [&] { return Observation{.holds = clients_.switch_load(load.on)}; });  // operations time out
+  return passed("");
+}
+
+StepOutcome Executor::execute(const script::ChangeMember& change) {
+  const nemesis::Node changed = node(change.node);
+  const bool awaits_join = change.kind == ChangeKind::add && change.expect == script::Expect::done &&
+                           (target_.members->starts_before_add || !target_.members->promote);
+  const Duration within = change.within.value_or(default_timeout_ + (awaits_join ? target_.members->joins_within : 0s));
+  const nemesis::Reconfiguration::Progress progress = reconfigure(change, within);
+  if (progress.done) {
+    for (nemesis::Nodes* nodes : {&learners_, &doubtful_, &attempted_}) nodes->erase(changed);
+    if (faults_.roster().learners.contains(changed)) learners_.insert(changed);
+    std::string seen = nemesis::describe_members(progress.members);
+    if (progress.deposed_leader) seen += fmt::format("; {} did not remove itself, so it was deposed first", changed);
+    if (change.expect != script::Expect::failed) return passed(seen);
+    return {StepEnd::unexpected, "it was committed: " + seen};
+  }
+  // Some systems reject a change that is impossible now, some let it wait, and some accept it without committing it.
+  const bool was_rejected = change.expect == script::Expect::failed && !progress.changed();
+  if (change.kind != ChangeKind::promote) (was_rejected ? attempted_ : doubtful_).insert(changed);
+  if (change.expect != script::Expect::done) return passed(progress.said);
+  return {StepEnd::timed_out,
+          fmt::format("the change was not made within {}: {}", duration_text(within), progress.said)};
+}
+
+nemesis::Reconfiguration::Progress Executor::reconfigure(const script::ChangeMember& change, Duration within) {
+  using enum nemesis::MemberChange::What;
+  using std::chrono::milliseconds;
+  const nemesis::Node changed = node(change.node);
+  nemesis::Reconfiguration::Goal goal{.nodes = {changed}, .retries = change.expect == script::Expect::done};
+  goal.step = change.kind == ChangeKind::add ? add : change.kind == ChangeKind::promote ? promote : remove;
+  if (goal.step != remove) goal.wanted[changed] = goal.step == promote || !environment_.control.rules().promotes;
+  goal.list_timeout = goal.request_timeout =
+      std::min(std::chrono::ceil<milliseconds>(within), goal.retries ? change_timeout : milliseconds::max());
+  if (!target_.transfer) goal.election_timeout = std::chrono::ceil<milliseconds>(service_bound_);
+  goal.may_restart = [this](const nemesis::Node& server) {
+    return std::ranges::none_of(faults_.active(), [&](const FaultState& fault) {
+      return fault.aim.nodes.contains(server) && !is_request_to_target(fault.step.fault);
+    });
+  };
+  nemesis::Reconfiguration reconfiguration(environment_.cluster, environment_.control, environment_.injector, goal);
+  const nemesis::Reconfiguration::Progress& progress = reconfiguration.progress();
+  faults_.begin_change(changed);
+  nemesis::Node at = node(change.at);
+  for (const Time began = now();; back_off(began)) {
+    faults_.advance_change(reconfiguration, at);
+    const bool timed_out = now() - began > within + (progress.deposed_leader ? service_bound_ : 0s);
+    if (progress.done || progress.failed || timed_out || must_end()) break;
+    if (goal.retries || progress.changed()) at = find_leader().value_or(at);
+  }
+  faults_.end_change(progress.done && progress.changed());
+  return progress;
+}
+
+Observation Executor::observe(const script::SameMembers& among) const {
+  std::map<nemesis::Node, nemesis::Members> lists;
+  for (const nemesis::Node& node : nodes(among.nodes)) {
+    if (auto members = environment_.control.members(node, change_timeout)) lists[node] = *std::move(members);
+  }
+  return compare_members(lists);
+}
+
+StepOutcome Executor::execute(const script::TransferLeadership& step) {
+  const bool should_fail = step.expect == script::Expect::failed;
+  nemesis::LeadershipTransfer::Timeouts timeouts{.response = std::chrono::ceil<std::chrono::milliseconds>(step.within)};
+  if (should_fail) timeouts.if_accepted = timeouts.response;
+  if (step.expect == script::Expect::done) timeouts.if_accepted = timeouts.otherwise = successor_timeout;
+  nemesis::LeadershipTransfer transfer{.from = node(step.from), .to = node(step.to)};
+  for (const Time began = now();; back_off(began)) {
+    transfer.run(
+        environment_.control, [this] { return find_leader(); }, timeouts);
+    if (step.expect == script::Expect::any || (should_fail && !transfer.reply.accepted))
+      return passed(transfer.reply.said);
+    const std::string seen = transfer.describe();
+    if (should_fail != (transfer.leader == transfer.to)) return passed(seen);
+    if (should_fail) return {StepEnd::missed, "it succeeded: " + seen};
+    if (transfer.leader != transfer.from) return {StepEnd::missed, seen};  // Raft allows a third node to win
+    if (now() - began > default_timeout_ || must_end())
+      return {StepEnd::timed_out, "the leadership was not transferred: " + seen};
+  }
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,154 @@
+// Finds out, after a step has timed out, whether the cluster is unavailable or has merely taken another course.
+//
+// The idea: ignore what the step waited for, and ask only for what every correct Raft provides. If a majority of the
+// voters is running and connected, a write must succeed within the declared bound, and every connected voter must learn
+// that it is committed. For example, `await: F.last_log_index == L.last_log_index` times out
+//
+//   on a system that leaves that index behind an installed snapshot   the write succeeds, F commits it   inconclusive
+//   on a system whose follower never finishes the snapshot            the write succeeds, F stays behind  unavailable
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/run/executor/executor.h"
+#include "harness/text/quantities.h"
+#include "harness/spec/script/inference.h"
+#include "nemesis/plan/voting_group.h"
+
+namespace ordeal::harness {
+namespace {
+
+template <typename... Kinds>
+bool is_one_of(const nemesis::Fault& fault) {
+  return (std::holds_alternative<Kinds>(fault) || ...);
+}
+
+}  // namespace
+
+StepOutcome Executor::probe_service(const script::Step& step, const std::string& missed) {
+  const auto outcome = [&](StepEnd end, const std::string& why) { return StepOutcome{end, missed + "; " + why}; };
+  // No bound is declared for a slow or erratic node. Raft also guarantees no progress under every partial partition, so
+  // a partition stays only where the script meant the cluster to serve under it. Around a wrongly inferred
+  // leader, it is not the partition that the script meant.
+  const bool keeps_partitions = on_course_ && !script::relies_on_inferred_leader(script_, target_) &&
+                                (script::awaited<script::Leader>(step) || script::call_in(step));
+  const auto heals = [&](const nemesis::Fault& fault) {
+    using namespace nemesis;
+    return is_one_of<Partition>(fault) ? !keeps_partitions
+                                       : !is_one_of<Kill, Stop, Pause, PowerFailure, CorruptFile>(fault);
+  };
+  const auto unsettled = faults_.heal_all(heals);
+  if (unsettled) return outcome(StepEnd::missed, *unsettled);
+  const Duration timeout = service_bound_ + faults_.remaining_tcp_backoff();
+  const std::string bound = duration_text(timeout);
+  nemesis::Grudge dropped;
+  for (FaultState& fault : faults_.active()) {
+    for (auto& [receiver, senders] : fault.aim.grudge) dropped[receiver].merge(senders);
+  }
+
+  nemesis::Nodes possible_voters = voters();
+  possible_voters.insert(doubtful_.begin(), doubtful_.end());
+  for (const auto& [node, request] : faults_.roster().open_requests) possible_voters.insert(node);
+  const auto majority = [&] {
+    // However the undecided changes end, the voters are among these nodes.
+    const bool all_are_healthy = !has_active_fault() && faults_.damaged().empty() && faults_.roster().joining.empty() &&
+                                 std::ranges::includes(environment_.cluster.running(), possible_voters);
+    return all_are_healthy ? possible_voters : connected_majority(possible_voters, failed_nodes(), dropped);
+  };
+  const std::string no_majority =
+      "no majority of the voters is running and connected, so the cluster is not required to serve";
+  if (majority().empty()) return outcome(StepEnd::missed, no_majority);
+  if (const Observation write = poll(timeout, [&] { return try_write(); }); write.holds != true) {
+    if (!write.lacking.empty()) return outcome(StepEnd::missed, write.lacking);
+    const nemesis::Nodes still = majority();  // a node may have crashed meanwhile
+    if (still.empty()) return outcome(StepEnd::missed, no_majority);
+    return outcome(StepEnd::unavailable,
+                   fmt::format("no write succeeded within another {}, although {} were running and connected ({})",
+                               bound, fmt::join(still, ", "), write.seen));
+  }
+
+  const std::string serves = "the cluster still accepts writes";
+  if (!dropped.empty()) return outcome(StepEnd::missed, serves);
+  const nemesis::Nodes healthy = healthy_voters();
+  bool all_caught_up = true;
+  for (const MemberProgress& member : await_indexes(healthy, timeout)) {
+    all_caught_up &= member.state == MemberProgress::State::converged;
+    if (member.state != MemberProgress::State::behind) continue;
+    return outcome(StepEnd::unavailable,
+                   fmt::format("{}, a running and connected voter, did not catch up within another {}: {}", member.node,
+                               bound, member.detail));
+  }
+  // The configuration is part of the log, so voters that have committed the same entries must agree on it.
+  if (all_caught_up && script::awaited<script::SameMembers>(step)) {
+    const script::SameMembers among{{healthy.begin(), healthy.end()}};
+    const Observation agreed = poll(service_bound_, [&] { return observe(among); });
+    if (agreed.holds == false) {
+      return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
+    }
+  }
+  return outcome(StepEnd::missed, serves);
+}
+
+nemesis::Nodes Executor::voters() const {
+  const nemesis::Roster roster = faults_.roster();
+  nemesis::Nodes voters;
+  for (const nemesis::Node& node : nemesis::VotingGroup::of_cluster(environment_.cluster.nodes()).voters()) {
+    if (!roster.removed.contains(node) && !roster.learners.contains(node)) voters.insert(node);
+  }
+  return voters;
+}
+
+// The nodes of which no service can be demanded, including those that may have been removed.
+nemesis::Nodes Executor::failed_nodes() const {
+  nemesis::Nodes failed = faults_.damaged();
+  for (FaultState& fault : faults_.active()) failed.merge(fault.aim.nodes);
+  for (nemesis::Nodes more : {doubtful_, attempted_}) failed.merge(more);
+  for (const auto& [node, request] : faults_.roster().open_requests) failed.insert(node);
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    if (environment_.cluster.processes(node).empty()) failed.insert(node);
+  }
+  return failed;
+}
+
+nemesis::Nodes Executor::healthy_voters() const {
+  nemesis::Nodes healthy = voters();
+  for (const nemesis::Node& node : failed_nodes()) healthy.erase(node);
+  return healthy;
+}
+
+// Holds if a write succeeds at any node. The leader is tried alone first, since every entry brings the next snapshot
+// closer, which may free a stuck follower.
+Observation Executor::try_write(std::int64_t value) const {
+  // The key is never read, so the writes can stay out of the history.
+  script::Call call{.at = {},
+                    .f = "write",
+                    .key = std::string(probe_key),
+                    .value = value,
+                    .timeout = service_bound_ / 2,
+                    .recorded = false};
+  const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
+  if (!is_supported()) call.f = "read", call.value = {};
+  if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
+  script::Call first = call;
+  first.at = environment_.cluster.leader().value_or(environment_.cluster.nodes().front());
+  first.timeout = call.timeout / 5;
+  if (send(first).get().type == checker::EventType::ok) return {.holds = true};
+  std::map<nemesis::Node, std::future<checker::Event>> responses;
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    call.at = node;
+    responses[node] = send(call);
+  }
+  Observation observed{.holds = false};
+  for (auto& [node, response] : responses) {
+    const checker::Event completion = response.get();
+    if (completion.type == checker::EventType::ok) observed.holds = true;
+    observed.seen += fmt::format("{}{}: {}", observed.seen.empty() ? "" : ", ", node, completion.error);
+  }
+  return observed;
+}
+
+}  // namespace ordeal::harness

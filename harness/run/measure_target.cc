@@ -1,0 +1,177 @@
+#include "harness/run/measure_target.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <memory>
+#include <stdexcept>
+#include <thread>
+
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/target/limits_section.h"
+#include "harness/spec/target/pace.h"
+#include "harness/text/quantities.h"
+#include "harness/run/cluster_session.h"
+#include "harness/run/load/load.h"
+#include "harness/run/run_life.h"
+#include "os/log.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Plain writes, or else the first workload that the target supports.
+workloads::WorkloadSpec calibration_workload(const Target& target) {
+  workloads::WorkloadSpec workload = workloads::RegisterSpec{.read_share = 0, .cas_share = 0};
+  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    if (!why_unsupported(workload, target, 0).empty()) workload = Spec();
+  });
+  return workload;
+}
+
+class Measurement {
+ public:
+  explicit Measurement(const SessionOptions& options) : plan_(options.plan), session_(options) {}
+
+  // Fills in one value after the other, and throws at the first that cannot be measured.
+  void run(Calibration& result) {
+    const Duration began = now();
+    if (!session_.start()) throw std::runtime_error("a node crashed during startup");
+    const Duration startup = since(began);
+    result.rate = measure_rate();
+    result.startup = startup;  // only now, since a cluster that never serves has not started
+    warn_about_empty_data();
+    result.failover = measure_failover(Pace{.max_rate = result.rate}.request_timeout(50ms));
+  }
+
+ private:
+  using Duration = std::chrono::nanoseconds;
+
+  struct Writers {
+    Writers(Measurement& owner, const std::vector<Endpoint>& endpoints, int clients, Duration timeout)
+        : generator(workloads::make_generator(owner.plan_.workload, 0)),
+          load({.clients = clients,
+                .timeout = {timeout, timeout},
+                .endpoints = endpoints,
+                .client = owner.session_.target().client,
+                .first_process = owner.first_process_ += 1'000'000},
+               *generator, owner.session_.recorder()) {
+      load.start();
+    }
+    std::unique_ptr<workloads::Generator> generator;
+    Load load;
+  };
+
+  Duration now() { return session_.recorder().now(); }
+  Duration since(Duration began) { return std::chrono::ceil<std::chrono::milliseconds>(now() - began); }
+
+  void sleep() {
+    session_.rethrow_failures();
+    if (session_.interrupted()) throw std::runtime_error("interrupted");
+    if (session_.lost_a_node()) throw std::runtime_error("a node exited unexpectedly");
+    std::this_thread::sleep_for(5ms);
+  }
+
+  // Returns how long the first write took to succeed.
+  Duration await_write(const Writers& writers, const std::string& when) {
+    const Duration began = now(), limit = session_.target().elects_within;
+    for (; writers.load.counts().written == 0; sleep()) {
+      if (since(began) > limit)
+        throw std::runtime_error(fmt::format("no write succeeded within {} {}", duration_text(limit), when));
+    }
+    return since(began);
+  }
+
+  double measure_rate() {
+    // A request that arrives before the first election may hang, and must not occupy one of the measured clients.
+    await_write({*this, session_.endpoints(), plan_.nodes, 3s}, "of the start");
+    const Writers writers(*this, session_.endpoints(), calibration_clients, 5s);
+    const Duration began = now();
+    while (since(began) < (writers.load.counts().written < 100 ? 4s : 1s)) sleep();
+    const std::chrono::duration<double> time = since(began);
+    return std::max(1.0, std::round(static_cast<double>(writers.load.counts().written) / time.count()));
+  }
+
+  // A split vote doubles a sample, so the shorter of two rounds counts, unless one round takes long already.
+  Duration measure_failover(Duration timeout) {
+    if (plan_.nodes < 3) return 0s;
+    const Duration first = pause_each_node(timeout);
+    return first > 3s ? first : std::min(first, pause_each_node(timeout));
+  }
+
+  Duration pause_each_node(Duration timeout) {
+    const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
+    Duration longest{0};
+    for (const Endpoint& paused : session_.endpoints()) {
+      std::vector<Endpoint> others = session_.endpoints();
+      std::erase(others, paused);
+      injector->inject(++fault_id_, nemesis::Pause{}, {.nodes = {paused.node}});
+      longest = std::max(longest, await_write({*this, others, plan_.nodes - 1, timeout}, "of pausing " + paused.node));
+      injector->heal(fault_id_);
+      if (longest > std::max<Duration>(3s, 2 * timeout)) break;  // that was the leader
+      await_write({*this, session_.endpoints(), plan_.nodes, timeout}, "of resuming " + paused.node);
+    }
+    return longest;
+  }
+
+  // Only the user knows whether that is the design or a bug.
+  void warn_about_empty_data() {
+    std::error_code ignored;
+    if (session_.target().is_volatile || !plan_.hosts.empty()) return;
+    if (!std::filesystem::is_empty(session_.cluster().data_folder("n1"), ignored)) return;
+    os::log_warning(
+        "n1 wrote nothing to ${{data}}; if the target keeps nothing on disk, add `storage: "
+        "memory` to its file, or restarts will be reported as data loss");
+  }
+
+  const Plan& plan_;
+  ClusterSession session_;
+  checker::Process first_process_ = 0;
+  std::uint64_t fault_id_ = 0;
+};
+
+}  // namespace
+
+Calibration measure_target(const TargetFile& file, const std::filesystem::path& binary,
+                           const std::vector<std::string>& hosts, const std::filesystem::path& directory) {
+  // Until more is known the target counts as slow, which lengthens the timeouts that its file does not declare.
+  const TargetFile slow = with_calibration(file, {.startup = 12s, .failover = 4s});
+  Plan plan;
+  plan.name = "calibration";
+  plan.seed = 0;
+  plan.hosts = hosts;
+  plan.nodes = std::clamp(3, file.target.nodes.least, file.target.nodes.most);
+  if (!hosts.empty()) plan.nodes = std::min(plan.nodes, static_cast<int>(hosts.size()));
+  plan.workload = calibration_workload(file.target);
+  plan.checks = workloads::checks_of(plan.workload);  // agents on hosts reject the checks of another workload
+  const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
+  const Target target = with_setup(slow.target, plan, setup);
+  const Hosts connected = connect_hosts(plan, slow.yaml, setup);
+  const RunFolder folder = RunFolder::create_at(directory);
+  const std::filesystem::path result_file = folder.path() / "calibration.yaml";
+  const auto inside = [&] {
+    Calibration result;
+    try {
+      Measurement({.plan = plan,
+                   .target = target,
+                   .binary = binary,
+                   .folder = folder,
+                   .origin = origin_of(target, binary, /*command=*/""),
+                   .mechanisms = setup.mechanisms,
+                   .print = [](const std::string&) {},
+                   .hosts = connected.empty() ? nullptr : &connected})
+          .run(result);
+    } catch (const std::runtime_error& error) {
+      os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory), error.what());
+    }
+    write_file(result_file, to_yaml(result));
+    return 0;
+  };
+  const auto network = connected.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine;
+  if (run_in_sandbox_with_log(folder, inside, network) != 0) return {};
+  return parse_calibration(read_file(result_file), result_file.string());
+}
+
+}  // namespace ordeal::harness

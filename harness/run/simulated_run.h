@@ -1,0 +1,24 @@
+// Deterministic mode: runs the harness itself in the simulator, together with the nodes. Call it in the sandbox, while
+// the process has a single thread.
+
+#pragma once
+
+#include <functional>
+
+#include "harness/record/directory/simulation_file.h"
+#include "harness/spec/script/script.h"
+
+namespace ordeal::harness {
+
+// Throws ConfigError if the script needs what the simulator lacks, and std::runtime_error if there is no simulator.
+void require_simulation_of(const script::Script& script);
+
+std::map<std::string, std::string> simulated_environment();  // for the input of a new run
+
+// `cluster` gets the run directory under a path that is the same for every run, and a fixed environment. It must call
+// `finish` when the nodes have stopped. Their files and the digest are then in `folder`. Returns the exit code.
+using SimulatedCluster = std::function<int(const RunFolder& inside, const std::function<void()>& finish)>;
+int run_simulated(const RunFolder& folder, std::uint64_t seed, const SimulationRecord& start,
+                  const SimulatedCluster& cluster);
+
+}  // namespace ordeal::harness

@@ -1,0 +1,16 @@
+// Finds the key whose addition to a target file enables the most tests, by trying each. Pure; any thread.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/spec/target/target.h"
+#include "harness/spec/script/scenario.h"
+
+namespace ordeal::harness::generate {
+
+// A sentence with the key, what it enables and an example; empty: no single key enables anything.
+std::string best_addition(const Target& target, const std::vector<script::Scenario>& scenarios);
+
+}  // namespace ordeal::harness::generate

@@ -1,0 +1,128 @@
+// The faults of generated steps.
+
+#include <array>
+
+#include "harness/spec/generate/episodes/generator.h"
+
+namespace ordeal::harness::generate {
+
+using namespace std::chrono_literals;
+
+Generator::Absence Generator::fail(const Names& nodes, Failure failure) {
+  using nemesis::DiskCall;
+  // If all nodes fail, a partition separates them from each other, and a single node from its clients.
+  Names others = without(with_non_voters(voters_), nodes);
+  if (others.empty()) others = nodes.size() > 1 ? nodes : Names{std::string(nemesis::clients_name)};
+  switch (failure) {
+    case Failure::kill:
+      return {nodes, inject(nemesis::Kill{}, nodes), Activity::restart};
+    case Failure::stop:
+      return {nodes, inject(nemesis::Stop{}, nodes), Activity::restart};
+    case Failure::power_failure:
+      return {nodes, fail_power(nodes, /*torn=*/one_in(2)), Activity::restart};
+    case Failure::disk_error: {
+      if (one_in(3) && offers(target_, {nemesis::DiskFullSpec{}})) return {nodes, inject(nemesis::DiskFull{}, nodes)};
+      const DiskCall call =
+          random_.one_of(std::array{DiskCall::write, DiskCall::write, DiskCall::fsync, DiskCall::rename});
+      return {nodes, inject(nemesis::IoError{.selector = {}, .call = call}, nodes)};
+    }
+    case Failure::pause:
+      return {nodes, inject(nemesis::Pause{}, nodes)};
+    case Failure::one_way_partition:
+      return {nodes, one_in(2) ? drop(nodes, others) : drop(others, nodes)};
+    case Failure::partition:
+      break;
+  }
+  return {nodes, cut(nodes, others)};
+}
+
+void Generator::take_out(const Names& nodes) {
+  const Failure failure = random_.one_of(profile_.failures);
+  const bool is_partial = failure == Failure::disk_error || failure == Failure::one_way_partition;
+  absences_.push_back(fail(nodes, is_partial ? Failure::partition : failure));
+  maybe_jump_clocks(nodes);
+  suspect_ = nodes.front();
+}
+
+// A script without restarts partitions the nodes instead.
+Heal Generator::crash(const Names& nodes) {
+  if (profile_.has_disk_faults && !one_in(4)) return fail(nodes, Failure::power_failure).fault;
+  return fail(nodes, profile_.has(Failure::kill) ? Failure::kill : Failure::partition).fault;
+}
+
+// Widens the windows within an activity, and lets messages outlive the term in which they were sent.
+void Generator::degrade(const std::string& subject) {
+  if (degradations_.empty() ? one_in(4) : !one_in(4)) return;
+  const Degradation kind = random_.one_of(profile_.degradations);
+  if (kind == Degradation::starvation) return degradations_.push_back(inject(nemesis::Starve{}, {subject}));
+  if (kind == Degradation::slow_disk) {
+    const milliseconds lag(log_uniform(random_, 16, 256));
+    lag_ = std::max(lag_, lag);
+    const bool all_are_slow = lag < timeouts(50) && one_in(2);
+    return degradations_.push_back(inject(nemesis::SlowDisk{{}, lag}, all_are_slow ? members() : Names{subject}));
+  }
+  if (members().size() < 2) return;
+  const script::Links links = links_around(subject);
+  if (kind == Degradation::broken_link) return degradations_.push_back(drop(links.from, links.to));
+  if (kind == Degradation::unreliable_link) {
+    using enum nemesis::PacketKind;
+    nemesis::Packets packets{.kind = random_.one_of(std::array{loss, duplicate, reorder, reset, reset, rate})};
+    if (packets.kind == reset) packets.settings.period = milliseconds(log_uniform(random_, 2, 500));
+    if (packets.kind == rate) packets.settings.kbit = static_cast<int>(log_uniform(random_, 128, 16'384));
+    return degradations_.push_back(inject(packets, links));
+  }
+  const bool reorders = kind == Degradation::reordering;
+  const milliseconds lag = timeouts(static_cast<int>(log_uniform(random_, reorders ? 100 : 20, 320)));
+  lag_ = std::max(lag_, lag);
+  degradations_.push_back(delay(links.from, links.to, lag, reorders));
+}
+
+script::Links Generator::links_around(const std::string& subject) {
+  const Names others = without(members(), {leader_});
+  const std::string follower = subject == leader_ ? random_.one_of(others) : subject;
+  const Names peers = without(members(), {follower});
+  return random_.one_of(std::array<script::Links, 6>{{{{leader_}, {follower}},
+                                                      {{follower}, {leader_}},
+                                                      {peers, {follower}},
+                                                      {{follower}, peers},
+                                                      {others, {leader_}},
+                                                      {members(), others}}});
+}
+
+// Most jumps go backwards, which extends a lease that is measured by the wall clock.
+void Generator::maybe_jump_clocks(const Names& nodes) {
+  if (!profile_.has_clock_faults || one_in(3)) return;
+  degradations_.push_back(inject(nemesis::ClockChange{.selector = {}, .by = one_in(4) ? 60s : -60s}, nodes));
+}
+
+void Generator::heal_everything() {
+  Heal all;
+  for (const Heal& fault : std::exchange(degradations_, {})) all.names = joined(all.names, fault.names);
+  random_.shuffle(absences_);
+  for (const Absence& absence : std::exchange(absences_, {})) all.names = joined(all.names, absence.fault.names);
+  heal(all);
+  lag_ = 0ms;
+}
+
+// Only one node of a bare majority survives, and one of its files is corrupted. That node may never start again, so no
+// episode can follow.
+void Generator::corrupt_bare_majority() {
+  const bool is_offered =
+      !target_.corruptible.empty() && why_excluded(nemesis::FaultSpec{nemesis::CorruptFileSpec{}}, target_).empty();
+  if (!is_offered || !profile_.has_disk_faults || largest_minority() == 0 || one_in(3)) return;
+  const auto [behind, loyal] = split(shuffled(followers()), largest_minority());
+  const auto [survivor, others] = split(joined(loyal, {leader_}), 1);
+  const Heal partition = fail(behind, Failure::partition).fault;
+  invoke(leader_, Op::write, fresh_key());
+  // Damage at the end of a file would look like a torn write.
+  add(script::Bulk{.at = leader_, .count = 3, .first_key = 2'000'000, .bytes = max_value_bytes(target_)});
+  invoke(leader_, Op::write, fresh_key());
+  // In this order, because no file is corrupted unless a leader confirms who the voters are.
+  const Heal corruption = inject(nemesis::CorruptFile{}, survivor), crash = kill(others);
+  heal({partition, corruption});
+  invoke(await_election(others, 500ms + timeouts(400)), Op::write);
+  heal(crash);
+  await_leader();
+}
+
+}  // namespace ordeal::harness::generate

@@ -1,0 +1,267 @@
+#include "harness/spec/generate/profile.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/plan/open_choices.h"
+#include "harness/spec/script/scenario.h"
+
+namespace ordeal::harness::generate {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::uint64_t mebibyte = 1 << 20, most_entries = 16'384;
+
+constexpr Theme themes[]{
+    {"alternating majorities", Theme::Kind::alternating_majorities, 1, 0, Theme::large_values},
+    {"voter restarts", Theme::Kind::restart_voters, 3, 0, Theme::transfer},
+    {"delayed votes", Theme::Kind::delayed_votes, 3, 0, Theme::transfer | Theme::no_pre_vote},
+    {"competing candidates", Theme::Kind::competing_candidates, 3, 5},
+    {"alternating majorities of four nodes", Theme::Kind::alternating_majorities, 1, 4},
+    {"disruptive candidates", Theme::Kind::disruptive_candidate, 2, 0},
+    {"delayed messages to the leader", Theme::Kind::lagging_leader, 3, 3, Theme::transfer},
+    {"reordered messages", Theme::Kind::reordered_messages, 3, 3},
+    {"failed leadership transfers", Theme::Kind::failed_transfer, 2, 3, Theme::transfer},
+    {"re-elected leaders", Theme::Kind::reelect_leader, 2, 3, Theme::transfer | Theme::disk_faults},
+};
+
+class ProfileChooser {
+ public:
+  ProfileChooser(Activity focus, const Target& target, nemesis::Draw& random) : target_(target), random_(random) {
+    profile_.focus = focus;
+    settings_ = script::scenario_settings();
+    settings_.name = drawn_scenario;
+    settings_.target = target.name;
+    settings_.seed = random.next_seed();
+  }
+
+  Profile choose() && {
+    choose_cluster();
+    choose_data();
+    choose_faults();
+    choose_knobs();
+    choose_timing(scale_.batch_bytes + scale_.pending_bytes > mebibyte ||
+                  (focuses_on({election, leadership_transfer}) ? !one_in(4) : one_in(4)));
+    choose_load();
+    choose_age();
+    return std::move(profile_);
+  }
+
+  Profile choose(const Theme& theme) && {
+    const auto needs = [&](Theme::Need need) { return (theme.needs & need) != 0; };
+    profile_.theme = &theme;
+    const int nodes = theme.nodes > 0 ? theme.nodes : random_.one_of(std::array{3, 3, 4, 5, 5});
+    settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
+    scale_ = {.entries = 64, .episodes = theme.episodes};
+    if (needs(Theme::large_values))
+      scale_.value_bytes = scale_.batch_bytes = scale_.state_bytes = max_value_bytes(target_);
+    profile_.failures = {Failure::partition};
+    include(profile_.failures, Failure::kill, 1, {nemesis::KillSpec{}});
+    profile_.degradations = {Degradation::delay};
+    profile_.has_disk_faults =
+        (needs(Theme::disk_faults) || one_in(4)) && offers(target_, {nemesis::PowerFailureSpec{}});
+    profile_.has_default_knobs = !needs(Theme::no_pre_vote);
+    if (needs(Theme::no_pre_vote)) set_knob_if_defined("elections", "without-pre-vote");
+    choose_timing(/*is_slow=*/true);
+    choose_load();
+    return std::move(profile_);
+  }
+
+ private:
+  using enum Activity;
+
+  bool one_in(std::uint64_t n) { return random_.below(n) == 0; }
+  bool focuses_on(std::initializer_list<Activity> some) const { return std::ranges::count(some, profile_.focus) > 0; }
+
+  void choose_cluster() {
+    const bool needs_minority = focuses_on({catch_up, truncation, snapshot_transfer, election, leadership_transfer});
+    int nodes = random_.one_of(focuses_on({membership_change, election}) ? std::array{3, 3, 4, 4, 5, 5}
+                                                                         : std::array{3, 3, 3, 3, 4, 5});
+    if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
+    settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
+    profile_.changes_members = target_.members && (focuses_on({membership_change}) || one_in(4));
+    if (profile_.changes_members) settings_.spares = std::min(2, target_.nodes.most - settings_.nodes);
+    const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) ? 2 : 4);
+    profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
+  }
+
+  void choose_data() {
+    const Pace pace = pace_of(target_);
+    scale_.entries = log_uniform(random_, 4, one_in(8) ? most_entries : 256);
+    if (pace.max_rate > 0) scale_.entries = std::min(scale_.entries, static_cast<std::uint64_t>(5 * pace.max_rate) + 1);
+    const bool moves_data = focuses_on({catch_up, truncation, snapshot_transfer});
+    const std::uint64_t limit = std::min(max_value_bytes(target_), target_.limits.state_bytes);
+    if (pace.max_rate <= 0 && !moves_data && one_in(12)) {
+      scale_.sessions = one_in(2) ? most_entries : log_uniform(random_, 256, most_entries);
+      return;
+    }
+    if (limit == 0 || (moves_data ? one_in(4) : !one_in(4))) return;
+    // More large values would block a slow target for the rest of the run.
+    const auto values = static_cast<std::uint64_t>(std::ceil(pace.limit_rate(512)));
+    const std::uint64_t most = std::min(target_.limits.state_bytes, 2 * values * limit);
+    if (focuses_on({truncation}) && !one_in(4)) {
+      scale_.pending_bytes = log_uniform(random_, most / 6, most);
+      profile_.transfer_time = 30ms * (scale_.pending_bytes / mebibyte);
+      return;
+    }
+    scale_.batch_bytes = moves_data ? log_uniform(random_, most / (focuses_on({snapshot_transfer}) ? 64 : 32), most)
+                                    : log_uniform(random_, 1024, most / 16);
+    const std::uint64_t largest = std::min(limit, scale_.batch_bytes);
+    scale_.value_bytes = one_in(3) ? largest : log_uniform(random_, scale_.batch_bytes / values, largest);
+    scale_.state_bytes =
+        log_uniform(random_, scale_.batch_bytes / (focuses_on({snapshot_transfer}) ? 8 : 64), scale_.batch_bytes);
+    profile_.transfer_time = 125ms * (scale_.batch_bytes / mebibyte);
+  }
+
+  template <typename Kind>
+  void include(std::vector<Kind>& kinds, Kind kind, std::size_t weight, const nemesis::FaultSpec& needs) {
+    if (offers(target_, needs)) kinds.insert(kinds.end(), weight, kind);
+  }
+
+  void choose_faults() {
+    using namespace nemesis;
+    const bool tests_storage = focuses_on({replication, snapshot_save, restart}) ||
+                               (focuses_on({snapshot_transfer}) && scale_.batch_bytes == 0);
+    const bool restarts = tests_storage || !one_in(focuses_on({truncation}) ? 2 : 5);
+    profile_.has_disk_faults = restarts && (tests_storage ? !one_in(4) : one_in(3)) &&
+                               scale_.batch_bytes + scale_.pending_bytes <= 16 * mebibyte &&
+                               offers(target_, {PowerFailureSpec{}});
+    profile_.has_clock_faults = one_in(3) && offers(target_, {ClockSpec{}});
+
+    std::vector<Failure>& failures = profile_.failures = {Failure::partition, Failure::partition};
+    if (restarts) include(failures, Failure::kill, profile_.has_disk_faults ? 1 : 5, {KillSpec{}});
+    if (restarts && one_in(4)) include(failures, Failure::stop, 1, {StopSpec{}});
+    if (profile_.has_disk_faults) include(failures, Failure::power_failure, 7, {PowerFailureSpec{}});
+    if (profile_.has_disk_faults && one_in(3)) include(failures, Failure::disk_error, 3, {IoErrorSpec{}});
+    if (!one_in(3)) include(failures, Failure::pause, 2, {PauseSpec{}});
+    if (one_in(2)) include(failures, Failure::one_way_partition, 2, {PartitionSpec{}});
+
+    std::vector<Degradation>& degradations = profile_.degradations = {Degradation::broken_link};
+    if (profile_.has_disk_faults)
+      include(degradations, Degradation::slow_disk, tests_storage ? 10 : 3, {SlowDiskSpec{}});
+    if (one_in(6)) include(degradations, Degradation::starvation, 1, {StarveSpec{}});
+    if (scale_.batch_bytes > 16 * mebibyte) return;  // every degraded packet passes through the harness
+    include(degradations, Degradation::delay, 6, {PacketsSpec{}});
+    if (one_in(2)) include(degradations, Degradation::reordering, 3, {PacketsSpec{}});
+    if (one_in(3)) include(degradations, Degradation::unreliable_link, 2, {PacketsSpec{}});
+  }
+
+  void set_knob_if_defined(const std::string& knob, const std::string& choice) {
+    if (target_.knobs.contains(knob) && target_.knobs.at(knob).contains(choice)) settings_.knobs[knob] = choice;
+  }
+
+  void choose_knobs() {
+    // Most knobs disable a feature, and with it the bugs in that feature.
+    profile_.has_default_knobs = one_in(2);
+    if (!profile_.has_default_knobs) settings_.knobs = draw_knobs(target_.knobs, random_);
+    const std::string knob = "snapshots";
+    // A snapshot makes up for a log that cannot be replicated, and frequent large ones leave time for nothing else.
+    if (focuses_on({catch_up}) || scale_.state_bytes > mebibyte) settings_.knobs.erase(knob);
+    if (focuses_on({catch_up})) return;
+    if (!focuses_on({snapshot_save, snapshot_transfer}) && (scale_.state_bytes > mebibyte || !one_in(3))) return;
+    if (scale_.state_bytes <= 48 * mebibyte) set_knob_if_defined(knob, "often");
+    if (scale_.state_bytes <= 4 * mebibyte) set_knob_if_defined(knob, "always");
+  }
+
+  // Prefers the fastest timing that leaves time to act within an election, and to write the data. If the target
+  // declares no election timeout, it is guessed, and the guess is right for some seeds.
+  void choose_timing(bool is_slow) {
+    std::vector<std::pair<std::chrono::nanoseconds, std::string>> timings;
+    for (const auto& [choice, timeout] : target_.election_timeouts) timings.emplace_back(timeout, choice);
+    if (timings.empty()) {
+      if (is_slow) std::erase_if(settings_.knobs, [](const auto& knob) { return knob.second == "fast"; });
+      profile_.election_timeout = random_.one_of(std::array{150ms, 300ms, 1000ms});
+    } else {
+      std::ranges::sort(timings);
+      const auto least = scale_.batch_bytes + scale_.pending_bytes > 64 * mebibyte ? 1000ms : is_slow ? 200ms : 0ms;
+      while (timings.size() > 1 && timings.front().first < least) timings.erase(timings.begin());
+      const auto& [timeout, choice] = one_in(8) ? random_.one_of(timings) : timings.front();
+      profile_.election_timeout = std::chrono::ceil<std::chrono::milliseconds>(timeout);
+      settings_.knobs.erase(std::string(timing_knob));
+      if (!choice.empty()) settings_.knobs.emplace(timing_knob, choice);
+    }
+    profile_.pace = pace_of(target_, settings_.knobs);
+    for (std::chrono::nanoseconds* bound : {&settings_.availability_within, &settings_.recovery_within})
+      *bound = std::max(*bound, target_.elects_within) + profile_.transfer_time;
+  }
+
+  void choose_load() {
+    settings_.clients = std::max(4, settings_.nodes * random_.between(1, 2));
+    settings_.rate = profile_.pace.limit_rate(static_cast<double>(log_uniform(random_, 16, one_in(8) ? 512 : 64)));
+    settings_.timeout = {profile_.pace.request_timeout(200ms), profile_.pace.request_timeout(1s)};
+    settings_.any_workload = true;
+    draw_open_choices(settings_, target_);
+    if (scale_.value_bytes > 0 && one_in(2))
+      settings_.value_bytes = log_uniform(random_, 16, max_load_value_bytes(target_));
+    profile_.read_modes = read_modes_of(workloads::RegisterSpec{.read = "any"}, target_.client);
+  }
+
+  void choose_age() {
+    const bool lives_long = scale_.batch_bytes <= mebibyte && one_in(40);
+    const std::uint64_t episodes = lives_long ? log_uniform(random_, 50, 400) : log_uniform(random_, 4, 8);
+    // On a slow target, a campaign gains more from another profile than from another episode.
+    scale_.episodes = static_cast<std::uint64_t>(std::ceil(static_cast<double>(episodes) / profile_.pace.slowdown));
+  }
+
+  const Target& target_;
+  nemesis::Draw& random_;
+  Profile profile_;
+  Plan& settings_ = profile_.settings;
+  Scale& scale_ = profile_.scale;
+};
+
+}  // namespace
+
+std::string_view name_of(Activity activity) {
+  constexpr std::string_view names[]{"replication",       "election",      "catch-up",
+                                     "membership-change", "snapshot-save", "leadership-transfer",
+                                     "truncation",        "restart",       "snapshot-transfer"};
+  return names[static_cast<std::size_t>(activity)];
+}
+
+std::vector<Activity> supported_activities(const Target& target) {
+  using enum Activity;
+  std::vector all{replication,         election,   catch_up, membership_change, snapshot_save,
+                  leadership_transfer, truncation, restart,  snapshot_transfer};
+  if (!target.members) std::erase(all, membership_change);
+  if (!target.transfer) std::erase(all, leadership_transfer);
+  if (!offers(target, {nemesis::KillSpec{}})) std::erase(all, restart);
+  return all;
+}
+
+std::vector<const Theme*> supported_themes(const Target& target) {
+  const bool has_disk_faults =
+      offers(target, {nemesis::PowerFailureSpec{}}) && offers(target, {nemesis::SlowDiskSpec{}});
+  const int lacking = (target.transfer ? 0 : int{Theme::transfer}) | (has_disk_faults ? 0 : int{Theme::disk_faults});
+  std::vector<const Theme*> supported;
+  for (const Theme& theme : themes) {
+    if ((theme.needs & lacking) == 0 && offers(target, {nemesis::PacketsSpec{}})) supported.push_back(&theme);
+  }
+  return supported;
+}
+
+bool Profile::has(Failure failure) const {
+  return std::ranges::count(failures, failure) > 0;
+}
+
+Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& random) {
+  return ProfileChooser(focus, target, random).choose();
+}
+
+Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random) {
+  return ProfileChooser(Activity::election, target, random).choose(theme);
+}
+
+std::uint64_t log_uniform(nemesis::Draw& random, std::uint64_t min, std::uint64_t max) {
+  using Number = std::chrono::nanoseconds;  // the type that Draw::spread() takes
+  min = std::max<std::uint64_t>(min, 1);
+  return max <= min ? max : static_cast<std::uint64_t>(random.spread(Number(min), Number(max)).count());
+}
+
+}  // namespace ordeal::harness::generate

@@ -1,0 +1,101 @@
+// The choices that hold for a whole random script (random_script.h). Pure; any thread.
+//
+// Each script uses only some of the faults, because faults hide each other: a restart repairs what has leaked in
+// memory. Sizes are chosen on a logarithmic scale, so most scripts are small and cheap, and a few reach the target's
+// limits.
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/spec/target/pace.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/target.h"
+#include "nemesis/plan/draw.h"
+
+namespace ordeal::harness::generate {
+
+// What the cluster is doing when a fault interrupts it.
+enum class Activity : std::uint8_t {
+  replication,
+  election,
+  catch_up,
+  membership_change,
+  snapshot_save,
+  leadership_transfer,
+  truncation,
+  restart,
+  snapshot_transfer
+};
+std::string_view name_of(Activity activity);
+std::vector<Activity> supported_activities(const Target& target);
+
+// A fixed sequence of faults (spec/generate/episodes/themes.cc), and the settings that it needs.
+struct Theme {
+  enum class Kind : std::uint8_t {
+    alternating_majorities,
+    restart_voters,
+    delayed_votes,
+    competing_candidates,
+    disruptive_candidate,
+    lagging_leader,
+    reordered_messages,
+    reelect_leader,
+    failed_transfer
+  };
+  enum Need : std::uint8_t { transfer = 1, disk_faults = 2, large_values = 4, no_pre_vote = 8 };
+
+  std::string_view name;
+  Kind kind;
+  std::uint64_t episodes;
+  int nodes;  // 0: any number
+  int needs = 0;
+};
+std::vector<const Theme*> supported_themes(const Target& target);
+
+// A fault that takes a node out of service.
+enum class Failure : std::uint8_t { kill, stop, power_failure, disk_error, pause, partition, one_way_partition };
+// A fault under which a node keeps working.
+enum class Degradation : std::uint8_t { delay, reordering, unreliable_link, broken_link, slow_disk, starvation };
+
+struct Scale {
+  std::uint64_t entries = 1;        // the most small writes in one batch
+  std::uint64_t sessions = 0;       // that clients have left behind before the first episode
+  std::uint64_t value_bytes = 0;    // of a large value; 0: there are none
+  std::uint64_t batch_bytes = 0;    // the most bytes of large values in one batch
+  std::uint64_t state_bytes = 0;    // of all live large values
+  std::uint64_t pending_bytes = 0;  // in flight at the first leader that is cut off; only that node stores them
+  std::uint64_t episodes = 1;
+};
+
+struct Profile {
+  Activity focus = Activity::replication;  // most episodes begin with it, and the settings suit it
+  const Theme* theme = nullptr;            // replaces the grammar
+  Scale scale;
+  std::vector<Failure> failures;  // never empty; the more frequent ones are repeated
+  std::vector<Degradation> degradations;
+  bool has_disk_faults = false;  // these intercept the nodes' system calls, which slows everything down
+  bool has_clock_faults = false;
+  bool has_default_knobs = false;  // except for timing and snapshots
+  bool changes_members = false;
+  std::size_t min_voters = 3;
+  std::vector<std::string> read_modes;
+  std::chrono::milliseconds election_timeout{0};  // with the chosen knobs
+  std::chrono::milliseconds transfer_time{0};     // what every bound allows for moving the data
+  Pace pace;
+  Plan settings;
+
+  bool has(Failure failure) const;
+};
+
+Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& random);
+Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random);
+
+// min <= result <= max, with every doubling equally likely. Returns `max` if that is smaller than `min`.
+std::uint64_t log_uniform(nemesis::Draw& random, std::uint64_t min, std::uint64_t max);
+
+}  // namespace ordeal::harness::generate

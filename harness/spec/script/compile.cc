@@ -1,0 +1,252 @@
+// Adapts a script to a target, and lists what the target lacks for it.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/plan/behaviors_section.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/target/pace.h"
+#include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/script/inference.h"
+#include "harness/spec/script/scenario.h"
+
+namespace ordeal::harness::script {
+namespace {
+
+using namespace std::chrono_literals;
+
+Expectation* expectation_in(Step& step) {
+  if (auto* invoke = std::get_if<Invoke>(&step.action)) return &invoke->expectation;
+  auto* receive = std::get_if<Receive>(&step.action);
+  return receive == nullptr ? nullptr : &receive->expectation;
+}
+
+bool uses_counters(const Script& script) {
+  return std::holds_alternative<workloads::CounterSpec>(script.settings.workload);
+}
+
+// For `strict: no`: accepts any response, and shortens the waits for states.
+void relax(std::vector<Step>& steps, const Pace& pace) {
+  using enum checker::EventType;
+  std::erase_if(steps, [](const Step& step) {
+    const auto* let = std::get_if<Let>(&step.action);
+    return std::holds_alternative<Assert>(step.action) || awaited<ClientsContinue>(step) ||
+           (let != nullptr && let->only_reports);
+  });
+  const auto limit = [&](std::optional<Duration>& within, Duration usual) {
+    const Duration most = pace.request_timeout(pace.stretch(usual));
+    within = std::min(within.value_or(most), most);
+  };
+  for (Step& step : steps) {
+    const bool has_own_timing =
+        awaited<Elapsed>(step) || awaited<nemesis::Trigger>(step) || awaited<FaultInjected>(step);
+    auto* await = std::get_if<Await>(&step.action);
+    if (await != nullptr && !has_own_timing) limit(await->within, awaited<Leader>(step) ? 3s : 1s);
+    if (Expectation* expectation = expectation_in(step)) *expectation = {.types = {ok, fail, info}};
+    if (auto* transfer = std::get_if<TransferLeadership>(&step.action)) transfer->expect = Expect::any;
+    if (auto* change = std::get_if<ChangeMember>(&step.action)) {
+      change->expect = Expect::any;
+      limit(change->within, 2s);
+    }
+  }
+}
+
+// Moves the conditions that the target cannot evaluate to steps of their own, so that only they are skipped.
+void split_assertions(std::vector<Step>& steps, const Target& target) {
+  for (Step& step : std::exchange(steps, {})) {
+    const auto* assertion = std::get_if<Assert>(&step.action);
+    if (assertion == nullptr) {
+      steps.push_back(std::move(step));
+      continue;
+    }
+    for (const bool is_reported : {true, false}) {
+      Assert part = *assertion;
+      std::erase_if(part.conditions, [&](const Condition& condition) {
+        return missing_for(mentioned_in(condition), target).empty() != is_reported;
+      });
+      if (!part.conditions.empty()) steps.push_back({part, step.line, step.text});
+    }
+  }
+}
+
+// A history is checked against one model: that of the default read mode. Reads in a mode with a weaker model of its own
+// stay out of it. A read that may be stale may return any value, and may succeed at a node that is cut off.
+void adapt_reads(std::vector<Step>& steps, const Target& target) {
+  const auto is_supported = [&](const std::string& mode) { return why_not_able(target.client, "read", mode).empty(); };
+  std::map<std::string, Call*> sent;
+  for (Step& step : steps) {
+    Call* call = call_in(step);
+    if (const auto* send = std::get_if<Send>(&step.action)) sent[send->name] = call;
+    if (const auto* receive = std::get_if<Receive>(&step.action)) call = sent[receive->name];
+    if (call == nullptr || call->f != "read") continue;
+    const auto supported = std::ranges::find_if(call->read_modes, is_supported);
+    if (supported != call->read_modes.end()) call->read_modes.erase(call->read_modes.begin(), supported);
+    const std::string& mode = call->read_modes.front();
+    const bool may_be_stale = allows_stale_reads(target, mode);
+    call->recorded = mode != "local" && !(may_be_stale && mode != "linearizable" && target.promises.contains(mode));
+    Expectation* expectation = expectation_in(step);
+    if (!may_be_stale || expectation == nullptr) continue;
+    expectation->sees.clear();
+    constexpr auto ok = checker::EventType::ok;
+    if (std::ranges::count(expectation->types, ok) == 0) expectation->types.push_back(ok);
+  }
+}
+
+std::string without_prefix(const std::string& key) {
+  for (const std::string_view prefix : {step_register_prefix, step_counter_prefix, key_marker}) {
+    if (key.starts_with(prefix)) return key.substr(prefix.size());
+  }
+  return key;
+}
+
+// Gives each key the prefix of its model. A key that is both written and incremented has none, and is not recorded.
+void adapt_keys(Script& script, const Target& target) {
+  if (!script.has_load && !needs_packet_capture(script, target) && !has_bulk(script)) return;
+  std::set<std::string> written, incremented;
+  for (Step& step : script.steps) {
+    Call* call = call_in(step);
+    if (call == nullptr) continue;
+    call->key = without_prefix(call->key);
+    if (call->f != "read") (call->f == "increment" ? incremented : written).insert(call->key);
+  }
+  const bool can_check_counters = !allows_stale_reads(target, "linearizable");
+  for (Step& step : script.steps) {
+    Call* call = call_in(step);
+    if (call == nullptr) continue;
+    const bool is_written = written.contains(call->key) || call->key.starts_with("bulk-");
+    const bool is_counter = incremented.contains(call->key) || (uses_counters(script) && !is_written);
+    if (is_counter && (is_written || !can_check_counters)) call->recorded = false;
+    call->key.insert(0, is_counter ? step_counter_prefix : step_register_prefix);
+  }
+}
+
+void adapt(Script& script, const Target& target) {
+  Plan& settings = script.settings;
+  settings.target = target.name;
+  if (uses_counters(script) && !script.has_load) {
+    settings.checks = {"counter", "liveness", "log-alarms", "status"};
+    if (script.is_search()) settings.checks.emplace_back("availability");  // no step requires an increment to succeed
+  }
+  settings.any_availability = false;
+  settings.availability_within = std::max(settings.availability_within, target.elects_within);
+  settings.recovery_within = std::max(settings.recovery_within, target.elects_within);
+  for (Step& step : script.steps) {
+    const auto* sleep = awaited<Elapsed>(step);
+    if (sleep == nullptr) continue;
+    step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(target, settings.knobs)}};
+  }
+  if (!script.strict) relax(script.steps, pace_of(target, settings.knobs));
+  split_assertions(script.steps, target);
+  adapt_reads(script.steps, target);
+  adapt_keys(script, target);
+}
+
+// The key that this step needs and the target file lacks; empty: none.
+std::string missing_key(const Step& step, const Target& target) {
+  const bool transfers = std::holds_alternative<TransferLeadership>(step.action);
+  const auto* change = std::get_if<ChangeMember>(&step.action);
+  if (transfers && !target.transfer) return "transfer";
+  if ((change || awaited<SameMembers>(step)) && !target.members) return "members";
+  if (change && change->kind == ChangeMember::Kind::promote && !target.members->promote) return "members.promote";
+  // Even for a wipe: a step cannot expect anything of a target that does not claim to detect damage.
+  const auto* inject = std::get_if<Inject>(&step.action);
+  const bool corrupts = inject && !inject->nodes.empty() && std::holds_alternative<nemesis::CorruptFile>(inject->fault);
+  if (corrupts && target.corruptible.empty()) return "disk.corruptible";
+  if (awaits_encrypted_entry(step, target)) return "status.last_log_index";
+  std::vector<Condition> conditions;
+  if (const auto* awaits = awaited<Conditions>(step)) conditions = awaits->all;
+  std::erase_if(conditions, [&](const Condition& condition) { return packet_pattern(condition, target).has_value(); });
+  return missing_for(mentioned_in(conditions), target);
+}
+
+std::string why_step_unsupported(const Step& step, const Target& target) {
+  if (const auto* bulk = std::get_if<Bulk>(&step.action)) {
+    return why_step_unsupported({Invoke{typical_call(*bulk)}, step.line}, target);
+  }
+  std::string why = missing_key(step, target);
+  if (!why.empty()) return fmt::format("the target file defines no {}, which line {} needs", why, step.line);
+  if (const auto* inject = std::get_if<Inject>(&step.action)) {
+    why = why_unsupported(nemesis::entry_of({.fault = inject->fault, .when = inject->when}, {}), target);
+  } else if (const auto* trigger = awaited<nemesis::Trigger>(step)) {
+    why = why_unsupported(*trigger, target);
+  } else if (const Call* call = call_in(step)) {
+    why = why_not_able(target.client, request_name(call->f, call->value), call->read_modes.front());
+    if (why.empty() && call->bytes > 0) why = why_cannot_pad(target.client);
+    if (!why.empty()) why = fmt::format("the {} client {}", target.name, why);
+  }
+  return why.empty() ? "" : fmt::format("line {}: {}", step.line, why);
+}
+
+bool offers_choice(const Target& target, const std::string& knob, const std::string& choice) {
+  return target.knobs.contains(knob) && target.knobs.at(knob).contains(choice);
+}
+
+// Replaces a knob's first choice with the first one that the target offers.
+void choose_knobs(Plan& settings, const std::map<std::string, Names>& knob_choices, const Target& target) {
+  for (const auto& [knob, choices] : knob_choices) {
+    const auto current = settings.knobs.find(knob);
+    if (current == settings.knobs.end() || current->second != choices.front()) continue;  // a fallback's own setting
+    for (const std::string& choice : choices) {
+      if (!offers_choice(target, knob, current->second) && offers_choice(target, knob, choice))
+        current->second = choice;
+    }
+    if (!offers_choice(target, knob, current->second) && choices.back() == default_choice)
+      settings.knobs.erase(current);
+  }
+}
+
+Compiled compile_script(Script script, const Scenario& scenario, const Target& target) {
+  choose_knobs(script.settings, scenario.knob_choices, target);
+  adapt(script, target);
+  Names reasons;
+  std::set<std::string> distinct;
+  const auto add = [&](const std::string& reason) {
+    if (!reason.empty() && distinct.insert(reason).second) reasons.push_back(reason);
+  };
+  const Plan& settings = script.settings;
+  if (uses_counters(script) && allows_stale_reads(target, "linearizable")) {
+    add("the counter check needs linearizable reads, and the target declares a weaker consistency model");
+  }
+  if (settings.pin == pin_to_leader && !target.leader) add("`pin: leader` needs `leader` in the target file");
+  add(why_behaviors_unsupported(settings.behaviors, target));
+  add(why_unsupported_size(settings.nodes, settings.spares, target));
+  add(script.has_load ? why_unsupported(settings.workload, target, settings.value_bytes)
+                      : why_excluded(settings.workload, target));
+  for (const auto& [knob, choice] : settings.knobs) {
+    if (offers_choice(target, knob, choice)) continue;
+    add(fmt::format("the target file defines no knobs.{}.{}, which the scenario needs", knob, choice));
+  }
+  for (const Step& step : script.steps) add(why_step_unsupported(step, target));
+  return {std::move(script), std::move(reasons)};
+}
+
+}  // namespace
+
+Compiled compile(const Scenario& scenario, const Target& target) {
+  Compiled compiled = compile_script(scenario.script, scenario, target);
+  if (!scenario.names_target) {
+    compiled.unsupported.insert(
+        compiled.unsupported.begin(),
+        "the scenario needs target-specific flags, and its `extra-args` have no entry for " + target.name);
+  }
+  if (compiled.unsupported.empty() || !scenario.fallback) return compiled;
+  return compile_script(*scenario.fallback, scenario, target);
+}
+
+std::string why_skipped(const Step& step, const Target& target) {
+  Mentioned mentioned;
+  if (const auto* assertion = std::get_if<Assert>(&step.action)) mentioned = mentioned_in(assertion->conditions);
+  if (const auto* let = std::get_if<Let>(&step.action)) {
+    mentioned = mentioned_in(let->value);
+    if (!let->only_reports && is_inferable(mentioned)) return "";
+  }
+  const std::string key = missing_for(mentioned, target);
+  return key.empty() ? "" : "the target file defines no " + key;
+}
+
+}  // namespace ordeal::harness::script

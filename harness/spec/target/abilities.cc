@@ -1,0 +1,204 @@
+#include "harness/spec/target/abilities.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/plan/event_section.h"
+#include "harness/spec/plan/fault_values.h"
+#include "harness/spec/schema/suggestion.h"
+
+namespace ordeal::harness {
+namespace {
+
+using nemesis::Ability;
+
+struct AbilityRow {
+  Ability ability;
+  bool (*reported)(const Target&);
+  std::string_view missing;  // "the fault needs ..."
+  std::string_view cure;
+};
+
+template <nemesis::CorruptKind kind>
+bool notices(const Target& target) {
+  return std::ranges::any_of(target.corruptible, [](const nemesis::CorruptibleFiles& files) {
+    return std::ranges::find(files.kinds, kind) != files.kinds.end();
+  });
+}
+
+bool uses_names(const Target& target) {
+  const auto names_one = [](const std::string& text) { return text.find("{host}") != std::string::npos; };
+  return names_one(target.member) || std::ranges::any_of(target.command, names_one) ||
+         std::ranges::any_of(target.words_of_others, names_one) ||
+         std::ranges::any_of(target.files, names_one, &NodeFile::text) ||
+         std::ranges::any_of(target.environment, [&](const auto& entry) { return names_one(entry.second); });
+}
+
+constexpr std::string_view corruptible = "a matching entry in disk.corruptible";
+constexpr std::string_view corruptible_cure =
+    "list the files in which the target must detect corruption, or remove this kind from the plan";
+
+const AbilityRow& row_of(Ability ability) {
+  static constexpr AbilityRow table[] = {
+      {Ability::transfer, [](const Target& target) { return target.transfer.has_value(); }, "transfer",
+       "add the leadership transfer request"},
+      {Ability::members, [](const Target& target) { return target.members.has_value(); }, "members",
+       "add the requests that list, add and remove members"},
+      {Ability::promotion, [](const Target& target) { return target.members && target.members->promote; },
+       "members.promote", "add the request that promotes a learner, or remove this kind from the plan"},
+      {Ability::other_version, [](const Target& target) { return target.upgrade.has_value(); }, "upgrade",
+       "describe the other version, such as upgrade: {extra-args: [--new]}"},
+      {Ability::peer_port, [](const Target& target) { return target.peer_port.has_value(); }, "peer-port",
+       "add the TCP port that the nodes use to communicate with each other"},
+      {Ability::names, uses_names, "{host}",
+       "make the nodes address each other by host name, such as --peers=${peers:{host}:7100} (see the target "
+       "raftd-names)"},
+      {Ability::programs, [](const Target& target) { return !target.programs.empty(); }, "programs",
+       "add a pattern for each program, such as sentinel: {matches: ^redis-sentinel}, or remove programs from the "
+       "fault to affect the whole node"},
+      {Ability::noticed_bit_flip, notices<nemesis::CorruptKind::bit_flip>, corruptible, corruptible_cure},
+      {Ability::noticed_truncation, notices<nemesis::CorruptKind::truncate>, corruptible, corruptible_cure},
+  };
+  const AbilityRow* row = std::ranges::find(table, ability, &AbilityRow::ability);
+  assert(row != std::end(table) && "every ability has its row");
+  return *row;
+}
+
+std::string unknown_program(const nemesis::FaultSpec& fault, const Target& target) {
+  const std::vector<std::string> known = names_of_programs(target);
+  const auto check = [&]<typename Spec>(const Spec& spec) -> std::string {
+    if constexpr (requires { spec.programs; }) {
+      for (const std::string& program : spec.programs) {
+        if (target.programs.contains(program)) continue;
+        return fmt::format("{}: programs: target {} has no program \"{}\"; {}", Spec::Fault::name, target.name, program,
+                           suggestion(program, {known.begin(), known.end()}));
+      }
+    }
+    return "";
+  };
+  return std::visit(check, fault.what);
+}
+
+// The declaration that rules the fault out; empty: none. A node that restarts without its vote and its log may break
+// Raft's guarantees through no fault of the implementation.
+std::string_view excluded_by(const nemesis::FaultSpec& fault, const Target& target) {
+  const auto check = [&]<typename Spec>(const Spec&) -> std::string_view {
+    using namespace nemesis;
+    constexpr bool needs_storage = mechanism_of<typename Spec::Fault>() == Mechanism::disks ||
+                                   std::is_same_v<Spec, KillSpec> || std::is_same_v<Spec, StopSpec> ||
+                                   std::is_same_v<Spec, CrashLoopSpec> || std::is_same_v<Spec, UpgradeSpec>;
+    if (needs_storage && target.is_volatile) return "storage: memory";
+    return std::ranges::count(target.unsupported_faults, Spec::Fault::name) > 0 ? "unsupported.faults" : "";
+  };
+  return std::visit(check, fault.what);
+}
+
+}  // namespace
+
+// A server behind a template may read the padding as octal, or fail to parse so long a number. RESP is binary-safe.
+std::uint64_t max_value_bytes(const Target& target) {
+  const ClientSpec& client = target.client;
+  if (client.kind == ClientKind::templated && client.templates.protocol != Protocol::resp && !client.declares_padding)
+    return 0;
+  return std::min(target.limits.value_bytes, padding_capacity(client));
+}
+
+// Many systems limit a whole request to little more than one value, and a load may create thousands of keys.
+std::uint64_t max_load_value_bytes(const Target& target) {
+  if (max_value_bytes(target) == 0) return 0;
+  const Limits& limits = target.limits;
+  return std::min({limits.value_bytes / 32, limits.state_bytes / 8192, cas_padding_capacity(target.client)});
+}
+
+bool can_delete(const Target& target) {
+  if (target.client.kind == ClientKind::adapter && target.client.operations.empty()) return false;
+  return why_not_able(target.client, "delete", "").empty();
+}
+
+std::string why_excluded(const nemesis::FaultSpec& fault, const Target& target) {
+  const std::string_view declaration = excluded_by(fault, target);
+  if (declaration.empty()) return "";
+  return fmt::format("target {} excludes the fault \"{}\" with `{}`", target.name,
+                     nemesis::kinds_of_faults().at(fault.what.index()), declaration);
+}
+
+std::string why_unsupported_size(int nodes, int spares, const Target& target) {
+  if (nodes >= target.nodes.least && nodes + spares <= target.nodes.most) return "";
+  return fmt::format("target {} declares `nodes: {}`, but the run needs {}{}", target.name, plan_text(target.nodes),
+                     nodes, spares > 0 ? fmt::format(", and {} to add later", spares) : "");
+}
+
+std::string_view missing_for(nemesis::EventKind event, const Target& target) {
+  using nemesis::EventKind;
+  if ((event == EventKind::fsync || event == EventKind::synced) && target.is_volatile) return "storage: disk";
+  if (event == EventKind::behind && target.status_path.empty()) return "status";
+  return event == EventKind::append && !target.peer_port ? "peer-port" : "";
+}
+
+std::vector<std::string> names_of_programs(const Target& target) {
+  std::vector<std::string> names;
+  for (const auto& [name, program] : target.programs) names.push_back(name);
+  return names;
+}
+
+std::string what_is_missing_for(const nemesis::FaultSpec& fault, const Target& target) {
+  for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
+    const AbilityRow& row = row_of(demand.ability);
+    if (!row.reported(target)) return std::string(row.missing);
+  }
+  return "";
+}
+
+bool offers(const Target& target, const nemesis::FaultSpec& fault) {
+  return excluded_by(fault, target).empty() && what_is_missing_for(fault, target).empty();
+}
+
+bool reports(const Target& target, const std::string& field) {
+  if (target.status_path.empty()) return false;
+  if (!target.status_reading) return true;
+  return target.status_reading->fields.contains(field) || (field == "role" && target.status_reading->leader);
+}
+
+std::string missing_for(const Mentioned& mentioned, const Target& target) {
+  for (const std::string& field : mentioned.fields) {
+    const bool is_derived = (field == "state_hash" && reports(target, "applied_index")) || field == "role";
+    if (!is_derived && !reports(target, field)) return target.status_path.empty() ? "status" : "status." + field;
+  }
+  return mentioned.metrics && target.metrics_path.empty() ? "metrics" : "";
+}
+
+std::string why_unsupported(const nemesis::Trigger& trigger, const Target& target) {
+  for (const nemesis::Event& event : trigger.events) {
+    const Mentioned mentioned = mentioned_in(event);
+    const std::string key = missing_for(mentioned, target).append(missing_for(event.kind, target));
+    if (key.empty()) continue;
+    return fmt::format("target {}: the event {} cannot be detected without {}; add it to the target file", target.name,
+                       event.kind == nemesis::EventKind::condition ? event.text : nemesis::name_of(event.kind), key);
+  }
+  return "";
+}
+
+std::string why_unsupported(const nemesis::FaultSpec& fault, const Target& target) {
+  if (std::string why = why_excluded(fault, target); !why.empty()) return why;
+  for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
+    const AbilityRow& row = row_of(demand.ability);
+    if (row.reported(target)) continue;
+    return fmt::format("the fault \"{}\" needs {}, which is missing from target {}; {}", demand.whose, row.missing,
+                       target.name, row.cure);
+  }
+  const std::string why = unknown_program(fault, target);
+  return why.empty() && fault.when ? why_unsupported(*fault.when, target) : why;
+}
+
+void require_abilities(const nemesis::NemesisSpec& faults, const Target& target, const std::string& plan_file) {
+  for (const nemesis::FaultSpec& fault : faults.faults) {
+    const std::string why = why_unsupported(fault, target);
+    if (!why.empty()) throw ConfigError(fmt::format("{}: nemesis.faults: {}", plan_file, why));
+  }
+}
+
+}  // namespace ordeal::harness

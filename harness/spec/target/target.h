@@ -1,0 +1,238 @@
+// A target: how to start the system under test and talk to it, as typed values. Plain values; any thread.
+// target_variables.h lists the variables that its strings may contain.
+
+#pragma once
+
+#include <chrono>
+#include <csignal>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/spec/target/client_spec.h"
+#include "harness/spec/schema/document.h"
+#include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/target/probe_spec.h"
+#include "harness/spec/target/target_variables.h"
+#include "nemesis/plan/corruptible_files.h"
+#include "nemesis/plan/schedule.h"
+
+namespace ordeal::harness {
+
+// How to find out who belongs to the cluster.
+struct MemberList {
+  Question question;
+  // First way: the answer contains a list of JSON objects, one for each member.
+  std::string items;           // the field with the list; here and below /a/0/b is a JSON pointer; empty: all of it
+  std::string id;              // the field with a member's number or name
+  std::string field;           // the field that tells which node a member is ...
+  std::string equals;          // ... and its value for that node: "${member.ip}:7100"
+  std::string learner_field;   // the field that marks learners; empty: all members vote
+  std::string learner_equals;  // its value for a learner
+  // Second way: this regular expression fits each member in the answer. Its groups are named id, node, whose text is
+  // compared with `equals`, and learner, which is empty for those who vote; the last may be missing.
+  std::string matches;
+  bool operator==(const MemberList&) const = default;
+};
+
+// How servers are added, removed and promoted, one at a time, by requests to the leader.
+struct MemberRequests {
+  MemberList list;
+  std::optional<ChangeRequest> add;      // nullopt: a new server joins by its command line or configuration
+  std::optional<ChangeRequest> promote;  // nullopt: a new server becomes a voter without a request
+  ChangeRequest remove;
+  std::vector<std::string> join;   // added to the command of a server that joins
+  bool removed_ends = false;       // a server that was removed ends by itself
+  bool removed_rejoins = false;    // a server that was removed joins again unless it is stopped
+  bool starts_before_add = false;  // a new server must run before it can become a member
+  bool leader_removable = true;
+  std::chrono::nanoseconds joins_within = std::chrono::seconds(30);  // from a new server's start until it votes
+  bool operator==(const MemberRequests&) const = default;
+};
+
+// Settings that a plan may change: for each knob its choices, and the words that each choice adds to the command.
+using Knobs = std::map<std::string, std::map<std::string, std::vector<std::string>>>;
+
+// The ports on which the nodes of a target listen at 127.0.0.1.
+struct Loopback {
+  std::map<std::string, std::vector<int>> ports{};  // by name: those of n1, n2, ...; the last step continues
+  std::string peer_port{};                          // the name of the port for traffic between nodes; empty: none
+  bool operator==(const Loopback&) const = default;
+};
+
+// How nodes run from a container image. The image's path takes the place of the target's binary.
+struct ImageSpec {
+  std::string tag{};                                  // empty: the only image at that path
+  std::string program{};                              // replaces the image's entrypoint, unless it is empty
+  bool default_arguments = false;                     // the target has no command, so the image's CMD applies
+  std::optional<int> user{};                          // nullopt: the image's
+  std::optional<std::vector<std::string>> volumes{};  // directories that are stored in ${data}; nullopt: the image's
+  std::map<std::string, std::string> mounts{};        // paths on this machine, by their paths in the image
+  bool operator==(const ImageSpec&) const = default;
+};
+
+// Another version of the target, or the same one with other settings. Nodes of both must be able to work together.
+struct OtherVersion {
+  std::string binary;                                // looked up like the target's; empty: the same
+  std::vector<std::string> command{};                // empty: as for the target
+  std::vector<std::string> words{};                  // added to the command
+  std::map<std::string, std::string> environment{};  // added to that of the target
+  std::optional<ImageSpec> image{};                  // set if the target has one
+  bool operator==(const OtherVersion&) const = default;
+};
+
+// Where in a node's answer a value stands: in a field of its JSON, or in the first group of a pattern.
+struct StatusField {
+  std::string field{};
+  std::string matches{};
+  bool operator==(const StatusField&) const = default;
+};
+// How to get a node's status if the target reports it in another way than raftd.
+struct StatusReading {
+  bool by_tcp = false;  // the endpoint is sent a text over TCP instead of a request over HTTP
+  std::string method = "GET";
+  std::string body{};
+  std::map<std::string, StatusField> fields{};  // keyed by raftd's names: role, term, commit_index, ...
+  std::optional<LeaderProbe> leader{};          // what a leader answers, if no field tells the role
+  std::optional<Question> probe{};              // a RESP or gRPC request, which replaces the request to the endpoint
+  std::vector<HeaderTemplate> headers{};
+  bool operator==(const StatusReading&) const = default;
+};
+
+// One of the programs of which a node consists, if there are several.
+struct NodeProgram {
+  std::string matches;      // a regular expression (RE2) for the command lines of its processes
+  bool supervised = false;  // something in the node starts it again when it was killed
+  bool operator==(const NodeProgram&) const = default;
+};
+
+// How fast a build is, as measured or declared. A zero is unknown, and scales nothing (pace.h).
+struct Calibration {
+  std::chrono::nanoseconds startup{0};   // from the start of the first node until the cluster is set up
+  std::chrono::nanoseconds failover{0};  // from the leader's failure to the next successful write
+  double rate = 0;                       // successful writes per second
+  bool operator==(const Calibration&) const = default;
+};
+
+// How much a node's resources may grow while a scenario samples them.
+struct GrowthAllowance {
+  std::uint64_t disk = 64 << 20, memory = 64 << 20, descriptors = 24, threads = 24;
+  std::uint64_t amplification = 8;  // further bytes of disk and memory for each byte that clients send
+  std::chrono::nanoseconds released_within = std::chrono::seconds(65);  // of idle time; many timers fire once a minute
+  std::vector<std::string> ignored_files{};                             // glob patterns, relative to ${data}
+  bool operator==(const GrowthAllowance&) const = default;
+};
+
+// How much data generated tests may store. Hand-written plans and scenarios may exceed these sizes.
+struct Limits {
+  static constexpr std::uint64_t largest_value = 8 << 20;  // that ordeal supports
+
+  std::uint64_t value_bytes = 16 << 10;  // see max_value_bytes() in abilities.h, which also considers the client
+  std::uint64_t state_bytes = 16 << 20;  // all live values together
+  bool operator==(const Limits&) const = default;
+};
+
+inline constexpr std::string_view timing_knob = "timing";
+
+struct Target {
+  std::string name;
+  std::string binary;        // looked up beside `ordeal`, then on PATH; or a path
+  std::string install_hint;  // shown if the program is not found
+  std::optional<ImageSpec> image{};
+  std::string directory{};  // the working directory of a node; empty: the default
+  std::optional<VersionProbe> version{};
+  std::vector<std::string> command;                  // command[0] usually ${binary}
+  std::vector<std::string> words_of_first{};         // added for the first node, which starts the cluster ...
+  std::vector<std::string> words_of_others{};        // ... and for the nodes that join it
+  std::map<std::string, std::string> environment{};  // added to that of the harness
+  std::map<std::string, NodeProgram> programs{};     // by their names; empty: faults strike the whole node
+  std::vector<NodeFile> files{};
+  std::vector<SetupStep> setup{};
+  int stop_signal = SIGTERM;  // asks a node to shut down properly
+  std::string member;         // one node's part of ${members}
+  ReadyProbe ready;
+  std::chrono::nanoseconds ready_within = std::chrono::seconds(10);
+  // How long clients may wait after a fault although a majority is healthy: elections may fail once or twice.
+  std::chrono::nanoseconds elects_within = std::chrono::seconds(15);
+  // The silence of a leader after which the first node stands for election, by the choices of the knob `timing`; by ""
+  // where no choice is made. Empty: not told.
+  std::map<std::string, std::chrono::nanoseconds> election_timeouts{};
+  std::optional<Calibration> calibration{};  // nullopt: still to be measured
+  nemesis::Range<int> nodes{1, 250};         // the cluster sizes that work, including spares
+  bool is_volatile = false;                  // it keeps nothing on disk, so no node may ever be restarted
+  std::vector<std::string> unsupported_workloads{}, unsupported_faults{};
+  Limits limits{};
+  std::string build{};  // the file or directory that identifies the build; empty: derived from the command
+  std::optional<LeaderProbe> leader;
+  // Where a node reports its status, relative to its endpoint: "/status"; by TCP: the text that is sent. Empty:
+  // nowhere.
+  std::string status_path;
+  std::optional<StatusReading> status_reading{};  // nullopt: it reports it as raftd does
+  std::string metrics_path{};                     // the same as status_path, for metrics in Prometheus' text format
+  ClientSpec client;
+  std::string endpoint;  // what the client talks to: "${ip}:8100"
+  TlsSpec tls{};
+  std::vector<HeaderTemplate> headers{};  // for every HTTP request; they use no variables but captured values
+  bool peers_encrypted = false;           // packets between the nodes do not show the keys of entries
+  // The TCP port between the target's nodes; without it, the port in `member` is used.
+  std::optional<std::uint16_t> peer_port;
+  Loopback loopback{};
+  std::optional<ChangeRequest> transfer;  // asks the leader to hand the leadership to ${member.id}
+  std::optional<MemberRequests> members;
+  std::optional<OtherVersion> upgrade{};
+  GrowthAllowance growth{};
+  Knobs knobs;
+  PromisesByRead promises{};                           // only what is weaker than linearizable or strict-serializable
+  std::vector<std::string> log_alarms;                 // texts that a healthy node never writes to its output ...
+  std::vector<std::string> log_alarm_patterns{};       // ... and regular expressions (RE2) for such texts
+  std::vector<nemesis::CorruptibleFiles> corruptible;  // what corrupt-file may damage
+  // The target assumes that syncing any file makes names safe (nemesis/inject/disk/undo_log.h).
+  bool journaled_names = false;
+  std::vector<std::string> ignored_outside{};  // patterns for files outside ${data} that need no disk faults
+  bool private_home = false;  // the nodes' changes to the home and temporary directories last for one run
+  // Texts that a node may write once one of its files was damaged, even if they are alarms.
+  std::vector<std::string> refusals;
+  bool operator==(const Target&) const = default;
+};
+
+struct Shape;
+const Shape& target_shape();  // the keys of a target file (shape.h)
+
+// These throw ConfigError. For a file that extends another, use load_target().
+Target parse_target(std::string_view yaml, const std::string& file);
+Target parse_target(const YamlNode& document);  // with current names (aliases.h)
+
+// `name` is a path if it contains a slash or ends in .yaml. Otherwise it is a file of configs/targets/, first in the
+// working directory, then beside the program's source or installation (`config_folder`).
+std::filesystem::path find_target(const std::string& name, const std::filesystem::path& config_folder);
+
+// With `extends: NAME` a file only says what is different from another one. Its maps are merged into those of the
+// other, key by key; a null removes a value; `extra-args` are appended to the command; everything else replaces what
+// was there. `${here}` is replaced by the folder of the file that contains it.
+struct TargetFile {
+  Target target;
+  std::string yaml;  // the complete text, which needs no other file
+};
+TargetFile load_target_file(const std::string& name, const std::filesystem::path& config_folder);
+Target load_target(const std::string& name, const std::filesystem::path& config_folder);
+// As if the file declared this calibration, unless it declares its own.
+TargetFile with_calibration(TargetFile file, const Calibration& calibration);
+
+std::vector<std::string> names_of_programs(const Target& target);  // empty: it names none
+
+// Whether the target's file contains everything that such a fault needs.
+bool offers(const Target& target, const nemesis::FaultSpec& fault);
+// The missing key; empty: nothing is missing.
+std::string what_is_missing_for(const nemesis::FaultSpec& fault, const Target& target);
+
+// The key without which such an event can never be seen, if the target's file lacks it; empty: it does not.
+std::string_view missing_for(nemesis::EventKind event, const Target& target);
+
+// Throws ConfigError if the plan has faults that the target's file does not support.
+void require_abilities(const nemesis::NemesisSpec& faults, const Target& target, const std::string& plan_file);
+
+}  // namespace ordeal::harness

@@ -1,0 +1,43 @@
+#include "harness/study/bundle/bundle_commands.h"
+
+#include <re2/re2.h>
+
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/spec/target/target.h"
+#include "harness/spec/script/scenario.h"
+
+namespace ordeal::harness {
+namespace {
+
+void list_commands(const YamlNode& node, const std::string& path, std::vector<std::string>& lines) {
+  static const re2::RE2 executed(
+      R"((^|\.)(adapter|binary|command|environment|^files|image|join|knobs|stdin|[\w-]+-args)(\.|$))");
+  std::string arguments = node.text.empty() ? "" : " " + shell_word(node.text);
+  for (const YamlNode& item : node.items) {
+    if (item.kind == YamlNode::Kind::scalar) {
+      arguments += " " + shell_word(item.text);
+    } else {
+      list_commands(item, path, lines);
+    }
+  }
+  if (!arguments.empty() && re2::RE2::PartialMatch(path, executed)) lines.push_back(path + ":" + arguments);
+  for (const Entry& entry : node.entries)
+    list_commands(entry.value, path.empty() ? entry.key : path + "." + entry.key, lines);
+}
+
+}  // namespace
+
+std::vector<std::string> bundle_commands(const RunFolder& unpacked) {
+  std::vector<std::string> lines;
+  const std::string target = load_target_file(unpacked.target(), {}).yaml;
+  list_commands(with_current_names(parse_document(target, unpacked.target()), target_shape()), "", lines);
+  for (const std::filesystem::path& file : {unpacked.scenario(), unpacked.shrunk_scenario()}) {
+    if (std::filesystem::exists(file))
+      list_commands(with_current_names(parse_document(read_file(file), file), script::scenario_shape()), file.stem(),
+                    lines);
+  }
+  return lines;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,261 @@
+#include "harness/study/bundle/write_bundle.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <re2/re2.h>
+
+#include <boost/json.hpp>
+#include <set>
+
+#include "harness/record/directory/recorded_run.h"
+#include "harness/study/bundle/open_bundle.h"
+#include "harness/study/bundle/read_issue.h"
+#include "harness/study/bundle/target_files.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/record/history/open_sink.h"
+#include "harness/record/events/history_digest.h"
+#include "harness/text/escape.h"
+#include "harness/text/quantities.h"
+#include "harness/record/directory/scratch_directory.h"
+#include "harness/run/process/interruption.h"
+#include "harness/record/events/run_events.h"
+#include "harness/record/history/history_source.h"
+#include "harness/verdict/check_run.h"
+#include "harness/report/write_reports.h"
+#include "harness/record/directory/archive.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char bundle_mask = 'x';
+
+// The directory that becomes the archive. Everything that enters it is cleaned.
+class BundleStage {
+ public:
+  BundleStage(fs::path directory, const LocalPaths& paths, Redactor redactor)
+      : directory_(std::move(directory)), paths_(paths), redactor_(std::move(redactor)) {}
+
+  bool has_credentials() const { return redactor_.longest() > 0; }
+  const std::set<std::string>& files_with_ambiguous_secrets() const { return ambiguous_files_; }
+
+  // Returns whether the content had to be changed.
+  bool write(const fs::path& name, const std::string& content) {
+    const std::string clean = cleaned(name, content, content.find('\0') != std::string::npos);
+    write_file(create(name), clean);
+    return clean != content;
+  }
+
+  // Copies line by line, because a history may exceed the memory. Also decompresses it.
+  void copy_lines(const fs::path& from, const fs::path& name, bool keep_size) {
+    const auto in = open_bytes(from);
+    const auto out = open_sink(create(name.extension() == ".zst" ? name.parent_path() / name.stem() : name));
+    std::string pending, piece(1 << 20, '\0');
+    for (std::size_t size = 1; size > 0;) {
+      size = in->read(piece);
+      pending.append(piece, 0, size);
+      const std::size_t end = size == 0 ? pending.size() : pending.rfind('\n') + 1;
+      const std::string clean = cleaned(name, std::string_view(pending).substr(0, end), keep_size);
+      out->write(clean);
+      pending.erase(0, end);
+    }
+    out->finish();
+  }
+
+ private:
+  std::string cleaned(const fs::path& name, std::string_view bytes, bool keep_size) {
+    const TextSyntax syntax = *name.begin() == "files" ? syntax_of_file(name, bytes) : TextSyntax::settings;
+    std::string clean = redactor_.redact(paths_.scrubbed(bytes, keep_size), syntax, keep_size);
+    if (syntax != TextSyntax::code && is_credential_file(name)) {  // in such a file, a word is not ambiguous
+      Redactor of_file(bundle_mask);
+      for (const std::string& value : credentials_of_file(name, clean)) of_file.add_secret(value);
+      clean = of_file.redact(clean);
+    }
+    if (redactor_.has_ambiguous_secret(clean)) ambiguous_files_.insert(name.string());
+    count(clean);
+    return clean;
+  }
+
+  fs::path create(const fs::path& name) const {
+    fs::create_directories((directory_ / name).parent_path());
+    return directory_ / name;
+  }
+
+  void count(const std::string& content) {
+    if (interrupted()) throw std::runtime_error("interrupted; no bundle was written");
+    bytes_ += content.size();
+    if (bytes_ > max_bundle_bytes)
+      throw ConfigError(fmt::format("the bundle would exceed {}; shrink the run, and bundle a run of the result",
+                                    bytes_text(max_bundle_bytes)));
+  }
+
+  const fs::path directory_;
+  const LocalPaths& paths_;
+  const Redactor redactor_;
+  std::set<std::string> ambiguous_files_;
+  std::uint64_t bytes_ = 0;
+};
+
+// Does not rely on the run's own redaction, which spares the inputs and may be that of an older version.
+Redactor bundle_redactor(const RunFolder& run, const PortableTarget& target) {
+  Redactor redactor(bundle_mask);
+  const auto add = [&](const Credentials& values) { redactor.add_credentials(values, target.vocabulary); };
+  add(credentials_of_document(parse_document(target.yaml, "target.yaml")));
+  for (const fs::path& file : {run.plan(), run.scenario()}) {
+    if (fs::exists(file)) add(credentials_of_document(parse_document(read_file(file), file)));
+  }
+  for (const auto& [name, file] : target.files) add(credentials_of_file(file, read_file(file)));
+  return redactor;
+}
+
+std::string ambiguous_secret_note(const std::set<std::string>& files) {
+  constexpr std::size_t most_listed = 10;
+  std::vector<std::string> names(files.begin(), files.end());
+  if (names.size() > most_listed) {
+    names.resize(most_listed);
+    names.push_back(fmt::format("and {} more", files.size() - most_listed));
+  }
+  return fmt::format(
+      "A credential is a word, a name, a number or very short. It was NOT overwritten where it may mean something "
+      "else, in: {}.",
+      fmt::join(names, ", "));
+}
+
+// Logs are redacted at the end of a run in real time, which a killed harness has not reached.
+bool has_redacted_logs(const RunFolder& run) {
+  if (!fs::exists(run.history())) return true;  // then there are none
+  if (is_simulated(run)) return false;
+  bool has_ended = false;
+  for_each_event(run.history(), [&](const checker::Event& event) {
+    has_ended |= stage_of(event) == stage::ended || stage_of(event) == stage::setup_crashed;
+  });
+  return has_ended;
+}
+
+// Only files that ordeal has redacted are copied. That excludes the nodes' data, configuration files and keys.
+void stage_evidence(const RunFolder& run, const PortableTarget& target, BundleStage& stage,
+                    std::vector<std::string>& notes) {
+  static const re2::RE2 evidence(
+      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv|csv)(\.zst)?|nodes/\w+/(std(out|err)\.log|(starts|antithesis-\d+)\.jsonl))");
+  const bool has_safe_logs = !target.captures || has_redacted_logs(run);
+  if (!has_safe_logs)
+    notes.emplace_back("The logs are not included, because the run did not remove captured secrets from them.");
+  for (fs::recursive_directory_iterator entry(run.path()), end; entry != end; ++entry) {
+    if (entry.depth() == 2) entry.disable_recursion_pending();
+    if (entry->is_symlink() || !entry->is_regular_file()) continue;
+    const fs::path name = entry->path().lexically_relative(run.path());
+    const bool is_capture = entry.depth() == 0 && name.extension().string().starts_with(".pcap");
+    if (is_capture && (target.captures || stage.has_credentials())) {
+      notes.push_back(name.string() + " is not included, because packets may contain secrets.");
+    } else if (is_capture) {
+      stage.write(name, read_file(*entry));
+    } else if (name == "scenario.yaml") {
+      if (stage.write(name, read_file(*entry)))
+        notes.emplace_back("Local paths or credentials in scenario.yaml were replaced.");
+    } else if (re2::RE2::FullMatch(name.string(), evidence) &&
+               (has_safe_logs || (entry.depth() == 0 && name.extension() != ".log"))) {
+      // The samples refer to positions in the nodes' logs.
+      stage.copy_lines(*entry, name,
+                       entry.depth() > 0 && name.extension() == ".log" && fs::exists(run.path() / "samples.csv"));
+    }
+  }
+  if (!fs::exists(run.history())) notes.emplace_back("The history and the logs of this run had already been deleted.");
+}
+
+void stage_target(const PortableTarget& target, const RunFolder& staged, BundleStage& stage, WrittenBundle& written) {
+  if (stage.write("target.yaml", target.yaml))
+    written.notes.emplace_back("The credentials that ordeal recognized in target.yaml were overwritten.");
+  for (const auto& [name, file] : target.files) {
+    if (stage.write(name, read_file(file)))
+      written.notes.push_back(
+          fmt::format("Local paths or credentials in {} were replaced, so it differs from the tested file.", name));
+    fs::permissions(staged.path() / name, fs::status(file).permissions() & fs::perms::owner_exec,
+                    fs::perm_options::add);
+    written.target_files.push_back(file);
+  }
+}
+
+// The original report links to files that the bundle lacks.
+void restage_reports(const RunFolder& staged, const std::string& archive, BundleStage& stage) {
+  if (!fs::exists(staged.history())) return;
+  Results results = results_in(staged);
+  results.repeat_command = "ordeal replay " + shell_word(archive);
+  results.frozen.clear();
+  HistoryDigest history;
+  for_each_event(staged.history(), [&](const checker::Event& event) { history.observe(event); });
+  write_reports(results, history, staged);
+  stage.write("report.html", read_file(staged.report()));
+}
+
+std::vector<std::string> hints_for(const Issue& issue, const RunFolder& folder) {
+  std::vector<std::string> hints;
+  if (issue.rates.empty())
+    hints.push_back(fmt::format("To state a repeat rate, run `ordeal replay RUN{}` and write the bundle again.",
+                                is_simulated(folder) ? " --real-time" : ""));
+  if (is_simulated(folder)) hints.emplace_back("The run was deterministic, but the bundle replays it in real time.");
+  if (issue.shrunk.empty())
+    hints.emplace_back("To minimize the steps, run `ordeal shrink RUN` and write the bundle again.");
+  if (issue.results.build.version.empty())
+    hints.emplace_back("The target defines no `version`, so specify it with --tested-version.");
+  return hints;
+}
+
+void pack_directory(const fs::path& directory, const fs::path& to) {
+  const StoreFiles files(directory.parent_path());
+  Archive archive(files, directory.filename());
+  const std::string packed = directory.string() + ".packed";
+  const auto out = open_sink(packed);
+  for (std::string bytes = archive.next(); !bytes.empty(); bytes = archive.next()) out->write(bytes);
+  out->finish();
+  fs::rename(packed, to);
+}
+
+}  // namespace
+
+WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
+  const RecordedRun recorded = read_recorded_run(run);
+  if (!recorded.results || recorded.results->verdict < checker::Verdict::unavailable ||
+      recorded.results->findings.empty())
+    throw ConfigError(fmt::format("{}: this run did not fail, so there is no bug to report", run.path().string()));
+  const std::string archive = options.archive.filename();
+  const ScratchDirectory scratch(options.archive.parent_path() / ".ordeal-bundle-");
+  const RunFolder staged(scratch.path() / options.archive.stem().stem());
+
+  LocalPaths paths;
+  if (paths.root_of(options.shipped.string()).empty()) paths.add_root(options.shipped);
+  const PortableTarget target =
+      portable_target(recorded.test.target.yaml, recorded.build.program, options.extra, paths);
+  for (const fs::path& path : {fs::canonical(run.path()), fs::path(recorded.results->folder), staged.path()})
+    paths.add_root(path, ".");
+  BundleStage stage(staged.path(), paths, bundle_redactor(run, target));
+  WrittenBundle written{{}, {}, target.notes, {}};
+  stage_evidence(run, target, stage, written.notes);
+  stage_target(target, staged, stage, written);
+  restage_reports(staged, archive, stage);
+  if (const auto& files = stage.files_with_ambiguous_secrets(); !files.empty())
+    written.notes.push_back(ambiguous_secret_note(files));
+  boost::json::array notes;
+  for (const std::string& note : written.notes) notes.emplace_back(valid_utf8(note));
+  stage.write(bundle_manifest,
+              boost::json::serialize(boost::json::object{{"format", bundle_format}, {"notes", notes}}) + "\n");
+
+  Issue issue = read_issue(staged);
+  if (options.campaign_replays.runs > 0)
+    issue.rates.push_back({"Replays in the test campaign, counting any failure", options.campaign_replays});
+  if (!options.commit.empty()) issue.versions.push_back("Git commit: " + options.commit);
+  issue.versions.push_back(
+      fmt::format("Tested at {}; reported with {}", issue.results.started, options.harness_version));
+  if (!options.tested_version.empty()) issue.results.build.version = options.tested_version;
+  issue.notes = written.notes;
+  issue.bundle = archive;
+  written.hints = hints_for(issue, run);
+  stage.write("ISSUE.md", issue_text(issue));
+  written.issue = read_file(staged.path() / "ISSUE.md");
+  pack_directory(staged.path(), options.archive);
+  return written;
+}
+
+}  // namespace ordeal::harness

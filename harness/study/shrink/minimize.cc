@@ -1,0 +1,306 @@
+#include "harness/study/shrink/minimize.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "harness/text/quantities.h"
+#include "harness/spec/script/names.h"
+
+namespace ordeal::harness {
+namespace {
+
+using script::Inject;
+using script::Script;
+using script::Step;
+
+// Restricts a fault on several nodes to the leader or to any one node; a list of nodes, to its first or its last.
+void narrow(Inject& inject, bool first_choice) {
+  const auto choose = [&](auto& choice, auto leader, auto any) {
+    if (!inject.aim && (choice == leader || choice == any)) return;
+    choice = first_choice ? leader : any;
+    inject.aim.reset();
+  };
+  if (!inject.nodes.empty()) inject.nodes = {first_choice ? inject.nodes.front() : inject.nodes.back()};
+  if (!inject.nodes.empty() || inject.links) return;
+  std::visit(
+      [&](auto& fault) {
+        using nemesis::NodeChoice, nemesis::PartitionKind, nemesis::Selector;
+        if constexpr (requires { fault.selector; }) {
+          choose(fault.selector, Selector{NodeChoice::leader}, Selector{NodeChoice::one});
+        } else if constexpr (requires { fault.graph; }) {
+          fault.graph.reset();
+          choose(fault.kind, PartitionKind::isolate_leader, PartitionKind::isolate_one);
+        }
+      },
+      inject.fault);
+}
+
+// Durations below 200 ms would make a script no easier to understand.
+void halve(script::Duration& duration) {
+  using std::chrono::milliseconds;
+  if (duration >= milliseconds(400)) duration = std::chrono::ceil<milliseconds>(duration / 2);
+}
+
+void set_nodes(Script& script, int nodes) {
+  const int removed = std::exchange(script.settings.nodes, nodes) - nodes;
+  for (Step& step : script.steps) {
+    if (script::awaited<script::Leader>(step) == nullptr) continue;
+    script::Names& followers = std::get<script::Leader>(std::get<script::Await>(step.action).what).followers;
+    followers.resize(followers.size() - std::min(followers.size(), static_cast<std::size_t>(removed)));
+  }
+}
+
+// Removes the steps with these lines, except for those that define a name for a remaining step. The healing of a
+// removed fault and the response to a removed request go too. Takes two passes, since a script may have thousands of
+// steps.
+void remove_lines(Script& script, int first, int end) {
+  using script::Name;
+  std::set<Name> bound, needed;  // before the first of the lines; by the steps that remain
+  for (const Step& step : script.steps) {
+    for (const Name& name : names_in(step).defines) {
+      if (step.line < first && (name.kind == Name::Kind::node || name.kind == Name::Kind::variable)) bound.insert(name);
+    }
+  }
+  std::vector<Step> reversed;
+  for (; !script.steps.empty(); script.steps.pop_back()) {
+    Step& step = script.steps.back();
+    const script::StepNames names = names_in(step);
+    bool stays = step.line < first || step.line >= end || std::holds_alternative<script::Receive>(step.action);
+    for (const Name& name : names.defines) stays |= needed.erase(name) > 0 && !bound.contains(name);
+    if (!stays) continue;
+    if (names.ends.empty()) needed.insert(names.uses.begin(), names.uses.end());
+    reversed.push_back(std::move(step));
+  }
+  script::Scope scope(script.settings);
+  for (; !reversed.empty(); reversed.pop_back()) {
+    Step& step = reversed.back();
+    if (auto* heal = std::get_if<script::Heal>(&step.action); heal != nullptr && !names_in(step).ends.empty()) {
+      const script::Names active = scope.defined(Name::Kind::fault);
+      std::erase_if(heal->names, [&](const std::string& name) { return std::ranges::count(active, name) == 0; });
+      if (heal->names.empty()) continue;
+    }
+    if (!scope.add(step)) script.steps.push_back(std::move(step));
+  }
+}
+
+// nullptr: the script is not a list of scheduled faults that ends with a wait, as that of a plan is.
+script::Duration* scheduled_duration(Script& script) {
+  const auto is_scheduled = [](const Step& step) {
+    const auto* inject = std::get_if<Inject>(&step.action);
+    return inject != nullptr && inject->at;
+  };
+  if (script.steps.empty() || !script::awaited<script::Elapsed>(script.steps.back())) return nullptr;
+  if (!std::all_of(script.steps.begin(), script.steps.end() - 1, is_scheduled)) return nullptr;
+  return &std::get<script::Elapsed>(std::get<script::Await>(script.steps.back().action).what).duration;
+}
+
+void keep_last_faults(Script& script, std::ptrdiff_t count) {
+  constexpr script::Duration warm_up = std::chrono::milliseconds(500);
+  if (scheduled_duration(script) == nullptr || std::ssize(script.steps) <= count || count == 0) return;
+  script.steps.erase(script.steps.begin(), script.steps.end() - 1 - count);
+  script::Duration shift = *scheduled_duration(script);
+  const std::span faults(script.steps.data(), script.steps.size() - 1);
+  for (const Step& step : faults) shift = std::min(shift, *std::get<Inject>(step.action).at);
+  shift -= std::min(shift, warm_up);
+  for (Step& step : faults) *std::get<Inject>(step.action).at -= shift;
+  *scheduled_duration(script) -= shift;
+}
+
+class Search {
+ public:
+  Search(Script failing, const StillFails& still_fails) : best_(std::move(failing)), still_fails_(still_fails) {}
+
+  Script run() {
+    remove_steps();
+    const Script before = best_;
+    for (std::size_t index = 0; index < best_.steps.size() && !stopped_; ++index) reduce_parameters(index);
+    reduce_settings();
+    if (best_ != before) remove_steps();  // some may have become unnecessary
+    return best_;
+  }
+
+  Script make_cheaper() {
+    const auto lower_rate = [&](double rate) {
+      if (!best_.has_load || (best_.settings.rate > 0 && best_.settings.rate <= rate)) return;
+      try_edit(fmt::format("{} operations per second", rate), [&](Script& script) { script.settings.rate = rate; });
+    };
+    lower_rate(50);
+    end_earlier();
+    for (std::ptrdiff_t count = 1; count < std::ssize(best_.steps); count += 1 + count / 2) {
+      try_edit("the last " + counted(static_cast<std::uint64_t>(count), "fault"),
+               [&](Script& script) { keep_last_faults(script, count); });
+    }
+    for (const double rate : {50, 100, 200, 400}) lower_rate(rate);
+    for (int size = static_cast<int>(best_.steps.size() / 2); size > 1 && scheduled_duration(best_); size /= 2) {
+      remove_blocks(size);
+      try_edit("an earlier start", [](Script& script) { keep_last_faults(script, std::ssize(script.steps) - 1); });
+      end_earlier();
+    }
+    return best_;
+  }
+
+  Script remove_single_steps() {
+    for (std::size_t before = 0; before != best_.steps.size() && !stopped_;) {
+      before = best_.steps.size();
+      remove_blocks(1);
+    }
+    return best_;
+  }
+
+ private:
+  // The cause may lie long before the failure is noticed. Up to its end, the shorter run is the same run.
+  void end_earlier() {
+    for (const int part : {2, 4, 8}) {
+      const auto shorten = [&](Script& script) {
+        const script::Duration* end = scheduled_duration(script);
+        if (end == nullptr || *end / part < std::chrono::milliseconds(500)) return;
+        script = up_to_time(script, std::chrono::ceil<std::chrono::milliseconds>(*end - *end / part));
+      };
+      while (try_edit("an earlier end", shorten)) continue;
+    }
+  }
+
+  bool accept(Script candidate, const std::string& change) {
+    if (stopped_ || candidate == best_ || !is_well_formed(candidate)) return false;
+    const std::optional<bool> fails = still_fails_(candidate, change);
+    stopped_ = !fails;
+    if (fails == true) best_ = std::move(candidate);
+    return fails == true;
+  }
+
+  bool try_edit(const std::string& change, const std::function<void(Script&)>& edit) {
+    Script candidate = best_;
+    edit(candidate);
+    return accept(std::move(candidate), change);
+  }
+
+  // Under load, the last faults are the likeliest cause, so blocks are removed from the start. Otherwise they are
+  // removed from the end, which frees the names that earlier steps bind.
+  void remove_steps() {
+    for (int size = std::max(1, static_cast<int>(best_.steps.size() / 2)); size > 0; size /= 2) remove_blocks(size);
+  }
+
+  void remove_blocks(int size) {
+    int count = 0;
+    for (Step& step : best_.steps) step.line = count++;  // identifies the step while others are removed
+    for (int done = 0; done < count && !stopped_; done += size) {
+      remove_block(best_.has_load ? done : count - done - size, size);
+    }
+  }
+
+  void remove_block(int first_line, int size) {
+    Script candidate = best_;
+    remove_lines(candidate, first_line, first_line + size);
+    const bool only_faults =
+        std::ranges::all_of(best_.steps, [](const Step& step) { return std::holds_alternative<Inject>(step.action); });
+    accept(candidate, fmt::format("{} of {}", candidate.steps.size(),
+                                  counted(best_.steps.size(), only_faults ? "fault" : "step")));
+  }
+
+  void reduce_parameters(std::size_t index) {
+    if (std::holds_alternative<script::Bulk>(best_.steps[index].action)) return reduce_bulk(index);
+    const auto fault = [&](Script& script) { return std::get_if<Inject>(&script.steps[index].action); };
+    const auto shorten = [&](Script& script) {
+      if (fault(script) && fault(script)->duration) halve(*fault(script)->duration);
+      if (script::awaited<script::Elapsed>(script.steps[index]) == nullptr) return;
+      halve(std::get<script::Elapsed>(std::get<script::Await>(script.steps[index].action).what).duration);
+    };
+    if (!fault(best_) && !script::awaited<script::Elapsed>(best_.steps[index])) return;
+    if (fault(best_)) {
+      try_edit("a fault on a single node", [&](Script& script) { narrow(*fault(script), true); });
+      try_edit("a fault on a single node", [&](Script& script) { narrow(*fault(script), false); });
+      try_edit("a fault without its trigger", [&](Script& script) { fault(script)->when.reset(); });
+    }
+    while (try_edit(fault(best_) ? "a shorter fault" : "a shorter wait", shorten)) continue;
+  }
+
+  // Each attempt costs several runs, so a number is first set to its minimum, and otherwise divided by four.
+  void reduce_bulk(std::size_t index) {
+    using script::Bulk;
+    const auto edit = [&](const std::string& change, const std::function<void(Bulk&)>& apply) {
+      return try_edit("a bulk step with " + change, [&](Script& script) {
+        Bulk& bulk = std::get<Bulk>(script.steps[index].action);
+        apply(bulk);
+        bulk.keys = std::min(bulk.keys, bulk.count);
+        bulk.concurrency = std::min(bulk.concurrency, bulk.count);
+      });
+    };
+    const auto reduce = [&](const std::string& change, std::uint64_t Bulk::*number, std::uint64_t least) {
+      edit(change, [&](Bulk& bulk) { bulk.*number = least; });
+      while (edit(change, [&](Bulk& bulk) { bulk.*number = std::max(least, bulk.*number / 4); })) continue;
+    };
+    reduce("fewer requests", &Bulk::count, 1);
+    reduce("smaller values", &Bulk::bytes, 0);
+    reduce("fewer keys", &Bulk::keys, 1);
+    reduce("less concurrency", &Bulk::concurrency, 1);
+    edit("no sessions", [](Bulk& bulk) { bulk.sessions = false; });
+  }
+
+  void reduce_settings() {
+    // Only odd numbers are tried, because clusters usually have an odd size.
+    for (int nodes = best_.settings.nodes / 2 * 2 - 1; nodes >= 3; nodes -= 2) {
+      if (!try_edit(fmt::format("{} nodes", nodes), [&](Script& script) { set_nodes(script, nodes); })) break;
+    }
+    if (!best_.has_load) return;
+    for (int clients = best_.settings.clients / 2; clients >= 2; clients /= 2) {
+      if (!try_edit(fmt::format("{} clients", clients), [&](Script& script) { script.settings.clients = clients; }))
+        break;
+    }
+    const auto use_one_key = [](auto& workload) {
+      if constexpr (requires { workload.keys; }) workload.keys = 1;
+    };
+    try_edit("one key", [&](Script& script) { std::visit(use_one_key, script.settings.workload); });
+  }
+
+  Script best_;
+  const StillFails& still_fails_;
+  bool stopped_ = false;
+};
+
+}  // namespace
+
+Script minimize(Script failing, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).run();
+}
+
+Script make_cheaper(Script failing, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).make_cheaper();
+}
+
+Script remove_single_steps(Script failing, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).remove_single_steps();
+}
+
+Script up_to_line(Script script, std::uint64_t last_ended) {
+  const auto running =
+      std::ranges::find_if(script.steps, [&](const Step& step) { return std::cmp_greater(step.line, last_ended); });
+  if (running != script.steps.end()) remove_lines(script, running->line + 1, std::numeric_limits<int>::max());
+  return script;
+}
+
+Script up_to_time(Script of_plan, script::Duration end) {
+  if (script::Duration* duration = scheduled_duration(of_plan)) *duration = std::min(*duration, end);
+  std::erase_if(of_plan.steps, [&](const Step& step) {
+    const auto* inject = std::get_if<Inject>(&step.action);
+    return inject != nullptr && inject->at > end;
+  });
+  return of_plan;
+}
+
+std::optional<bool> is_failing(const Rate& rate) {
+  constexpr double often = 0.6, seldom = 0.2, wrong = 0.1;
+  const double evidence =
+      rate.failed * std::log(often / seldom) + (rate.runs - rate.failed) * std::log((1 - often) / (1 - seldom));
+  const double bound = std::log((1 - wrong) / wrong) - 1e-9;  // so that exactly two failures are enough
+  if (evidence >= bound) return true;
+  if (evidence <= -bound) return false;
+  return std::nullopt;
+}
+
+}  // namespace ordeal::harness

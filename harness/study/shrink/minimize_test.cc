@@ -1,0 +1,156 @@
+#include "harness/study/shrink/minimize.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "harness/spec/script/names.h"
+#include "harness/spec/script/scenario.h"
+
+namespace ordeal::harness {
+namespace {
+
+using namespace std::chrono_literals;
+using script::Inject;
+using script::Script;
+
+Script twenty_faults() {
+  Script script{.settings = {}, .has_load = true};
+  for (int i = 1; i <= 20; ++i)
+    script.steps.push_back({Inject{.fault = nemesis::Kill{}, .at = i * 1s, .duration = 2s}});
+  return script;
+}
+
+const Inject& fault_at(const Script& script, std::size_t index) {
+  return std::get<Inject>(script.steps.at(index).action);
+}
+
+bool has_fault(const Script& script, std::chrono::seconds at) {
+  return std::ranges::any_of(script.steps, [&](const auto& step) { return std::get<Inject>(step.action).at == at; });
+}
+
+Script script_of(const std::string& yaml) {
+  return script::parse_scenario("name: x\ndescription: y\n" + yaml, "x.yaml", "raftd").script;
+}
+
+TEST(Minimize, KeepsOnlyTheFaultsAndSettingsThatTheFailureNeeds) {
+  int tests = 0;
+  const Script small = minimize(twenty_faults(), [&](const Script& script, const std::string&) {
+    ++tests;
+    return has_fault(script, 3s) && has_fault(script, 16s) && script.settings.clients >= 4;
+  });
+  ASSERT_EQ(small.steps.size(), 2U);
+  EXPECT_TRUE(has_fault(small, 3s) && has_fault(small, 16s));
+  EXPECT_EQ(fault_at(small, 0).duration, 250ms);
+  EXPECT_EQ(small.settings.nodes, 3);
+  EXPECT_EQ(small.settings.clients, 5);
+  EXPECT_EQ(std::get<workloads::RegisterSpec>(small.settings.workload).keys, 1);
+  EXPECT_LT(tests, 60);
+}
+
+TEST(Minimize, RemovesSingleStepsUntilNoneIsLeftThatCanGo) {
+  // A fault can go only when all later ones have gone, which takes one pass for each.
+  const Script small = remove_single_steps(twenty_faults(), [](const Script& script, const std::string&) {
+    return script.steps.size() >= 2 && fault_at(script, script.steps.size() - 1).at == std::ssize(script.steps) * 1s;
+  });
+  EXPECT_EQ(small.steps.size(), 2U);
+}
+
+TEST(Minimize, MovesTheLastFaultsBeforeTheFailureToTheStartAndLowersTheRate) {
+  Script plan = twenty_faults();
+  plan.steps[13].text = plan.steps[14].text = "needed";
+  plan.steps.push_back({script::Await{script::Elapsed{60s}}});
+  const Script cheap = make_cheaper(up_to_time(plan, 15500ms), [](const Script& script, const std::string&) {
+    const auto is_needed = [](const script::Step& step) { return step.text == "needed"; };
+    return std::ranges::count_if(script.steps, is_needed) == 2 && script.settings.rate != 50;
+  });
+  ASSERT_EQ(cheap.steps.size(), 3U);
+  EXPECT_EQ(fault_at(cheap, 1).at, 1500ms);
+  EXPECT_EQ(script::awaited<script::Elapsed>(cheap.steps[2])->duration, 2s);
+  EXPECT_EQ(cheap.settings.rate, 100);
+}
+
+TEST(Minimize, ReturnsTheSmallestScriptSoFarWhenTheTimeIsUp) {
+  for (const std::size_t tests : {0U, 1U, 2U}) {
+    std::size_t done = 0;
+    const Script small = minimize(twenty_faults(), [&](const Script&, const std::string&) {
+      return done++ < tests ? std::optional(true) : std::nullopt;
+    });
+    EXPECT_EQ(small.steps.size(), 20 - 10 * tests);
+    EXPECT_EQ(done, tests + 1);
+  }
+}
+
+TEST(Minimize, TargetsASingleNodeWithoutATriggerWhereThatIsEnough) {
+  using nemesis::NodeChoice;
+  const Script wide{.settings = {},
+                    .has_load = true,
+                    .steps = {{Inject{.fault = nemesis::Kill{{NodeChoice::all}}, .at = 1s, .when = nemesis::Trigger{}}},
+                              {Inject{.fault = nemesis::Partition{}, .at = 2s}}}};
+  const auto killed = [](const Script& script) {
+    return std::get<nemesis::Kill>(fault_at(script, 0).fault).selector.target;
+  };
+  const Script small = minimize(wide, [&](const Script& script, const std::string&) {
+    return script.steps.size() == 2 && killed(script) != NodeChoice::leader;
+  });
+  EXPECT_EQ(killed(small), NodeChoice::one);
+  EXPECT_FALSE(fault_at(small, 0).when.has_value());
+  EXPECT_EQ(std::get<nemesis::Partition>(fault_at(small, 1).fault).kind, nemesis::PartitionKind::isolate_leader);
+}
+
+TEST(Minimize, ReducesTheNumbersOfABulkStep) {
+  const Script all = script_of("steps: [bulk: {at: n1, writes: 6400, bytes: 1MiB, concurrency: 50, sessions: yes}]");
+  const Script small = minimize(all, [](const Script& script, const std::string&) {
+    if (script.steps.empty()) return false;
+    const auto& bulk = std::get<script::Bulk>(script.steps.front().action);
+    return bulk.count > 70 && bulk.bytes > 3000;
+  });
+  EXPECT_EQ(to_yaml(small.steps.at(0)), "bulk: {at: n1, writes: 100, keys: 1, bytes: 4KiB}");
+}
+
+TEST(Minimize, KeepsTheStepsThatFailAndTheStepsThatTheyNeed) {
+  const Script all = script_of(R"(nodes: 5
+steps:
+  - await: {leader: L, followers: [F, G, H, I]}
+  - send: {as: w, at: L, write: 1}
+  - cut: {as: c, between: L, and: [F, G]}
+  - drop: {as: d, from: L, to: H}
+  - await: {leader: M, not: L}
+  - repeat: {times: 2, steps: [{invoke: {at: M, write: 2}}]}
+  - send: {as: r, at: L, read: lease}
+  - kill: [I, F]
+  - heal: [c, d]
+  - receive: {to: w}
+  - answer: {to: r}
+)");
+  const Script small = minimize(all, [](const Script& script, const std::string&) {
+    EXPECT_TRUE(is_well_formed(script));
+    bool reads = false, kills = false;
+    for (const script::Step& step : script.steps) {
+      const auto* inject = std::get_if<Inject>(&step.action);
+      reads = reads || (call_in(step) != nullptr && call_in(step)->f == "read");
+      kills = kills || (inject != nullptr && std::ranges::count(inject->nodes, "F") > 0);
+    }
+    return reads && kills;
+  });
+  EXPECT_EQ(to_yaml(small), to_yaml(script_of(R"(nodes: 3
+steps:
+  - await: {leader: L, followers: [F, G]}
+  - send: {as: r, at: L, read: lease}
+  - kill: F
+  - receive: {to: r}
+)")));
+}
+
+TEST(IsFailing, TwoFailuresInARowSayYesAndFourPassesNo) {
+  const auto answer = [](int failed, int passed) { return is_failing({.failed = failed, .runs = failed + passed}); };
+  EXPECT_EQ(answer(0, 0), std::nullopt);
+  EXPECT_EQ(answer(1, 0), std::nullopt);
+  EXPECT_EQ(answer(2, 0), true);
+  EXPECT_EQ(answer(0, 3), std::nullopt);
+  EXPECT_EQ(answer(0, 4), false);
+  EXPECT_EQ(answer(2, 2), std::nullopt);
+}
+
+}  // namespace
+}  // namespace ordeal::harness

@@ -1,0 +1,210 @@
+#include "harness/study/shrink/shrink_run.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "harness/batch/trial.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/generate/from_plan.h"
+#include "harness/verdict/diagnosis/symptom.h"
+#include "harness/text/quantities.h"
+#include "harness/record/directory/scratch_directory.h"
+#include "harness/spec/script/scenario.h"
+#include "harness/study/shrink/candidate.h"
+#include "harness/study/shrink/exact_shrink.h"
+#include "harness/study/shrink/fault_script.h"
+#include "harness/study/shrink/minimize.h"
+
+namespace ordeal::harness {
+namespace {
+
+using script::Script;
+using Clock = std::chrono::steady_clock;
+
+constexpr int max_runs_per_test = 12;  // if the test is still undecided then, the majority decides
+constexpr int runs_per_measurement = 10;
+
+class Shrinker {
+ public:
+  Shrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
+
+  ShrunkRun shrink_steps() {
+    batch_ = batch_.within(options_.budget + options_.overtime);
+    const Script all = as_shrunk_scenario(run_.test.script);
+    if (!fails(all, "a scenario of " + counted(all.steps.size(), "step"))) return give_up();
+    const Measured best = search(all);
+    return best.rate.failed == 0 ? give_up()
+                                 : ShrunkRun{.scenario = result(best, all.steps.size(), to_yaml(best.script))};
+  }
+
+  ShrunkRun shrink_schedule() {
+    make_candidate_ = candidate_of_faults;
+    const std::optional<Script> first = reproduce_plan();
+    Measured best = first ? search(*first) : Measured{};
+    if (best.rate.failed == 0) return give_up();
+    try_triggers(best);
+    best.script.settings.seed.reset();  // it fails with other seeds, too
+    ShrunkRun shrunk{.plan = result(best, faults_before_failure(run_), to_yaml(to_plan(best.script)))};
+    if (best.script.steps.empty()) return shrunk;
+
+    make_candidate_ = candidate_of_steps;
+    const Script steps = as_shrunk_scenario(with_schedule(run_.test, to_plan(best.script)).script);
+    if (fails(steps, "the plan as a scenario"))
+      shrunk.scenario = result({steps, last_rate_}, steps.steps.size(), to_yaml(steps));
+    return shrunk;
+  }
+
+ private:
+  struct Measured {
+    Script script;
+    Rate rate;
+  };
+
+  ShrunkRun give_up() const {
+    if (interrupted()) {
+      options_.report("interrupted or out of time before the failure was reproduced");
+    } else if (any_conclusive_) {
+      options_.report("the failure reproduces too rarely to be shrunk; measure its rate with `ordeal replay`");
+    }
+    return {};
+  }
+
+  // Tries the last three faults, then three times as many, and finally all. Faults that do not fail twice in a row are
+  // tried with repetition.
+  std::optional<Script> reproduce_plan() {
+    const std::size_t all = faults_before_failure(run_);
+    for (std::size_t count = std::min<std::size_t>(3, all);; count = std::min(3 * count, all)) {
+      const Script once = last_faults(run_, count, FaultTargets::chosen_again);
+      const std::string what = count == all ? counted(all, "recorded fault")
+                                            : fmt::format("the last {} of {}", count, counted(all, "fault"));
+      if (report(measure(once, 2, 2).failed >= 2, what)) return once;
+      if (all > 0 && fails(repeated(once), what + ", injected repeatedly")) {
+        Script script = repeated(once);
+        script.settings.duration = std::min<script::Duration>(script.settings.duration, 3 * slowest_failure_);
+        return script;
+      }
+      if (count == all || interrupted()) break;
+    }
+    const Script exact = last_faults(run_, all, FaultTargets::recorded);
+    return fails(exact, counted(all, "fault") + " on the recorded nodes") ? std::optional(exact) : std::nullopt;
+  }
+
+  // Among many candidates, some fail twice in a row by chance. So the last five that were accepted are measured, the
+  // smallest first, until one fails in half of its runs.
+  Measured search(const Script& first) {
+    std::vector<Measured> accepted{{first, last_rate_}};
+    minimize(first, [&](const Script& candidate, const std::string& change) -> std::optional<bool> {
+      if (time_is_up()) return std::nullopt;
+      if (!fails(candidate, change)) return false;
+      accepted.push_back({candidate, last_rate_});
+      return true;
+    });
+    Measured best{};
+    for (int left = 5; left > 0 && !accepted.empty(); --left, accepted.pop_back()) {
+      if (!interrupted()) options_.report("measuring how often the result fails; this can exceed --budget");
+      const Rate rate = measure(accepted.back().script, runs_per_measurement / 2, runs_per_measurement);
+      if (interrupted() && rate.failed == 0) return best.rate.failed > 0 ? best : accepted.back();
+      options_.report("failure rate: " + to_string(rate));
+      if (best.rate.runs == 0 || rate.failed * best.rate.runs > best.rate.failed * rate.runs)
+        best = {accepted.back().script, rate};
+      if (2 * rate.failed >= rate.runs) break;
+    }
+    return best;
+  }
+
+  void try_triggers(Measured& best) {
+    for (const Script& triggered : with_triggers(best.script, run_.test.target.target)) {
+      const int wanted = best.rate.failed + 2;  // one more failure in ten runs may be chance
+      if (time_is_up() || wanted >= runs_per_measurement || !is_valid(triggered)) continue;
+      const Rate rate = measure(triggered, wanted, runs_per_measurement);
+      options_.report("failure rate with event-triggered faults: " + to_string(rate));
+      if (rate.failed >= wanted) best = {triggered, rate};
+    }
+  }
+
+  bool fails(const Script& candidate, const std::string& what) {
+    if (!is_valid(candidate)) return false;
+    const Rate rate =
+        run(candidate, max_runs_per_test, [](const Rate& so_far) { return is_failing(so_far).has_value(); });
+    return report(is_failing(rate).value_or(2 * rate.failed > rate.runs), what);
+  }
+
+  // Ends early when `wanted` failures in `runs` conclusive runs have become impossible.
+  Rate measure(const Script& candidate, int wanted, int runs) {
+    return run(candidate, runs_per_measurement,
+               [&](const Rate& rate) { return rate.runs >= runs || rate.runs - rate.failed > runs - wanted; });
+  }
+
+  Rate run(const Script& candidate, int times, const std::function<bool(const Rate&)>& is_enough) {
+    const std::optional<Test> test = make_candidate_(run_.test, candidate);
+    if (!test) return {};
+    slowest_failure_ = std::chrono::seconds(2);
+    const auto record_time = [&](const RunSpec&, const RunOutcome& outcome) {
+      if (outcome.status != RunStatus::failed) return;
+      const auto load = outcome.results->load_ended - outcome.results->load_began;
+      slowest_failure_ = std::max(slowest_failure_, std::chrono::ceil<std::chrono::seconds>(load));
+    };
+    const ScratchDirectory scratch(options_.directory);
+    const Tally tally = trial(*test, run_.results,
+                              {.batch = batch_,
+                               .directory = scratch.path(),
+                               .times = times,
+                               .vary = vary_seed,
+                               .is_enough = [&](const Tally& so_far) { return is_enough(so_far.among_conclusive()); },
+                               .finished = record_time});
+    last_rate_ = tally.among_conclusive();  // a candidate that mostly fails in another way is no use
+    if (last_rate_.runs == 0 && tally.inconclusive > 0)
+      options_.report("all runs were inconclusive: " + tally.last_reason);
+    any_conclusive_ |= last_rate_.runs > 0;
+    return last_rate_;
+  }
+
+  bool is_valid(const Script& candidate) const { return make_candidate_(run_.test, candidate).has_value(); }
+
+  bool interrupted() const { return batch_.interrupted(); }
+  bool time_is_up() const { return Clock::now() - start_ > options_.budget || interrupted(); }
+
+  bool report(bool failed, const std::string& what) const {
+    if (!interrupted()) options_.report(fmt::format("{:<7}with {}", failed ? "fails" : "passes", what));
+    return failed;
+  }
+
+  Shrunk result(const Measured& best, std::size_t size_before, const std::string& yaml) const {
+    return {best.script.steps.size(), size_before, best.rate,
+            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint, yaml)};
+  }
+
+  const RecordedRun& run_;
+  const ShrinkOptions& options_;
+  BatchOptions batch_ = options_.batch;
+  const Clock::time_point start_ = Clock::now();
+  MakeCandidate make_candidate_ = candidate_of_steps;
+  bool any_conclusive_ = false;
+  Rate last_rate_;                           // of the last batch
+  std::chrono::seconds slowest_failure_{0};  // of the last batch, from the start of the load
+};
+
+}  // namespace
+
+std::string why_not_shrunk(const RecordedRun& run) {
+  if (!run.has_failed()) {
+    return "nothing to shrink: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict";
+  }
+  const std::string& fingerprint = run.results->fingerprint;
+  if (!fingerprint.starts_with("steps/") && !fingerprint.starts_with("growth/")) return "";
+  return fmt::format(
+      "cannot shrink the failure {}: with fewer steps, for example without a heal, a correct system could fail in the "
+      "same way; read the report, or use `ordeal replay` to run the steps up to the failure again",
+      fingerprint);
+}
+
+ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options) {
+  if (const std::string why = why_not_shrunk(run); !why.empty()) throw ConfigError(why);
+  if (run.test.clock.is_simulated) return {.scenario = shrink_exactly(run, options)};
+  Shrinker shrinker(run, options);
+  return run.test.policy.is_schedule ? shrinker.shrink_schedule() : shrinker.shrink_steps();
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,47 @@
+// Shrinks a failed run: reproduces the failure, runs the candidates of minimize.h, and measures how often the result
+// fails. Main thread only, because it starts child processes.
+
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "harness/record/directory/recorded_run.h"
+#include "harness/batch/run_batch.h"
+#include "harness/batch/trial.h"
+#include "harness/record/results/rate.h"
+
+namespace ordeal::harness {
+
+struct ShrinkOptions {
+  BatchOptions batch;
+  std::filesystem::path directory;  // for the runs; removed at the end
+  // Limits the search. The reproduction and the measurement may exceed it; for a scenario by at most `overtime`.
+  std::chrono::nanoseconds budget;
+  std::chrono::nanoseconds overtime = std::chrono::minutes(5);
+  std::function<void(const std::string& line)> report;
+};
+
+// A plan or a scenario that fails as the run did.
+struct Shrunk {
+  std::size_t size = 0, size_before = 0;  // in faults, or in steps
+  Rate rate;
+  std::string text;  // of its file, with the rate in a comment
+};
+
+// Both are empty if the failure is too rare, which has then been reported.
+struct ShrunkRun {
+  std::optional<Shrunk> plan{};      // for a run of a plan
+  std::optional<Shrunk> scenario{};  // for a plan, only if one fixed schedule of its faults also fails
+};
+
+// The reason, with a hint; empty: the run can be shrunk.
+std::string why_not_shrunk(const RecordedRun& run);
+
+// Throws ConfigError with why_not_shrunk().
+ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options);
+
+}  // namespace ordeal::harness

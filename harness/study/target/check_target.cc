@@ -1,0 +1,169 @@
+#include "harness/study/target/check_target.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <string.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+
+#include "checker/phrases.h"
+#include "harness/cluster/nodes/bring_up.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/loopback_section.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/text/terminal_text.h"
+#include "harness/text/quantities.h"
+#include "harness/run/before_start.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/run/process/guarded_sandbox.h"
+#include "harness/study/target/check_determinism.h"
+#include "harness/study/target/check_faults.h"
+#include "harness/study/target/check_operations.h"
+#include "harness/study/target/check_probes.h"
+#include "nemesis/plan/schedule.h"
+
+namespace ordeal::harness {
+namespace {
+
+using std::chrono::steady_clock;
+
+UnavailableMechanisms unavailable_mechanisms() {
+  UnavailableMechanisms unavailable;
+  for (const auto mechanism : {nemesis::Mechanism::clocks, nemesis::Mechanism::disks, nemesis::Mechanism::packets}) {
+    try {
+      require_mechanisms({mechanism});
+    } catch (const SandboxError& error) {
+      unavailable.emplace(mechanism, error.what());
+    }
+  }
+  return unavailable;
+}
+
+void check_shutdown(const Target& target, NodeProcesses& cluster, const ReportTest& report) {
+  for (const NodeExit& exit : cluster.exits()) {
+    if (exit.expected) continue;
+    report({TestStatus::failed, "nodes",
+            fmt::format("{} exited unexpectedly: {}: {}", exit.node, exit.status, fmt::join(exit.last_lines, " | "))});
+  }
+  const auto start = steady_clock::now();
+  const std::vector<nemesis::Node> killed = cluster.stop_all();
+  const std::string signal = fmt::format("SIG{}", ::sigabbrev_np(target.stop_signal));
+  if (killed.empty()) {
+    report({TestStatus::passed, "stop",
+            fmt::format("all nodes exited within {} of {}", duration_text(steady_clock::now() - start), signal)});
+  } else {
+    report(
+        {TestStatus::skipped, "stop",
+         fmt::format("{} did not exit within 5 s of {} and had to be killed; shutdown is slow, or the server needs a "
+                     "different `stop-signal`",
+                     fmt::join(killed, ", "), signal)});
+  }
+}
+
+void print_fault_support(const Target& target, const UnavailableMechanisms& unavailable,
+                         const FaultObservations& seen) {
+  std::vector<std::string> supported, excluded, need_keys, need_machine, ineffective;
+  const auto classify = [&](const std::string& name, const nemesis::FaultSpec& fault) {
+    const auto is_needed = [&](const auto& entry) { return nemesis::needs({.faults = {fault}}, entry.first); };
+    if (!why_excluded(fault, target).empty()) return excluded.push_back(name);
+    const std::string key = what_is_missing_for(fault, target);
+    if (!key.empty()) return need_keys.push_back(fmt::format("{} (needs {})", name, key));
+    if (std::ranges::any_of(unavailable, is_needed)) return need_machine.push_back(name);
+    if (name != nemesis::ClockChange::name) return supported.push_back(name);
+    if (!seen.clocks_have_effect) return supported.push_back(name + " (its effect was not tested)");
+    (*seen.clocks_have_effect ? supported : ineffective).push_back(name);
+  };
+  nemesis::FaultKinds::for_each(
+      [&]<typename Spec>(std::type_identity<Spec>) { classify(std::string(Spec::Fault::name), {.what = Spec()}); });
+  const auto print = [](const char* title, const std::vector<std::string>& faults) {
+    if (!faults.empty()) fmt::print("{}: {}.\n", title, fmt::join(faults, ", "));
+  };
+  print("\nSupported faults", supported);
+  print("Faults that the target file excludes", excluded);
+  print("Faults that need more keys in the target file", need_keys);
+  print("Faults that are unavailable on this machine (see `ordeal doctor`)", need_machine);
+  print("Faults that have no effect on this target", ineffective);
+  if (seen.slowest_recovery > Plan().recovery_within) {
+    fmt::print("Plans need a longer `recovery.within`: a node took {} to recover.\n",
+               duration_text(seen.slowest_recovery));
+  }
+}
+
+// Runs inside the sandbox.
+void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavailable, const ReportTest& report) {
+  const Target& target = check.target;
+  const auto elapsed = [start = steady_clock::now()] { return steady_clock::now() - start; };
+  Network network(check.nodes, loopback_ports(target.loopback, check.nodes));
+  NodeProcesses cluster(target, network.nodes(), check.binary, check.folder, elapsed, {}, 0,
+                        check.faults && !unavailable.contains(nemesis::Mechanism::disks));
+  if (check.faults && !unavailable.contains(nemesis::Mechanism::clocks)) cluster.control_clocks();
+  ClusterClient client(target, cluster, check.folder);
+  if (const ClientSpec& spec = client.spec(); spec.kind == ClientKind::adapter) {
+    report(
+        {TestStatus::passed, "adapter",
+         fmt::format("operations: {}; read modes: {}", fmt::join(spec.operations, ", "), fmt::join(spec.reads, ", "))});
+  }
+  bring_up(cluster, target);
+  report(
+      {TestStatus::passed, "start",
+       fmt::format("{} ready after {}", checker::quantity(cluster.nodes().size(), "node"), duration_text(elapsed()))});
+
+  // `ready` may pass before the first election. Without a probe, accepted writes help to infer the leader.
+  if (target.leader) report(check_leader_probe(target, cluster));
+  const TracedOutcome service = client.await_service();
+  if (!target.leader && service.ok()) report(check_leader_probe(target, cluster));
+  report(check_status_probe(target, cluster));
+  report(check_member_list(target, cluster));
+
+  FaultObservations seen;
+  if (service.ok()) {
+    check_operations(target, cluster.nodes(), client, report);
+    if (check.faults && check.nodes > 2) {
+      seen = check_faults({target, cluster, client, unavailable, check.folder / "history.jsonl"}, report);
+    }
+  } else {
+    report({TestStatus::failed, "first write",
+            fmt::format("no node accepted a write within {}; last error: {}", duration_text(client.service_timeout()),
+                        service.error),
+            service.requests, "check `endpoint` and the write request, and look for an election in the nodes' logs"});
+  }
+  check_shutdown(target, cluster, report);
+  redact_file(check.folder / "adapter.log");
+  print_fault_support(target, unavailable, seen);
+  if (client.reads_and_writes() && !client.why_unable("cas").empty()) {
+    fmt::print("Plans need `workload: {{mix: {{cas: 0}}}}` because the client does not support compare-and-set.\n");
+  }
+}
+
+}  // namespace
+
+int check_target(const TargetCheck& check) {
+  fmt::print("\nstarting {}; logs and data are in {}\n",
+             checker::quantity(static_cast<std::uint64_t>(check.nodes), "node"), as_typed(check.folder / "nodes"));
+  std::fflush(stdout);
+  const UnavailableMechanisms unavailable = unavailable_mechanisms();
+  const int code = run_in_guarded_sandbox([&] {
+    bool failed = false;
+    check_cluster(check, unavailable, [&](const TargetTestResult& result) {
+      failed = failed || result.status == TestStatus::failed;
+      fmt::print("{}", to_text(result));
+      std::fflush(stdout);
+    });
+    if (failed) {
+      fmt::print(
+          "\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n"
+          "If only a fault failed, plans without that fault can already run.\n");
+    }
+    return static_cast<int>(failed ? ExitCode::harness_failure : ExitCode::valid);
+  });
+  if (code != 0) return code;
+  if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check)));
+  fmt::print("\nThe target passed all tests.\n");
+  return code;
+}
+
+}  // namespace ordeal::harness

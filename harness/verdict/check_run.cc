@@ -1,0 +1,275 @@
+#include "harness/verdict/check_run.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cassert>
+#include <stdexcept>
+#include <utility>
+
+#include "checker/availability/availability_check.h"
+#include "checker/availability/steady_leader_check.h"
+#include "checker/coverage/coverage.h"
+#include "checker/pipeline/check_kind.h"
+#include "checker/pipeline/other_keys.h"
+#include "harness/verdict/resources/machine.h"
+#include "harness/record/logs/crash_lines.h"
+#include "harness/spec/plan/nemesis_section.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
+#include "harness/verdict/check_of_load.h"
+#include "harness/verdict/exercise_check.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/verdict/growth_check.h"
+#include "harness/record/history/history_source.h"
+#include "harness/verdict/log_finding.h"
+#include "harness/verdict/obligations.h"
+#include "harness/verdict/outside_files.h"
+#include "harness/verdict/run_checks.h"
+#include "harness/verdict/run_coverage.h"
+#include "harness/verdict/sdk_finding.h"
+#include "nemesis/plan/voting_group.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::CheckKind;
+using checker::Event;
+using checker::Finding;
+using checker::Verdict;
+
+// How long a healed cluster may need until it is stable. Slow systems, which have a longer bound, get more time.
+std::chrono::nanoseconds settled_within(const Plan& plan) {
+  return std::max<std::chrono::nanoseconds>(plan.availability_within / 3, std::chrono::seconds(2));
+}
+
+// Without PreVote it is by design that healthy leaders are deposed. So unless the plan asks for this check, the result
+// is reported but does not affect the verdict.
+std::optional<Finding> judge_steady_leader(bool asked, const checker::SteadyLeaderCheck& check) {
+  if (!asked && !check.deposes_again_and_again()) return std::nullopt;
+  Finding finding = check.finding();
+  if (asked) return finding;
+  finding.verdict = Verdict::valid;
+  finding.summary +=
+      "; this is expected without PreVote, and fails the run only if the plan enables the steady-leader check";
+  return finding;
+}
+
+void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& results) {
+  if (stages.began) {
+    results.seed = stages.began->seed;
+    results.started = stages.began->started;
+    results.repeat_command = stages.began->command;
+    results.build = stages.began->build;
+    results.zero_unix = stages.began->zero_unix;
+    results.firewall = stages.began->firewall;
+  }
+  results.ended = digest.end();
+  results.load_began = stages.load_began.value_or(std::chrono::nanoseconds(0));
+  results.load_ended = stages.load_ended.value_or(results.ended);     // the load was cut short
+  if (stages.setup_crashed) results.load_began = results.load_ended;  // there was none
+  results.seen_online = stages.seen_online;
+  results.frozen = stages.frozen;
+  for (const PlayedStep& step : stages.steps)
+    results.last_step_line = std::max(results.last_step_line, static_cast<std::uint64_t>(step.line));
+  results.overloaded = std::chrono::seconds(stages.overload_under_load.seconds);
+}
+
+// Reads the history once for all checks, and then collects their findings in the order of the report.
+class FinalCheck {
+ public:
+  explicit FinalCheck(const JudgeInput& input)
+      : input_(input),
+        plan_(input.plan),
+        history_(input.folder.history()),
+        availability_({.name = check_name(CheckKind::availability), .event_check = [this] { return availability(); }}),
+        steady_leader_(checker::SteadyLeaderOptions{.nodes = group_.voters(), .settled = settled_within(plan_)}),
+        coverage_(group_.voters()) {
+    for (auto& spec : history_checks(plan_.checks, promised_in(plan_, input.target))) checks_.emplace_back(spec);
+  }
+
+  Judgement run() && {
+    history_.events.for_all([this](const Event& event) { observe(event); });
+    out_.warnings = history_.events.warnings();
+    Results& results = out_.results;
+    results.plan = plan_.name;
+    results.target = input_.target.name;
+    results.folder = std::filesystem::weakly_canonical(input_.folder.path()).string();
+    tell_stages(stages_, out_.history, results);
+    results.exits = with_crash_lines(stages_.exits, input_.folder.path());
+    if (plan_.seed) results.seed = *plan_.seed;
+    out_.history.count_into(results);
+    for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
+    results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
+                                       input_.target, results.load_ended - results.load_began);
+    check_assertions();
+    compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
+    permit_data_loss(stages_, results.findings);
+    for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
+    if (results.verdict != Verdict::invalid) results.other_keys.clear();
+    Results as_recorded = results;
+    as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
+    results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
+    results.suspects = find_suspects(results, out_.history, input_.folder, plan_.nodes);
+    return std::move(out_);
+  }
+
+ private:
+  bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
+
+  std::unique_ptr<checker::EventCheck> availability() const {
+    return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
+        checker::AvailabilityOptions{.nodes = group_.voters(), .within = plan_.availability_within});
+  }
+
+  void observe(const Event& event) {
+    out_.history.observe(event);
+    availability_.observe(event);
+    steady_leader_.observe(event);
+    coverage_.observe(event);
+    for (checker::Check& check : checks_) check.observe(event);
+    exercise_.observe(event);
+    if (event.process != checker::nemesis_process) return;
+    growth_.observe(event);
+    outside_files_.observe(event);
+    stages_.observe(event);
+    const auto name = stage_of(event);
+    if (name == stage::load_began) out_.history.load_began(event.time);
+    if (name == stage::load_ended) out_.history.load_ended(event.time);
+  }
+
+  void add(std::optional<Finding> finding) {
+    if (finding) out_.results.findings.push_back(std::move(*finding));
+  }
+
+  void add_result(const checker::CheckResult& result) {
+    const Finding& finding = result.finding;
+    if (result.failure) out_.internal_errors.push_back(fmt::format("{}: {}", finding.check, finding.summary));
+    if (!result.anomaly.empty()) anomalies_.emplace(finding.check, result.anomaly);
+    add(finding);
+  }
+
+  checker::LinearizableOptions options_from_now(std::chrono::nanoseconds time_limit) const {
+    checker::LinearizableOptions options{
+        .time_limit = time_limit, .memory_limit = plan_.check_memory_limit, .cancelled = input_.cancelled};
+    lend_machine(options);
+    return options;
+  }
+
+  void conclude(const checker::Check& check) {
+    if (!check.applies()) return;
+    const CheckKind kind = checker::check_kind(check.spec().name);
+    checker::LinearizableOptions options = options_from_now(plan_.check_time_limit);
+    options.progress = input_.progress;
+    checker::CheckResult result = check.conclude(history_.events, options);
+    Finding& finding = result.finding;
+    // A light load may do too little for its check during a short script, which proves something all the same.
+    if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && exercise_.steps_wrote()) {
+      finding.verdict = Verdict::valid;
+      finding.skipped = true;
+    }
+    // Many clients cannot recognize an impossible reply, so the absence of one is not worth a line.
+    if (kind == CheckKind::replies && finding.verdict == Verdict::valid) return;
+    add_result(result);
+    const bool names_key = finding.verdict == Verdict::invalid && finding.witness && finding.witness->key;
+    if (!names_key || !check.spec().keys_are_independent || std::exchange(has_other_keys_, true)) return;
+    out_.results.other_keys =
+        findings_of_other_keys(check.spec(), result, history_.events, options_from_now(std::chrono::seconds(5)));
+  }
+
+  void check_assertions() {
+    const SdkAssertions assertions = read_sdk_assertions(input_.folder.path());
+    if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
+    add_sdk_coverage(assertions, out_.results.coverage);
+  }
+
+  void evaluate(const Obligation& obligation) {
+    const std::string& name = obligation.name;
+    if (!obligation.waiver.empty()) return add(checker::skipped_finding(name, obligation.waiver));
+    switch (obligation.kind) {
+      case CheckKind::setup:
+        return add(
+            Finding{name, Verdict::not_exercised, "a node crashed while the cluster was being set up, so no load ran"});
+      case CheckKind::complete:
+        return add(judge_completeness(plan_, stages_));
+      case CheckKind::steps:
+        for (const PlayedStep& step : stages_.steps) {  // the last counts, since it ended the scenario
+          if (step.result == StepResult::failed) anomalies_[name] = step.text;
+        }
+        return add(judge_steps(plan_, stages_));
+      case CheckKind::operations:
+      case CheckKind::status:
+        for (const checker::Check& check : checks_) {
+          const bool is_status = checker::check_kind(check.spec().name) == CheckKind::status;
+          if (is_status == (obligation.kind == CheckKind::status)) conclude(check);
+        }
+        return;
+      case CheckKind::liveness:
+        return add(judge_liveness(plan_, stages_));
+      case CheckKind::availability:
+        return conclude(availability_);
+      case CheckKind::log_alarms:
+        return add_result(checker::guarded_result(
+            name, [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; }));
+      case CheckKind::exits:
+        return add(judge_exits(out_.results.exits));
+      case CheckKind::growth:
+        if (growth_.samples() == 0) return;
+        anomalies_[name] = growth_.anomaly();
+        return add(growth_.finding({}));
+      case CheckKind::steady_leader:
+        return add(judge_steady_leader(is_enabled(CheckKind::steady_leader), steady_leader_.judged()));
+      case CheckKind::exercised:
+        return add(exercise_.finding(out_.history.faults()));
+      case CheckKind::read_back:
+        return add(check_read_back(plan_, input_.target, stages_));
+      case CheckKind::convergence:
+        return add(check_convergence(plan_, stages_));
+      case CheckKind::data_directory:
+        return add(outside_files_.finding());
+      case CheckKind::replies:
+      case CheckKind::assertions:
+      case CheckKind::online:
+        assert(false);  // these can only object, so no run owes evidence for them
+    }
+  }
+
+  void compare_with_online_check() {
+    const std::optional<Finding> conflict = judge_agreement(stages_.seen_online, out_.results.findings);
+    add(conflict);
+    // The status check is the same code in both places. It disagrees only with what an earlier version recorded.
+    if (!conflict || checker::check_kind(stages_.seen_online->check) == CheckKind::status) return;
+    out_.internal_errors.push_back(fmt::format("{} ({})", conflict->summary, fmt::join(conflict->details, "; ")));
+  }
+
+  const JudgeInput& input_;
+  const Plan& plan_;
+  nemesis::VotingGroup group_ = nemesis::VotingGroup::of_cluster(node_names(plan_.nodes));
+  RunHistory history_;
+  RunStages stages_;
+  ExerciseCheck exercise_{plan_, stages_};
+  std::vector<checker::Check> checks_;
+  checker::Check availability_;
+  OfLoad<checker::SteadyLeaderCheck> steady_leader_;
+  OfLoad<checker::Coverage> coverage_;
+  GrowthCheck growth_{input_.target.growth};
+  OutsideFiles outside_files_;
+  Anomalies anomalies_;
+  bool has_other_keys_ = false;  // they are reported for the first failing check only
+  Judgement out_;
+};
+
+}  // namespace
+
+Judgement check_run(const JudgeInput& input) {
+  return FinalCheck(input).run();
+}
+
+void require_agreement(const Judgement& judged, const RunFolder& folder) {
+  if (judged.internal_errors.empty()) return;
+  throw std::runtime_error(
+      fmt::format("{}. This is a bug in ordeal, not in the target: please report it with the run directory {}",
+                  judged.internal_errors.front(), folder.path().string()));
+}
+
+}  // namespace ordeal::harness

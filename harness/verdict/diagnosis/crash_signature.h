@@ -1,0 +1,20 @@
+// Short names by which crashes and log alarms are grouped. They consist of lower-case letters and dashes, and contain
+// no time, address, number, path or node name. Unlike fingerprints, they may change between releases. Pure; any thread.
+
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "harness/record/results/results.h"
+
+namespace ordeal::harness {
+
+// The assertion or message: "append-assertion-index-last-failed". If many bugs share the message, as for a signal or a
+// null pointer, also the top stack frames: "sigsegv-in-append-apply-main". Never empty.
+std::string crash_signature(const NodeExit& exit);
+
+// "12:00:01 n2 lost entry 17 of /data/wal" becomes "lost-entry-of". Empty if the line has no constant word.
+std::string line_signature(std::string_view log_line);
+
+}  // namespace ordeal::harness

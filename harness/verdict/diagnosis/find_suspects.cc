@@ -1,0 +1,149 @@
+#include "harness/verdict/diagnosis/find_suspects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/plan/nemesis_section.h"
+#include "harness/verdict/diagnosis/guesses.h"
+#include "harness/verdict/diagnosis/replica_facts.h"
+#include "harness/verdict/diagnosis/stale_read.h"
+#include "harness/verdict/diagnosis/suspects.h"
+#include "harness/verdict/diagnosis/symptom.h"
+#include "harness/record/directory/simulation_file.h"
+#include "harness/record/events/run_events.h"
+#include "harness/verdict/failure_evidence.h"
+#include "harness/record/history/history_source.h"
+#include "nemesis/plan/voting_group.h"
+#include "os/log.h"
+
+namespace ordeal::harness {
+namespace {
+
+class Diagnosis {
+ public:
+  Diagnosis(const Results& results, const HistoryDigest& digest, const nemesis::Nodes& voters)
+      : results_(results),
+        digest_(digest),
+        around_{.faults = digest.faults(),
+                .leaders = digest.leaders(),
+                .exits = results.exits,
+                .snapshots = digest.snapshots()},
+
+        isolations_(voters) {
+    const auto found = std::ranges::find_if(results.findings, [](const auto& one) { return one.witness.has_value(); });
+    if (found != results.findings.end()) witness_ = &*found->witness;
+  }
+
+  std::vector<std::string> sentences(const RunFolder& folder, const Experiments& experiments) && {
+    const std::filesystem::path history = folder.history();
+    for_each_event(history, [this](const checker::Event& event) { observe(event); });
+    const Inquiry inquiry = choose_inquiry(folder);
+    std::vector<std::string> lines;
+    const Causality causality = causality_in(folder);
+    for (const std::string& sentence :
+         {repeatability_text(causality), curve_text(causality.curve, notable_events(digest_))}) {
+      if (!sentence.empty()) lines.push_back("Experiment: " + sentence);
+    }
+    for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
+    const FailureFacts facts = gather_facts(history, inquiry);
+    const std::vector<Guess> guesses = guess_causes(facts, experiments);
+    for (std::size_t rank = 0; rank < guesses.size(); ++rank) {
+      if (rank < 2) lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + cause_text(guesses[rank].cause));
+      if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
+    }
+    for (const std::string& event : suspects(inquiry, around_)) lines.push_back("Observed: " + event);
+    if (is_simulated(folder)) {
+      lines.emplace_back("Observed: Time, the network and the order of threads were simulated.");
+      if (repeatability_text(causality).empty())
+        lines.back() += " `ordeal replay RUN` verifies that the failure repeats exactly.";
+    }
+    return lines;
+  }
+
+ private:
+  void observe(const checker::Event& event) {
+    status_.observe(event);
+    isolations_.observe(event);
+    if (recovery_of(event)) recovery_end_ = event.time;
+    if (const auto step = step_of(event); step && step->verdict >= checker::Verdict::unavailable)
+      failed_step_ = event.time;
+  }
+
+  Inquiry choose_inquiry(const RunFolder& folder) const {
+    if (symptom_.starts_with("assertions/")) return {};  // the SDK records no time
+    if (symptom_.starts_with("log-alarms/")) {
+      const std::vector<FailureMoment> moments = locate_failure(results_, digest_, folder).moments;
+      return moments.empty() ? Inquiry() : Inquiry{.time = {.to = moments.front().time}};
+    }
+    if (symptom_.starts_with("crash/")) return inquiry_into(unexpected_exits(results_).front(), around_);
+    // What a node reports about itself is nearer to the cause than what clients saw of it afterwards.
+    const auto conflict = status_.conflict();
+    if (conflict && (witness_ == nullptr || conflict->since <= witness_->completion.time))
+      return inquiry_into(*conflict);
+    if (witness_ != nullptr) return inquiry_into(*witness_);
+    const auto end = results_.fingerprint.starts_with("liveness/") ? recovery_end_ : results_.load_ended;
+    return {.time = {.to = failed_step_.value_or(results_.seen_online ? results_.seen_online->time : end)}};
+  }
+
+  FailureFacts gather_facts(const std::filesystem::path& history, const Inquiry& inquiry) const {
+    const TimeInQuestion& time = inquiry.time;
+    ReplicaFacts replicas(isolations_);
+    std::optional<ClueFinder> clues;
+    if (witness_ != nullptr && witness_->call.f == "read") clues.emplace(*witness_);
+    for_each_event(history, [&](const checker::Event& event) {
+      if (event.time <= time.to) replicas.observe(event);
+      if (clues) clues->observe(event);
+    });
+    FailureFacts facts{.symptom = symptom_, .violations = replicas.violations(), .outage = replicas.outage()};
+    if (const checker::Event* newest = clues ? newest_change(*witness_) : nullptr) {
+      const Clues& found = clues->clues();
+      if (!symptom_.starts_with("status/"))
+        facts.stale_read = guess_from_read({serving_node(*witness_), witness_->call.time, newest->node}, found);
+      if (!facts.stale_read && found.shows_later != true) facts.lost_write_was_read = found.shown_before;
+    }
+    facts.nearby = nearby_events(inquiry, around_);
+    facts.members_differ = results_.fingerprint.starts_with("steps/await-same-members");
+    for (const FaultSpan& fault : around_.faults) {
+      facts.has_earlier_fault |= fault.began <= time.to;
+      facts.has_slow_disk |= fault.began <= time.to && fault.kind == "slow-disk";
+      facts.has_earlier_loss |= fault.began <= time.to && !fault.losses.empty();
+    }
+    return facts;
+  }
+
+  const Results& results_;
+  const HistoryDigest& digest_;
+  const std::string symptom_ = symptom_of(results_);
+  const Surroundings around_;
+  const checker::Witness* witness_ = nullptr;
+  checker::StatusCheck status_;  // even if the plan does not enable it
+  Isolations isolations_;
+  std::optional<std::chrono::nanoseconds> failed_step_;
+  std::chrono::nanoseconds recovery_end_{0};
+};
+
+}  // namespace
+
+std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
+                                       int nodes) {
+  if (results.fingerprint.empty()) return {};
+  const std::filesystem::path file = folder.experiments();
+  Experiments experiments;
+  try {
+    if (exists(file)) experiments = experiments_from_json(read_file(file), file.string());
+  } catch (const ConfigError& damage) {
+    os::log_warning("{}", damage.what());  // the verdict does not depend on the file
+  }
+  const std::vector<std::string> voters = nemesis::VotingGroup::of_cluster(node_names(nodes)).voters();
+  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
+}
+
+Causality causality_in(const RunFolder& folder) {
+  const std::filesystem::path file = folder.causality();
+  return exists(file) ? causality_from_json(read_file(file)) : Causality();
+}
+
+}  // namespace ordeal::harness

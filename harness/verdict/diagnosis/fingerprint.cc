@@ -1,0 +1,168 @@
+#include "harness/verdict/diagnosis/fingerprint.h"
+
+#include <algorithm>
+#include <cctype>
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+#include "checker/formats/text/characters.h"
+#include "checker/pipeline/check_kind.h"
+#include "harness/record/events/reason_for_end.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::check_kind;
+using checker::CheckKind;
+using checker::Event;
+using checker::EventType;
+using checker::Finding;
+using checker::Value;
+using checker::Verdict;
+using checker::Witness;
+using std::chrono::nanoseconds;
+
+// A fault that was healed within this time before a failure may still be its cause.
+constexpr nanoseconds just_over = std::chrono::seconds(2);
+constexpr std::size_t longest_words = 60;
+
+// "0x7f3a", "55d2cf01a2b0": an address or a hash, whose letters are digits, too.
+std::size_t length_of_hexadecimal(std::string_view text) {
+  constexpr std::string_view digits = "0123456789abcdefABCDEF";
+  const bool marked = text.starts_with("0x");
+  const std::size_t end = std::min(text.find_first_not_of(digits, marked ? 2 : 0), text.size());
+  const bool has_number = std::ranges::any_of(text.substr(0, end), checker::is_digit);
+  const bool ends = end == text.size() || std::isalnum(static_cast<unsigned char>(text[end])) == 0;
+  return marked || (has_number && ends && end >= 6) ? end : 0;
+}
+
+// "cannot read /tmp/store/0137/nodes/n1/data/wal" becomes "cannot read n1/data/wal".
+std::string without_run_folder(std::string text) {
+  constexpr std::string_view nodes = "/nodes/", before_a_path = " \t\"'`=:([";
+  for (std::size_t end = text.find(nodes); end != std::string::npos; end = text.find(nodes, end)) {
+    const auto begins_path = [&](std::size_t at) {
+      return text[at] == '/' && (at == 0 || before_a_path.find(text[at - 1]) != std::string_view::npos);
+    };
+    std::size_t begin = end;
+    while (begin > 0 && !begins_path(begin)) --begin;
+    if (!begins_path(begin)) break;
+    text.erase(begin, end + nodes.size() - begin);
+    end = begin;
+  }
+  return text;
+}
+
+// "2026-12-18T05:57:09Z n3 assertion `index <= 41' failed" becomes "t-z-n-assertion-index-failed".
+std::string stable_words(const std::string& line) {
+  std::string text = without_run_folder(line);
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const bool begins = at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0;
+    const std::size_t length = begins ? length_of_hexadecimal(std::string_view(text).substr(at)) : 0;
+    std::fill_n(text.begin() + static_cast<std::ptrdiff_t>(at), length, '0');
+  }
+  std::string words;
+  for (const char c : text) {
+    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    if (letter) {
+      words += static_cast<char>(c | 0x20);
+    } else if (!words.empty() && words.back() != '-') {
+      words += '-';
+    }
+  }
+  words = words.substr(0, longest_words);
+  while (words.ends_with('-')) words.pop_back();
+  return words;
+}
+
+// The value that an operation of a register must have found; nullptr: it found none.
+const Value* found_by(const Event& call, const Event& completion) {
+  if (call.f == "read") return &completion.value;
+  const checker::List* pair = call.f == "cas" ? call.value.get_if<checker::List>() : nullptr;
+  return pair != nullptr && pair->size() == 2 ? &(*pair)[0] : nullptr;
+}
+
+bool writes(const Event& call, const Value& value) {
+  if (call.type != EventType::invoke) return false;
+  const checker::List* pair = call.f == "cas" ? call.value.get_if<checker::List>() : nullptr;
+  return pair != nullptr && pair->size() == 2 ? (*pair)[1] == value : call.value == value;
+}
+
+// For a register: had the value that the operation found been there before, or never? Nil had been there at the start.
+std::string shape_of(const Witness& witness) {
+  const Value* found = found_by(witness.call, witness.completion);
+  if (found == nullptr) return witness.call.f;
+  if (found->is_nil()) return "stale";
+  const bool written =
+      std::ranges::any_of(witness.operations, [&](const Event& event) { return writes(event, *found); });
+  return written ? "stale" : "unknown-value";
+}
+
+// Among the worst findings the one that is nearest to the cause: what a node says of itself comes before what clients
+// saw, which depends on chance, and both before a step that failed, which depends on the scenario.
+const Finding* decisive(const Results& results) {
+  if (results.verdict != Verdict::invalid && results.verdict != Verdict::unavailable) return nullptr;
+  const Finding* first = nullptr;
+  for (const Finding& finding : results.findings) {
+    if (finding.verdict != results.verdict) continue;
+    if (check_kind(finding.check) == CheckKind::log_alarms || check_kind(finding.check) == CheckKind::status)
+      return &finding;
+    if (first == nullptr || check_kind(first->check) == CheckKind::steps) first = &finding;
+  }
+  return first;
+}
+
+std::string anomaly_of(const Finding& finding, const Results& results, const Anomalies& anomalies) {
+  if (const auto said = anomalies.find(finding.check); said != anomalies.end()) return stable_words(said->second);
+  if (finding.witness) return shape_of(*finding.witness);
+  // The first alarm, with the file that holds it.
+  if (check_kind(finding.check) == CheckKind::log_alarms && !finding.details.empty())
+    return stable_words(finding.details.front());
+  const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
+  if (check_kind(finding.check) != CheckKind::exits || crash == results.exits.end()) return "";
+  // What a node wrote last before a signal ended it is chance, unless it says why.
+  const bool is_wordless =
+      crash->last_lines.empty() || (crash->status.starts_with("signal") && !line_that_says_why(crash->last_lines));
+  return stable_words(is_wordless ? crash->status : reason_for_end(crash->last_lines));
+}
+
+// Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides
+// which kind triggers it. Other kinds are returned as they are.
+std::string_view sort_of(std::string_view kind) {
+  constexpr std::pair<std::string_view, std::string_view> sorts[] = {
+      {"partition", "links"}, {"packets", "links"},     {"dns-failure", "links"}, {"kill", "nodes"},
+      {"stop", "nodes"},      {"pause", "nodes"},       {"crash-loop", "nodes"},  {"power-failure", "nodes"},
+      {"starve", "nodes"},    {"upgrade", "nodes"},     {"io-error", "disks"},    {"slow-disk", "disks"},
+      {"disk-full", "disks"}, {"corrupt-file", "disks"}};
+  const auto found = std::ranges::find(sorts, kind, &std::pair<std::string_view, std::string_view>::first);
+  return found == std::end(sorts) ? kind : found->second;
+}
+
+// Of several faults the one that began last is the likeliest cause.
+std::string_view fault_at(nanoseconds moment, const std::vector<FaultSpan>& faults) {
+  const FaultSpan* last = nullptr;
+  for (const FaultSpan& span : faults) {
+    const bool on = span.injected <= moment && (!span.healed || *span.healed + just_over >= moment);
+    if (on && span.effect && (last == nullptr || span.injected >= last->injected)) last = &span;
+  }
+  return last == nullptr ? "no-fault" : sort_of(last->kind);
+}
+
+}  // namespace
+
+std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>& faults, const Anomalies& anomalies) {
+  const Finding* finding = decisive(results);
+  if (finding == nullptr) return "";
+  std::string text = finding->check;
+  if (const std::string anomaly = anomaly_of(*finding, results, anomalies); !anomaly.empty()) text += "/" + anomaly;
+  const nanoseconds moment = finding->witness      ? finding->witness->completion.time
+                             : results.seen_online ? results.seen_online->time
+                                                   : results.load_ended;
+  return text.append("/").append(fault_at(moment, faults));
+}
+
+bool equal_except_for_fault(std::string_view one, std::string_view other) {
+  return one.substr(0, one.rfind('/')) == other.substr(0, other.rfind('/'));
+}
+
+}  // namespace ordeal::harness

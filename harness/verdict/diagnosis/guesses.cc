@@ -1,0 +1,92 @@
+#include "harness/verdict/diagnosis/guesses.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "harness/verdict/diagnosis/symptom.h"
+
+namespace ordeal::harness {
+namespace {
+
+bool is_refuted(Cause cause, const FailureFacts& facts, const Experiments& experiments) {
+  switch (cause) {
+    case Cause::missing_sync:  // a kill also loses the writes that wait for a slow disk
+      return experiments.needs_no_fault() || (experiments.rules_out(Factor::unsynced_loss) && !facts.has_slow_disk);
+    case Cause::forgotten_vote:
+    case Cause::recovery:
+      return experiments.needs_no_fault() || experiments.rules_out(Factor::restart);
+    case Cause::deposed_leader:
+      return experiments.needs_no_fault() || experiments.needs(Factor::follower_reads);
+    case Cause::incomplete_leader:
+    case Cause::log_conflict:
+      return experiments.needs_no_fault();
+    case Cause::follower_read:
+      return experiments.rules_out(Factor::follower_reads);
+    case Cause::snapshot:
+      return experiments.rules_out(Factor::knob, "snapshots");
+    case Cause::membership:
+      return experiments.needs_no_fault() || experiments.rules_out(Factor::fault_kind, "membership");
+    default:
+      return false;
+  }
+}
+
+}  // namespace
+
+std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& experiments) {
+  std::vector<Guess> guesses;
+  const auto add = [&](const std::optional<Guess>& guess) {
+    if (!guess || is_refuted(guess->cause, facts, experiments)) return;
+    if (std::ranges::count(guesses, guess->cause, &Guess::cause) == 0) guesses.push_back(*guess);
+  };
+  const auto add_if = [&](bool is_supported, Cause cause) {
+    if (is_supported) add(Guess{cause});
+  };
+  const auto shows = [&](std::string_view word) { return facts.symptom.find(word) != std::string::npos; };
+  const auto needs_fault = [&](std::string_view kind) { return experiments.needs(Factor::fault_kind, kind); };
+  const NearbyEvents& nearby = facts.nearby;
+  const bool cannot_start = facts.symptom.starts_with("crash/") && nearby.just_started;
+  const bool is_inconsistent = anomaly_of_symptom(facts.symptom) == inconsistency_anomaly;
+
+  // Factors that exercise one mechanism.
+  add_if(facts.symptom.starts_with("growth/"), Cause::leak);
+  add_if(experiments.needs(Factor::torn_writes) || needs_fault("corrupt-file"), Cause::recovery);
+  add_if(experiments.needs(Factor::unsynced_loss), Cause::missing_sync);
+  add_if(needs_fault("io-error") || needs_fault("disk-full"), Cause::disk_error);
+  add_if(needs_fault("clock"), Cause::clock);
+  add_if(needs_fault("membership") || facts.members_differ, Cause::membership);
+
+  // Rules of Raft that a node was seen to break.
+  const bool has_two_leaders = shows("status/two-leaders");
+  add_if(shows("status/term-forgotten") || (has_two_leaders && nearby.restart), Cause::forgotten_vote);
+  add_if(has_two_leaders, Cause::vote_counting);
+  for (const Guess& violation : facts.violations) {
+    add_if(violation.cause == Cause::incomplete_leader && facts.has_earlier_loss, Cause::missing_sync);
+    add(violation);
+  }
+  add_if(shows("status/stale-entries"), Cause::log_conflict);
+  add_if(shows("status/older-term-committed"), Cause::early_commit);
+  add_if(facts.symptom.starts_with("watch/"), Cause::watch);
+  add_if(is_inconsistent && (shows("/retry-") || shows("/applied-twice") || shows("/duplicate-elements")),
+         Cause::duplicate);
+  if (facts.symptom == outage_symptom) add(facts.outage);
+
+  // Factors that also change much else. A restart changes too much: unlike a pause, it drops queued messages.
+  add_if(experiments.needs(Factor::knob, "snapshots"), Cause::snapshot);
+  add_if(is_inconsistent && !shows("status/") && experiments.needs(Factor::follower_reads), Cause::follower_read);
+  add(facts.stale_read);
+  add_if(needs_fault("transfer"), Cause::transfer);
+  add_if(is_inconsistent && (experiments.needs_no_fault() || !facts.has_earlier_fault), Cause::state_machine);
+
+  // Events that can produce the symptom.
+  const bool lacks_data = cannot_start || facts.lost_write_was_read.has_value();
+  add_if(lacks_data && nearby.ignored_disk_error, Cause::disk_error);
+  add_if(lacks_data && nearby.unsynced_loss, Cause::missing_sync);
+  add_if(cannot_start, Cause::recovery);
+  add_if(shows("status/states-differ") && nearby.snapshot, Cause::snapshot);
+  if (facts.lost_write_was_read && nearby.election && (!nearby.restart || experiments.rules_out(Factor::restart)))
+    add(Guess{*facts.lost_write_was_read ? Cause::incomplete_leader : Cause::early_commit});
+  return guesses;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,113 @@
+#include "harness/verdict/diagnosis/guesses.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/spec/schema/config_error.h"
+#include "harness/verdict/diagnosis/symptom.h"
+
+namespace ordeal::harness {
+namespace {
+
+Experiment needed_factor(Factor factor, const char* subject = "") {
+  return {.factor = factor, .subject = subject, .with = {9, 10}, .without = {0, 10}};
+}
+
+Experiment unneeded_factor(Factor factor) {
+  return {.factor = factor, .with = {9, 10}, .without = {1, 10}};
+}
+
+TEST(Experiments, ShowANeedOnlyIfChanceIsUnlikely) {
+  EXPECT_TRUE((Experiment{.with = {5, 10}, .without = {0, 10}}.is_needed()));   // p = 0.016
+  EXPECT_FALSE((Experiment{.with = {4, 10}, .without = {0, 10}}.is_needed()));  // p = 0.043
+  EXPECT_FALSE((Experiment{.with = {10, 10}, .without = {1, 10}}.is_needed()));
+  EXPECT_FALSE((Experiment{.with = {10, 10}, .without = {0, 0}}.is_needed()));
+}
+
+TEST(Experiments, InADamagedFileAreRejected) {
+  for (const char* text : {"", "{", "[]", R"({"baseline": 3})"})
+    EXPECT_THROW(experiments_from_json(text, "file"), ConfigError) << text;
+}
+
+TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
+  using enum Cause;
+  const FailureFacts lost{.symptom = "set/lost", .nearby = {.restart = true}, .has_earlier_fault = true};
+  const FailureFacts after_election{.symptom = "linearizable/stale",
+                                    .lost_write_was_read = false,
+                                    .nearby = {.election = true},
+                                    .has_earlier_fault = true};
+  const FailureFacts diverged{.symptom = "status/states-differ",
+
+                              .nearby = {.snapshot = true},
+                              .has_earlier_fault = true};
+  FailureFacts two_leaders = lost, at_follower = lost, acknowledged_alone = lost;
+  two_leaders.symptom = "status/two-leaders";
+  at_follower.stale_read = acknowledged_alone.stale_read = Guess{follower_read};
+  acknowledged_alone.violations = {{early_commit}};
+  const struct {
+    FailureFacts facts;
+    std::vector<Experiment> experiments;
+    std::optional<Cause> first;
+  } cases[] = {
+      {lost, {}, std::nullopt},
+      {lost, {needed_factor(Factor::unsynced_loss)}, missing_sync},
+      {lost, {needed_factor(Factor::unsynced_loss), needed_factor(Factor::torn_writes)}, recovery},
+      {lost, {needed_factor(Factor::restart)}, std::nullopt},
+      {lost, {needed_factor(Factor::knob, "snapshots")}, snapshot},
+      {lost, {needed_factor(Factor::knob, "elections")}, std::nullopt},
+      {lost, {needed_factor(Factor::fault_kind, "io-error")}, disk_error},
+      {lost, {unneeded_factor(Factor::any_fault)}, state_machine},
+      {two_leaders, {needed_factor(Factor::fault_kind, "transfer")}, forgotten_vote},
+      {two_leaders, {unneeded_factor(Factor::restart)}, vote_counting},
+      {{.symptom = "crash/a", .nearby = {.just_started = true}}, {}, recovery},
+      {{.symptom = "crash/a", .nearby = {.unsynced_loss = true, .just_started = true}}, {}, missing_sync},
+      {{.symptom = "crash/a", .nearby = {.unsynced_loss = true}}, {}, std::nullopt},
+      {{.lost_write_was_read = true, .nearby = {.unsynced_loss = true}},
+       {unneeded_factor(Factor::unsynced_loss)},
+       std::nullopt},
+      {{.lost_write_was_read = true, .nearby = {.unsynced_loss = true}, .has_slow_disk = true},
+       {unneeded_factor(Factor::unsynced_loss)},
+       missing_sync},
+      {after_election, {}, early_commit},
+      {diverged, {}, snapshot},
+      {diverged, {{.factor = Factor::knob, .subject = "snapshots", .without = {2, 2}}}, std::nullopt},
+      {at_follower, {}, follower_read},
+      {at_follower, {unneeded_factor(Factor::follower_reads)}, std::nullopt},
+      {acknowledged_alone, {}, early_commit},
+      {{.symptom = "counter/applied-twice"}, {}, duplicate},
+      {{.symptom = "status/term-forgotten"}, {}, forgotten_vote},
+      {{.symptom = "crash/retry-failed"}, {}, std::nullopt},
+      {{.symptom = "outage", .outage = Guess{stuck_leader}}, {}, stuck_leader},
+  };
+  for (const auto& one : cases) {
+    const std::vector<Guess> guesses = guess_causes(one.facts, {.all = one.experiments});
+    EXPECT_EQ(guesses.empty() ? std::nullopt : std::optional(guesses.front().cause), one.first)
+        << "case " << &one - cases;
+  }
+}
+
+TEST(Symptoms, BlameACrashForAnOutageButNotForAnInconsistency) {
+  Results results;
+  results.verdict = checker::Verdict::unavailable;
+  results.fingerprint = "liveness/nodes";
+  EXPECT_EQ(symptom_of(results), "outage");
+  results.exits = {{.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"panic: log is empty"}}};
+  EXPECT_TRUE(anomaly_of_symptom(symptom_of(results)).starts_with("crash/"));
+  results.verdict = checker::Verdict::invalid;
+  results.fingerprint = "linearizable/stale/links";
+  EXPECT_EQ(symptom_of(results), "linearizable/stale");
+  EXPECT_EQ(anomaly_of_symptom("linearizable/stale"), anomaly_of_symptom("status/states-differ"));
+}
+
+TEST(Symptoms, OfInconsistenciesAreTheSameFailureOnlyIfACheckFailedInBoth) {
+  Results stale, diverged;
+  stale.fingerprint = "linearizable/stale/links";
+  stale.findings = {{"linearizable", checker::Verdict::invalid}};
+  diverged.fingerprint = "status/states-differ/nodes";
+  diverged.findings = {{"status", checker::Verdict::invalid}, {"linearizable", checker::Verdict::valid}};
+  EXPECT_FALSE(is_same_failure(stale, diverged));
+  diverged.findings.back().verdict = checker::Verdict::invalid;
+  EXPECT_TRUE(is_same_failure(stale, diverged));
+}
+
+}  // namespace
+}  // namespace ordeal::harness

@@ -1,0 +1,116 @@
+#include "harness/verdict/exercise_check.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+
+#include "checker/availability/served.h"
+#include "checker/pipeline/check_kind.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+// So many attempts without a success are no longer chance.
+constexpr std::uint64_t decisive_errors = 10, decisive_rejections = 100, decisive_faults = 3;
+
+}  // namespace
+
+void ExerciseCheck::observe(const checker::Event& event) {
+  using enum checker::EventType;
+  if (event.process == checker::nemesis_process) {
+    if (event.f == "step") load_served_during_steps_ = load_served_;
+    return;
+  }
+  if (event.type == invoke) return;
+  const bool has_step_key = event.key && !check_of_step_key(*event.key).empty();
+  const bool wrote = event.type == ok && event.f != "read" && event.f != "watch";
+  steps_wrote_ |= wrote && has_step_key;
+  if (!stages_.load_began || stages_.load_ended) return;
+  anyone_wrote_ |= wrote;
+  ok_ += event.type == ok ? 1 : 0;
+  if (!stages_.intent) return;
+  const bool is_of_load = stages_.intent->has_load && !has_step_key;
+  load_served_ |= is_of_load && event.type == ok;
+  // The steps of a directed test declare which of their requests fail. A bulk step declares nothing.
+  const bool is_of_bulk = has_step_key && event.key->find(".bulk-") != std::string::npos;
+  if (event.type != ok && stages_.intent->is_directed && !is_of_load && !is_of_bulk) return;
+  Attempts& attempts = operations_[event.f];
+  ++attempts.total;
+  attempts.worked += event.type == ok ? 1 : 0;
+  attempts.errors += checker::was_served(event) ? 0U : 1U;
+  attempts.last_problem = event.error;
+}
+
+std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_operations() const {
+  std::vector<Shortfall> missing;
+  if (const std::uint64_t required = stages_.intent_or_default().min_operations; required > 0) {
+    if (ok_ < required)
+      missing.push_back({fmt::format(
+          "fewer than {} operations succeeded: increase `duration`, or look at the client errors", required)});
+  } else if (stages_.intent && stages_.intent->has_load) {
+    // A short search may be over before its light load has begun, so that load gets the time after healing as well.
+    const bool may_begin_late = !stages_.intent->is_directed && steps_wrote_;
+    if (!(may_begin_late ? load_served_ : load_served_during_steps_))
+      missing.push_back({"load: no operation succeeded during the steps; look at the client errors"});
+  }
+  for (const auto& [f, attempts] : operations_) {
+    if (attempts.worked > 0) continue;
+    missing.push_back({fmt::format("{} never succeeded in {} (last error: {})", f, counted(attempts.total, "attempt"),
+                                   attempts.last_problem),
+                       attempts.errors >= decisive_errors || attempts.total >= decisive_rejections || !anyone_wrote_});
+  }
+  return missing;
+}
+
+std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::vector<FaultSpan>& faults) const {
+  const RunIntent intent = stages_.intent_or_default();
+  std::map<std::string, Attempts> kinds;
+  for (const FaultSpan& fault : faults) {
+    Attempts& attempts = kinds[fault.kind];
+    ++attempts.total;
+    attempts.worked += fault.effect ? 1 : 0;
+    attempts.last_problem = fault.note.empty() ? "" : fmt::format(" ({:.200})", fault.note);
+  }
+  const auto effective = std::ranges::count_if(kinds, [](const auto& kind) { return kind.second.worked > 0; });
+  std::vector<Shortfall> missing;
+  if (effective == 0 && (!intent.fault_kinds.empty() || !plan_.nemesis.faults.empty()))
+    missing.push_back({"no fault took effect: let the run or its faults last longer, or run `ordeal doctor`"});
+  if (!stages_.intent) return missing;
+  for (const auto& [kind, attempts] : kinds) {
+    if (attempts.worked > 0) continue;
+    missing.push_back(
+        {fmt::format("{} never took effect in {}{}", kind, counted(attempts.total, "attempt"), attempts.last_problem),
+         intent.is_directed || attempts.total >= decisive_faults || 2 * effective <= std::ssize(kinds)});
+  }
+  std::vector<std::string> unreached = intent.fault_kinds;
+  std::erase_if(unreached, [&](const std::string& kind) { return kinds.contains(kind); });
+  if (!unreached.empty())
+    missing.push_back({fmt::format("the run ended without injecting {}", fmt::join(unreached, ", ")), false});
+  return missing;
+}
+
+checker::Finding ExerciseCheck::finding(const std::vector<FaultSpan>& faults) const {
+  checker::Finding finding{.check = check_name(checker::CheckKind::exercised)};
+  finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", ok_,
+                                std::ranges::count(faults, true, &FaultSpan::effect), faults.size());
+  if (const Overload& overload = stages_.overload_under_load; overload.seconds > 0)
+    finding.summary += fmt::format("; for {} s {}", overload.seconds, words_of(overload.worst, plan_.nodes));
+  // A failure counts however little the run did.
+  if (stages_.failed_early || (stages_.seen_online && stages_.seen_online->ended_load)) return finding;
+  std::vector<Shortfall> missing = missing_operations();
+  std::ranges::move(missing_faults(faults), std::back_inserter(missing));
+  for (const Shortfall& one : missing)
+    (one.is_relied_on ? finding.details : finding.not_checked).push_back(one.sentence);
+  if (finding.details.empty()) return finding;
+  finding.verdict = checker::Verdict::not_exercised;
+  finding.details.push_back(finding.summary);
+  finding.summary = finding.details.front();
+  finding.details.erase(finding.details.begin());
+  return finding;
+}
+
+}  // namespace ordeal::harness

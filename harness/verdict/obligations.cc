@@ -1,0 +1,144 @@
+#include "harness/verdict/obligations.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::CheckKind;
+using checker::Finding;
+using checker::Verdict;
+
+std::string unless_listed(const Plan& plan, const std::string& check) {
+  return std::ranges::count(plan.checks, check) > 0 ? "" : fmt::format("`checks` does not list {}", check);
+}
+
+}  // namespace
+
+std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, const RunStages& stages) {
+  using enum CheckKind;
+  std::vector<Obligation> obligations;
+  const auto require = [&](CheckKind kind, const std::vector<std::string>& waivers) {
+    const auto first = std::ranges::find(waivers, false, [](const std::string& reason) { return reason.empty(); });
+    obligations.push_back({kind, check_name(kind), first == waivers.end() ? "" : *first});
+  };
+  const auto unlisted = [&](CheckKind kind) { return unless_listed(plan, check_name(kind)); };
+  if (stages.setup_crashed) {
+    require(setup, {});
+    require(log_alarms, {unlisted(log_alarms)});
+    require(exits, {});
+    require(data_directory, {});
+    return obligations;
+  }
+  const RunIntent intent = stages.intent_or_default();
+  const std::string unrecorded =
+      stages.intent ? "" : "the version of ordeal that recorded this run did not collect the evidence";
+  const std::string decided = stages.failed_early ? "the run had already failed" : "";
+  if (!stages.ended || stages.interrupted) require(complete, {});
+  if (intent.checks_steps) require(steps, {});
+  obligations.push_back({operations, "operations"});
+  for (const std::string& check : workloads::own_checks_of(plan.workload)) {
+    if (const std::string waiver = unless_listed(plan, check); !waiver.empty())
+      obligations.push_back({operations, check, waiver});
+  }
+  require(status, {target.status_path.empty() ? fmt::format("target {} does not define `status`", target.name) : "",
+                   unlisted(status)});
+  require(liveness, {unlisted(liveness)});
+  // Without a load, the steps state when the cluster must serve.
+  if (unlisted(availability).empty() || (stages.intent && stages.intent->has_load))
+    require(availability, {unlisted(availability)});
+  require(log_alarms, {unlisted(log_alarms)});
+  require(exits, {});
+  require(growth, {});
+  if (unlisted(steady_leader).empty() || !intent.checks_steps) require(steady_leader, {});
+  require(exercised, {intent.min_operations == 0 ? unrecorded : ""});
+  require(CheckKind::read_back, {unrecorded, decided});
+  require(convergence, {unrecorded, decided, unlisted(liveness)});
+  require(data_directory, {});
+  return obligations;
+}
+
+Finding check_read_back(const Plan& plan, const Target& target, const RunStages& stages) {
+  Finding finding{check_name(CheckKind::read_back), Verdict::unknown, "the run ended before all keys were read"};
+  if (!stages.read_back) return finding;
+  const ReadBack& reads = *stages.read_back;
+  const std::string keys = counted(reads.keys, "acknowledged key");
+  const std::uint64_t untried = reads.keys - reads.read - reads.failed;
+  if (!reads.failure.empty()) {
+    finding.summary =
+        fmt::format("{}{} of {} could not be read back within {} after healing: {}", untried > 0 ? "at least " : "",
+                    grouped(reads.failed), keys, duration_text(plan.recovery_within), reads.failure);
+    const Promised promised = promised_in(plan, target);
+    if (reads.is_loss && promised.registers.empty() && promised.transactions.empty() &&
+        promised.step_registers.empty()) {
+      finding.verdict = Verdict::invalid;
+      finding.summary.insert(0, "lost write: ");
+    } else if (reads.is_loss) {
+      finding.details.emplace_back(
+          "the write may be lost, but the declared consistency model puts no bound on staleness");
+    } else if (const std::string waiver = unless_listed(plan, "liveness"); !waiver.empty()) {
+      finding.details.push_back("this is no failure of the target, because " + waiver);
+    } else {
+      finding.verdict = Verdict::unavailable;
+    }
+    return excuse_slow_recovery(plan, stages, finding);
+  }
+  if (reads.failed > 0) return finding;
+  if (reads.keys == 0) return checker::skipped_finding(finding.check, "no write was acknowledged");
+  if (reads.read == 0) return {finding.check, Verdict::unknown, "no node served after healing, so no key was read"};
+  finding.verdict = Verdict::valid;
+  finding.summary = fmt::format("read {} of {} after healing", grouped(reads.read), keys);
+  if (reads.read_at_every_node > 0 && plan.nodes > 1)
+    finding.summary += fmt::format(", {} through every node", grouped(reads.read_at_every_node));
+  if (untried > 0)
+    finding.not_checked.emplace_back(
+        "only a random sample was read, because reading all keys would take longer than the run itself");
+  if (reads.streams_behind > 0)
+    finding.not_checked.push_back(counted(reads.streams_behind, "watch stream") +
+                                  " could not be resumed up to the last change");
+  return finding;
+}
+
+Finding check_convergence(const Plan& plan, const RunStages& stages) {
+  using enum MemberProgress::State;
+  Finding finding{.check = check_name(CheckKind::convergence)};
+  if (stages.members.empty())
+    return {finding.check, Verdict::unknown, "the run ended before the members were compared"};
+  std::map<std::string, std::vector<std::string>> unobserved;  // by reason
+  std::set<std::string> methods;
+  std::uint64_t caught_up = 0;
+  for (const MemberProgress& member : stages.members) {
+    if (member.state == converged) {
+      ++caught_up;
+      methods.insert(member.detail);
+    } else if (member.state == unobservable) {
+      unobserved[member.detail].push_back(member.node);
+    } else {
+      const Verdict verdict = member.state == behind ? Verdict::unavailable : Verdict::unknown;
+      std::string sentence = fmt::format("{} {} within {} after healing: {}", member.node,
+                                         member.state == behind ? "did not converge" : "could not be compared",
+                                         duration_text(plan.recovery_within), member.detail);
+      if (verdict > finding.verdict) std::swap(sentence, finding.summary);
+      if (!sentence.empty()) finding.details.push_back(sentence);
+      finding.verdict = worse(finding.verdict, verdict);
+    }
+  }
+  if (finding.verdict == Verdict::valid && caught_up == 0 && unobserved.size() == 1)
+    return checker::skipped_finding(finding.check, "no member was compared: " + unobserved.begin()->first);
+  for (const auto& [reason, nodes] : unobserved)
+    finding.not_checked.push_back(fmt::format("not compared: {} ({})", fmt::join(nodes, ", "), reason));
+  if (finding.verdict != Verdict::valid) return excuse_slow_recovery(plan, stages, finding);
+  finding.summary = caught_up < 2 ? "there are no two members to compare"
+                                  : fmt::format("{} members converged, according to their own {}", caught_up,
+                                                fmt::join(methods, " or "));
+  return finding;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,79 @@
+#include "harness/verdict/run_coverage.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <variant>
+
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::Needs;
+using checker::Situation;
+
+// Why a situation cannot be seen in this run; empty: it can.
+std::string why_hidden(Needs needs, const checker::Reported& reported, const Target& target) {
+  if (needs == Needs::nothing || (needs == Needs::leaders && reported.leaders)) return "";
+  if (needs == Needs::leaders) return "no node reported whether it is the leader";
+  if (needs == Needs::commits ? reported.commits : needs == Needs::log_ends ? reported.log_ends : reported.log_begins)
+    return "";
+  if (target.status_path.empty()) return "the target file does not define `status`";
+  return reported.commits ? "the target's status does not include the first and last log index"
+                          : "node status was not polled, because the plan does not enable the status check";
+}
+
+std::set<std::string> kinds_in(const nemesis::NemesisSpec& nemesis) {
+  std::set<std::string> kinds;
+  for (const nemesis::FaultSpec& fault : nemesis.faults) {
+    kinds.emplace(std::visit([]<typename Spec>(const Spec&) { return Spec::Fault::name; }, fault.what));
+  }
+  return kinds;
+}
+
+std::string why_never(const Situation& situation, const checker::Coverage& coverage, const Plan& plan,
+                      std::chrono::nanoseconds load) {
+  const auto among = [&](const std::set<std::string>& kinds) {
+    return std::ranges::any_of(situation.faults,
+                               [&](std::string_view kind) { return kinds.contains(std::string(kind)); });
+  };
+  if (plan.nemesis.faults.empty()) return "the plan has no faults";
+  if (!situation.faults.empty() && !among(kinds_in(plan.nemesis))) {
+    return fmt::format("the plan needs one of these faults: {}", fmt::join(situation.faults, ", "));
+  }
+  if (!situation.faults.empty() && !among(coverage.faults())) return "no fault that can cause it was injected";
+  return fmt::format("not reached in {} of load", duration_text(load));
+}
+
+}  // namespace
+
+RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan, const Target& target,
+                            std::chrono::nanoseconds load) {
+  RunCoverage run;
+  std::uint64_t times = 0;
+  for (std::size_t i = 0; i < checker::situations().size(); ++i) {
+    const Situation& situation = checker::situations()[i];
+    const checker::TimesSeen& seen = coverage.seen()[i];
+    SituationSeen& row = run.situations.emplace_back(
+        SituationSeen{.name = std::string(situation.name), .meaning = std::string(situation.words)});
+    row.times = seen.times;
+    for (const auto& [kind, count] : seen.under) row.under[kind.empty() ? "no fault" : kind] = count;
+    times += seen.times;
+    if (seen.times > 0) continue;
+    row.why_never = why_hidden(situation.needs, coverage.reported(), target);
+    row.visible = row.why_never.empty();
+    if (row.visible)
+      row.why_never = plan == nullptr ? "not reached by any step" : why_never(situation, coverage, *plan, load);
+  }
+  const double minutes = std::chrono::duration<double, std::ratio<60>>(load).count();
+  if (minutes > 0) run.a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));
+  return run;
+}
+
+}  // namespace ordeal::harness

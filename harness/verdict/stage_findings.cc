@@ -1,0 +1,254 @@
+#include "harness/verdict/stage_findings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "checker/pipeline/check_kind.h"
+#include "harness/record/events/crash_report.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+
+using checker::CheckKind;
+using checker::Event;
+using checker::Finding;
+using checker::Verdict;
+
+namespace {
+
+constexpr std::string_view nothing_proven = "inconclusive because ";
+
+// Why a violation proves nothing against the target; empty: it does prove something.
+std::string_view why_nothing_is_proven(const RunStages& stages) {
+  if (stages.loss_permitted) {
+    return stages.loss_permitted->majority ? "files were corrupted on a majority of nodes"
+                                           : "a node's data directory was wiped, including its votes";
+  }
+  const bool is_cut_off = stages.nodes_were_signalled && !stages.seen_online;
+  return is_cut_off ? "the signal that interrupted the run also terminated nodes" : "";
+}
+
+// Was the node ended by the signal that interrupted the run? To end a job or a service, all its processes are
+// signalled: the nodes, and the harness, which notices it a little later. A crash is always the node's own.
+bool was_signalled(const NodeExit& exit, std::chrono::nanoseconds interrupted) {
+  const bool crashed = exit.status.starts_with("signal") && exit.status != "signal 15" && exit.status != "signal 2" &&
+                       exit.status != "signal 1" && exit.status != "signal 9";
+  return !crashed && exit.time >= interrupted - std::chrono::seconds(1);
+}
+
+// A node that did not get the processor in time could not serve in time.
+void blame_machine(const Strain& strain, const Plan& plan, Finding& finding) {
+  finding.verdict = Verdict::not_exercised;
+  finding.details.insert(finding.details.begin(), finding.summary);
+  finding.summary = std::string(nothing_proven) + words_of(strain, plan.nodes);
+}
+
+}  // namespace
+
+void RunStages::observe(const Event& event) {
+  if (auto run = run_began_of(event)) began = std::move(run);
+  if (const auto name = stage_of(event)) {
+    if (*name == stage::load_began) load_began = event.time;
+    if (*name == stage::load_ended) load_ended = event.time;
+    if (*name == stage::failed) failed_early = true;
+    if (*name == stage::ended) ended = true;
+    if (*name == stage::setup_crashed) setup_crashed = true;
+    if (*name == stage::interrupted && !interrupted) interrupted = event.time;
+    excuse_signalled_nodes();
+  }
+  if (const auto strain = strain_of(event); strain && load_began && is_too_much(*strain)) {
+    Overload& overload = load_ended ? overload_after_load : overload_under_load;
+    ++overload.seconds;
+    ++overload_in_step_.seconds;
+    if (strain->wait >= overload.worst.wait) overload.worst = *strain;
+  }
+  if (auto recovery = recovery_of(event)) recoveries.push_back(std::move(*recovery));
+  if (auto declared = intent_of(event)) intent = std::move(declared);
+  if (auto reads = read_back_of(event)) read_back = std::move(reads);
+  if (auto member = member_progress_of(event)) members.push_back(std::move(*member));
+  if (auto exit = exit_of(event)) {
+    exits.push_back(std::move(*exit));
+    excuse_signalled_nodes();
+  }
+  if (auto seen = violation_of(event); seen && !seen_online) seen_online = std::move(seen);
+  if (auto node = frozen_of(event)) frozen.push_back(std::move(*node));
+  if (auto step = step_of(event)) {
+    if (step->verdict == Verdict::unavailable)
+      outage_was_overloaded = overload_in_step_.explains_failure_in(event.time - step_began_);
+    overload_in_step_ = {};
+    step_began_ = event.time;
+    steps.push_back(std::move(*step));
+  }
+  if (auto files = damaged_files_of(event)) {
+    damaged.insert(files->nodes.begin(), files->nodes.end());
+    if ((files->majority || files->wiped) && !loss_permitted) loss_permitted = std::move(*files);
+  }
+}
+
+void RunStages::excuse_signalled_nodes() {
+  for (NodeExit& exit : exits) {
+    if (exit.expected || !interrupted || !was_signalled(exit, *interrupted)) continue;
+    exit.expected = nodes_were_signalled = true;
+  }
+}
+
+std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& stages) {
+  if (stages.ended && !stages.interrupted) return std::nullopt;
+  const std::string by = stages.interrupted ? "the run was interrupted by a signal" : "ordeal was killed or crashed";
+  std::string when = "before the load began";
+  if (!stages.steps.empty()) {
+    when = "after " + counted(stages.steps.size(), "step");
+  } else if (stages.load_ended && (!stages.interrupted || *stages.interrupted > *stages.load_ended)) {
+    when = "after the load";
+  } else if (stages.load_began && stages.interrupted) {
+    when = fmt::format("after {:.1f} of {:.1f} s of load",
+                       std::chrono::duration<double>(*stages.interrupted - *stages.load_began).count(),
+                       std::chrono::duration<double>(plan.duration).count());
+  } else if (stages.load_began) {
+    when = "under load";
+  }
+  return Finding{.check = check_name(CheckKind::complete),
+                 .verdict = Verdict::unknown,
+                 .summary = fmt::format("{} {}; only the history up to that point was checked", by, when)};
+}
+
+Finding judge_liveness(const Plan& plan, const RunStages& stages) {
+  Finding finding{.check = check_name(CheckKind::liveness), .verdict = Verdict::valid};
+  std::chrono::nanoseconds slowest{0};
+  std::vector<std::string> missing, excused;
+  for (const NodeRecovery& recovery : stages.recoveries) {
+    if (!recovery.excused.empty()) {
+      excused.push_back(fmt::format("{} is exempt: {}", recovery.node, recovery.excused));
+    } else if (recovery.after) {
+      slowest = std::max(slowest, *recovery.after);
+    } else if (recovery.ended) {
+      missing.push_back(recovery.node +
+                        " served no linearizable read after all faults were healed: its process had exited");
+    } else {
+      missing.push_back(
+          fmt::format("{} served no linearizable read within {} after all faults were healed; last error: {}",
+                      recovery.node, duration_text(plan.recovery_within), recovery.last_error));
+    }
+  }
+  const bool asked_some = stages.recoveries.size() < static_cast<std::size_t>(plan.nodes);
+  if (!missing.empty()) {
+    finding.verdict = Verdict::unavailable;
+    finding.summary = missing.front();
+    finding.details.assign(missing.begin() + 1, missing.end());
+  } else if (!stages.ended) {
+    finding.verdict = Verdict::unknown;
+    finding.summary = "the run ended before recovery could be checked";
+  } else if (asked_some && stages.seen_online && stages.seen_online->ended_load) {
+    return checker::skipped_finding(finding.check, "a violation ended the run early");
+  } else if (asked_some && std::ranges::count(stages.steps, StepResult::failed, &PlayedStep::result) > 0) {
+    return checker::skipped_finding(finding.check, "a step failed");
+  } else {
+    const std::size_t served = stages.recoveries.size() - excused.size();
+    finding.summary = fmt::format("a linearizable read succeeded through {}{} within {} of healing",
+                                  served > 1 ? "each of " : "", counted(served, "node"), duration_text(slowest));
+  }
+  finding.details.insert(finding.details.end(), excused.begin(), excused.end());
+  return excuse_slow_recovery(plan, stages, finding);
+}
+
+Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, Finding finding) {
+  const Overload& overload = stages.overload_after_load;
+  if (finding.verdict == Verdict::unavailable && overload.seconds > 0 &&
+      overload.explains_failure_in(plan.recovery_within))
+    blame_machine(overload.worst, plan, finding);
+  return finding;
+}
+
+std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
+  if (!seen || seen->check.empty()) return std::nullopt;
+  const auto same = std::ranges::find(judged, seen->check, &Finding::check);
+  if (same != judged.end() && same->verdict == Verdict::invalid) return std::nullopt;
+  return Finding{.check = check_name(CheckKind::online),
+                 .verdict = Verdict::unknown,
+                 .summary = fmt::format("at {}, the online {} check reported a violation that the final check does not "
+                                        "confirm; one of them is wrong, so the verdicts of this run are unreliable",
+                                        duration_text(seen->time), seen->check),
+                 .details = {fmt::format("online check: {}", seen->summary),
+                             same == judged.end() ? "final check: not run"
+                                                  : fmt::format("final check: {}: {}",
+                                                                checker::to_string(same->verdict), same->summary)},
+                 .witness = {}};
+}
+
+Finding judge_steps(const Plan& plan, const RunStages& stages) {
+  Finding finding{.check = check_name(CheckKind::steps), .verdict = Verdict::valid};
+  std::size_t skipped = 0;
+  for (const PlayedStep& step : stages.steps) {
+    const std::string where = step.line > 0 ? fmt::format("line {}, ", step.line) : "";
+    const std::string sentence = step.expected.empty() ? fmt::format("{}{}: {}", where, step.text, step.detail)
+                                                       : fmt::format("expected {}, but {} [scenario line {}]",
+                                                                     step.expected, step.detail, step.line);
+    if (step.result == StepResult::skipped) {
+      ++skipped;
+      finding.details.push_back("skipped: " + sentence);
+    }
+    if (step.result != StepResult::failed) continue;
+    // The summary names the first of the worst steps.
+    if (checker::worse(finding.verdict, step.verdict) == finding.verdict) {
+      finding.details.push_back(sentence);
+      continue;
+    }
+    if (!finding.summary.empty()) finding.details.push_back(finding.summary);
+    finding.summary = sentence;
+    finding.verdict = step.verdict;
+  }
+  if (const auto first = std::ranges::find(stages.steps, StepResult::skipped, &PlayedStep::result); skipped > 0) {
+    finding.not_checked.push_back(fmt::format(
+        "skipped {}{}: {}", first->text, skipped > 1 ? fmt::format(" and {} more", skipped - 1) : "", first->detail));
+  }
+  const Overload& overload = stages.overload_under_load;
+  if (finding.verdict == Verdict::unavailable && overload.seconds > 0 && stages.load_ended &&
+      (stages.outage_was_overloaded || overload.explains_failure_in(*stages.load_ended - *stages.load_began))) {
+    blame_machine(overload.worst, plan, finding);
+  }
+  if (finding.summary.empty() && !stages.ended) {
+    finding.verdict = Verdict::unknown;
+    finding.summary = "interrupted after " + counted(stages.steps.size(), "step");
+  } else if (finding.summary.empty()) {
+    finding.summary = fmt::format("{} passed{}", counted(stages.steps.size() - skipped, "step"),
+                                  skipped == 0 ? "" : fmt::format(", {} skipped", skipped));
+  }
+  return finding;
+}
+
+void permit_data_loss(const RunStages& stages, std::vector<Finding>& findings) {
+  const std::string_view reason = why_nothing_is_proven(stages);
+  if (reason.empty()) return;
+  for (Finding& finding : findings) {
+    if (finding.verdict != Verdict::invalid && finding.verdict != Verdict::unavailable) continue;
+    finding.verdict = Verdict::unknown;
+    finding.details.insert(finding.details.begin(), finding.summary);
+    if (stages.loss_permitted) finding.details.push_back(stages.loss_permitted->note);
+    finding.summary = fmt::format("{}{}: {}", nothing_proven, reason, finding.summary);
+  }
+}
+
+Finding judge_exits(const std::vector<NodeExit>& exits) {
+  Finding finding{.check = check_name(CheckKind::exits), .verdict = Verdict::valid};
+  for (const NodeExit& exit : exits) {
+    if (exit.expected) continue;
+    std::string sentence =
+        fmt::format("{} exited unexpectedly after {}: {}", exit.node, duration_text(exit.time), crash_text(exit));
+    if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
+      sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
+    if (finding.verdict == Verdict::valid) {
+      finding.summary = sentence;
+    } else {
+      finding.details.push_back(sentence);
+    }
+    finding.verdict = Verdict::unavailable;
+    for (const std::string& line : exit.last_lines) finding.details.push_back("  | " + line);
+  }
+  if (finding.verdict == Verdict::valid) finding.summary = "no node exited unexpectedly";
+  return finding;
+}
+
+}  // namespace ordeal::harness

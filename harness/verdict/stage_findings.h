@@ -1,0 +1,82 @@
+// The findings that follow directly from the events that the harness itself wrote into a history. Pure; one thread at a
+// time.
+
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <vector>
+
+#include "checker/event.h"
+#include "checker/verdict.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/target.h"
+#include "harness/record/results/results.h"
+#include "harness/record/events/obligation_events.h"
+#include "harness/record/events/run_events.h"
+
+namespace ordeal::harness {
+
+// How long the machine was too slow for the run.
+struct Overload {
+  int seconds = 0;
+  Strain worst;
+  // Whether it was overloaded for so much of `time` that this may be why something failed in it.
+  bool explains_failure_in(std::chrono::nanoseconds time) const { return 4 * std::chrono::seconds(seconds) >= time; }
+};
+
+// Collects what the harness itself wrote into the history, event by event.
+class RunStages {
+ public:
+  // A history without an intent had the policy of a scenario if it has steps, and otherwise that of a plan.
+  RunIntent intent_or_default() const {
+    return intent.value_or(steps.empty() ? RunIntent() : RunIntent{.checks_steps = true, .min_operations = 0});
+  }
+
+  void observe(const checker::Event& event);
+
+  std::optional<RunBegan> began;
+  std::optional<std::chrono::nanoseconds> load_began, load_ended;
+  bool ended = false;
+  bool setup_crashed = false;                           // there was no load, and nothing but the crash can be checked
+  std::optional<std::chrono::nanoseconds> interrupted;  // when a signal came
+  bool nodes_were_signalled = false;                    // it went to the nodes, too: their `exits` are expected
+  Overload overload_under_load, overload_after_load;
+  bool outage_was_overloaded = false;  // during the step that found the cluster unavailable
+  std::vector<NodeRecovery> recoveries;
+  std::optional<RunIntent> intent;
+  bool failed_early = false;  // see stage::failed
+  std::optional<ReadBack> read_back;
+  std::vector<MemberProgress> members;
+  std::vector<NodeExit> exits;
+  std::optional<SeenViolation> seen_online;  // the first violation that the online check saw
+  std::vector<FrozenNode> frozen;
+  std::vector<PlayedStep> steps;  // only for a scenario
+  nemesis::Nodes damaged;         // nodes whose files the nemesis had damaged
+  // From this moment on the target may lose data, because a majority held damaged files, or a node was wiped.
+  std::optional<DamagedFiles> loss_permitted;
+
+ private:
+  void excuse_signalled_nodes();
+
+  Overload overload_in_step_;
+  std::chrono::nanoseconds step_began_{0};
+};
+
+// unknown, with when and why the run was cut short; nullopt: it came to its end.
+std::optional<checker::Finding> judge_completeness(const Plan& plan, const RunStages& stages);
+checker::Finding judge_liveness(const Plan& plan, const RunStages& stages);
+// Makes an unavailable finding inconclusive if the machine was overloaded after healing.
+checker::Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, checker::Finding finding);
+// nullopt: the online check saw nothing, or `judged` confirms it.
+std::optional<checker::Finding> judge_agreement(const std::optional<SeenViolation>& seen,
+                                                const std::vector<checker::Finding>& judged);
+// For a scenario: did every step succeed?
+checker::Finding judge_steps(const Plan& plan, const RunStages& stages);
+// From the moment on at which the target may lose data, an invalid or unavailable result proves nothing and becomes
+// unknown. So does what was found only after a signal had ended the nodes along with the run. What the finding said is
+// kept in its details.
+void permit_data_loss(const RunStages& stages, std::vector<checker::Finding>& findings);
+checker::Finding judge_exits(const std::vector<NodeExit>& exits);
+
+}  // namespace ordeal::harness
