@@ -70,7 +70,8 @@ const std::vector<std::string> checker_layers = {
 const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
                                                          "frontier", "search",  "witness",   "."};
 
-const std::vector<std::string> harness_layers = {"text", "transport", "spec", "record", "cluster", "verdict", "report", "run", "batch", "study", "campaign", "cli"};
+const std::vector<std::string> harness_layers = {"text",   "transport", "spec",  "record", "cluster",  "verdict",
+                                                 "report", "run",       "batch", "study",  "campaign", "cli"};
 
 struct Layering {
   std::string path;

@@ -6,10 +6,10 @@
 #include <boost/json.hpp>
 
 #include "harness/batch/import/target_binary.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/text/escape.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/run/load/run_adapter.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/escape.h"
 
 namespace ordeal::harness {
 
@@ -18,7 +18,7 @@ BOOST_DESCRIBE_STRUCT(Failure, (), (message, is_crash))
 namespace {
 
 os::Command stage_child(const std::filesystem::path& program, const RunSpec& run, int output, int errors) {
-  write_test(run.test, RunFolder::create_at(run.directory));
+  write_test(run.test, RunDirectory::create_at(run.directory));
   os::Command command{.arguments = {program, "execute", std::filesystem::absolute(run.directory)},
                       .environment = run.environment,
                       .output = output,
@@ -45,7 +45,7 @@ std::optional<RunOutcome> ChildRun::outcome() {
 int run_as_child(RunOptions options) {
   options.holds_test = true;
   const int code = report_failure([&] {
-    const RunFolder directory(options.directory);
+    const RunDirectory directory(options.directory);
     if (exists(directory.history()) || exists(directory.results()))
       throw ConfigError(fmt::format("{}: this test has already run; use `ordeal replay`", directory.path().string()));
     Test test = read_test(directory, ask_adapter);

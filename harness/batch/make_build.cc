@@ -10,10 +10,10 @@
 #include <thread>
 
 #include "harness/batch/last_error.h"
-#include "harness/text/sha256.h"
-#include "harness/run/run_outcome.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/run_outcome.h"
+#include "harness/text/sha256.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Runs a command of the build, with its output in the build's log. Returns the last line of that output.
-std::string run_build_step(const CampaignBuild& build, const fs::path& builds, os::Command command) {
+std::string run_build_step(const BuildRecipe& build, const fs::path& builds, os::Command command) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::hours(2);
   std::string name = build.name;
   std::ranges::replace(name, '/', '-');  // names of branches may contain slashes
@@ -44,7 +44,7 @@ std::string run_build_step(const CampaignBuild& build, const fs::path& builds, o
 }
 
 // Runs a shell script without the variables that, inside a Git hook, would direct Git to the user's checkout.
-std::string run_git_script(const CampaignBuild& build, const fs::path& builds, const std::string& script,
+std::string run_git_script(const BuildRecipe& build, const fs::path& builds, const std::string& script,
                            std::vector<std::string> arguments = {}, const fs::path& directory = {}) {
   arguments.insert(arguments.begin(),
                    {"/bin/sh", "-c", "unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_COMMON_DIR; " + script, "sh"});
@@ -67,7 +67,7 @@ if origin=$(git -C "$repository" config remote.origin.url); then git config remo
 )sh";
 
 // Campaigns with different names share the clones of a store.
-os::Descriptor lock_clone(const CampaignBuild& build, const fs::path& clone) {
+os::Descriptor lock_clone(const BuildRecipe& build, const fs::path& clone) {
   os::Descriptor lock = os::open_file(clone.string() + ".lock", O_RDWR | O_CREAT);
   while (!lock.is_open() || ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     if (const int error = errno; error != EWOULDBLOCK)
@@ -79,7 +79,7 @@ os::Descriptor lock_clone(const CampaignBuild& build, const fs::path& clone) {
   return lock;
 }
 
-fs::path built_binary(const CampaignBuild& build, const fs::path& directory) {
+fs::path built_binary(const BuildRecipe& build, const fs::path& directory) {
   fs::path binary = directory / build.binary;
   if (fs::exists(binary)) return binary;  // an image is not executable
   throw std::runtime_error(fmt::format("build {}: {} is missing", build.name, as_typed(binary)));
@@ -87,7 +87,7 @@ fs::path built_binary(const CampaignBuild& build, const fs::path& directory) {
 
 }  // namespace
 
-MadeBuild make_build(const CampaignBuild& build, const fs::path& store, const fs::path& clones) {
+MadeBuild make_build(const BuildRecipe& build, const fs::path& store, const fs::path& clones) {
   if (build.binary.empty()) return {};
   const fs::path builds = fs::absolute(store) / "builds";
   if (build.revision.empty()) {

@@ -10,7 +10,7 @@
 namespace ordeal::harness {
 
 // One of the builds that are compared: a program, or another target. For empty fields the plan's values apply.
-struct CampaignBuild {
+struct BuildRecipe {
   std::string name{};
   std::string target{};
   std::string binary{};      // a path; with `revision` relative to its checkout
@@ -28,7 +28,7 @@ struct MadeBuild {
 // Each pair of commit and command has its own clone in `store`/builds, or in the temporary directory `clones`. A clone
 // is reused only if the command has succeeded in it. Without a revision, the command always runs, in the working
 // directory. Throws std::runtime_error, which reports what failed and where its output is.
-MadeBuild make_build(const CampaignBuild& build, const std::filesystem::path& store,
+MadeBuild make_build(const BuildRecipe& build, const std::filesystem::path& store,
                      const std::filesystem::path& clones = {});
 
 }  // namespace ordeal::harness

@@ -33,7 +33,7 @@ class BuildFromGit : public ::testing::Test {
         .binary;
   }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
 };
 
 TEST_F(BuildFromGit, IsRepeatedInACleanCheckoutUntilItSucceeds) {

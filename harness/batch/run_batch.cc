@@ -88,7 +88,7 @@ class BatchLoop {
     } else {
       const auto now = std::chrono::system_clock::now();
       spec.directory =
-          RunFolder::create(spec.series.parent_path(), spec.series.filename(), spec.test.seed(), now).path();
+          RunDirectory::create(spec.series.parent_path(), spec.series.filename(), spec.test.seed(), now).path();
     }
     const fs::path log = spec.directory.string() + ".log";
     write_file(log, spec.rejection);  // its error explains what is wrong with the store
@@ -146,7 +146,7 @@ class BatchLoop {
   static void clean_up(const Job& job, const RunOutcome& outcome, bool counts) {
     std::error_code ignored;  // leftover files do no harm
     if (outcome.results || !counts) fs::remove(job.log, ignored);
-    const RunFolder directory(job.spec.directory);
+    const RunDirectory directory(job.spec.directory);
     const bool has_started = outcome.results || exists(directory.log()) || exists(directory.history());
     if (!has_started || (!counts && job.spec.series.empty())) fs::remove_all(directory.path(), ignored);
     if (job.spec.series.empty()) return;

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "harness/batch/run_spec.h"
-#include "harness/run/run_outcome.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
 

@@ -4,8 +4,8 @@
 
 #include "harness/batch/trial.h"
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/results/results_json.h"
+#include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/script/script.h"
 
 namespace ordeal::harness {
@@ -44,7 +44,7 @@ class RunBatch : public testing::Test {
     return reports;
   }
 
-  TemporaryFolder root_;
+  TemporaryDirectory root_;
   int runs_ = 0;
   BatchOptions options_{.jobs = 3, .program = root_.write("ordeal", R"sh(#!/bin/sh
 cd "$(dirname "$0")"; run=$2
@@ -186,7 +186,7 @@ TEST(RunLimits, CoverTheTimesAndHostsOfAScript) {
 }
 
 TEST(ProbeCache, KeepsASuccessUntilItsFileChanges) {
-  const TemporaryFolder root;
+  const TemporaryDirectory root;
   const fs::path binary = root.write("binary", "old");
   const auto probe = [&](const char* name, const char* result) {
     return cached_probe(name, binary, [&] { return result; });

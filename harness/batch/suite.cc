@@ -9,9 +9,9 @@
 
 #include "harness/batch/run_batch.h"
 #include "harness/record/results/results_json.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

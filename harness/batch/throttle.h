@@ -4,10 +4,10 @@
 // of ten between plans, so the number follows the processors: it rises while they have time to spare, and falls when
 // they have none, since more runs would only make each other late.
 //
-// A run also reports when its nodes waited too long (harness/record/events/machine_strain.h), which lowers the number by
-// a quarter. One bad second is reported by all runs that saw it, so those that began before the last lowering are not
-// heard. If the processors had time to spare during the whole run, the cause is one that they do not show, such as a
-// quota or the disk. Then the number stays down: only three rounds of quiet runs allow one more.
+// A run also reports when its nodes waited too long (harness/record/events/machine_strain.h), which lowers the number
+// by a quarter. One bad second is reported by all runs that saw it, so those that began before the last lowering are
+// not heard. If the processors had time to spare during the whole run, the cause is one that they do not show, such as
+// a quota or the disk. Then the number stays down: only three rounds of quiet runs allow one more.
 //
 // A heavy run slows all others while it lasts, however few they are. Their reports never take the number below half of
 // the usual one, and do not keep it down.

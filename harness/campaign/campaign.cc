@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "harness/spec/plan/plan.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/keys.h"
 #include "harness/spec/schema/path_setting.h"
-#include "harness/spec/plan/plan.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/spec/target/target.h"
 
@@ -103,7 +103,7 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
   plans.push_back(std::move(plan));
 }
 
-void describe_build(Keys& keys, CampaignBuild& build) {
+void describe_build(Keys& keys, BuildRecipe& build) {
   keys.add("name", build.name, a_string(), "Unique name in reports",
            {.hint = "add the name that reports show for this build, such as name: main", .required = true});
   keys.add("target", build.target, a_string(name_or_path_of),
@@ -126,8 +126,8 @@ void describe_build(Keys& keys, CampaignBuild& build) {
                      "does not specify which binary the build produces; add binary: PATH");
 }
 
-void describe_builds(Keys& keys, std::vector<CampaignBuild>& all) {
-  keys.add("builds", all, a_list(a_section<CampaignBuild>(describe_build), "[{name: main, binary: main/raftd}]"),
+void describe_builds(Keys& keys, std::vector<BuildRecipe>& all) {
+  keys.add("builds", all, a_list(a_section<BuildRecipe>(describe_build), "[{name: main, binary: main/raftd}]"),
            "The [builds](#builds) to compare", {.by_default = "the target's binary"});
   std::vector<std::string> targets;
   keys.add("targets", targets, a_list(a_string(name_or_path_of), "[raftd, etcd]"),
@@ -138,8 +138,8 @@ void describe_builds(Keys& keys, std::vector<CampaignBuild>& all) {
   for (const std::string& name : targets)
     all.push_back({.name = is_path(name) ? fs::path(name).stem().string() : name, .target = name});
   if (keys.is_reading() && all.empty()) all.push_back({.name = "as installed"});
-  for (const CampaignBuild& build : all) {
-    if (std::ranges::count(all, build.name, &CampaignBuild::name) > 1)
+  for (const BuildRecipe& build : all) {
+    if (std::ranges::count(all, build.name, &BuildRecipe::name) > 1)
       keys.reject({"builds", "targets"},
                   fmt::format("duplicate name \"{}\"; give each entry a unique name", build.name));
   }
@@ -204,14 +204,14 @@ std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::d
   return campaign.explain.value_or(share < seconds(10) ? seconds(0) : share);
 }
 
-Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_folder) {
+Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_directory) {
   const YamlNode root = with_current_names(parse_document(yaml, file), campaign_shape());
   if (find(root, "nemesis") != nullptr) {
     refuse({file, 0, 0}, "",
            "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
   }
   Campaign campaign;
-  Keys::read({root, ""}, [&](Keys& keys) { describe_campaign(keys, campaign, config_folder); });
+  Keys::read({root, ""}, [&](Keys& keys) { describe_campaign(keys, campaign, config_directory); });
   return campaign;
 }
 

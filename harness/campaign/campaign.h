@@ -17,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/batch/run_spec.h"
 #include "harness/batch/make_build.h"
+#include "harness/batch/run_spec.h"
 #include "harness/campaign/run_profile.h"
 
 namespace ordeal::harness {
@@ -32,7 +32,7 @@ struct PlanFit {
 
 struct CampaignPlan {
   std::string name{};            // its name in tables
-  std::filesystem::path file{};  // of the plan or scenario; or drawn_scenario, varied_scenario (input_file.h)
+  std::filesystem::path file{};  // of the plan or scenario; or random_scenario, varied_scenario (input_file.h)
   bool is_scenario = false;
   double weight = 1;                                       // how often it comes, relative to the others
   std::vector<std::string> set{};                          // overrides, as for `ordeal run --set`
@@ -52,7 +52,7 @@ struct Campaign {
   std::string name{};
   std::vector<CampaignPlan> plans{};
   std::vector<std::string> left_out{};  // scenarios that are not varied either
-  std::vector<CampaignBuild> builds{};  // at least one
+  std::vector<BuildRecipe> builds{};    // at least one
   std::vector<std::uint64_t> seeds{};   // empty: they are drawn until the budget is used up
   std::optional<std::uint64_t> seed{};  // determines all draws; nullopt: it is drawn itself
   std::chrono::nanoseconds budget = std::chrono::hours(1);
@@ -69,9 +69,9 @@ struct Campaign {
 // would decide nothing, and becomes 0.
 std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::duration<double> searched);
 
-// Throws ConfigError with the message `file:line:column: key: what is wrong; what would be right`. `config_folder`
+// Throws ConfigError with the message `file:line:column: key: what is wrong; what would be right`. `config_directory`
 // contains the plans and scenarios that are named without a path.
-Campaign parse_campaign(std::string_view yaml, const std::string& file, const std::filesystem::path& config_folder);
+Campaign parse_campaign(std::string_view yaml, const std::string& file, const std::filesystem::path& config_directory);
 
 struct Shape;
 const Shape& campaign_shape();  // the keys of a campaign file (spec/schema/shape.h)

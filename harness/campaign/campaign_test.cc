@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/spec/schema/input_file.h"
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/testing/refusal.h"
 
 namespace ordeal::harness {

@@ -21,7 +21,7 @@ std::chrono::nanoseconds generated_timeout(const CampaignPlan& plan, const Targe
 
 }  // namespace
 
-TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const CampaignBuild& build) {
+TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build) {
   return {.format = plan.is_scenario ? TestFormat::scenario : TestFormat::plan,
           .name = plan.file,
           .target = build.target,

@@ -14,6 +14,6 @@ namespace ordeal::harness {
 // own. Throws ConfigError if a plan cannot run on the build. The importer must outlive the runs.
 void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, TestImporter& importer);
 
-TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const CampaignBuild& build);
+TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build);
 
 }  // namespace ordeal::harness

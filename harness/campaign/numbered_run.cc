@@ -66,9 +66,9 @@ std::optional<Turn> turn_at(const Campaign& campaign, std::uint64_t campaign_see
 
 }  // namespace
 
-std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number) {
+std::optional<NumberedRun> numbered_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number) {
   const std::uint64_t round = (number - 1) / campaign.builds.size();
-  DrawnRun run{.number = number, .build = static_cast<std::size_t>((number - 1) % campaign.builds.size())};
+  NumberedRun run{.number = number, .build = static_cast<std::size_t>((number - 1) % campaign.builds.size())};
   if (!campaign.seeds.empty()) {
     if (round >= campaign.seeds.size() * campaign.plans.size()) return std::nullopt;
     run.plan = static_cast<std::size_t>(round % campaign.plans.size());
@@ -82,7 +82,7 @@ std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campai
   run.plan = turn->plan;
   run.seed = draw.next_seed();
   // Consecutive seeds let the generator cycle through its main choices.
-  if (campaign.plans[run.plan].file == drawn_scenario) {
+  if (campaign.plans[run.plan].file == random_scenario) {
     run.seed = nemesis::Draw(campaign_seed - odd * (run.plan + 1)).next_seed() / 2 + turn->before;
   }
   return run;

@@ -22,15 +22,15 @@
 
 namespace ordeal::harness {
 
-struct DrawnRun {
+struct NumberedRun {
   std::uint64_t number = 0;
   std::size_t plan = 0, build = 0;  // indices into the campaign's lists
   std::uint64_t seed = 0;           // for scenarios, only `drawn` uses it
-  bool operator==(const DrawnRun&) const = default;
+  bool operator==(const NumberedRun&) const = default;
 };
 
 // nullopt: the campaign has fewer runs.
-std::optional<DrawnRun> drawn_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number);
+std::optional<NumberedRun> numbered_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number);
 
 // Describes what, apart from the campaign's seed, determines its runs. All shards of a campaign have the same text.
 std::string definition_of(const Campaign& campaign);

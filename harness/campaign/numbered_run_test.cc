@@ -17,10 +17,10 @@ Campaign campaign(std::vector<double> weights, std::size_t builds) {
   return campaign;
 }
 
-TEST(DrawnRun, EveryPlanAndSeedIsPlayedOnEachBuild) {
+TEST(NumberedRun, EveryPlanAndSeedIsPlayedOnEachBuild) {
   const Campaign two = campaign({1, 1, 1}, 2);
   for (std::uint64_t number = 1; number < 100; number += 2) {
-    const DrawnRun one = drawn_run(two, 7, number).value(), other = drawn_run(two, 7, number + 1).value();
+    const NumberedRun one = numbered_run(two, 7, number).value(), other = numbered_run(two, 7, number + 1).value();
     EXPECT_EQ(one.build, 0U);
     EXPECT_EQ(other.build, 1U);
     EXPECT_EQ(one.plan, other.plan);
@@ -28,13 +28,13 @@ TEST(DrawnRun, EveryPlanAndSeedIsPlayedOnEachBuild) {
   }
 }
 
-TEST(DrawnRun, PlansComeAsOftenAsTheyWeigh) {
+TEST(NumberedRun, PlansComeAsOftenAsTheyWeigh) {
   const Campaign weighed = campaign({1, 3, 0.5}, 1);
   std::map<std::size_t, int> times;
   std::set<std::uint64_t> seeds;
   constexpr int runs = 9000;
   for (int number = 1; number <= runs; ++number) {
-    const DrawnRun run = drawn_run(weighed, 1, static_cast<std::uint64_t>(number)).value();
+    const NumberedRun run = numbered_run(weighed, 1, static_cast<std::uint64_t>(number)).value();
     ++times[run.plan];
     seeds.insert(run.seed);
   }
@@ -44,25 +44,25 @@ TEST(DrawnRun, PlansComeAsOftenAsTheyWeigh) {
   EXPECT_EQ(seeds.size(), static_cast<std::size_t>(runs));
 }
 
-TEST(DrawnRun, DrawnScenariosGetConsecutiveSeeds) {
+TEST(NumberedRun, DrawnScenariosGetConsecutiveSeeds) {
   Campaign searching = campaign({2, 5, 1}, 1);
   searching.plans[1].file = "random";
   std::vector<std::uint64_t> seeds;
   for (std::uint64_t number = 1; number <= 80; ++number) {
-    const DrawnRun run = drawn_run(searching, 3, number).value();
+    const NumberedRun run = numbered_run(searching, 3, number).value();
     if (run.plan == 1) seeds.push_back(run.seed);
   }
   ASSERT_EQ(seeds.size(), 50U);
   for (std::size_t i = 0; i < seeds.size(); ++i) EXPECT_EQ(seeds[i], seeds.front() + i);
 }
 
-TEST(DrawnRun, NoPlanComesTwiceBeforeEachOfThatWeightCameOnce) {
+TEST(NumberedRun, NoPlanComesTwiceBeforeEachOfThatWeightCameOnce) {
   const Campaign equal = campaign(std::vector<double>(54, 0.05), 1);
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
     std::set<std::size_t> come;
     std::vector<std::size_t> order;
     for (std::uint64_t number = 1; number <= 54; ++number) {
-      order.push_back(drawn_run(equal, seed, number).value().plan);
+      order.push_back(numbered_run(equal, seed, number).value().plan);
       come.insert(order.back());
     }
     EXPECT_EQ(come.size(), 54U);
@@ -70,25 +70,25 @@ TEST(DrawnRun, NoPlanComesTwiceBeforeEachOfThatWeightCameOnce) {
   }
 }
 
-TEST(DrawnRun, APlanThatCameAsOftenAsItMayLeavesItsPlacesToTheOthers) {
+TEST(NumberedRun, APlanThatCameAsOftenAsItMayLeavesItsPlacesToTheOthers) {
   Campaign limited = campaign({1, 1, 2, 2}, 1);
   limited.plans[2].times = 1;
   limited.plans[3].times = 10;
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
     std::map<std::size_t, int> times;
-    for (std::uint64_t number = 1; number <= 1011; ++number) ++times[drawn_run(limited, seed, number).value().plan];
+    for (std::uint64_t number = 1; number <= 1011; ++number) ++times[numbered_run(limited, seed, number).value().plan];
     EXPECT_EQ(times[2], 1);
     EXPECT_EQ(times[3], 10);
     EXPECT_NEAR(times[0], 500, 1);
   }
 }
 
-TEST(DrawnRun, WhenEveryPlanCameAsOftenAsItMayTheCampaignIsDone) {
+TEST(NumberedRun, WhenEveryPlanCameAsOftenAsItMayTheCampaignIsDone) {
   Campaign limited = campaign({1, 0.1, 5}, 2);
   for (CampaignPlan& plan : limited.plans) plan.times = 2;
   std::map<std::pair<std::size_t, std::size_t>, int> times;
   std::uint64_t number = 1;
-  while (const auto run = drawn_run(limited, 3, number)) {
+  while (const auto run = numbered_run(limited, 3, number)) {
     ++times[{run->plan, run->build}];
     ++number;
   }
@@ -97,12 +97,12 @@ TEST(DrawnRun, WhenEveryPlanCameAsOftenAsItMayTheCampaignIsDone) {
   for (const auto& [plan_and_build, count] : times) EXPECT_EQ(count, 2);
 }
 
-TEST(DrawnRun, GivenSeedsArePlayedOnceWithEachPlanAndBuild) {
+TEST(NumberedRun, GivenSeedsArePlayedOnceWithEachPlanAndBuild) {
   Campaign given = campaign({1, 1}, 2);
   given.seeds = {5, 6, 7};
   std::set<std::tuple<std::size_t, std::size_t, std::uint64_t>> all;
   std::uint64_t number = 1;
-  while (const auto run = drawn_run(given, 0, number++)) all.emplace(run->plan, run->build, run->seed);
+  while (const auto run = numbered_run(given, 0, number++)) all.emplace(run->plan, run->build, run->seed);
   EXPECT_EQ(number - 2, 12U);
   EXPECT_EQ(all.size(), 12U);
 }

@@ -8,19 +8,19 @@
 #include <stdexcept>
 
 #include "harness/campaign/coverage/coverage_collector.h"
-#include "harness/campaign/summary/dead_links.h"
 #include "harness/campaign/index/retention.h"
-#include "harness/campaign/shards/move_directory.h"
 #include "harness/campaign/run_scheduler.h"
-#include "harness/spec/plan/plan.h"
-#include "harness/record/events/history_digest.h"
-#include "harness/record/results/results.h"
-#include "harness/text/quantities.h"
-#include "harness/record/directory/run_directory.h"
+#include "harness/campaign/shards/move_directory.h"
+#include "harness/campaign/summary/dead_links.h"
 #include "harness/record/directory/compact_directory.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/events/history_digest.h"
 #include "harness/record/history/history_source.h"
-#include "harness/verdict/check_run.h"
+#include "harness/record/results/results.h"
 #include "harness/report/write_reports.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/check_run.h"
 
 namespace ordeal::harness {
 namespace {
@@ -84,7 +84,7 @@ class LocalCampaign {
     end_ = CampaignEnd::disk_full;
   }
 
-  RunSpec prepare(DrawnRun run, nanoseconds left) {
+  RunSpec prepare(NumberedRun run, nanoseconds left) {
     running_[run.number] = {.number = run.number,
                             .plan = campaign_.plans[run.plan].name,
                             .build = campaign_.builds[run.build].name,
@@ -104,7 +104,7 @@ class LocalCampaign {
 
   void record(const RunSpec& run, const RunOutcome& outcome) {
     constexpr int max_failures_without_verdict = 8;
-    const RunFolder directory(run.directory);
+    const RunDirectory directory(run.directory);
     const bool passed = outcome.status == RunStatus::passed,
                harness_failed = outcome.status == RunStatus::harness_failure;
     RunRow row = std::move(running_.extract(run.id).mapped());
@@ -112,7 +112,8 @@ class LocalCampaign {
     row.outcome = outcome.status;
     row.verdict = harness_failed ? harness_failure_verdict : missing_verdict;
     row.why = outcome.reason;
-    const Behaviors behaviors = coverage_.collect(drawn_run(campaign_, row_.seed, run.id).value().build, run.directory);
+    const Behaviors behaviors =
+        coverage_.collect(numbered_run(campaign_, row_.seed, run.id).value().build, run.directory);
     row.bytes = bytes_of(directory);
     const bool is_reduced = passed || (outcome.results && !fs::exists(directory.history()));
     row.kept = !fs::exists(run.directory) ? Kept::nothing : is_reduced ? Kept::results : Kept::all;
@@ -136,7 +137,7 @@ class LocalCampaign {
     fs::create_directories(fs::path(to).parent_path());
     for (const char* suffix : {"", ".log"}) {
       fs::remove_all(to + suffix);  // left by a campaign that was killed
-      if (fs::exists(from + suffix)) move_folder(from + suffix, to + suffix);
+      if (fs::exists(from + suffix)) move_directory(from + suffix, to + suffix);
     }
   }
 
@@ -162,7 +163,7 @@ class LocalCampaign {
 };
 
 // Writes the report again, since the old one has links to files that are removed.
-void leave_results_of(const RunFolder& folder) {
+void leave_results_of(const RunDirectory& folder) {
   if (!fs::exists(folder.path())) return;
   if (!fs::exists(folder.results())) return leave_results(folder);
   if (!fs::exists(folder.history())) return;  // only the results and reports are left already
@@ -186,14 +187,14 @@ void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex
                       std::chrono::duration_cast<std::chrono::system_clock::duration>(campaign.keep.age);
   const std::vector<RunRow> runs = index.kept_runs(campaign.name);
   std::set<fs::path> pages;
-  for (const FolderChange& change : folders_to_shrink(runs, campaign.keep, utc_text(oldest))) {
+  for (const RetentionChange& change : retention_changes(runs, campaign.keep, utc_text(oldest))) {
     if (!is_of_a_run(change.run->folder)) {
       throw std::runtime_error(
           fmt::format("{}: the index locates run {} in \"{}\", which is not a run directory, so nothing there was "
                       "deleted; move the index file away to start a new index",
                       (store / "campaigns.sqlite").string(), change.run->number, change.run->folder));
     }
-    const RunFolder folder(fs::absolute(store) / change.run->folder);
+    const RunDirectory folder(fs::absolute(store) / change.run->folder);
     if (change.kept == Kept::nothing) {
       fs::remove_all(folder.path());
     } else {

@@ -8,8 +8,8 @@
 #include <set>
 #include <variant>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 namespace {

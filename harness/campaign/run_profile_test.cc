@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 namespace {

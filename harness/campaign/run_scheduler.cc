@@ -26,7 +26,7 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
   for (const RunRow& row : done) done_[row.number] = row.seed;
   // The index does not record overload, so runs without a verdict are not held against their features.
   for (const RunRow& row : std::span(done).last(std::min(done.size(), FeatureFilter::window * filters_.size()))) {
-    std::optional<DrawnRun> run = drawn_run(campaign, options_.seed, row.number);
+    std::optional<NumberedRun> run = numbered_run(campaign, options_.seed, row.number);
     if (!run || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
     run->seed = row.seed;
     filters_[run->build].observe_verdict(profiled(*run).profile.features, row.fingerprint);
@@ -36,17 +36,17 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
 const ScheduledRun* RunScheduler::peek(std::uint64_t spare_bytes) {
   for (; queue_.empty(); next_number_ += campaign_.builds.size()) {
     if (!options_.shard.has(next_number_, campaign_.builds.size())) continue;
-    const std::optional<DrawnRun> first = drawn_run(campaign_, options_.seed, next_number_);
+    const std::optional<NumberedRun> first = numbered_run(campaign_, options_.seed, next_number_);
     if (!first) return nullptr;
     schedule_round(*first, spare_bytes);
   }
   return &queue_.front();
 }
 
-void RunScheduler::schedule_round(const DrawnRun& first, std::uint64_t spare_bytes) {
+void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_bytes) {
   std::map<std::string, Group> groups;               // by target
   std::map<std::string, std::uint64_t> begun_seeds;  // of the groups that an interruption has left incomplete
-  for (DrawnRun run = first; run.build < campaign_.builds.size(); ++run.build, ++run.number) {
+  for (NumberedRun run = first; run.build < campaign_.builds.size(); ++run.build, ++run.number) {
     const std::string& target = campaign_.builds[run.build].target;
     if (done_.contains(run.number)) {
       begun_seeds[target] = done_.at(run.number);
@@ -105,7 +105,7 @@ RunScheduler::Group RunScheduler::with_seed(Group group, std::uint64_t seed) con
   return group;
 }
 
-ScheduledRun RunScheduler::profiled(const DrawnRun& run) const {
+ScheduledRun RunScheduler::profiled(const NumberedRun& run) const {
   const CampaignPlan& plan = campaign_.plans[run.plan];
   RunProfile profile = plan.fits.contains(run.build) ? plan.fits.at(run.build).profile(run.seed) : RunProfile();
   if (!campaign_.seeds.empty() || plan.times > 0) profile.features.clear();

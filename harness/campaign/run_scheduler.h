@@ -40,7 +40,7 @@ struct SchedulerOptions {
 };
 
 struct ScheduledRun {
-  DrawnRun run{};
+  NumberedRun run{};
   RunProfile profile{};
 };
 
@@ -66,10 +66,10 @@ class RunScheduler {
     Avoidance avoidance;
   };
 
-  void schedule_round(const DrawnRun& first, std::uint64_t spare_bytes);
+  void schedule_round(const NumberedRun& first, std::uint64_t spare_bytes);
   Group choose(const Group& original, std::uint64_t spare_bytes);
   Group with_seed(Group group, std::uint64_t seed) const;
-  ScheduledRun profiled(const DrawnRun& run) const;
+  ScheduledRun profiled(const NumberedRun& run) const;
   std::optional<Objection> objection_to(const Group& group, double chance, std::uint64_t spare_bytes);
   bool has_slot_for(const RunProfile& profile) const;
 

@@ -60,7 +60,7 @@ class ModelCampaign : public testing::Test {
   std::vector<RunRow> execute(std::size_t runs, std::vector<RunRow> rows = {}) {
     RunScheduler scheduler(campaign_, options_, rows);
     while (rows.size() < runs && scheduler.peek() != nullptr) {
-      const DrawnRun run = scheduler.peek()->run;
+      const NumberedRun run = scheduler.peek()->run;
       EXPECT_EQ(scheduler.start(1h).test.seed(), run.seed);
       const RunOutcome outcome = outcome_with(run.build == 0 ? bugs_(run.seed) : "");
       scheduler.finish(run.number, outcome);
@@ -119,7 +119,7 @@ TEST_F(ModelCampaign, GivesTheBuildsOfATargetTheSameRunsInAShardAndAfterResuming
     EXPECT_TRUE(options_.shard.has(whole[i].number, 3));
     EXPECT_EQ(resumed[i].number, whole[i].number);
     EXPECT_EQ(resumed[i].seed, whole[i].seed);
-    EXPECT_EQ(whole[i].seed, i % 3 == 2 ? drawn_run(campaign_, 1, whole[i].number)->seed : whole[i / 3 * 3].seed);
+    EXPECT_EQ(whole[i].seed, i % 3 == 2 ? numbered_run(campaign_, 1, whole[i].number)->seed : whole[i / 3 * 3].seed);
   }
   EXPECT_FALSE(avoided_.empty());
 }

@@ -6,13 +6,13 @@
 #include <tuple>
 
 #include "harness/batch/trial.h"
-#include "harness/study/replay/exact_replay.h"
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/text/quantities.h"
 #include "harness/run/process/interruption.h"
 #include "harness/study/explain/causality_run.h"
 #include "harness/study/explain/explain_run.h"
+#include "harness/study/replay/exact_replay.h"
 #include "harness/study/shrink/shrink_run.h"
+#include "harness/text/quantities.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -20,12 +20,12 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-std::filesystem::path scratch_beside(const RunFolder& run) {
+std::filesystem::path scratch_beside(const RunDirectory& run) {
   return run.path().string() + "-replays";
 }
 
 // The simulated network is a model, so a failure is also tried on the real one, whatever the budgets are.
-void confirm_failure(const Campaign& campaign, RunRow run, const RunFolder& folder, CampaignIndex& index) try {
+void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& folder, CampaignIndex& index) try {
   if (!run.cause.repeatability.empty() || interrupted() || !can_replay_exactly(folder)) return;
   const auto say = [&](const std::string& line) { os::log_info("run {}: {}", run.number, line); };
   say("replaying it exactly and in real time");
@@ -42,7 +42,7 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunFolder& fold
   os::log_warning("cannot replay run {}: {}", run.number, error.what());
 }
 
-void replay_failure(const Campaign& campaign, const RunRow& run, const RunFolder& folder, CampaignIndex& index) {
+void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder, CampaignIndex& index) {
   if (is_simulated(folder)) return confirm_failure(campaign, run, folder, index);
   if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
   os::log_info("replaying run {} ({})", run.number, counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
@@ -54,7 +54,7 @@ void replay_failure(const Campaign& campaign, const RunRow& run, const RunFolder
 }
 
 // `waiting` runs share the time until `end`. Each searches for half of its share, since measuring takes time, too.
-void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder& folder, Clock::time_point end,
+void shrink_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder, Clock::time_point end,
                     std::ptrdiff_t waiting, CampaignIndex& index) {
   const auto is_over = [&] { return interrupted() || Clock::now() >= end; };
   if (is_over() || !run.shrunk.empty()) return;
@@ -81,7 +81,7 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunFolder
 }
 
 // The shortest run of each new group that has not been tested yet.
-std::vector<RunRow> runs_to_explain(const Night& night) {
+std::vector<RunRow> runs_to_explain(const CampaignSummary& night) {
   std::vector<RunRow> runs;
   for (const FailureGroup& group : night.failures) {
     const RunRow run = std::ranges::min(group.runs, {}, [](const RunRow& one) {
@@ -92,7 +92,7 @@ std::vector<RunRow> runs_to_explain(const Night& night) {
   return runs;
 }
 
-void explain_campaign_run(const Campaign& campaign, RunRow run, const RunFolder& folder, Clock::duration budget,
+void explain_campaign_run(const Campaign& campaign, RunRow run, const RunDirectory& folder, Clock::duration budget,
                           CampaignIndex& index) {
   const auto say = [&](const std::string& line) { os::log_info("explaining run {}: {}", run.number, line); };
   const Experiments experiments = explain_run(
@@ -106,20 +106,20 @@ void explain_campaign_run(const Campaign& campaign, RunRow run, const RunFolder&
 
 }  // namespace
 
-void study_failures(const Campaign& campaign, const std::function<Night()>& read_night,
+void study_failures(const Campaign& campaign, const std::function<CampaignSummary()>& read_summary,
                     const std::filesystem::path& store, CampaignIndex& index) {
   const ProbeCache probe_cache;
-  Night night = read_night();
+  CampaignSummary night = read_summary();
   // An explanation often covers several groups, so the first gets most of the time, and the groups are formed again.
   auto end = Clock::now() + explain_budget(campaign, std::chrono::duration<double>(night.campaign.spent_s));
-  for (; Clock::now() < end && !interrupted(); night = read_night()) {
+  for (; Clock::now() < end && !interrupted(); night = read_summary()) {
     const std::vector<RunRow> runs = runs_to_explain(night);
     if (runs.empty()) break;
     const Clock::duration left = end - Clock::now();
     const Clock::duration share = runs.size() > 1 && left > std::chrono::minutes(2) ? left / 2 : left;
     RunRow run = runs.front();
     try {
-      explain_campaign_run(campaign, run, RunFolder(store / run.folder), share, index);
+      explain_campaign_run(campaign, run, RunDirectory(store / run.folder), share, index);
     } catch (const std::runtime_error& error) {  // the failure stands without its explanation
       os::log_warning("cannot explain run {}: {}", run.number, error.what());
       run.cause.was_tested = true;
@@ -130,10 +130,10 @@ void study_failures(const Campaign& campaign, const std::function<Night()>& read
   for (const FailureGroup& group : night.failures) {
     if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
   }
-  for (const RunRow& run : runs) replay_failure(campaign, run, RunFolder(store / run.folder), index);
+  for (const RunRow& run : runs) replay_failure(campaign, run, RunDirectory(store / run.folder), index);
   end = Clock::now() + campaign.shrink;
   std::ptrdiff_t waiting = std::ssize(runs);
-  for (const RunRow& run : runs) shrink_failure(campaign, run, RunFolder(store / run.folder), end, waiting--, index);
+  for (const RunRow& run : runs) shrink_failure(campaign, run, RunDirectory(store / run.folder), end, waiting--, index);
 }
 
 }  // namespace ordeal::harness

@@ -12,7 +12,7 @@
 namespace ordeal::harness {
 
 // Puts each result into the index when it is known, and skips those that are there. A signal ends it.
-void study_failures(const Campaign& campaign, const std::function<Night()>& read_night,
+void study_failures(const Campaign& campaign, const std::function<CampaignSummary()>& read_summary,
                     const std::filesystem::path& store, CampaignIndex& index);
 
 }  // namespace ordeal::harness

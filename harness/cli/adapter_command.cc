@@ -10,9 +10,9 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/adapter/adapter_check.h"
 #include "harness/cluster/adapter/adapter_program.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/guarded_sandbox.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

@@ -4,10 +4,10 @@
 #include <chrono>
 #include <memory>
 
+#include "harness/cli/subcommands.h"
 #include "harness/run/agent/agent.h"
 #include "harness/run/agent/host_lock.h"
 #include "harness/run/agent/undo_host.h"
-#include "harness/cli/subcommands.h"
 
 namespace ordeal::harness {
 namespace {

@@ -7,16 +7,16 @@
 #include <cmath>
 #include <memory>
 
-#include "harness/study/bisect/bisect_run.h"
 #include "harness/campaign/index/indexed_run.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/study/bisect/bisect_run.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -31,7 +31,7 @@ struct BisectFlags {
 };
 
 // Flags take precedence over the campaign's build.
-void complete_recipe(const RunFolder& folder, CampaignBuild& recipe) {
+void complete_recipe(const RunDirectory& folder, BuildRecipe& recipe) {
   const GitBuild recorded = indexed_run(folder).git.value_or(GitBuild{.repository = "."});
   if (recipe.repository.empty()) recipe.repository = recorded.repository;
   if (recipe.command.empty()) recipe.command = recorded.command;
@@ -62,7 +62,7 @@ int print_bisection(const Bisection& result) {
 
 int bisect(const BisectFlags& flags) {
   must_exist(flags.run);
-  const RunFolder folder(flags.run);
+  const RunDirectory folder(flags.run);
   RecordedRun run = flags.recorded ? read_recorded_run(folder) : read_reproducer(folder);
   if (!run.has_failed())
     throw ConfigError(fmt::format("{}: nothing to bisect: this run did not fail or has no verdict yet", flags.run));

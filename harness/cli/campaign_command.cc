@@ -16,23 +16,23 @@
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/make_build.h"
-#include "harness/campaign/shards/merge.h"
-#include "harness/campaign/run_campaign.h"
-#include "harness/campaign/shards/run_on_slurm.h"
-#include "harness/cli/campaign_flags.h"
-#include "harness/campaign/summary/campaign_report.h"
 #include "harness/campaign/fitted_campaign.h"
-#include "harness/cli/one_of.h"
-#include "harness/cli/supported_scenarios.h"
-#include "harness/cli/run_flags.h"
+#include "harness/campaign/run_campaign.h"
+#include "harness/campaign/shards/merge.h"
+#include "harness/campaign/shards/run_on_slurm.h"
 #include "harness/campaign/study_failures.h"
+#include "harness/campaign/summary/campaign_report.h"
+#include "harness/cli/campaign_flags.h"
+#include "harness/cli/one_of.h"
+#include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/schema/aliases.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/text/terminal_text.h"
+#include "harness/cli/supported_scenarios.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/terminal_text.h"
 #include "os/descriptor.h"
 #include "os/log.h"
 
@@ -118,10 +118,10 @@ CampaignRow row_for(const Campaign& campaign, const CampaignFlags& flags, Campai
 }
 
 // Only an image need not be executable.
-void require_runnable(const Campaign& campaign, const CampaignBuild& build, const fs::path& binary) {
+void require_runnable(const Campaign& campaign, const BuildRecipe& build, const fs::path& binary) {
   if (binary.empty() || ::access(binary.c_str(), X_OK) == 0) return;
   const std::string target = target_of(request_of(campaign, campaign.plans.front(), build));
-  if (!load_target(target, config_folder()).image)
+  if (!load_target(target, config_directory()).image)
     throw std::runtime_error(fmt::format("build {}: {} is not executable", build.name, as_typed(binary)));
 }
 
@@ -129,7 +129,7 @@ void require_runnable(const Campaign& campaign, const CampaignBuild& build, cons
 std::vector<Problem> make_builds(const CampaignFlags& flags, const Campaign& campaign, CampaignOptions& options,
                                  std::vector<GitBuild>& from_git) {
   std::vector<Problem> problems;
-  for (const CampaignBuild& build : campaign.builds) {
+  for (const BuildRecipe& build : campaign.builds) {
     options.binaries.emplace_back();
     try {
       const auto built = built_already(flags, build.name);
@@ -174,7 +174,7 @@ void run_to_the_end(const Campaign& campaign, const CampaignRow& row, const Slur
   const bool is_complete = end == CampaignEnd::done || end == CampaignEnd::enough;
   // Shards have each done this themselves.
   if (is_complete && slurm.shards == 0) {
-    const auto failures = [&] { return night_of(index, row, index.known_failures(row.id), today()); };
+    const auto failures = [&] { return summarize_campaign(index, row, index.known_failures(row.id), today()); };
     study_failures(campaign, failures, fs::absolute(options.store), index);
   }
   if (is_complete && !interrupted()) {
@@ -185,10 +185,10 @@ void run_to_the_end(const Campaign& campaign, const CampaignRow& row, const Slur
 }
 
 // Reports the runs that ended before an error, even if the index can no longer be written.
-Night aborted_night(const CampaignRow& row, const std::vector<KnownFailure>& known, const std::string& error,
-                    CampaignIndex& index) {
+CampaignSummary aborted_night(const CampaignRow& row, const std::vector<KnownFailure>& known, const std::string& error,
+                              CampaignIndex& index) {
   const Problem problem{.kind = ProblemKind::aborted, .text = error};
-  Night night = night_of(index, row, known, today());
+  CampaignSummary night = summarize_campaign(index, row, known, today());
   night.recorded_problems.push_back(problem);
   try {
     index.add_problem(row.id, problem);
@@ -198,7 +198,7 @@ Night aborted_night(const CampaignRow& row, const std::vector<KnownFailure>& kno
   return night;
 }
 
-Night execute_campaign(const CampaignFlags& flags) {
+CampaignSummary execute_campaign(const CampaignFlags& flags) {
   Campaign campaign = load_campaign(flags);
   const auto say = [](const std::string& line) {
     constexpr std::string_view warning = "warning: ";
@@ -243,10 +243,10 @@ Night execute_campaign(const CampaignFlags& flags) {
   } catch (const std::exception& error) {
     return aborted_night(row, known, error.what(), index);
   }
-  return night_of(index, row, known, today());
+  return summarize_campaign(index, row, known, today());
 }
 
-Night merge(const CampaignFlags& flags) {
+CampaignSummary merge(const CampaignFlags& flags) {
   const std::vector<fs::path> stores(flags.words.begin() + 1, flags.words.end());
   if (stores.empty())
     throw ConfigError("merge: no stores were given; example: ordeal campaign merge shard-1 shard-2 --store merged");
@@ -254,7 +254,7 @@ Night merge(const CampaignFlags& flags) {
   if (!flags.known.empty()) options.known = known_failures(flags.known);
   CampaignIndex index(flags.store);
   const CampaignRow row = merge_campaigns(stores, flags.store, options, index);
-  return night_of(index, row, index.known_failures(row.id), today());
+  return summarize_campaign(index, row, index.known_failures(row.id), today());
 }
 
 }  // namespace

@@ -7,11 +7,11 @@
 
 #include "harness/campaign/shards/slurm.h"
 #include "harness/cli/run_flags.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/suggestion.h"
-#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {
@@ -40,14 +40,14 @@ void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
 // A program given by a flag belongs to the target that was named, or else to the one that all builds of the file have.
 void choose_builds(const CampaignFlags& flags, Campaign& campaign) {
   std::string target = flags.target;
-  const auto is_the_first = [&](const CampaignBuild& build) { return build.target == campaign.builds.front().target; };
+  const auto is_the_first = [&](const BuildRecipe& build) { return build.target == campaign.builds.front().target; };
   if (target.empty() && std::ranges::all_of(campaign.builds, is_the_first)) target = campaign.builds.front().target;
   if (!flags.binaries.empty()) campaign.builds.clear();
   for (const std::string& binary : flags.binaries) {
     campaign.builds.push_back({.name = binary, .target = target, .binary = binary});
   }
   if (flags.target.empty()) return;
-  for (CampaignBuild& build : campaign.builds) build.target = target;
+  for (BuildRecipe& build : campaign.builds) build.target = target;
 }
 
 }  // namespace
@@ -68,9 +68,10 @@ Shard shard_of(const std::string& text) {
 
 Campaign load_campaign(const CampaignFlags& flags) {
   const std::string& name = flags.words.front();
-  const fs::path file =
-      fs::is_regular_file(name) ? fs::path(name) : find_named_file(name, {config_folder() / "campaigns"}, "campaign");
-  Campaign campaign = parse_campaign(read_input_file(file, "campaign"), file.string(), config_folder());
+  const fs::path file = fs::is_regular_file(name)
+                            ? fs::path(name)
+                            : find_named_file(name, {config_directory() / "campaigns"}, "campaign");
+  Campaign campaign = parse_campaign(read_input_file(file, "campaign"), file.string(), config_directory());
   leave_out(flags.left_out, campaign);
   choose_builds(flags, campaign);
   if (!flags.budget.empty()) campaign.budget = duration_of_flag("--budget", flags.budget, "30m or 8h");
@@ -147,7 +148,7 @@ std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Camp
   for (const std::string& binary : flags.binaries) add("--binary", binary);
   for (const std::string& name : flags.left_out) add("--without", name);
   for (std::size_t at = 0; at < campaign.builds.size(); ++at) {
-    const CampaignBuild& build = campaign.builds[at];
+    const BuildRecipe& build = campaign.builds[at];
     if (build.command.empty() && build.revision.empty()) continue;
     add("--built", build.name + "=" + options.binaries[at].string());
   }

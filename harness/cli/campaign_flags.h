@@ -10,9 +10,9 @@
 
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/numbered_run.h"
-#include "harness/campaign/summary/known_failures.h"
 #include "harness/campaign/run_campaign.h"
 #include "harness/campaign/shards/run_on_slurm.h"
+#include "harness/campaign/summary/known_failures.h"
 
 namespace ordeal::harness {
 

@@ -10,14 +10,14 @@
 #include "checker/formats/foreign/field_mapping.h"
 #include "checker/pipeline/catalogue.h"
 #include "checker/transactions/consistency.h"
-#include "harness/verdict/resources/machine.h"
 #include "harness/cli/check_history.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/history/history_directory.h"
 #include "harness/run/run_life.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/verdict/resources/machine.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -34,7 +34,7 @@ CLI::Validator above_zero(const std::string& wanted) {
 }
 
 int check_run_directory(const CheckFlags& flags) {
-  const RunFolder folder{std::filesystem::path(flags.paths.front())};
+  const RunDirectory folder{std::filesystem::path(flags.paths.front())};
   for (const auto& file : {folder.plan(), folder.target(), folder.history()}) {
     if (std::filesystem::exists(file)) continue;
     throw ConfigError(fmt::format("{}: not a run directory, {} is missing; pass a run directory or a history file",
@@ -42,17 +42,17 @@ int check_run_directory(const CheckFlags& flags) {
   }
   const Plan plan = load_plan(folder.plan(), {});
   const Target target = load_target(folder.target(), {});
-  const auto tell = [&](const Judgement& judged) {
+  const auto tell = [&](const CheckedRun& judged) {
     for (const std::string& warning : judged.warnings) os::log_warning("{}", warning);
     print_results(judged, folder.report().string(), flags.json);
   };
-  return judge_and_report({.plan = plan, .target = target, .folder = folder}, {.tell = tell});
+  return check_and_report({.plan = plan, .target = target, .folder = folder}, {.tell = tell});
 }
 
 // A folder is one of our run folders, unless it holds the history of another tool.
 bool is_run(const std::filesystem::path& path) {
   if (!std::filesystem::is_directory(path)) return false;
-  return std::filesystem::exists(RunFolder(path).plan()) || history_files_in(path).empty();
+  return std::filesystem::exists(RunDirectory(path).plan()) || history_files_in(path).empty();
 }
 
 std::vector<std::string> models_to_choose() {

@@ -8,13 +8,13 @@
 #include <sstream>
 
 #include <malloc.h>
-#include "harness/verdict/resources/machine.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/script/reserved_keys.h"
-#include "harness/spec/schema/units.h"
-#include "harness/record/history/open_bytes.h"
 #include "harness/record/history/jepsen_metadata.h"
+#include "harness/record/history/open_bytes.h"
 #include "harness/run/process/interruption.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/units.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/verdict/resources/machine.h"
 #include "workloads/mixed.h"
 
 namespace ordeal::harness {

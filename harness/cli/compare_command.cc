@@ -14,12 +14,12 @@
 #include "harness/batch/run_batch.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/report/comparison.h"
-#include "harness/record/results/exit_code.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/history/history_source.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/report/comparison.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/record/history/history_source.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -38,7 +38,7 @@ struct CompareFlags {
   bool json = false;
 };
 
-Stalls stalls_of(const RunFolder& folder, const Results& results) {
+Stalls stalls_of(const RunDirectory& folder, const Results& results) {
   std::vector<std::chrono::nanoseconds> ok;
   FaultSpans spans;
   for_each_event(folder.history(), [&](const checker::Event& event) {
@@ -61,7 +61,7 @@ ComparedRun compared_run(const RunSpec& spec, const RunOutcome& outcome) {
   if (load > 0) run.ok_per_second = static_cast<double>(all_operations(results).ok) / load;
   run.latencies = results.latencies;
   run.longest_stall = results.longest_stall;
-  run.stalls = stalls_of(RunFolder(spec.directory), results);
+  run.stalls = stalls_of(RunDirectory(spec.directory), results);
   return run;
 }
 
@@ -99,7 +99,7 @@ int compare(const CompareFlags& flags) {
     os::log_info("{}, seed {}: {}", row.target, row.seed, row.verdict);
     code = worse(code, outcome.end == RunEnd::rejected ? ExitCode::usage : exit_code_of(outcome.status));
     if (!outcome.results) return;
-    const std::string schedule = read_file(RunFolder(run.directory).schedule());
+    const std::string schedule = read_file(RunDirectory(run.directory).schedule());
     if (schedule_of_seed.try_emplace(row.seed, schedule).first->second == schedule) return;
     os::log_info(
         "seed {}: {} has a different fault schedule, because `faults: swarm` depends on the "

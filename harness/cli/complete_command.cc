@@ -12,12 +12,12 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/cli/fault_list.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/schema/input_file.h"
-#include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/schema/input_file.h"
 
 namespace ordeal::harness {
 namespace {
@@ -39,21 +39,21 @@ Choices yaml_in(const std::vector<fs::path>& folders) {
 }
 
 Choices plans() {
-  return yaml_in({"configs", config_folder()});
+  return yaml_in({"configs", config_directory()});
 }
 
 Choices targets() {
-  return yaml_in({fs::path("configs/targets"), config_folder() / "targets"});
+  return yaml_in({fs::path("configs/targets"), config_directory() / "targets"});
 }
 
 Choices campaigns() {
-  return yaml_in({config_folder() / "campaigns"});
+  return yaml_in({config_directory() / "campaigns"});
 }
 
 Choices scenarios() {
-  Choices choices = yaml_in({config_folder() / "scenarios"});
+  Choices choices = yaml_in({config_directory() / "scenarios"});
   choices.push_back({"all", "Run all shipped scenarios"});
-  choices.push_back({std::string(drawn_scenario), "Generate a scenario from the seed"});
+  choices.push_back({std::string(random_scenario), "Generate a scenario from the seed"});
   choices.push_back({std::string(growth_scenario), "Repeat random faults and look for resource leaks"});
   choices.push_back({std::string(varied_scenario), "Run a random variation of a shipped scenario"});
   choices.push_back({"list", "List the shipped scenarios"});
@@ -62,7 +62,7 @@ Choices scenarios() {
 
 Choices mutants() {
   Choices choices;
-  for (const Mutant& mutant : load_mutants(mutant_folder())) choices.push_back({mutant.name, mutant.mechanism});
+  for (const Mutant& mutant : load_mutants(mutant_directory())) choices.push_back({mutant.name, mutant.mechanism});
   return choices;
 }
 

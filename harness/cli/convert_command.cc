@@ -13,11 +13,11 @@
 #include "harness/cli/given_path.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/history/key_files.h"
 #include "harness/record/history/open_bytes.h"
 #include "harness/record/history/open_sink.h"
 #include "harness/record/results/exit_code.h"
+#include "harness/spec/schema/config_error.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

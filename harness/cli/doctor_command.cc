@@ -10,8 +10,8 @@
 #include <memory>
 
 #include "harness/cli/subcommands.h"
-#include "harness/record/results/exit_code.h"
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/record/results/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

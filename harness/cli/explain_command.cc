@@ -11,10 +11,10 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/probes/probe_cache.h"
 #include "harness/record/results/exit_code.h"
-#include "harness/text/terminal_text.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/study/explain/explain_run.h"
+#include "harness/text/terminal_text.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -32,7 +32,7 @@ int explain_failure(const ExplainFlags& flags) {
   const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "5m");
   must_exist(flags.run);
   if (!flags.binary.empty()) must_exist(flags.binary);
-  const RunFolder folder(flags.run);
+  const RunDirectory folder(flags.run);
   remember_interruptions();
   outlive_readers();
   const ProbeCache probe_cache;

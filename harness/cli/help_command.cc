@@ -6,9 +6,9 @@
 #include <memory>
 
 #include "harness/cli/subcommands.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/suggestion.h"
-#include "harness/record/results/exit_code.h"
 
 namespace ordeal::harness {
 namespace {

@@ -18,14 +18,14 @@
 #include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/run/process/program.h"
+#include "harness/spec/plan/plan.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/spec/plan/plan.h"
 #include "harness/spec/schema/shape.h"
 #include "harness/spec/target/target.h"
-#include "harness/record/results/exit_code.h"
-#include "harness/record/directory/run_directory.h"
-#include "harness/run/process/program.h"
 #include "harness/study/target/starter_file.h"
 #include "os/log.h"
 
@@ -57,7 +57,7 @@ std::string with_schema_line(std::string_view kind, const std::string& yaml) {
 
 std::vector<Written> files_for(const StarterOptions& options) {
   const auto filled = [&](const std::string& file) {
-    return fill_starter_file(read_file(config_folder() / "templates" / file), options);
+    return fill_starter_file(read_file(config_directory() / "templates" / file), options);
   };
   const std::string target =
       options.client == "maelstrom"
@@ -67,7 +67,7 @@ std::vector<Written> files_for(const StarterOptions& options) {
                              {options.name + "-plan.yaml", with_schema_line("plan", filled("plan.yaml"))}};
   if (options.client == "adapter") {
     files.push_back({options.name + "-adapter.py", filled("adapter_of_yours.py")});
-    files.push_back({"ordeal_adapter.py", read_file(config_folder() / "targets/adapters/ordeal_adapter.py")});
+    files.push_back({"ordeal_adapter.py", read_file(config_directory() / "targets/adapters/ordeal_adapter.py")});
   }
   return files;
 }

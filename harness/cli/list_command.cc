@@ -13,20 +13,20 @@
 #include <sstream>
 
 #include "checker/pipeline/catalogue.h"
+#include "harness/campaign/mutants/mutant_directory.h"
+#include "harness/campaign/mutants/scores_table.h"
 #include "harness/cli/fault_list.h"
 #include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
-#include "harness/cli/supported_scenarios.h"
 #include "harness/cli/subcommands.h"
+#include "harness/cli/supported_scenarios.h"
+#include "harness/record/results/exit_code.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
-#include "harness/spec/target/target.h"
-#include "harness/campaign/mutants/mutant_directory.h"
-#include "harness/campaign/mutants/scores_table.h"
-#include "harness/record/results/exit_code.h"
-#include "harness/run/process/program.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 namespace {
@@ -49,7 +49,7 @@ std::string purpose_of(const std::string& plan) {
 // The files of the working directory hide shipped files of the same name, as in find_plan() and find_target().
 std::map<std::string, std::filesystem::path> files_by_name(const char* subdirectory) {
   std::map<std::string, std::filesystem::path> files;
-  for (const std::filesystem::path& root : {std::filesystem::path("configs"), config_folder()}) {
+  for (const std::filesystem::path& root : {std::filesystem::path("configs"), config_directory()}) {
     for (const std::string& name : yaml_files(root / subdirectory))
       files.emplace(name, root / subdirectory / (name + ".yaml"));
   }
@@ -66,7 +66,7 @@ std::vector<ListRow> shipped_plan_rows() {
 std::vector<ListRow> target_rows() {
   std::vector<ListRow> rows;
   for (const auto& [name, file] : files_by_name("targets")) {
-    rows.push_back({"", name, fmt::format("{} ({})", load_target(file, config_folder()).binary, file.string())});
+    rows.push_back({"", name, fmt::format("{} ({})", load_target(file, config_directory()).binary, file.string())});
   }
   return rows;
 }
@@ -81,7 +81,7 @@ std::vector<ListRow> models() {
 
 std::vector<ListRow> scenario_rows() {
   std::vector<ListRow> rows;
-  const std::filesystem::path folder = config_folder() / "scenarios";
+  const std::filesystem::path folder = config_directory() / "scenarios";
   for (const std::string& name : yaml_files(folder)) {
     const std::filesystem::path file = folder / (name + ".yaml");
     rows.push_back(
@@ -139,9 +139,9 @@ int list_aliases(bool json, bool markdown) {
 
 // Sorted by tier, for people.
 int list_mutants(bool json) {
-  std::vector<Mutant> mutants = load_mutants(mutant_folder());
+  std::vector<Mutant> mutants = load_mutants(mutant_directory());
   std::ranges::stable_sort(mutants, {}, &Mutant::tier);
-  const Scores scores = load_scores(mutant_folder());
+  const Scores scores = load_scores(mutant_directory());
   boost::json::array list;
   for (const Mutant& mutant : mutants) {
     const std::string status = known_status(mutant, scores);
@@ -196,13 +196,13 @@ Action declare_list(CLI::App& app) {
       throw ConfigError("--target applies only to `ordeal list scenarios`; remove the flag");
     if (*what == "aliases") return list_aliases(*json, *markdown);
     if (!on->empty() && *markdown) {
-      fmt::print("{}", table_of_playable_scenarios(*on));
+      fmt::print("{}", table_of_supported_scenarios(*on));
       return static_cast<int>(ExitCode::valid);
     }
     std::vector<ListRow> rows;
     for (const std::string& target : *on) {
       // Scripts select on the released JSON value.
-      const std::vector<ListRow> of_one = playable_scenarios(target, *json ? "plays" : "supported");
+      const std::vector<ListRow> of_one = supported_scenarios(target, *json ? "plays" : "supported");
       rows.insert(rows.end(), of_one.begin(), of_one.end());
     }
     if (on->empty()) rows = lists.at(*what)();

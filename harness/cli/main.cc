@@ -19,10 +19,10 @@
 #include "harness/cli/version_text.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/results/exit_code.h"
-#include "harness/text/terminal_text.h"
 #include "harness/run/process/failure.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/terminal_text.h"
 #include "nemesis/inject/network/firewall.h"
 #include "os/log.h"
 

@@ -1,4 +1,5 @@
-// `ordeal mutants`: the mutation score. The flags give the trials (harness/campaign/mutants/scoring.h), their scores a table.
+// `ordeal mutants`: the mutation score. The flags give the trials (harness/campaign/mutants/scoring.h), their scores a
+// table.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,27 +12,27 @@
 #include <utility>
 
 #include "harness/batch/import/test_importer.h"
-#include "harness/cli/campaign_flags.h"
 #include "harness/campaign/fitted_campaign.h"
-#include "harness/cli/supported_scenarios.h"
-#include "harness/cli/run_flags.h"
-#include "harness/cli/subcommands.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/schema/input_file.h"
-#include "harness/spec/plan/plan.h"
-#include "harness/spec/schema/suggestion.h"
 #include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/campaign/mutants/scores_json.h"
 #include "harness/campaign/mutants/scores_table.h"
 #include "harness/campaign/mutants/scoring.h"
-#include "harness/record/results/exit_code.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
+#include "harness/cli/campaign_flags.h"
+#include "harness/cli/run_flags.h"
+#include "harness/cli/subcommands.h"
+#include "harness/cli/supported_scenarios.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/suggestion.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -55,7 +56,7 @@ struct MutantsFlags {
 
 // The shipped mutants that the flags select, sorted by tier and name. --tier does not apply to controls.
 std::vector<Mutant> selected_mutants(const MutantsFlags& flags) {
-  std::vector<Mutant> mutants = load_mutants(mutant_folder());
+  std::vector<Mutant> mutants = load_mutants(mutant_directory());
   std::vector<std::string_view> known{clean};
   for (const Mutant& mutant : mutants) known.emplace_back(mutant.name);
   for (const std::string& name : flags.only) {
@@ -89,7 +90,7 @@ std::vector<std::string> own_scenarios(const Mutant& mutant) {
 
 ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std::string& target, const fs::path& binary,
                        TestImporter& importer) {
-  const fs::path file = find_mutant_plan(name, config_folder()), kind = file.parent_path().filename();
+  const fs::path file = find_mutant_plan(name, config_directory()), kind = file.parent_path().filename();
   if (kind != "campaigns") {
     const TestRequest request{kind == "scenarios" ? TestFormat::scenario : TestFormat::plan, file, target, binary, 1};
     const Test sample = importer.validate(request);
@@ -110,7 +111,7 @@ ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std:
 // What is measured: each build has one trial per seed, under the build's name.
 struct Experiment {
   std::vector<Mutant> builds;
-  std::vector<Trial> trials;
+  std::vector<MutantSeed> trials;
 };
 
 Experiment experiment_of(const MutantsFlags& flags, Seconds budget, TestImporter& importer) {
@@ -121,7 +122,7 @@ Experiment experiment_of(const MutantsFlags& flags, Seconds budget, TestImporter
       build.name += fmt::format("-{}", experiment.builds.size() + 1);  // old/server and new/server
     }
     if (plans.empty()) plans = {build.plan};
-    Trial trial{.name = build.name, .plans = {}, .budget = budget};
+    MutantSeed trial{.name = build.name, .plans = {}, .budget = budget};
     for (const std::string& plan : plans)
       trial.plans.push_back(scored_plan(plan, build, flags.target, binary, importer));
     // Together, the seeds of `clean` run every plan at least once.
@@ -134,11 +135,11 @@ Experiment experiment_of(const MutantsFlags& flags, Seconds budget, TestImporter
     experiment.builds.emplace_back(build).plan = fmt::to_string(fmt::join(plans, ","));
   };
   for (const Mutant& mutant : selected_mutants(flags)) {
-    add(mutant, mutant_binary(mutant.name, mutant_folder(), program_file()), flags.plans);
+    add(mutant, mutant_binary(mutant.name, mutant_directory(), program_file()), flags.plans);
   }
   for (const std::string& binary : flags.binaries) {
     add({.name = fs::path(binary).filename(), .tier = Tier::unrated, .plan = "general"},
-        mutant_binary(fs::absolute(binary), mutant_folder(), program_file()), flags.plans);
+        mutant_binary(fs::absolute(binary), mutant_directory(), program_file()), flags.plans);
   }
   if (flags.no_controls || all_plans.empty()) return experiment;
   if (!flags.only.empty() && std::ranges::count(flags.only, clean) == 0) budget = {};  // one round is enough
@@ -146,7 +147,7 @@ Experiment experiment_of(const MutantsFlags& flags, Seconds budget, TestImporter
   return experiment;
 }
 
-std::string describe_seed(const Trial& trial) {
+std::string describe_seed(const MutantSeed& trial) {
   const SeedScore& score = trial.score;
   if (score.status == MutantStatus::broken) return "broken: " + score.detail;
   if (score.status == MutantStatus::killed) {
@@ -159,22 +160,22 @@ std::string describe_seed(const Trial& trial) {
 }
 
 // Prints a line for each finished trial and, on a terminal, the running trials.
-void run_with_progress(std::vector<Trial>& trials, const fs::path& directory, int jobs) {
+void run_with_progress(std::vector<MutantSeed>& trials, const fs::path& directory, int jobs) {
   const std::string erase_line = ::isatty(STDERR_FILENO) != 0 ? "\r\033[K" : "";
   const auto began = std::chrono::steady_clock::now();
   int done = 0;
-  const auto finished = [&](const Trial& trial) {
+  const auto finished = [&](const MutantSeed& trial) {
     fmt::print(stderr, "{}{:>3}/{}  {:<24} seed {}: {}{}\n", erase_line, ++done, trials.size(), trial.name, trial.seed,
                for_terminal(describe_seed(trial)), trial.evidence.empty() ? "" : "; " + as_typed(trial.evidence));
   };
   const auto tick = [&] {
     std::string text = fmt::format("{:.0f} s", Seconds(std::chrono::steady_clock::now() - began).count());
-    for (const Trial& trial : trials) {
+    for (const MutantSeed& trial : trials) {
       if (trial.running > 0 && !trial.is_finished) text += fmt::format(", {} seed {}", trial.name, trial.seed);
     }
     if (!erase_line.empty()) fmt::print(stderr, "{}{:>3}/{}  {:.70}", erase_line, done, trials.size(), text);
   };
-  run_trials(trials, {.batch = {.jobs = jobs}, .directory = directory, .finished = finished, .tick = tick});
+  score_seeds(trials, {.batch = {.jobs = jobs}, .directory = directory, .finished = finished, .tick = tick});
   fmt::print(stderr, "{}", erase_line);
 }
 
@@ -191,7 +192,7 @@ int score_mutants(const MutantsFlags& flags) {
   std::vector<std::string> unfinished;
   for (const Mutant& build : builds) {
     std::vector<SeedScore> seeds;
-    for (const Trial& trial : trials) {
+    for (const MutantSeed& trial : trials) {
       if (trial.name == build.name && trial.is_finished) seeds.push_back(trial.score);
     }
     if (std::ssize(seeds) < flags.seeds) {

@@ -10,11 +10,11 @@
 #include "harness/batch/import/test_importer.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/plan/plan.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/before_start.h"
-#include "harness/record/directory/run_directory.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/plan/plan.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -28,7 +28,7 @@ struct PlanFlags {
 };
 
 int check_plans(const PlanFlags& flags) {
-  const std::filesystem::path file = find_plan(flags.plan, config_folder());
+  const std::filesystem::path file = find_plan(flags.plan, config_directory());
   // Choices that are drawn differ from seed to seed. So without a seed they are tried, but not shown.
   const Plan plan = load_plan(file, flags.overrides);
   const std::optional<std::uint64_t> seed = flags.seed ? flags.seed : plan.seed;

@@ -7,31 +7,31 @@
 #include <cstdio>
 #include <memory>
 
-#include "harness/record/directory/recorded_run.h"
 #include "harness/batch/import/target_binary.h"
 #include "harness/batch/trial.h"
-#include "harness/study/bundle/bundle_commands.h"
-#include "harness/study/bundle/open_bundle.h"
-#include "harness/study/bundle/repeat_rates.h"
-#include "harness/study/replay/exact_replay.h"
-#include "harness/study/replay/debug_replay.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
-#include "harness/cluster/probes/probe_cache.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/schema/aliases.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/generate/from_plan.h"
-#include "harness/verdict/diagnosis/symptom.h"
-#include "harness/record/results/exit_code.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
+#include "harness/cluster/probes/probe_cache.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/spec/generate/from_plan.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/study/bundle/bundle_commands.h"
+#include "harness/study/bundle/open_bundle.h"
+#include "harness/study/bundle/repeat_rates.h"
+#include "harness/study/replay/debug_replay.h"
+#include "harness/study/replay/exact_replay.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -65,23 +65,23 @@ bool choose_build(const ReplayFlags& flags, RecordedRun& run) {
 }
 
 // A bundle stays unpacked in the store, because the failed replays refer to its files.
-RunFolder open_run_or_bundle(const ReplayFlags& flags) {
+RunDirectory open_run_or_bundle(const ReplayFlags& flags) {
   must_exist(flags.run);
   const bool is_archive = fs::is_regular_file(flags.run);
-  RunFolder folder(is_archive ? fs::absolute(flags.store) / fmt::format("bundle-{}-{}", time_stamp(), ::getpid())
-                              : fs::path(flags.run));
+  RunDirectory folder(is_archive ? fs::absolute(flags.store) / fmt::format("bundle-{}-{}", time_stamp(), ::getpid())
+                                 : fs::path(flags.run));
   if (is_archive) unpack_bundle(flags.run, folder.path());
   if (!is_bundle(folder)) return folder;
   for (const std::string& note : bundle_notes(folder)) os::log_info("note: {}", for_terminal(note));
   return folder;
 }
 
-void print_commands(const RunFolder& folder, std::FILE* to) {
+void print_commands(const RunDirectory& folder, std::FILE* to) {
   for (const std::string& line : bundle_commands(folder)) fmt::print(to, "  {}\n", for_terminal(line));
 }
 
 // For the issue text of a bundle, in which only the recorded failure counts.
-void save_rate(const RunFolder& folder, const RecordedRun& run, bool retargeted, const Rate& rate) {
+void save_rate(const RunDirectory& folder, const RecordedRun& run, bool retargeted, const Rate& rate) {
   if (!run.has_failed() || rate.runs == 0 || interrupted()) return;
   try {
     add_replays(folder, retargeted, rate);
@@ -105,7 +105,7 @@ void print_tally(const Tally& tally, const RecordedRun& run) {
   if (tally.inconclusive > 0) fmt::print("not counted  {} (last reason: {})\n", tally.inconclusive, tally.last_reason);
 }
 
-int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
+int replay_simulation(const RunDirectory& source, const ReplayFlags& flags) {
   RecordedRun run = read_simulated_run(source, /*must_be_complete=*/flags.debug.empty());
   const ProbeCache probe_cache;
   const bool is_same_binary = choose_build(flags, run);
@@ -145,7 +145,7 @@ int replay_simulation(const RunFolder& source, const ReplayFlags& flags) {
 }
 
 int replay_run(const ReplayFlags& flags) {
-  const RunFolder source = open_run_or_bundle(flags);
+  const RunDirectory source = open_run_or_bundle(flags);
   if (flags.dry_run) {
     fmt::print("A replay of {} would execute:\n", as_typed(source.path()));
     print_commands(source, stdout);
@@ -173,7 +173,7 @@ int replay_run(const ReplayFlags& flags) {
   remember_interruptions();
   outlive_readers();
   fs::create_directories(folder);
-  write_test(run.test, RunFolder(folder));  // it remains even if every replay passes
+  write_test(run.test, RunDirectory(folder));  // it remains even if every replay passes
   const Tally tally = trial(run.test, run.results,
                             {.batch = {.jobs = flags.jobs},
                              .directory = folder,

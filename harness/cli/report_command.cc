@@ -8,25 +8,25 @@
 #include <memory>
 #include <optional>
 
-#include "harness/study/bundle/write_bundle.h"
 #include "harness/campaign/index/indexed_run.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/schema/units.h"
-#include "harness/record/results/exit_code.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/record/events/history_digest.h"
+#include "harness/record/history/history_source.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/record/results/results_json.h"
 #include "harness/report/terminal/summary.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
-#include "harness/record/directory/run_directory.h"
+#include "harness/report/write_reports.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/program.h"
-#include "harness/record/history/history_source.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/units.h"
+#include "harness/study/bundle/write_bundle.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 #include "harness/verdict/check_run.h"
-#include "harness/report/write_reports.h"
 
 namespace ordeal::harness {
 namespace {
@@ -43,7 +43,7 @@ std::optional<std::chrono::nanoseconds> moment_named(const std::string& at) {
 int report_run(const std::string& path, bool json, const std::string& at) {
   const auto moment = moment_named(at);
   must_exist(path);
-  const RunFolder folder{std::filesystem::path(path)};
+  const RunDirectory folder{std::filesystem::path(path)};
   if (!std::filesystem::exists(folder.results())) {
     throw ConfigError(fmt::format("{}: results.json is missing; run `ordeal check {}` to create it", path, path));
   }
@@ -74,7 +74,7 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
   namespace fs = std::filesystem;
   must_exist(path);
   BundleOptions options{.archive = flags.to,
-                        .shipped = config_folder().lexically_normal(),
+                        .shipped = config_directory().lexically_normal(),
                         .harness_version = version_text(),
                         .tested_version = flags.version};
   if (!flags.to.ends_with(".tar.gz") || options.archive.filename().string().starts_with('.'))
@@ -84,10 +84,10 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
     options.extra.push_back(fs::absolute(extra).lexically_normal());
   }
   remember_interruptions();
-  const IndexedRun indexed = indexed_run(RunFolder(path));
+  const IndexedRun indexed = indexed_run(RunDirectory(path));
   options.campaign_replays = indexed.replays;
   if (indexed.git) options.commit = indexed.git->commit;
-  const WrittenBundle bundle = write_bundle(RunFolder(path), options);
+  const WrittenBundle bundle = write_bundle(RunDirectory(path), options);
   fmt::print("{}", bundle.issue);
   std::fflush(stdout);
   const auto print = [](const char* label, const std::string& text) {

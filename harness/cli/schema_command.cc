@@ -9,8 +9,8 @@
 #include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/schema/shape.h"
 #include "harness/record/results/exit_code.h"
+#include "harness/spec/schema/shape.h"
 
 namespace ordeal::harness {
 

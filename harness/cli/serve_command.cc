@@ -10,11 +10,11 @@
 #include <memory>
 #include <random>
 
+#include "harness/campaign/serve/server.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/results/exit_code.h"
-#include "harness/campaign/serve/server.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

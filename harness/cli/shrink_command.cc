@@ -6,17 +6,17 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
-#include "harness/study/replay/exact_replay.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/spec/schema/shell_word.h"
-#include "harness/record/results/exit_code.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/study/replay/exact_replay.h"
 #include "harness/study/shrink/shrink_run.h"
 #include "os/log.h"
 
@@ -38,7 +38,7 @@ struct ShrinkFlags {
 int shrink(const ShrinkFlags& flags) {
   const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "10m");
   must_exist(flags.run);
-  const RunFolder folder(flags.run);
+  const RunDirectory folder(flags.run);
   RecordedRun run =
       !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!flags.binary.empty()) run.test.build = fs::absolute(flags.binary);

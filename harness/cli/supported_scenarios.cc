@@ -9,18 +9,18 @@
 #include <set>
 
 #include "harness/batch/import/test_importer.h"
-#include "harness/spec/target/abilities.h"
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/schema/input_file.h"
+#include "harness/run/load/run_adapter.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/generate/best_addition.h"
 #include "harness/spec/generate/growth_script.h"
 #include "harness/spec/generate/mutate.h"
 #include "harness/spec/generate/random_script.h"
-#include "harness/text/quantities.h"
-#include "harness/run/load/run_adapter.h"
-#include "harness/run/process/program.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,7 +37,7 @@ std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
 }
 
 std::vector<Playable> judge_scenarios(const std::string& target_name) {
-  Target target = load_target(target_name, config_folder());
+  Target target = load_target(target_name, config_directory());
   ask_adapter(target);
   std::vector<Playable> all;
   for (const script::Scenario& scenario : load_shipped_scenarios(target))
@@ -66,9 +66,10 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
   std::set<std::filesystem::path> files;
   for (const script::Scenario& scenario : shipped) {
     if (!script::compile(scenario, target).unsupported.empty())
-      files.insert(config_folder() / "scenarios" / (scenario.script.settings.name + ".yaml"));
+      files.insert(config_directory() / "scenarios" / (scenario.script.settings.name + ".yaml"));
   }
-  if (!script::compile({generate::random_script(0, target)}, target).unsupported.empty()) files.emplace(drawn_scenario);
+  if (!script::compile({generate::random_script(0, target)}, target).unsupported.empty())
+    files.emplace(random_scenario);
   if (!script::compile({generate::growth_script(0, target)}, target).unsupported.empty())
     files.emplace(growth_scenario);
   const auto can_vary = [&](const script::Scenario& one) { return generate::mutable_script(one, target).has_value(); };
@@ -78,7 +79,7 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
 
 }  // namespace
 
-std::vector<ListRow> playable_scenarios(const std::string& target, const std::string& supported) {
+std::vector<ListRow> supported_scenarios(const std::string& target, const std::string& supported) {
   std::vector<ListRow> rows;
   for (const Playable& one : judge_scenarios(target)) {
     rows.push_back({target, one.scenario, one.obstacles.empty() ? supported : one.obstacles.front()});
@@ -86,7 +87,7 @@ std::vector<ListRow> playable_scenarios(const std::string& target, const std::st
   return rows;
 }
 
-std::string table_of_playable_scenarios(const std::vector<std::string>& targets) {
+std::string table_of_supported_scenarios(const std::vector<std::string>& targets) {
   std::string table = "| target | support | scenarios |\n|---|---|---|\n";
   for (const std::string& target : targets) {
     const std::vector<Playable> all = judge_scenarios(target);
@@ -112,12 +113,12 @@ void leave_out_unsupported(Campaign& campaign, const std::function<void(const st
     print("skipping the scenario growth, which needs real time");
   }
   std::set<std::string> targets;
-  for (const CampaignBuild& build : campaign.builds) targets.insert(build.target);
+  for (const BuildRecipe& build : campaign.builds) targets.insert(build.target);
   if (targets.contains("")) return;  // the scenarios then run on raftd, and each plan on its own target
   std::map<std::filesystem::path, std::size_t> refusals;
   std::vector<Target> loaded;
   for (const std::string& name : targets) {
-    Target& target = loaded.emplace_back(load_target(name, config_folder()));
+    Target& target = loaded.emplace_back(load_target(name, config_directory()));
     if (std::ranges::none_of(campaign.plans, &CampaignPlan::is_scenario)) continue;
     ask_adapter(target);
     const std::vector<script::Scenario> shipped = load_shipped_scenarios(target);

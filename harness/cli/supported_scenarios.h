@@ -13,10 +13,10 @@
 namespace ordeal::harness {
 
 // A row for each scenario, with the text `supported` or the first reason why the target cannot run it.
-std::vector<ListRow> playable_scenarios(const std::string& target, const std::string& supported);
+std::vector<ListRow> supported_scenarios(const std::string& target, const std::string& supported);
 
 // A Markdown table with a row for each thing that a target lacks.
-std::string table_of_playable_scenarios(const std::vector<std::string>& targets);
+std::string table_of_supported_scenarios(const std::vector<std::string>& targets);
 
 // Removes the scenarios that none of the campaign's builds supports, and the plans that all of them exclude. Prints
 // what it has removed, and which addition to a target file would enable the most. Throws ConfigError if nothing is

@@ -11,12 +11,12 @@
 #include "harness/batch/import/target_binary.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
-#include "harness/spec/target/abilities.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/target/target.h"
-#include "harness/record/results/exit_code.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/target.h"
 #include "harness/study/target/check_target.h"
 #include "harness/study/target/explain.h"
 
@@ -45,14 +45,14 @@ std::filesystem::path new_folder(const std::filesystem::path& parent) {
 
 int check_target(const TargetsFlags& flags) {
   TargetCheck request;
-  request.target = load_target(flags.target, config_folder());
+  request.target = load_target(flags.target, config_directory());
   request.nodes = flags.nodes > 0 ? flags.nodes : std::clamp(3, request.target.nodes.least, request.target.nodes.most);
   if (const std::string why = why_unsupported_size(request.nodes, 0, request.target); !why.empty()) {
     throw ConfigError("--nodes: " + why);
   }
-  request.file = std::filesystem::absolute(find_target(flags.target, config_folder()));
+  request.file = std::filesystem::absolute(find_target(flags.target, config_directory()));
   request.faults = !flags.without_faults;
-  fmt::print("{} ({})\n{}", request.target.name, find_target(flags.target, config_folder()).string(),
+  fmt::print("{} ({})\n{}", request.target.name, find_target(flags.target, config_directory()).string(),
              explain(request.target));
   std::fflush(stdout);
   if (flags.only_explain) return static_cast<int>(ExitCode::valid);

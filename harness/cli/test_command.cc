@@ -9,16 +9,16 @@
 #include "harness/batch/child_run.h"
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/suite.h"
+#include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
+#include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/suggestion.h"
-#include "harness/campaign/mutants/mutant_directory.h"
-#include "harness/run/process/outlive_readers.h"
-#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {
@@ -51,7 +51,7 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
     }
     TestRequest request = flags.request;
     for (const std::string& mutant : flags.mutants.empty() ? mutants_of(request) : flags.mutants) {
-      request.binary = mutant_binary(mutant, mutant_folder(), program_file());
+      request.binary = mutant_binary(mutant, mutant_directory(), program_file());
       const Test test = importer.load(request);
       request.seed = test.seed();  // all mutants get the same test
       flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});

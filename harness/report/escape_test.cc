@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/transport/url.h"
 #include "harness/report/html/markup.h"
 #include "harness/report/testing/well_formed.h"
+#include "harness/transport/url.h"
 
 namespace ordeal::harness {
 namespace {

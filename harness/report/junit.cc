@@ -7,10 +7,10 @@
 #include <chrono>
 #include <cstddef>
 
-#include "harness/report/html/markup.h"
 #include "harness/record/results/exit_code.h"
-#include "harness/report/text/verdict_words.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/report/html/markup.h"
+#include "harness/report/text/verdict_words.h"
 
 namespace ordeal::harness {
 namespace {

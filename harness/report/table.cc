@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/text/terminal_text.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/report/html/markup.h"
 #include "harness/record/results/results.h"
+#include "harness/report/html/markup.h"
 
 namespace ordeal::harness {
 

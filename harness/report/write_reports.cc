@@ -1,24 +1,24 @@
 #include "harness/report/write_reports.h"
 
-#include "harness/record/logs/log_excerpt.h"
-#include "harness/cluster/probes/packet_recorder.h"
 #include "harness/cluster/nodes/start_log.h"
-#include "harness/spec/plan/plan.h"
+#include "harness/cluster/probes/packet_recorder.h"
+#include "harness/record/directory/exchanges_file.h"
 #include "harness/record/events/crash_report.h"
+#include "harness/record/events/operation_window.h"
+#include "harness/record/history/history_source.h"
+#include "harness/record/logs/log_excerpt.h"
+#include "harness/record/results/results_json.h"
 #include "harness/report/html/report_html.h"
 #include "harness/report/junit.h"
-#include "harness/record/events/operation_window.h"
-#include "harness/record/results/results_json.h"
-#include "harness/record/directory/exchanges_file.h"
-#include "harness/verdict/failure_evidence.h"
+#include "harness/spec/plan/plan.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
-#include "harness/record/history/history_source.h"
+#include "harness/verdict/failure_evidence.h"
 
 namespace ordeal::harness {
 namespace {
 
 // Sets the alarms, log lines, samples and pcap of `links`.
-FailureWindow add_failure_evidence(const Results& results, const HistoryDigest& history, const RunFolder& folder,
+FailureWindow add_failure_evidence(const Results& results, const HistoryDigest& history, const RunDirectory& folder,
                                    ReportLinks& links) {
   LogTiming timing = log_timing_of(results, history, folder);
   links.alarms = first_log_alarm(results, folder, timing);
@@ -34,7 +34,7 @@ FailureWindow add_failure_evidence(const Results& results, const HistoryDigest& 
 
 }  // namespace
 
-void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,
+void write_reports(const Results& results, const HistoryDigest& history, const RunDirectory& folder,
                    std::optional<std::chrono::nanoseconds> at) {
   write_file(folder.results(), to_json(results));
   write_file(folder.junit(), to_junit(results));
@@ -58,7 +58,7 @@ void write_reports(const Results& results, const HistoryDigest& history, const R
   write_file(folder.report(), to_html(results, history, links));
 }
 
-void refresh_suspects(const RunFolder& folder) {
+void refresh_suspects(const RunDirectory& folder) {
   if (!exists(folder.history())) return;
   Results results = results_in(folder);
   HistoryDigest digest;

@@ -4,18 +4,18 @@
 #include <chrono>
 #include <optional>
 
+#include "harness/record/directory/run_directory.h"
 #include "harness/record/events/history_digest.h"
 #include "harness/record/results/results.h"
-#include "harness/record/directory/run_directory.h"
 
 namespace ordeal::harness {
 
 // Writes results.json, junit.xml and report.html. The latter shows every operation around the time `at`; nullopt:
 // around the failure.
-void write_reports(const Results& results, const HistoryDigest& history, const RunFolder& folder,
+void write_reports(const Results& results, const HistoryDigest& history, const RunDirectory& folder,
                    std::optional<std::chrono::nanoseconds> at = std::nullopt);
 
 // Writes the reports of a run again after experiments, unless its history is gone.
-void refresh_suspects(const RunFolder& folder);
+void refresh_suspects(const RunDirectory& folder);
 
 }  // namespace ordeal::harness

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/spec/plan/plan.h"
-#include "harness/spec/target/target.h"
 #include "harness/cluster/hosts/node_setup.h"
+#include "harness/spec/plan/plan.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

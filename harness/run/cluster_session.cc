@@ -12,22 +12,22 @@
 #include <utility>
 
 #include "harness/cluster/adapter/adapter.h"
-#include "harness/cluster/nodes/bring_up.h"
-#include "harness/cluster/leader/leader_tracker.h"
-#include "harness/cluster/probes/packet_recorder.h"
-#include "harness/cluster/probes/run_sampler.h"
-#include "harness/record/redaction/secrets.h"
-#include "harness/cluster/nodes/start_log.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/target/loopback_section.h"
 #include "harness/cluster/hosts/host_injector.h"
 #include "harness/cluster/hosts/hosted_nodes.h"
-#include "harness/record/events/reason_for_end.h"
+#include "harness/cluster/leader/leader_tracker.h"
+#include "harness/cluster/nodes/bring_up.h"
+#include "harness/cluster/nodes/start_log.h"
+#include "harness/cluster/probes/packet_recorder.h"
+#include "harness/cluster/probes/run_sampler.h"
 #include "harness/record/events/inferred_leader.h"
+#include "harness/record/events/reason_for_end.h"
+#include "harness/record/events/run_events.h"
+#include "harness/record/redaction/secrets.h"
 #include "harness/run/load/cluster_recovery.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
-#include "harness/record/events/run_events.h"
+#include "harness/spec/target/loopback_section.h"
 #include "harness/verdict/failure_evidence.h"
 #include "nemesis/inject/network/firewall.h"
 #include "nemesis/plan/schedule.h"
@@ -245,7 +245,8 @@ void ClusterSession::stop() {
 }
 
 // The verdict matters more than these files, so a full disk only costs the files.
-void ClusterSession::save_observations(const RunFolder& folder, const Results& results, const HistoryDigest& history) {
+void ClusterSession::save_observations(const RunDirectory& folder, const Results& results,
+                                       const HistoryDigest& history) {
   try {
     if (sampler_) write_file(folder.path() / samples_file, sampler_->finish().to_csv());
     if (!packets_) return;

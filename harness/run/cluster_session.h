@@ -20,17 +20,17 @@
 #include <string>
 #include <vector>
 
+#include "harness/cluster/hosts/hosts.h"
 #include "harness/cluster/nodes/node_processes.h"
 #include "harness/cluster/probes/target_control.h"
-#include "harness/spec/plan/plan.h"
-#include "harness/spec/target/target.h"
-#include "harness/cluster/hosts/hosts.h"
-#include "harness/run/before_start.h"
+#include "harness/cluster/sandbox/sandbox.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/events/recorder.h"
+#include "harness/run/before_start.h"
 #include "harness/run/load/read_back.h"
 #include "harness/run/machine/machine_watch.h"
-#include "harness/record/events/recorder.h"
-#include "harness/cluster/sandbox/sandbox.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/target.h"
 #include "nemesis/inject/injector.h"
 
 namespace ordeal::harness {
@@ -52,7 +52,7 @@ struct SessionOptions {
   const Plan& plan;  // including its seed; all references must outlive the session
   const Target& target;
   const std::filesystem::path& binary;  // the target's program
-  const RunFolder& folder;
+  const RunDirectory& folder;
   RunOrigin origin;
   Mechanisms mechanisms;  // the nodes are prepared for these
   bool uses_firewall = false;
@@ -82,7 +82,7 @@ class ClusterSession {
   void read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options);
   void stop();
   // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
-  void save_observations(const RunFolder& folder, const Results& results, const HistoryDigest& history);
+  void save_observations(const RunDirectory& folder, const Results& results, const HistoryDigest& history);
 
   // Writes a line to ordeal.log and to the terminal.
   void say(const std::string& line);

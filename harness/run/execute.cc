@@ -12,25 +12,25 @@
 #include <utility>
 
 #include "checker/pipeline/check_kind.h"
+#include "harness/record/directory/exchanges_file.h"
+#include "harness/record/directory/test_files.h"
 #include "harness/record/redaction/secrets.h"
-#include "harness/spec/target/pace.h"
-#include "harness/spec/schema/shell_word.h"
+#include "harness/run/before_start.h"
 #include "harness/run/executor/cluster_clients.h"
 #include "harness/run/executor/executor.h"
 #include "harness/run/executor/fault_cutoff.h"
 #include "harness/run/freeze_cluster.h"
-#include "harness/run/simulated_run.h"
-#include "harness/text/quantities.h"
-#include "harness/run/before_start.h"
-#include "harness/record/directory/exchanges_file.h"
-#include "harness/record/directory/test_files.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/program.h"
 #include "harness/run/run_display.h"
 #include "harness/run/run_life.h"
-#include "harness/verdict/online_check.h"
+#include "harness/run/simulated_run.h"
+#include "harness/spec/schema/shell_word.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/pace.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/online_check.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -43,7 +43,7 @@ struct PreparedRun {
   const Test& test;
   RunOptions::Output output;
   const NodeSetup& setup;
-  const RunFolder& folder;
+  const RunDirectory& folder;
   const Hosts& hosts;
   const RunOrigin& origin;
   std::optional<SimulationInput::Branch> branch;
@@ -70,7 +70,7 @@ RunIntent intent_of_test(const Test& test) {
 class SandboxedRun {
  public:
   // The nodes see the run directory as `working`.
-  SandboxedRun(const PreparedRun& run, const RunFolder& working)
+  SandboxedRun(const PreparedRun& run, const RunDirectory& working)
       : test_(run.test),
         output_(run.output),
         folder_(run.folder),
@@ -225,25 +225,25 @@ class SandboxedRun {
 
   int conclude() {
     enter("checking");
-    const JudgeInput input{
+    const RunCheckInput input{
         .plan = plan_,
         .target = target_,
         .folder = folder_,
         .progress = [this](std::size_t decided, std::size_t total) { show(decided, total); },
         // A signal that was recorded before has already had its effect, and must not cut the checks short.
         .cancelled = session_.interruption_recorded() ? std::function<bool()>() : interrupted};
-    const auto print_verdict = [this](const Judgement& judged) {
+    const auto print_verdict = [this](const CheckedRun& judged) {
       if (output_ < RunOptions::Output::summary) return;
       display_.erase();
       for (const std::string& warning : judged.warnings) os::log_warning("{}", warning);
       print_results(judged, as_typed(folder_.report()), output_ == RunOptions::Output::json);
     };
-    const auto save = [this](const Judgement& judged) {
+    const auto save = [this](const CheckedRun& judged) {
       save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
       if (judged.results.verdict >= checker::Verdict::unavailable)
         session_.save_observations(folder_, judged.results, judged.history);
     };
-    return judge_and_report(input, {.compact = test_.policy.compact, .save_evidence = save, .tell = print_verdict});
+    return check_and_report(input, {.compact = test_.policy.compact, .save_evidence = save, .tell = print_verdict});
   }
 
   void rethrow_failures() const {
@@ -288,7 +288,7 @@ class SandboxedRun {
   const script::Script& script_ = test_.script;
   const Plan& plan_ = script_.settings;
   const bool checks_liveness_ = std::ranges::count(plan_.checks, "liveness") > 0;
-  const RunFolder &folder_, &working_;
+  const RunDirectory &folder_, &working_;
   const std::optional<SimulationInput::Branch> branch_;
   const Target target_;
   Scheduler& scheduler_ = real_time();
@@ -325,17 +325,18 @@ script::Script without_unscheduled_faults(script::Script script) {
   return script;
 }
 
-RunFolder store_test(const Test& test, const RunOptions& options) {
-  if (options.holds_test) return RunFolder(std::filesystem::absolute(options.directory));
-  RunFolder directory = options.directory.empty() ? RunFolder::create(options.store, test.settings().name, test.seed(),
-                                                                      std::chrono::system_clock::now())
-                                                  : RunFolder::create_at(options.directory);
+RunDirectory store_test(const Test& test, const RunOptions& options) {
+  if (options.holds_test) return RunDirectory(std::filesystem::absolute(options.directory));
+  RunDirectory directory =
+      options.directory.empty()
+          ? RunDirectory::create(options.store, test.settings().name, test.seed(), std::chrono::system_clock::now())
+          : RunDirectory::create_at(options.directory);
   if (options.directory.empty()) directory.mark_latest();
   write_test(test, directory);
   return directory;
 }
 
-void announce_run(const Test& test, const RunFolder& directory) {
+void announce_run(const Test& test, const RunDirectory& directory) {
   const auto faults = std::ranges::count_if(
       test.script.steps, [](const script::Step& step) { return std::holds_alternative<script::Inject>(step.action); });
   os::log_info("{} on {}, {}, seed {}, {} planned", test.settings().name, test.target.target.name,
@@ -355,7 +356,7 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
   RunOrigin origin = origin_of(with_setup(target, plan, setup), test.build, test.command);
   add_credentials(credentials_of_document(parse_document(test.target.yaml, "target.yaml")));
   const Hosts hosts = connect_hosts(plan, test.target.yaml, setup);
-  const RunFolder folder = store_test(test, options);
+  const RunDirectory folder = store_test(test, options);
   if (origin.command.empty())
     origin.command = fmt::format("{} replay {}", shell_word(program_as_typed()), shell_word(as_typed(folder.path())));
   const SimulationInput input = test.clock.recorded.value_or(SimulationInput{
@@ -366,7 +367,7 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
     os::log_to_file(os::LogLevel::info, fmt::format("{}: seed {}, target {}", plan.name, test.seed(), target.name));
     RunDisplay display;
     const PreparedRun prepared{test, options.output, setup, folder, hosts, origin, input.branch, display};
-    const SimulatedCluster cluster = [&](const RunFolder& working, const std::function<void()>& finish) {
+    const SimulatedCluster cluster = [&](const RunDirectory& working, const std::function<void()>& finish) {
       return SandboxedRun(prepared, working).run(finish);
     };
     return simulates ? run_simulated(folder, test.seed(), {input, std::string(options.ordeal_version)}, cluster)

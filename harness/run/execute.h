@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <string_view>
 
-#include "harness/run/run_outcome.h"
 #include "harness/record/directory/test.h"
+#include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
 

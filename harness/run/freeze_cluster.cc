@@ -5,9 +5,9 @@
 #include <chrono>
 #include <vector>
 
-#include "harness/text/quantities.h"
-#include "harness/run/evidence/frozen_copies.h"
 #include "harness/record/events/run_events.h"
+#include "harness/run/evidence/frozen_copies.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -15,9 +15,9 @@ namespace {
 constexpr std::chrono::milliseconds status_within{300};
 
 // A paused node cannot respond, so the status is fetched just before.
-std::vector<StatusAnswer> last_status_of_all(ClusterSession& session) {
-  std::vector<StatusAnswer> answers = session.observer().fetch_status(status_within);
-  for (StatusAnswer& answer : answers) {
+std::vector<StatusResponse> last_status_of_all(ClusterSession& session) {
+  std::vector<StatusResponse> answers = session.observer().fetch_status(status_within);
+  for (StatusResponse& answer : answers) {
     if (session.target().status_path.empty()) {
       answer.how = "the target file does not define `status`";
     } else if (answer.how.empty()) {
@@ -32,15 +32,15 @@ std::vector<StatusAnswer> last_status_of_all(ClusterSession& session) {
 
 }  // namespace
 
-void freeze_cluster(ClusterSession& session, FaultDriver& faults, const RunFolder& folder) {
+void freeze_cluster(ClusterSession& session, FaultDriver& faults, const RunDirectory& folder) {
   Recorder& recorder = session.recorder();
-  const std::vector<StatusAnswer> answers = last_status_of_all(session);
+  const std::vector<StatusResponse> answers = last_status_of_all(session);
   FrozenCopies copies(folder.path());
   std::vector<FrozenNode> frozen;
   faults.while_frozen([&](const nemesis::Evidence& stopped) {
     recorder.record(stage_event(stage::frozen));
     if (!stopped.note.empty()) session.say("pausing all nodes to copy their data: " + stopped.note);
-    for (const StatusAnswer& answer : answers) {
+    for (const StatusResponse& answer : answers) {
       session.cluster().fetch_data(answer.node);
       frozen.push_back(copies.copy(answer.node, session.cluster().data_folder(answer.node), answer));
     }

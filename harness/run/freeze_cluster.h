@@ -3,13 +3,13 @@
 
 #pragma once
 
-#include "harness/run/executor/fault_driver.h"
 #include "harness/run/cluster_session.h"
+#include "harness/run/executor/fault_driver.h"
 
 namespace ordeal::harness {
 
 // Stops all nodes, copies their data, logs and last status (frozen_copies.h) into `folder`, and resumes them. Records
 // when that was and what was copied. Call it on the session's thread.
-void freeze_cluster(ClusterSession& session, FaultDriver& faults, const RunFolder& folder);
+void freeze_cluster(ClusterSession& session, FaultDriver& faults, const RunDirectory& folder);
 
 }  // namespace ordeal::harness

@@ -8,13 +8,13 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/run/cluster_session.h"
+#include "harness/run/load/load.h"
+#include "harness/run/run_life.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/limits_section.h"
 #include "harness/spec/target/pace.h"
 #include "harness/text/quantities.h"
-#include "harness/run/cluster_session.h"
-#include "harness/run/load/load.h"
-#include "harness/run/run_life.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -149,7 +149,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
   const Hosts connected = connect_hosts(plan, slow.yaml, setup);
-  const RunFolder folder = RunFolder::create_at(directory);
+  const RunDirectory folder = RunDirectory::create_at(directory);
   const std::filesystem::path result_file = folder.path() / "calibration.yaml";
   const auto inside = [&] {
     Calibration result;

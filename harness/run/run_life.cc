@@ -5,20 +5,20 @@
 #include <chrono>
 #include <cstdio>
 
+#include "harness/record/directory/compact_directory.h"
 #include "harness/record/directory/coverage_environment.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/record/results/results_json.h"
 #include "harness/report/terminal/summary.h"
+#include "harness/report/write_reports.h"
 #include "harness/run/evidence/behaviors.h"
-#include "harness/record/directory/compact_directory.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/run/process/interruption.h"
-#include "harness/report/write_reports.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
 
-int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>& story, SandboxNetwork network) {
+int run_in_sandbox_with_log(const RunDirectory& folder, const std::function<int()>& story, SandboxNetwork network) {
   remember_interruptions();
   const auto inside = [&] {
     os::open_log_file(folder.log());
@@ -27,8 +27,8 @@ int run_in_sandbox_with_log(const RunFolder& folder, const std::function<int()>&
   return run_in_guarded_sandbox(inside, network, folder.log());
 }
 
-int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
-  const Judgement judged = check_run(input);
+int check_and_report(const RunCheckInput& input, const Reporting& reporting) {
+  const CheckedRun judged = check_run(input);
   const checker::Verdict verdict = judged.results.verdict;
   if (coverage_request() != nullptr) save_behaviors(input.folder.path(), judged.history.faults());
   try {
@@ -36,7 +36,7 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   } catch (const std::system_error& error) {  // the verdict matters more
     os::log_warning("some evidence was not saved: {}", error.what());
   }
-  if (reporting.compact) make_small(input.folder, verdict);
+  if (reporting.compact) compact_run(input.folder, verdict);
   write_reports(judged.results, judged.history, input.folder);
   if (reporting.tell) reporting.tell(judged);
   require_agreement(judged, input.folder);
@@ -44,7 +44,7 @@ int judge_and_report(const JudgeInput& input, const Reporting& reporting) {
   return static_cast<int>(exit_code_of(verdict));
 }
 
-void print_results(const Judgement& judged, const std::string& report, bool json) {
+void print_results(const CheckedRun& judged, const std::string& report, bool json) {
   const Results& results = judged.results;
   if (json) {
     fmt::print("{}\n", to_json(results));

@@ -25,7 +25,7 @@ RunOutcome outcome_of_signal(int signal) {
   return {.end = os::is_crash(W_EXITCODE(0, signal)) ? RunEnd::crashed : RunEnd::error, .reason = reason};
 }
 
-RunEnd stage_of_error(const RunFolder& run) {
+RunEnd stage_of_error(const RunDirectory& run) {
   if (std::filesystem::exists(run.results())) return RunEnd::error;
   std::ifstream history(run.history());  // read as text, because the error may have left a partial event
   if (!history) return RunEnd::not_started;
@@ -78,7 +78,7 @@ RunOutcome classify_run(const std::filesystem::path& directory, int wait_status,
   // A sandbox reports the signal that ended its harness as exit code 128 + signal.
   const int signal = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : WEXITSTATUS(wait_status) - 128;
   if (signal > 0 && signal < NSIG) return outcome_of_signal(signal);
-  const RunFolder run(directory);
+  const RunDirectory run(directory);
   const auto code = static_cast<ExitCode>(WEXITSTATUS(wait_status));
   if (code <= ExitCode::inconclusive && std::filesystem::exists(run.results())) return classify_run(results_in(run));
   if (code == ExitCode::inconclusive) {

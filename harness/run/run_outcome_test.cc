@@ -4,8 +4,8 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/results/results_json.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,7 +37,7 @@ TEST(ChildRun, IsAHarnessFailureByNameWhateverResultsItLeft) {
   Results valid;
   valid.verdict = checker::Verdict::valid;
   for (const auto& [wait_status, failure, has_results, status, why] : table) {
-    const TemporaryFolder folder;
+    const TemporaryDirectory folder;
     if (has_results) folder.write("results.json", to_json(valid));
     const RunOutcome run = classify_run(folder.path(), wait_status, failure);
     EXPECT_EQ(run.status, status) << why;

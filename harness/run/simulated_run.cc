@@ -12,11 +12,11 @@
 
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/record/directory/coverage_environment.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/record/history/open_sink.h"
 #include "harness/record/directory/sparse_file.h"
+#include "harness/record/history/open_sink.h"
 #include "harness/run/process/failure.h"
 #include "harness/run/process/interruption.h"
+#include "harness/spec/schema/config_error.h"
 #include "os/log.h"
 #include "simulator/guest/guest.h"
 #include "simulator/model/random_stream.h"
@@ -32,7 +32,7 @@ constexpr const char* fixed_nodes_directory = "/run/ordeal/nodes";
 constexpr const char* fixed_temporary_directory = "/run/ordeal/nodes/.tmp";
 
 // A new tmpfs has the same inode numbers and the same order of directory entries in every run.
-void mount_fixed_directories(const RunFolder& folder) {
+void mount_fixed_directories(const RunDirectory& folder) {
   fs::create_directories(folder.path() / "nodes");
   fs::create_directory(fixed_run_directory);
   if (::mount(folder.path().c_str(), fixed_run_directory, nullptr, MS_BIND, nullptr) != 0 ||
@@ -44,7 +44,8 @@ void mount_fixed_directories(const RunFolder& folder) {
 // Runs in the supervisor's process.
 class SimulationRecorder {
  public:
-  SimulationRecorder(const RunFolder& folder, SimulationRecord record) : folder_(folder), record_(std::move(record)) {
+  SimulationRecorder(const RunDirectory& folder, SimulationRecord record)
+      : folder_(folder), record_(std::move(record)) {
     write_file(folder_.path() / simulation_file, to_json(record_));  // in case the run is killed
   }
 
@@ -77,7 +78,7 @@ class SimulationRecorder {
   }
 
  private:
-  const RunFolder& folder_;
+  const RunDirectory& folder_;
   SimulationRecord record_;
   std::unique_ptr<checker::ByteSink> trace_ = open_sink(folder_.path() / trace_file);
   std::string unwritten_;
@@ -96,13 +97,13 @@ void take_tls_randomness_from_seed() {
 #pragma GCC diagnostic pop
 }
 
-int run_as_guest(const RunFolder& folder, const SimulationInput& input, const SimulatedCluster& cluster) try {
+int run_as_guest(const RunDirectory& folder, const SimulationInput& input, const SimulatedCluster& cluster) try {
   std::vector<char*> original;
   for (char** variable = ::environ; *variable != nullptr; ++variable) original.push_back(*variable);
   take_tls_randomness_from_seed();
   ::clearenv();
   for (const auto& [name, value] : input.environment) ::setenv(name.c_str(), value.c_str(), 1);
-  return cluster(RunFolder(fixed_run_directory), [&] {
+  return cluster(RunDirectory(fixed_run_directory), [&] {
     ask(simulator::guest::Finish{.was_disturbed = interrupted()});
     for (char* variable : original) ::putenv(variable);
   });
@@ -140,7 +141,7 @@ void require_simulation_of(const script::Script& script) {
     throw std::runtime_error("deterministic mode is unavailable: " + why);
 }
 
-int run_simulated(const RunFolder& folder, std::uint64_t seed, const SimulationRecord& start,
+int run_simulated(const RunDirectory& folder, std::uint64_t seed, const SimulationRecord& start,
                   const SimulatedCluster& cluster) {
   using std::chrono::nanoseconds;
   mount_fixed_directories(folder);

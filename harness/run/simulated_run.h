@@ -17,8 +17,8 @@ std::map<std::string, std::string> simulated_environment();  // for the input of
 
 // `cluster` gets the run directory under a path that is the same for every run, and a fixed environment. It must call
 // `finish` when the nodes have stopped. Their files and the digest are then in `folder`. Returns the exit code.
-using SimulatedCluster = std::function<int(const RunFolder& inside, const std::function<void()>& finish)>;
-int run_simulated(const RunFolder& folder, std::uint64_t seed, const SimulationRecord& start,
+using SimulatedCluster = std::function<int(const RunDirectory& inside, const std::function<void()>& finish)>;
+int run_simulated(const RunDirectory& folder, std::uint64_t seed, const SimulationRecord& start,
                   const SimulatedCluster& cluster);
 
 }  // namespace ordeal::harness

@@ -39,10 +39,10 @@ asio::awaitable<Transport::Failure> advance_parser(Transport& transport, Respons
   }
   if (!error) co_return std::nullopt;
   transport.close();
-  co_return HttpAnswer{.reach = Reach::sent, .transport_error = "bad-answer"};
+  co_return HttpResult{.reach = Reach::sent, .transport_error = "bad-answer"};
 }
 
-HttpAnswer take_response(ResponseParser& parser) {
+HttpResult take_response(ResponseParser& parser) {
   auto& response = parser.get();
   return {.reach = Reach::answered,
           .status = static_cast<int>(response.result_int()),
@@ -69,7 +69,7 @@ bool is_json_document(const std::string& body) {
   return boost::json::parse(body, malformed).is_structured();
 }
 
-asio::awaitable<HttpAnswer> read_http_response(Transport& transport) {
+asio::awaitable<HttpResult> read_http_response(Transport& transport) {
   std::optional<ResponseParser> slot;
   Transport::Failure failure = co_await read_final_header(transport, slot, response_limit);
   ResponseParser& parser = slot.value();
@@ -77,14 +77,14 @@ asio::awaitable<HttpAnswer> read_http_response(Transport& transport) {
   while (!failure && !parser.is_done()) failure = co_await advance_parser(transport, parser);
   if (failure) co_return failure.value();
   if (!parser.keep_alive()) transport.close();
-  HttpAnswer response = take_response(parser);
+  HttpResult response = take_response(parser);
   if (parser.need_eof() && !is_json_document(response.body)) {
     const bool is_truncated = co_await transport.ended_abruptly();
-    if (is_truncated) co_return HttpAnswer{.reach = Reach::sent, .transport_error = "closed"};
+    if (is_truncated) co_return HttpResult{.reach = Reach::sent, .transport_error = "closed"};
   }
   std::optional<std::string> body =
       decoded_body(std::move(response.body), std::string(parser.get()[http::field::content_encoding]));
-  if (!body) co_return HttpAnswer{.reach = Reach::sent, .transport_error = "bad-content-encoding"};
+  if (!body) co_return HttpResult{.reach = Reach::sent, .transport_error = "bad-content-encoding"};
   response.body = std::move(*body);
   co_return response;
 }
@@ -116,19 +116,19 @@ std::string HttpConnection::serialize(const HttpRequest& request) const {
   return text_of<true>(header) + request.body;
 }
 
-asio::awaitable<HttpAnswer> HttpConnection::exchange(const HttpRequest& request, std::chrono::nanoseconds timeout) {
+asio::awaitable<HttpResult> HttpConnection::exchange(const HttpRequest& request, std::chrono::nanoseconds timeout) {
   std::string bytes = serialize(request);
   if (pipelines_ && !request.one_shot) {
     co_return co_await pipelines_->exchange(transport_, std::move(bytes), timeout, &read_http_response);
   }
   Transport::Failure failure = co_await transport_.send(bytes, timeout, request.one_shot);
   if (failure) co_return failure.value();
-  HttpAnswer response = co_await read_http_response(transport_);
+  HttpResult response = co_await read_http_response(transport_);
   if (request.one_shot) transport_.close();
   co_return response;
 }
 
-asio::awaitable<HttpAnswer> HttpConnection::listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
+asio::awaitable<HttpResult> HttpConnection::listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
                                                    std::chrono::nanoseconds listening, const IsEnough& is_enough) {
   const std::string bytes = serialize(request);
   Transport::Failure failure = co_await transport_.send(bytes, timeout, request.one_shot);
@@ -144,7 +144,7 @@ asio::awaitable<HttpAnswer> HttpConnection::listen(const HttpRequest& request, s
   co_return take_response(parser);
 }
 
-asio::awaitable<HttpAnswer> HttpConnection::exchange_raw(const std::string& bytes, std::chrono::nanoseconds timeout) {
+asio::awaitable<HttpResult> HttpConnection::exchange_raw(const std::string& bytes, std::chrono::nanoseconds timeout) {
   Transport::Failure failure = co_await transport_.send(bytes, timeout);
   if (failure) co_return failure.value();
   std::string& input = transport_.input();
@@ -154,7 +154,7 @@ asio::awaitable<HttpAnswer> HttpConnection::exchange_raw(const std::string& byte
   }
   if (failure && input.empty()) co_return failure.value();
   transport_.close();
-  co_return HttpAnswer{.reach = Reach::answered, .status = 200, .body = std::exchange(input, {})};
+  co_return HttpResult{.reach = Reach::answered, .status = 200, .body = std::exchange(input, {})};
 }
 
 }  // namespace ordeal::harness

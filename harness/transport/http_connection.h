@@ -34,17 +34,17 @@ class HttpConnection {
                  ConnectionOptions options = {});
 
   // `timeout` covers connecting, sending and receiving. `request` must live until the return.
-  boost::asio::awaitable<HttpAnswer> exchange(const HttpRequest& request, std::chrono::nanoseconds timeout);
+  boost::asio::awaitable<HttpResult> exchange(const HttpRequest& request, std::chrono::nanoseconds timeout);
 
   // The same for an endless answer. Takes what arrives of its body within `listening` and within `timeout`, or until
   // `is_enough` is true for it. Then closes the connection.
   using IsEnough = std::function<bool(const std::string& body)>;
-  boost::asio::awaitable<HttpAnswer> listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
+  boost::asio::awaitable<HttpResult> listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
                                             std::chrono::nanoseconds listening, const IsEnough& is_enough);
 
   // For a server without HTTP: sends `bytes`, and reads until the server closes the connection or pauses for 100 ms.
   // Any response has the status 200. Without `bytes`, it is enough to connect. Then closes the connection.
-  boost::asio::awaitable<HttpAnswer> exchange_raw(const std::string& bytes, std::chrono::nanoseconds timeout);
+  boost::asio::awaitable<HttpResult> exchange_raw(const std::string& bytes, std::chrono::nanoseconds timeout);
 
  private:
   std::string serialize(const HttpRequest& request) const;

@@ -31,7 +31,7 @@ enum class Reach : std::uint8_t {
   answered,       // a complete response came
 };
 
-struct HttpAnswer {
+struct HttpResult {
   Reach reach = Reach::not_connected;
   // Unless it was answered: "refused", "connect-timeout", "timeout", "reset", "closed", "bad-answer", ...
   std::string transport_error{};

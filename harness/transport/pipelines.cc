@@ -15,7 +15,7 @@ namespace ordeal::harness {
 
 struct Pipelines::Request {
   // Only the first result counts.
-  void complete(HttpAnswer answer) {
+  void complete(HttpResult answer) {
     if (!result) result = std::move(answer);
     timer.cancel();
   }
@@ -26,7 +26,7 @@ struct Pipelines::Request {
   std::chrono::steady_clock::time_point overdue_at;
   bool is_to_be_abandoned = false;
   Reach reach = Reach::unsent;
-  std::optional<HttpAnswer> result{};
+  std::optional<HttpResult> result{};
 };
 
 // One connection. A writer runs while `unsent_` has requests, and a reader while `sent_` has.
@@ -85,7 +85,7 @@ class Pipelines::Stream : public std::enable_shared_from_this<Stream> {
 
   boost::asio::awaitable<void> read_responses() {
     while (!is_closed_ && !sent_.empty()) {
-      HttpAnswer response = co_await read_(transport_);
+      HttpResult response = co_await read_(transport_);
       if (response.reach != Reach::answered) close(response.transport_error);
       sent_.front()->complete(std::move(response));
       sent_.pop_front();
@@ -113,7 +113,7 @@ bool Pipelines::abandons_next(std::chrono::steady_clock::time_point now) {
   return true;
 }
 
-boost::asio::awaitable<HttpAnswer> Pipelines::exchange(const Transport& peer, std::string bytes,
+boost::asio::awaitable<HttpResult> Pipelines::exchange(const Transport& peer, std::string bytes,
                                                        std::chrono::nanoseconds timeout, ReadResponse read) {
   const boost::asio::any_io_executor executor = co_await boost::asio::this_coro::executor;
   const auto now = std::chrono::steady_clock::now();

@@ -32,7 +32,7 @@ inline constexpr const char* abandoned_error = "abandoned";
 class Pipelines {
  public:
   // Takes exactly one response from the input, which may already hold it. May be called after exchange() has returned.
-  using ReadResponse = std::function<boost::asio::awaitable<HttpAnswer>(Transport&)>;
+  using ReadResponse = std::function<boost::asio::awaitable<HttpResult>(Transport&)>;
 
   // With `abandons`, some requests are abandoned on purpose, and a request is overdue only after twice its timeout.
   explicit Pipelines(bool abandons) : abandons_(abandons) {}
@@ -44,7 +44,7 @@ class Pipelines {
   int number() const { return number_; }
 
   // `peer` only supplies the address and the TLS settings. `timeout` covers connecting, sending and receiving.
-  boost::asio::awaitable<HttpAnswer> exchange(const Transport& peer, std::string bytes,
+  boost::asio::awaitable<HttpResult> exchange(const Transport& peer, std::string bytes,
                                               std::chrono::nanoseconds timeout, ReadResponse read);
 
  private:

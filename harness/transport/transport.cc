@@ -65,7 +65,7 @@ struct Transport::State {
     session.reset();
   }
 
-  HttpAnswer fail(Reach reach, std::string error) {
+  HttpResult fail(Reach reach, std::string error) {
     error_code ignored;
     got_close_notify = session && session->error() == "closed";
     if (got_close_notify) context->note_close_notify();

@@ -26,7 +26,7 @@ bool is_socket_address(const std::string& text);
 
 class Transport {
  public:
-  using Failure = std::optional<HttpAnswer>;  // with `reach` and `transport_error`; nullopt: success
+  using Failure = std::optional<HttpResult>;  // with `reach` and `transport_error`; nullopt: success
 
   // Without `tls`, uses plain TCP. Throws std::invalid_argument if the address is not of the form ADDRESS:PORT.
   Transport(const std::string& address, const boost::asio::any_io_executor& executor,

@@ -13,18 +13,18 @@
 #include "checker/coverage/coverage.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
-#include "harness/verdict/resources/machine.h"
+#include "harness/record/history/history_source.h"
 #include "harness/record/logs/crash_lines.h"
 #include "harness/spec/plan/nemesis_section.h"
-#include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/check_of_load.h"
-#include "harness/verdict/exercise_check.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
+#include "harness/verdict/exercise_check.h"
 #include "harness/verdict/growth_check.h"
-#include "harness/record/history/history_source.h"
 #include "harness/verdict/log_finding.h"
 #include "harness/verdict/obligations.h"
 #include "harness/verdict/outside_files.h"
+#include "harness/verdict/resources/machine.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/run_coverage.h"
 #include "harness/verdict/sdk_finding.h"
@@ -70,7 +70,7 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
   if (stages.setup_crashed) results.load_began = results.load_ended;  // there was none
   results.seen_online = stages.seen_online;
   results.frozen = stages.frozen;
-  for (const PlayedStep& step : stages.steps)
+  for (const ExecutedStep& step : stages.steps)
     results.last_step_line = std::max(results.last_step_line, static_cast<std::uint64_t>(step.line));
   results.overloaded = std::chrono::seconds(stages.overload_under_load.seconds);
 }
@@ -78,7 +78,7 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
 // Reads the history once for all checks, and then collects their findings in the order of the report.
 class FinalCheck {
  public:
-  explicit FinalCheck(const JudgeInput& input)
+  explicit FinalCheck(const RunCheckInput& input)
       : input_(input),
         plan_(input.plan),
         history_(input.folder.history()),
@@ -88,7 +88,7 @@ class FinalCheck {
     for (auto& spec : history_checks(plan_.checks, promised_in(plan_, input.target))) checks_.emplace_back(spec);
   }
 
-  Judgement run() && {
+  CheckedRun run() && {
     history_.events.for_all([this](const Event& event) { observe(event); });
     out_.warnings = history_.events.warnings();
     Results& results = out_.results;
@@ -191,12 +191,12 @@ class FinalCheck {
         return add(
             Finding{name, Verdict::not_exercised, "a node crashed while the cluster was being set up, so no load ran"});
       case CheckKind::complete:
-        return add(judge_completeness(plan_, stages_));
+        return add(check_completeness(plan_, stages_));
       case CheckKind::steps:
-        for (const PlayedStep& step : stages_.steps) {  // the last counts, since it ended the scenario
+        for (const ExecutedStep& step : stages_.steps) {  // the last counts, since it ended the scenario
           if (step.result == StepResult::failed) anomalies_[name] = step.text;
         }
-        return add(judge_steps(plan_, stages_));
+        return add(check_steps(plan_, stages_));
       case CheckKind::operations:
       case CheckKind::status:
         for (const checker::Check& check : checks_) {
@@ -205,14 +205,14 @@ class FinalCheck {
         }
         return;
       case CheckKind::liveness:
-        return add(judge_liveness(plan_, stages_));
+        return add(check_liveness(plan_, stages_));
       case CheckKind::availability:
         return conclude(availability_);
       case CheckKind::log_alarms:
         return add_result(checker::guarded_result(
-            name, [&] { return checker::CheckResult{{judge_logs(input_.target, input_.folder, stages_.damaged)}}; }));
+            name, [&] { return checker::CheckResult{{check_logs(input_.target, input_.folder, stages_.damaged)}}; }));
       case CheckKind::exits:
-        return add(judge_exits(out_.results.exits));
+        return add(check_exits(out_.results.exits));
       case CheckKind::growth:
         if (growth_.samples() == 0) return;
         anomalies_[name] = growth_.anomaly();
@@ -235,14 +235,14 @@ class FinalCheck {
   }
 
   void compare_with_online_check() {
-    const std::optional<Finding> conflict = judge_agreement(stages_.seen_online, out_.results.findings);
+    const std::optional<Finding> conflict = check_agreement(stages_.seen_online, out_.results.findings);
     add(conflict);
     // The status check is the same code in both places. It disagrees only with what an earlier version recorded.
     if (!conflict || checker::check_kind(stages_.seen_online->check) == CheckKind::status) return;
     out_.internal_errors.push_back(fmt::format("{} ({})", conflict->summary, fmt::join(conflict->details, "; ")));
   }
 
-  const JudgeInput& input_;
+  const RunCheckInput& input_;
   const Plan& plan_;
   nemesis::VotingGroup group_ = nemesis::VotingGroup::of_cluster(node_names(plan_.nodes));
   RunHistory history_;
@@ -256,16 +256,16 @@ class FinalCheck {
   OutsideFiles outside_files_;
   Anomalies anomalies_;
   bool has_other_keys_ = false;  // they are reported for the first failing check only
-  Judgement out_;
+  CheckedRun out_;
 };
 
 }  // namespace
 
-Judgement check_run(const JudgeInput& input) {
+CheckedRun check_run(const RunCheckInput& input) {
   return FinalCheck(input).run();
 }
 
-void require_agreement(const Judgement& judged, const RunFolder& folder) {
+void require_agreement(const CheckedRun& judged, const RunDirectory& folder) {
   if (judged.internal_errors.empty()) return;
   throw std::runtime_error(
       fmt::format("{}. This is a bug in ordeal, not in the target: please report it with the run directory {}",

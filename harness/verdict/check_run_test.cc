@@ -8,11 +8,11 @@
 
 #include "checker/status/leader_claim.h"
 #include "harness/cluster/probes/reported_status.h"
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/events/fault_event.h"
 #include "harness/record/events/recorder.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/testing/small_plan.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -44,7 +44,7 @@ TEST(Agreement, IsMissingWhenTheJudgementDoesNotConfirmWhatWasSeenOnline) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    EXPECT_EQ(!judge_agreement(c.seen, c.judged), c.agree);
+    EXPECT_EQ(!check_agreement(c.seen, c.judged), c.agree);
   }
 }
 
@@ -60,8 +60,8 @@ struct WrittenRun {
     return check_run({.plan = plan, .target = target, .folder = folder}).results;
   }
 
-  const TemporaryFolder temporary;
-  const RunFolder folder{temporary.path()};
+  const TemporaryDirectory temporary;
+  const RunDirectory folder{temporary.path()};
   Recorder recorder{folder.history()};
 };
 
@@ -91,7 +91,7 @@ TEST(Agreement, IsRequiredUnlessTheViolationIsPermittedOrAnEarlierVersionRecorde
     run.operation("0", "read", {}, c.read);
     run.recorder.record(violation_event({.time = 3s, .check = c.seen_by, .summary = "seen", .ended_load = true}));
     run.end();
-    const Judgement judgement = check_run({.plan = plan_of_three(), .target = {}, .folder = run.folder});
+    const CheckedRun judgement = check_run({.plan = plan_of_three(), .target = {}, .folder = run.folder});
     EXPECT_EQ(judgement.results.verdict, c.verdict);
     if (c.is_our_bug) {
       EXPECT_THROW(require_agreement(judgement, run.folder), std::runtime_error);
@@ -111,7 +111,7 @@ TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {
     SCOPED_TRACE(&c - cases);
     WrittenRun run;
     run.recorder.record(stage_event(stage::load_began));
-    run.recorder.record(step_event(PlayedStep()));
+    run.recorder.record(step_event(ExecutedStep()));
     run.operation("0", "add", 1, 1);
     run.operation("0", "read", {}, c.read);
     run.recorder.record(stage_event(stage::load_ended));
@@ -126,7 +126,7 @@ TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {
 TEST(Judge, ChecksTheRegistersOfStepsBesideAnyWorkloadEvenIfItDidNothing) {
   for (const int read : {1, 2}) {
     WrittenRun run;
-    run.recorder.record(step_event(PlayedStep()));
+    run.recorder.record(step_event(ExecutedStep()));
     for (const int value : {1, 2}) run.operation("scenario-register.x", "write", value, value);
     run.operation("scenario-register.x", "read", {}, read, 2);
     run.end();
@@ -176,7 +176,7 @@ TEST_F(BrokenHistory, CostsTheCheckThatThrowsItsVerdictAndNoOther) {
 }
 
 TEST_F(BrokenHistory, IsAFailureOfOrdealByTheNameOfTheCheck) {
-  const Judgement judgement = check_run({.plan = plan_of_three(), .target = target_, .folder = folder});
+  const CheckedRun judgement = check_run({.plan = plan_of_three(), .target = target_, .folder = folder});
   EXPECT_THAT(
       [&] { require_agreement(judgement, folder); },
       ::testing::ThrowsMessage<std::runtime_error>(testing::StartsWith("linearizable: the check itself failed: ")));
@@ -290,7 +290,7 @@ class UnsteadyRun : public testing::Test, protected WrittenRun {
 TEST_F(UnsteadyRun, SaysHowThoroughItWasAndWhatItNeverReached) {
   const RunCoverage coverage = judged().coverage;
   const auto row = [&](const std::string& name) {
-    return *std::ranges::find(coverage.situations, name, &SituationSeen::name);
+    return *std::ranges::find(coverage.situations, name, &CoveragePoint::name);
   };
   EXPECT_EQ(row("election-under-load").times, 2U) << "of each node: all came within a second";
   EXPECT_EQ(row("election-under-load").under, (std::map<std::string, std::uint64_t>{{"no fault", 2}}));

@@ -8,7 +8,7 @@
 
 namespace ordeal::harness {
 
-LogTiming log_timing_of(const Results& results, const HistoryDigest& history, const RunFolder& folder) {
+LogTiming log_timing_of(const Results& results, const HistoryDigest& history, const RunDirectory& folder) {
   const std::filesystem::path samples = folder.path() / samples_file;
   return {.zero = results.zero_unix,
           .end = results.ended,
@@ -17,7 +17,8 @@ LogTiming log_timing_of(const Results& results, const HistoryDigest& history, co
           .samples = std::filesystem::exists(samples) ? RunSamples::from_csv(read_file(samples)) : RunSamples()};
 }
 
-std::vector<FailureMoment> first_log_alarm(const Results& results, const RunFolder& folder, const LogTiming& timing) {
+std::vector<FailureMoment> first_log_alarm(const Results& results, const RunDirectory& folder,
+                                           const LogTiming& timing) {
   static const RE2 place(R"(^(nodes/\w+/\w+\.log):(\d+): )");
   std::vector<FailureMoment> moments;
   for (const checker::Finding& finding : results.findings) {
@@ -35,7 +36,7 @@ std::vector<FailureMoment> first_log_alarm(const Results& results, const RunFold
   return moments;
 }
 
-FailureWindow locate_failure(const Results& results, const HistoryDigest& history, const RunFolder& folder) {
+FailureWindow locate_failure(const Results& results, const HistoryDigest& history, const RunDirectory& folder) {
   return failure_window(results, history, first_log_alarm(results, folder, log_timing_of(results, history, folder)));
 }
 

@@ -7,8 +7,8 @@
 #include <span>
 
 #include "checker/pipeline/check_kind.h"
-#include "harness/text/quantities.h"
 #include "harness/record/events/run_events.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -15,7 +15,7 @@ constexpr std::size_t most_alarms = 20;
 
 }  // namespace
 
-checker::Finding judge_logs(const Target& target, const RunFolder& folder, const nemesis::Nodes& damaged) {
+checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged) {
   checker::Finding finding{.check = "log-alarms", .verdict = checker::Verdict::valid};
   std::vector<LogAlarm> alarms = scan_logs(folder.path(), target.log_alarms, most_alarms, target.log_alarm_patterns);
   for (LogAlarm& alarm : alarms) {

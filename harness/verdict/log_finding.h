@@ -3,14 +3,14 @@
 #pragma once
 
 #include "checker/verdict.h"
-#include "harness/spec/target/target.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/spec/target/target.h"
 #include "nemesis/plan/selector.h"
 
 namespace ordeal::harness {
 
 // `damaged`: nodes whose files the nemesis had damaged. What such a node writes about the damage is no alarm, if the
 // target's file describes it.
-checker::Finding judge_logs(const Target& target, const RunFolder& folder, const nemesis::Nodes& damaged);
+checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged);
 
 }  // namespace ordeal::harness

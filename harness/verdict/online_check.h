@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "checker/linearizable.h"
-#include "harness/spec/plan/plan.h"
-#include "harness/spec/plan/consistency_section.h"
-#include "harness/spec/target/target.h"
 #include "harness/record/events/recorder.h"
+#include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

@@ -60,8 +60,8 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
   for (std::size_t i = 0; i < checker::situations().size(); ++i) {
     const Situation& situation = checker::situations()[i];
     const checker::TimesSeen& seen = coverage.seen()[i];
-    SituationSeen& row = run.situations.emplace_back(
-        SituationSeen{.name = std::string(situation.name), .meaning = std::string(situation.words)});
+    CoveragePoint& row = run.situations.emplace_back(
+        CoveragePoint{.name = std::string(situation.name), .meaning = std::string(situation.words)});
     row.times = seen.times;
     for (const auto& [kind, count] : seen.under) row.under[kind.empty() ? "no fault" : kind] = count;
     times += seen.times;

@@ -5,9 +5,9 @@
 #include <chrono>
 
 #include "checker/coverage/coverage.h"
+#include "harness/record/results/results.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/target/target.h"
-#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 

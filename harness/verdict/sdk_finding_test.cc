@@ -20,7 +20,7 @@ std::string sdk_line(const char* type, bool must_hit, bool hit, bool condition) 
 }
 
 SdkAssertions assertions_in(const std::string& output, std::uint64_t max_bytes = 1 << 30) {
-  const TemporaryFolder run;
+  const TemporaryDirectory run;
   std::filesystem::create_directories(run.path() / "nodes/n1");
   std::ofstream(sdk_output_file(run.path() / "nodes/n1", 2)) << output;
   return read_sdk_assertions(run.path(), max_bytes);

@@ -95,7 +95,7 @@ void RunStages::excuse_signalled_nodes() {
   }
 }
 
-std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& stages) {
+std::optional<Finding> check_completeness(const Plan& plan, const RunStages& stages) {
   if (stages.ended && !stages.interrupted) return std::nullopt;
   const std::string by = stages.interrupted ? "the run was interrupted by a signal" : "ordeal was killed or crashed";
   std::string when = "before the load began";
@@ -115,7 +115,7 @@ std::optional<Finding> judge_completeness(const Plan& plan, const RunStages& sta
                  .summary = fmt::format("{} {}; only the history up to that point was checked", by, when)};
 }
 
-Finding judge_liveness(const Plan& plan, const RunStages& stages) {
+Finding check_liveness(const Plan& plan, const RunStages& stages) {
   Finding finding{.check = check_name(CheckKind::liveness), .verdict = Verdict::valid};
   std::chrono::nanoseconds slowest{0};
   std::vector<std::string> missing, excused;
@@ -143,7 +143,7 @@ Finding judge_liveness(const Plan& plan, const RunStages& stages) {
     finding.summary = "the run ended before recovery could be checked";
   } else if (asked_some && stages.seen_online && stages.seen_online->ended_load) {
     return checker::skipped_finding(finding.check, "a violation ended the run early");
-  } else if (asked_some && std::ranges::count(stages.steps, StepResult::failed, &PlayedStep::result) > 0) {
+  } else if (asked_some && std::ranges::count(stages.steps, StepResult::failed, &ExecutedStep::result) > 0) {
     return checker::skipped_finding(finding.check, "a step failed");
   } else {
     const std::size_t served = stages.recoveries.size() - excused.size();
@@ -162,7 +162,7 @@ Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, Finding 
   return finding;
 }
 
-std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
+std::optional<Finding> check_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
   if (!seen || seen->check.empty()) return std::nullopt;
   const auto same = std::ranges::find(judged, seen->check, &Finding::check);
   if (same != judged.end() && same->verdict == Verdict::invalid) return std::nullopt;
@@ -178,10 +178,10 @@ std::optional<Finding> judge_agreement(const std::optional<SeenViolation>& seen,
                  .witness = {}};
 }
 
-Finding judge_steps(const Plan& plan, const RunStages& stages) {
+Finding check_steps(const Plan& plan, const RunStages& stages) {
   Finding finding{.check = check_name(CheckKind::steps), .verdict = Verdict::valid};
   std::size_t skipped = 0;
-  for (const PlayedStep& step : stages.steps) {
+  for (const ExecutedStep& step : stages.steps) {
     const std::string where = step.line > 0 ? fmt::format("line {}, ", step.line) : "";
     const std::string sentence = step.expected.empty() ? fmt::format("{}{}: {}", where, step.text, step.detail)
                                                        : fmt::format("expected {}, but {} [scenario line {}]",
@@ -200,7 +200,7 @@ Finding judge_steps(const Plan& plan, const RunStages& stages) {
     finding.summary = sentence;
     finding.verdict = step.verdict;
   }
-  if (const auto first = std::ranges::find(stages.steps, StepResult::skipped, &PlayedStep::result); skipped > 0) {
+  if (const auto first = std::ranges::find(stages.steps, StepResult::skipped, &ExecutedStep::result); skipped > 0) {
     finding.not_checked.push_back(fmt::format(
         "skipped {}{}: {}", first->text, skipped > 1 ? fmt::format(" and {} more", skipped - 1) : "", first->detail));
   }
@@ -231,7 +231,7 @@ void permit_data_loss(const RunStages& stages, std::vector<Finding>& findings) {
   }
 }
 
-Finding judge_exits(const std::vector<NodeExit>& exits) {
+Finding check_exits(const std::vector<NodeExit>& exits) {
   Finding finding{.check = check_name(CheckKind::exits), .verdict = Verdict::valid};
   for (const NodeExit& exit : exits) {
     if (exit.expected) continue;

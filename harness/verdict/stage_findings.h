@@ -9,11 +9,11 @@
 
 #include "checker/event.h"
 #include "checker/verdict.h"
-#include "harness/spec/plan/plan.h"
-#include "harness/spec/target/target.h"
-#include "harness/record/results/results.h"
 #include "harness/record/events/obligation_events.h"
 #include "harness/record/events/run_events.h"
+#include "harness/record/results/results.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 
@@ -51,8 +51,8 @@ class RunStages {
   std::vector<NodeExit> exits;
   std::optional<SeenViolation> seen_online;  // the first violation that the online check saw
   std::vector<FrozenNode> frozen;
-  std::vector<PlayedStep> steps;  // only for a scenario
-  nemesis::Nodes damaged;         // nodes whose files the nemesis had damaged
+  std::vector<ExecutedStep> steps;  // only for a scenario
+  nemesis::Nodes damaged;           // nodes whose files the nemesis had damaged
   // From this moment on the target may lose data, because a majority held damaged files, or a node was wiped.
   std::optional<DamagedFiles> loss_permitted;
 
@@ -64,19 +64,19 @@ class RunStages {
 };
 
 // unknown, with when and why the run was cut short; nullopt: it came to its end.
-std::optional<checker::Finding> judge_completeness(const Plan& plan, const RunStages& stages);
-checker::Finding judge_liveness(const Plan& plan, const RunStages& stages);
+std::optional<checker::Finding> check_completeness(const Plan& plan, const RunStages& stages);
+checker::Finding check_liveness(const Plan& plan, const RunStages& stages);
 // Makes an unavailable finding inconclusive if the machine was overloaded after healing.
 checker::Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, checker::Finding finding);
 // nullopt: the online check saw nothing, or `judged` confirms it.
-std::optional<checker::Finding> judge_agreement(const std::optional<SeenViolation>& seen,
+std::optional<checker::Finding> check_agreement(const std::optional<SeenViolation>& seen,
                                                 const std::vector<checker::Finding>& judged);
 // For a scenario: did every step succeed?
-checker::Finding judge_steps(const Plan& plan, const RunStages& stages);
+checker::Finding check_steps(const Plan& plan, const RunStages& stages);
 // From the moment on at which the target may lose data, an invalid or unavailable result proves nothing and becomes
 // unknown. So does what was found only after a signal had ended the nodes along with the run. What the finding said is
 // kept in its details.
 void permit_data_loss(const RunStages& stages, std::vector<checker::Finding>& findings);
-checker::Finding judge_exits(const std::vector<NodeExit>& exits);
+checker::Finding check_exits(const std::vector<NodeExit>& exits);
 
 }  // namespace ordeal::harness

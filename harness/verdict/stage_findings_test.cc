@@ -37,27 +37,27 @@ TEST(Liveness, NeedsEveryNodeToServeAgain) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    EXPECT_EQ(judge_liveness(plan_of_three(), stages_of(c.history)).verdict, c.verdict);
+    EXPECT_EQ(check_liveness(plan_of_three(), stages_of(c.history)).verdict, c.verdict);
   }
 }
 
 TEST(Liveness, NamesTheNodeAndWhatItAnswered) {
   const checker::Finding finding =
-      judge_liveness(plan_of_three(), stages_of({recovered("n2", {}), stage_event(stage::ended)}));
+      check_liveness(plan_of_three(), stages_of({recovered("n2", {}), stage_event(stage::ended)}));
   EXPECT_EQ(finding.summary,
             "n2 served no linearizable read within 20 s after all faults were healed; last error: refused");
 }
 
 TEST(Liveness, DoesNotClaimToHaveWaitedForANodeThatHadEnded) {
   const checker::Event gone = recovery_event({.node = "n2", .after = {}, .last_error = "refused", .ended = true});
-  const checker::Finding finding = judge_liveness(plan_of_three(), stages_of({gone, stage_event(stage::ended)}));
+  const checker::Finding finding = check_liveness(plan_of_three(), stages_of({gone, stage_event(stage::ended)}));
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
   EXPECT_EQ(finding.summary, "n2 served no linearizable read after all faults were healed: its process had exited");
 }
 
 TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
   const checker::Event seen = violation_event({.check = "set", .summary = "7 is lost", .ended_load = true});
-  const checker::Finding finding = judge_liveness(
+  const checker::Finding finding = check_liveness(
       plan_of_three(), stages_of({seen, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
   EXPECT_EQ(finding.verdict, Verdict::valid);
   EXPECT_EQ(finding.summary, "a violation ended the run early");
@@ -65,7 +65,7 @@ TEST(Liveness, IsNotJudgedWhereAViolationEndedTheRun) {
 
 TEST(Liveness, IsNotClaimedOfAllNodesWhereOnlyAMajorityWasAwaitedAfterAFailedStep) {
   const checker::Event failed = step_event({.text = "await", .result = StepResult::failed, .detail = ""});
-  const checker::Finding finding = judge_liveness(
+  const checker::Finding finding = check_liveness(
       plan_of_three(), stages_of({failed, recovered("n1", 1s), recovered("n3", 1s), stage_event("ended")}));
   EXPECT_EQ(finding.summary, "a step failed");
 }
@@ -86,7 +86,7 @@ TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
     history.push_back(stage_event(stage::load_ended));
     history.insert(history.end(), static_cast<std::size_t>(c.after), strained);
     history.insert(history.end(), {recovered("n2", {}), stage_event(stage::ended)});
-    const checker::Finding finding = judge_liveness(plan_of_three(), stages_of(history));
+    const checker::Finding finding = check_liveness(plan_of_three(), stages_of(history));
     EXPECT_EQ(finding.verdict, c.verdict);
     EXPECT_EQ(finding.summary.starts_with("inconclusive because the machine was overloaded"),
               c.verdict == Verdict::not_exercised);
@@ -107,7 +107,7 @@ TEST(Steps, BlameNoOutageOnTheTargetIfTheMachineWasOverloadedDuringThatStep) {
   for (const auto& [position, verdict] : {std::pair(1, Verdict::unavailable), std::pair(2, Verdict::not_exercised)}) {
     checker::History history{stage_at(stage::load_began, 0s), passed, outage, stage_at(stage::load_ended, 100s)};
     history.insert(history.begin() + position, 6, machine_event({.wait = 400ms, .late = 1ms}));
-    EXPECT_EQ(judge_steps(plan_of_three(), stages_of(history)).verdict, verdict);
+    EXPECT_EQ(check_steps(plan_of_three(), stages_of(history)).verdict, verdict);
   }
 }
 
@@ -128,7 +128,7 @@ TEST(Completeness, IsMissingOfWhatWasCutShort) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.said);
-    const auto finding = judge_completeness(plan_of_three(), stages_of(c.history));
+    const auto finding = check_completeness(plan_of_three(), stages_of(c.history));
     EXPECT_EQ(finding.has_value(), !c.said.empty());
     if (!finding) continue;
     EXPECT_EQ(finding->verdict, Verdict::unknown);
@@ -140,8 +140,8 @@ TEST(Exits, AreHeldAgainstTheTargetOnlyWhenNobodyCausedThem) {
   const NodeExit killed{.node = "n1", .time = 3s, .expected = true, .status = "signal 9", .last_lines = {}};
   const NodeExit crashed{
       .node = "n2", .time = 4s, .expected = false, .status = "signal 6", .last_lines = {"Assertion", "bye"}};
-  EXPECT_EQ(judge_exits({killed}).verdict, Verdict::valid);
-  const checker::Finding finding = judge_exits({killed, crashed});
+  EXPECT_EQ(check_exits({killed}).verdict, Verdict::valid);
+  const checker::Finding finding = check_exits({killed, crashed});
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
   EXPECT_EQ(finding.summary, "n2 exited unexpectedly after 4 s: signal 6: Assertion");
   EXPECT_EQ(finding.details.back(), "  | bye");
@@ -183,7 +183,7 @@ TEST(Damage, ANodeThatRefusesToRunOnItNeedNotServe) {
   const checker::Event refuses =
       recovery_event({.node = "n2", .after = {}, .attempts = 0, .last_error = {}, .excused = "it refuses"});
   const RunStages stages = stages_of({damaged({"n2"}, false), recovered("n1", 1s), refuses, stage_event(stage::ended)});
-  const checker::Finding finding = judge_liveness(plan_of_three(), stages);
+  const checker::Finding finding = check_liveness(plan_of_three(), stages);
   EXPECT_EQ(finding.verdict, Verdict::valid);
   EXPECT_EQ(finding.summary, "a linearizable read succeeded through 1 node within 1 s of healing");
   EXPECT_EQ(finding.details, std::vector<std::string>{"n2 is exempt: it refuses"});

@@ -4,12 +4,12 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "harness/text/sha256.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/target/limits_section.h"
-#include "harness/run/measure_target.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/run/measure_target.h"
 #include "harness/run/process/interruption.h"
+#include "harness/spec/target/limits_section.h"
+#include "harness/text/sha256.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -8,22 +8,22 @@
 #include <variant>
 
 #include "harness/batch/import/target_binary.h"
-#include "harness/spec/target/abilities.h"
-#include "harness/spec/plan/behaviors_section.h"
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/plan/fault_values.h"
-#include "harness/spec/schema/input_file.h"
-#include "harness/spec/plan/open_choices.h"
-#include "harness/spec/target/pace.h"
-#include "harness/spec/schema/plain_text.h"
-#include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/plan/schedule_file.h"
-#include "harness/spec/plan/timeouts.h"
-#include "harness/spec/schema/units.h"
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/plan/behaviors_section.h"
+#include "harness/spec/plan/fault_values.h"
+#include "harness/spec/plan/open_choices.h"
+#include "harness/spec/plan/plan_sections.h"
+#include "harness/spec/plan/schedule_file.h"
+#include "harness/spec/plan/timeouts.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/plain_text.h"
+#include "harness/spec/schema/units.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/target/pace.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -83,7 +83,7 @@ void require_support(const Plan& plan, const Target& target, const std::string& 
 
 Test TestImporter::load_from_plan(TestRequest request) {
   if (!plans_.contains(request.name)) {
-    const std::string found = find_plan(request.name, config_folder());
+    const std::string found = find_plan(request.name, config_directory());
     plans_.try_emplace(request.name, found, read_input_file(found, "plan"));
   }
   const auto& [path, yaml] = plans_.at(request.name);

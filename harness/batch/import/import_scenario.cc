@@ -3,14 +3,14 @@
 #include <fmt/format.h>
 
 #include "harness/batch/import/test_importer.h"
-#include "harness/spec/schema/aliases.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/schema/input_file.h"
+#include "harness/run/load/run_adapter.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/generate/growth_script.h"
 #include "harness/spec/generate/mutate.h"
 #include "harness/spec/generate/random_script.h"
-#include "harness/run/load/run_adapter.h"
-#include "harness/run/process/program.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,13 +36,13 @@ std::vector<std::string> scenario_overrides(const TestRequest& request, const sc
 }  // namespace
 
 std::vector<std::string> shipped_scenarios(const std::vector<std::string>& without) {
-  std::vector<std::string> names = yaml_files(config_folder() / "scenarios");
+  std::vector<std::string> names = yaml_files(config_directory() / "scenarios");
   for (const std::string& name : without) std::erase(names, name);
   return names;
 }
 
 ScenarioFile read_scenario(const std::string& name, const std::string& target_name) {
-  const std::string path = find_named_file(name, {config_folder() / "scenarios"}, "scenario");
+  const std::string path = find_named_file(name, {config_directory() / "scenarios"}, "scenario");
   const std::string text = read_input_file(path, "scenario");
   return {text, script::parse_scenario(text, path, target_name)};
 }

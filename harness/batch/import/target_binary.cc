@@ -5,8 +5,8 @@
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/builds/image.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

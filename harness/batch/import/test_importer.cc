@@ -5,10 +5,10 @@
 #include <random>
 
 #include "harness/batch/import/target_binary.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/shell_word.h"
 #include "harness/spec/schema/units.h"
-#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 
@@ -25,7 +25,7 @@ TestImporter::Subject& TestImporter::subject(const std::string& target, const st
   const std::tuple key(target, binary, hosts);
   const bool is_new = !subjects_.contains(key);
   if (is_new) {
-    const TargetFile file = load_target_file(target, config_folder());
+    const TargetFile file = load_target_file(target, config_directory());
     subjects_.emplace(key, Subject{file, target_binary(binary, file.target)});
   }
   Subject& known = subjects_.at(key);
@@ -38,7 +38,7 @@ TestImporter::Subject& TestImporter::subject(const std::string& target, const st
 std::string target_of(const TestRequest& request) {
   if (!request.target.empty()) return request.target;
   if (request.format == TestFormat::scenario) return Plan().target;
-  return load_plan(find_plan(request.name, config_folder()), request.overrides).target;
+  return load_plan(find_plan(request.name, config_directory()), request.overrides).target;
 }
 
 std::string TestImporter::repeat_command(const TestRequest& request, const Subject& tested) {

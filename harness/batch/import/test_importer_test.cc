@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 
 #include "harness/record/directory/recorded_run.h"
+#include "harness/record/directory/test_files.h"
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/record/directory/test_files.h"
 
 namespace ordeal::harness {
 namespace {
@@ -30,9 +30,9 @@ TEST(StoredTest, IsReadAsItWasWritten) {
     request.keep_going = request.deterministic = *request.seed % 2 == 0;
     const harness::Test written = importer.load(request);
     SCOPED_TRACE(written.command);
-    const TemporaryFolder directory;
-    write_test(written, RunFolder(directory.path()));
-    const harness::Test read = read_test(RunFolder(directory.path()));
+    const TemporaryDirectory directory;
+    write_test(written, RunDirectory(directory.path()));
+    const harness::Test read = read_test(RunDirectory(directory.path()));
     EXPECT_TRUE(read.script.steps == written.script.steps);
     EXPECT_TRUE(read.script == written.script);
     EXPECT_TRUE(read.policy == written.policy);
@@ -44,8 +44,8 @@ TEST(StoredTest, IsReadAsItWasWritten) {
 TEST(StoredTest, WithoutItsManifestGetsThePolicyOfItsFormatAndADamagedManifestIsNamed) {
   for (const TestRequest& request :
        {request_for(TestFormat::plan, "quickstart"), request_for(TestFormat::scenario, "split-brain")}) {
-    const TemporaryFolder root;
-    const RunFolder directory(root.path());
+    const TemporaryDirectory root;
+    const RunDirectory directory(root.path());
     const harness::Test written = TestImporter().load(request);
     write_test(written, directory);
     root.write("test.json", "{\"build\":");

@@ -10,7 +10,7 @@
 namespace ordeal::harness {
 
 // Both are empty if the target has reported no assertion that counts as coverage.
-std::string assertion_summary(const Night& night);
-Markup assertion_table(const Night& night);
+std::string assertion_summary(const CampaignSummary& night);
+Markup assertion_table(const CampaignSummary& night);
 
 }  // namespace ordeal::harness

@@ -3,14 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/record/events/fault_spans.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/record/testing/temporary_directory.h"
-#include "harness/record/events/fault_spans.h"
 
 namespace ordeal::harness {
 namespace {
 
-std::vector<std::string> behavior_texts(const TemporaryFolder& run, const std::vector<FaultSpan>& faults) {
+std::vector<std::string> behavior_texts(const TemporaryDirectory& run, const std::vector<FaultSpan>& faults) {
   save_behaviors(run.path(), faults);
   std::vector<std::string> texts;
   for (const Behavior& behavior : load_behaviors(run.path())) texts.push_back(behavior.text);
@@ -18,7 +18,7 @@ std::vector<std::string> behavior_texts(const TemporaryFolder& run, const std::v
 }
 
 TEST(Behaviors, IncludeCompleteLogLinesWithoutSecrets) {
-  const TemporaryFolder run;
+  const TemporaryDirectory run;
   add_secret("opensesame");
   run.write("nodes/n1/stderr.log", "--- ordeal: starting n1\nterm 1\nlogin with opensesame\nkilled in the mid");
   run.write("nodes/n2/stdout.log", "term 2\n" + std::string(3 << 20, 'x') + " rest\nlast line\n");
@@ -39,7 +39,7 @@ TEST(Behaviors, IncludeFaultsThatTookEffectWithTheirCountsInRanges) {
     inject("kill", true, {{"during", "election"}, {"event", "fsync"}, {"event_count", count}});
   inject("pause", true, {});
   inject("partition", false, {});
-  EXPECT_THAT(behavior_texts(TemporaryFolder(), faults.spans()),
+  EXPECT_THAT(behavior_texts(TemporaryDirectory(), faults.spans()),
               testing::ElementsAre("any / time / pause", "election / fsync 1 / kill", "election / fsync 2-4 / kill",
                                    "election / fsync 5-16 / kill"));
 }

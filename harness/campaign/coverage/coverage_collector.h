@@ -13,8 +13,8 @@
 
 #include "harness/batch/run_spec.h"
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/coverage/toolchain.h"
+#include "harness/campaign/index/campaign_index.h"
 
 namespace ordeal::harness {
 

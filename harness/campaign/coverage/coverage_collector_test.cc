@@ -9,8 +9,8 @@
 
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/record/directory/coverage_environment.h"
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/testing/temporary_directory.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -76,7 +76,7 @@ int main(int count, char** arguments) {
 
   static constexpr std::chrono::minutes timeout{2};
   const std::string clang_ = "command -v llvm-cov && clang -fprofile-instr-generate -fcoverage-mapping";
-  const TemporaryFolder store_;
+  const TemporaryDirectory store_;
   CampaignIndex index_{store_.path()};
   const CampaignRow row_{.id = index_.begin_campaign({}), .folder = "campaign"};
 };

@@ -8,10 +8,10 @@
 #include <set>
 #include <vector>
 
-#include "harness/report/html/markup.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/report/html/markup.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/coverage/code_coverage.h"
+#include "harness/campaign/index/campaign_index.h"
 
 namespace ordeal::harness {
 

@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "harness/cluster/builds/find_binary.h"
-#include "harness/text/terminal_text.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/text/terminal_text.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

@@ -13,12 +13,12 @@
 
 #include "harness/campaign/coverage/code_coverage.h"
 #include "harness/campaign/index/database.h"
-#include "harness/campaign/summary/known_failures.h"
 #include "harness/campaign/index/problem.h"
-#include "harness/run/run_outcome.h"
+#include "harness/campaign/summary/known_failures.h"
 #include "harness/record/results/rate.h"
 #include "harness/record/results/results.h"
 #include "harness/run/evidence/behaviors.h"
+#include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
 
@@ -137,7 +137,7 @@ struct BuildCoverage {
   std::string limitation{}, error{};  // of its coverage runtime, and of the collection; empty: none
 };
 
-// How a campaign made a build from Git. `repository` is an absolute path; see CampaignBuild for the rest.
+// How a campaign made a build from Git. `repository` is an absolute path; see BuildRecipe for the rest.
 struct GitBuild {
   std::string name{}, repository{}, commit{}, command{}, binary{};
 };

@@ -6,8 +6,8 @@
 #include "harness/campaign/summary/campaign_summary.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/record/testing/temporary_directory.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/report/testing/text_parts.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {
@@ -36,7 +36,7 @@ class CampaignIndexTest : public testing::Test {
     return index.begin_campaign({.name = "night", .started = started, .seed = ~std::uint64_t{0}, .folder = "f"});
   }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
 };
 
 TEST_F(CampaignIndexTest, WhatEndedIsThereWhenItIsOpenedAgain) {
@@ -79,7 +79,7 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");
   EXPECT_EQ(index.coverage(1, Covered::faults).at(0).times, 3U);
-  EXPECT_THAT(night_of(index, index.campaign(1).value(), {}, "2026-12-18").curves, testing::IsEmpty());
+  EXPECT_THAT(summarize_campaign(index, index.campaign(1).value(), {}, "2026-12-18").curves, testing::IsEmpty());
   index.add_run(1, run(2, RunStatus::passed), results, {{.text = "elected"}});
   EXPECT_EQ(index.behaviors(1, BehaviorKind::log_template).at(0).run, 2U);
 }
@@ -92,9 +92,9 @@ TEST_F(CampaignIndexTest, CountsTheRunsThatReachedEachObservableCoveragePoint) {
   CampaignIndex index(folder_.path());
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
   for (std::uint64_t number = 1; number <= 10; ++number) index.add_run(id, run(number, RunStatus::passed), results);
-  EXPECT_THAT(
-      night_of(index, index.campaign(id).value(), {}, "2026-12-18").situations,
-      testing::ElementsAre(testing::Field(&NightSituation::runs, 0U), testing::Field(&NightSituation::runs, 10U)));
+  EXPECT_THAT(summarize_campaign(index, index.campaign(id).value(), {}, "2026-12-18").situations,
+              testing::ElementsAre(testing::Field(&CampaignCoveragePoint::runs, 0U),
+                                   testing::Field(&CampaignCoveragePoint::runs, 10U)));
 }
 
 TEST_F(CampaignIndexTest, ANightSumsEachSituationByTheFaultsUnderWhichItCameUpAndByTheMinute) {
@@ -108,7 +108,7 @@ TEST_F(CampaignIndexTest, ANightSumsEachSituationByTheFaultsUnderWhichItCameUpAn
   index.add_run(campaign.id, run(1, RunStatus::passed), first);
   index.add_run(campaign.id, run(2, RunStatus::passed), second);
   index.spend(campaign.id, 30);
-  const Night night = night_of(index, campaign, {}, "2026-12-18");
+  const CampaignSummary night = summarize_campaign(index, campaign, {}, "2026-12-18");
   EXPECT_THAT(to_json(night),
               testing::HasSubstr(R"("name":"leader-struck","times":7,"runs":2,"under":{"kill":5,"pause":2})"));
   EXPECT_EQ(night.situations_a_minute, 16U);
@@ -122,10 +122,10 @@ TEST_F(CampaignIndexTest, ANightSaysWhyASituationNeverCameUp) {
   CampaignIndex index(folder_.path());
   const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
   index.add_run(id, run(1, RunStatus::passed), results);
-  EXPECT_THAT(
-      night_of(index, index.campaign(id).value(), {}, "2026-12-18").situations,
-      testing::ElementsAre(testing::Field(&NightSituation::why_never, "needs a fault that no run injected: membership"),
-                           testing::Field(&NightSituation::why_never, "not reached in any run")));
+  EXPECT_THAT(summarize_campaign(index, index.campaign(id).value(), {}, "2026-12-18").situations,
+              testing::ElementsAre(
+                  testing::Field(&CampaignCoveragePoint::why_never, "needs a fault that no run injected: membership"),
+                  testing::Field(&CampaignCoveragePoint::why_never, "not reached in any run")));
 }
 
 TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {
@@ -148,7 +148,7 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   index.end_campaign(id, "2026-12-18T06:00:00Z");
   const std::vector<KnownFailure> known{{.failure = "known/*", .link = "javascript:alert(1)", .until = {}},
                                         {.failure = "never/seen", .link = {}, .until = {}}};
-  const Night night = night_of(index, index.campaign(id).value(), known, "2026-12-18");
+  const CampaignSummary night = summarize_campaign(index, index.campaign(id).value(), known, "2026-12-18");
   std::vector<std::string> order;
   for (const FailureGroup& group : night.failures) order.push_back(group.fingerprint);
   EXPECT_EQ(order, (std::vector<std::string>{"quite/new", "old/again", "known/one"}));
@@ -183,7 +183,7 @@ TEST_F(CampaignIndexTest, AKnownFailureIsLongNotSeenWhenNoCampaignOfAMonthSawIt)
       {"2026-12-18T04:00:00Z", "", false},  // nobody has looked for a month
   };
   for (const auto& [first_night, seen_by, long_not_seen] : table) {
-    const TemporaryFolder folder;
+    const TemporaryDirectory folder;
     CampaignIndex index(folder.path());
     begin(index, first_night);
     if (*seen_by != '\0') {
@@ -191,7 +191,8 @@ TEST_F(CampaignIndexTest, AKnownFailureIsLongNotSeenWhenNoCampaignOfAMonthSawIt)
       index.add_run(other, run(1, RunStatus::failed, "known/one"), {});
     }
     const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
-    const Night night = night_of(index, index.campaign(id).value(), {{.failure = "known/one"}}, "2026-12-18");
+    const CampaignSummary night =
+        summarize_campaign(index, index.campaign(id).value(), {{.failure = "known/one"}}, "2026-12-18");
     EXPECT_EQ(night.long_not_seen.size(), long_not_seen ? 1U : 0U) << first_night << " " << seen_by;
   }
 }

@@ -4,7 +4,7 @@
 
 namespace ordeal::harness {
 
-IndexedRun indexed_run(const RunFolder& folder) {
+IndexedRun indexed_run(const RunDirectory& folder) {
   const std::filesystem::path path = std::filesystem::canonical(folder.path());  // STORE/campaigns/NAME/TIME/NUMBER
   const std::filesystem::path series = path.parent_path().parent_path(), store = series.parent_path().parent_path();
   if (series.parent_path().filename() != "campaigns" || !std::filesystem::exists(store / "campaigns.sqlite")) return {};

@@ -15,6 +15,6 @@ struct IndexedRun {
 };
 
 // Empty unless the directory still is where its campaign stored it.
-IndexedRun indexed_run(const RunFolder& folder);
+IndexedRun indexed_run(const RunDirectory& folder);
 
 }  // namespace ordeal::harness

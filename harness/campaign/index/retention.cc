@@ -19,8 +19,8 @@ std::map<std::string, std::vector<const RunRow*>> whole_failures(const std::vect
 
 }  // namespace
 
-std::vector<FolderChange> folders_to_shrink(const std::vector<RunRow>& runs, const KeepRules& rules,
-                                            const std::string& oldest) {
+std::vector<RetentionChange> retention_changes(const std::vector<RunRow>& runs, const KeepRules& rules,
+                                               const std::string& oldest) {
   std::map<const RunRow*, Kept> changes;
   std::set<const RunRow*> newest;  // the newest failure of each fingerprint
   const auto few = static_cast<std::size_t>(rules.failures);
@@ -46,7 +46,7 @@ std::vector<FolderChange> folders_to_shrink(const std::vector<RunRow>& runs, con
     bytes += run.bytes;
     if (bytes > rules.size && !newest.contains(&run)) changes[&run] = Kept::nothing;
   }
-  std::vector<FolderChange> all;
+  std::vector<RetentionChange> all;
   for (const RunRow& run : runs) {
     if (const auto change = changes.find(&run); change != changes.end()) {
       all.push_back({.run = &run, .kept = change->second});

@@ -16,14 +16,14 @@
 
 namespace ordeal::harness {
 
-struct FolderChange {
+struct RetentionChange {
   const RunRow* run;
   Kept kept;  // less than before
 };
 
 // `runs`: all that have a folder, the newest first. Runs that began before `oldest` ("2026-11-20T...") must be removed.
-std::vector<FolderChange> folders_to_shrink(const std::vector<RunRow>& runs, const KeepRules& rules,
-                                            const std::string& oldest);
+std::vector<RetentionChange> retention_changes(const std::vector<RunRow>& runs, const KeepRules& rules,
+                                               const std::string& oldest);
 
 // Whether this path from the index can be the folder of a run: campaigns/NAME/TIME/NUMBER. This is checked because
 // folders are removed with all their contents, and the index may be damaged or edited by hand.

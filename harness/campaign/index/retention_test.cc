@@ -17,7 +17,7 @@ RunRow run(std::uint64_t number, const std::string& fingerprint, std::uint64_t b
 std::map<std::uint64_t, Kept> changes(const std::vector<RunRow>& runs, const KeepRules& rules,
                                       const std::string& oldest = "") {
   std::map<std::uint64_t, Kept> all;
-  for (const FolderChange& change : folders_to_shrink(runs, rules, oldest)) all[change.run->number] = change.kept;
+  for (const RetentionChange& change : retention_changes(runs, rules, oldest)) all[change.run->number] = change.kept;
   return all;
 }
 

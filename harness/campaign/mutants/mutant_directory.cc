@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
+#include "harness/campaign/mutants/scores_json.h"
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/reader.h"
-#include "harness/campaign/mutants/scores_json.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

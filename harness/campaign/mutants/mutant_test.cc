@@ -2,11 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/record/testing/temporary_directory.h"
+#include "harness/report/testing/text_parts.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/testing/refusal.h"
-#include "harness/campaign/mutants/mutant_directory.h"
-#include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
 namespace {
@@ -70,7 +70,7 @@ TEST(Mutant, TiersHaveNames) {
 }
 
 TEST(Mutant, ItsBinaryIsAPathOrIsNamedByTheDirectoryOfMutants) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   folder.write("builds.yaml", "{prefix: fa, install: run make}");
   EXPECT_EQ(mutant_binary("lse", folder.path(), "/bin/ordeal"), "/bin/false");
   EXPECT_EQ(mutant_binary("/bin/true", folder.path(), "/bin/ordeal").filename(), "true");

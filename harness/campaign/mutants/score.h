@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "checker/verdict.h"
-#include "harness/run/run_outcome.h"
 #include "harness/campaign/mutants/mutant.h"
+#include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/spec/schema/config_error.h"
 #include "harness/campaign/mutants/scores_table.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

@@ -13,19 +13,19 @@
 namespace ordeal::harness {
 namespace {
 
-bool is_search(const Trial& trial) {
+bool is_search(const MutantSeed& trial) {
   return std::ranges::any_of(trial.plans, [](const ScoredPlan& plan) { return plan.campaign.has_value(); });
 }
 
 // Whether a run that proved nothing may be replaced by another.
-bool may_repeat(const Trial& trial) {
+bool may_repeat(const MutantSeed& trial) {
   constexpr int max_repeats = 3;  // so that a trial also ends on a machine that stays overloaded
   return trial.started - trial.running - trial.score.runs <= max_repeats;
 }
 
 using Schedulers = std::map<const ScoredPlan*, RunScheduler>;  // for the plans that are campaigns
 
-Schedulers schedulers_of(Trial& trial, int jobs) {
+Schedulers schedulers_of(MutantSeed& trial, int jobs) {
   Schedulers schedulers;
   for (ScoredPlan& plan : trial.plans) {
     if (!plan.campaign) continue;
@@ -37,16 +37,16 @@ Schedulers schedulers_of(Trial& trial, int jobs) {
   return schedulers;
 }
 
-int turn_of(const Trial& trial) {
+int turn_of(const MutantSeed& trial) {
   return is_search(trial) ? trial.started : trial.score.runs;
 }
 
-bool needs_another_run(const Trial& trial) {
+bool needs_another_run(const MutantSeed& trial) {
   return trial.score.runs + trial.running < trial.min_runs && may_repeat(trial);
 }
 
 // The plan of the next run; nullptr: no run may start now.
-const ScoredPlan* next_plan_of(const Trial& trial, Schedulers& schedulers) {
+const ScoredPlan* next_plan_of(const MutantSeed& trial, Schedulers& schedulers) {
   constexpr Seconds min_load{3};  // less is not worth starting a cluster
   if (trial.is_finished || (trial.running > 0 && !is_search(trial))) return nullptr;
   if (trial.budget - trial.score.load < min_load && !needs_another_run(trial)) return nullptr;
@@ -54,7 +54,7 @@ const ScoredPlan* next_plan_of(const Trial& trial, Schedulers& schedulers) {
   return !plan.campaign || schedulers.at(&plan).peek() != nullptr ? &plan : nullptr;
 }
 
-RunSpec start_run_of(const Trial& trial, const ScoredPlan& plan, Schedulers& schedulers) {
+RunSpec start_run_of(const MutantSeed& trial, const ScoredPlan& plan, Schedulers& schedulers) {
   const auto left = std::chrono::floor<std::chrono::milliseconds>(trial.budget - trial.score.load);
   if (plan.campaign) return schedulers.at(&plan).start(left);
   const bool is_shortened = left < plan.duration && !needs_another_run(trial);
@@ -62,7 +62,7 @@ RunSpec start_run_of(const Trial& trial, const ScoredPlan& plan, Schedulers& sch
 }
 
 // Returns whether the run decides the trial.
-bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
+bool count_run(MutantSeed& trial, const RunSpec& run, const RunOutcome& outcome) {
   const bool search = is_search(trial);
   if (outcome.end == RunEnd::rejected && (!search || trial.checked == 0)) throw ConfigError(outcome.error);
   if (outcome.end == RunEnd::skipped && !search) throw ConfigError(run.test.settings().name + ": " + outcome.reason);
@@ -87,16 +87,16 @@ bool count_run(Trial& trial, const RunSpec& run, const RunOutcome& outcome) {
 }
 
 // `trials` is a single search, or contains none.
-void run_together(std::span<Trial> trials, const ScoringOptions& options) {
+void run_together(std::span<MutantSeed> trials, const ScoringOptions& options) {
   const auto began = std::chrono::steady_clock::now();
   Schedulers schedulers = schedulers_of(trials.front(), options.batch.jobs);
   struct Started {
-    Trial* trial;
+    MutantSeed* trial;
     const ScoredPlan* plan;
     std::uint64_t number;  // within a campaign
   };
   std::vector<Started> started;  // by the id of the run
-  const auto update = [&](Trial& trial, bool is_decided) {
+  const auto update = [&](MutantSeed& trial, bool is_decided) {
     if (trial.is_finished) return;
     SeedScore& score = trial.score;
     if (is_search(trial)) score.load = score.length = std::chrono::steady_clock::now() - began;
@@ -109,7 +109,7 @@ void run_together(std::span<Trial> trials, const ScoringOptions& options) {
     options.finished(trial);
   };
   const auto next = [&](std::size_t) -> std::optional<RunSpec> {
-    for (Trial& trial : trials) {
+    for (MutantSeed& trial : trials) {
       const ScoredPlan* plan = next_plan_of(trial, schedulers);
       if (plan == nullptr) continue;
       RunSpec run = start_run_of(trial, *plan, schedulers);
@@ -130,7 +130,7 @@ void run_together(std::span<Trial> trials, const ScoringOptions& options) {
   const auto should_stop = [&] {
     options.tick();
     update(trials.front(), /*is_decided=*/false);  // the budget of a search also runs out between two runs
-    return std::ranges::all_of(trials, &Trial::is_finished);
+    return std::ranges::all_of(trials, &MutantSeed::is_finished);
   };
   run_batch({.next = next, .finished = finished, .should_stop = should_stop, .repeats_failed_starts = true},
             options.batch);
@@ -138,7 +138,7 @@ void run_together(std::span<Trial> trials, const ScoringOptions& options) {
 
 }  // namespace
 
-void run_trials(std::span<Trial> trials, const ScoringOptions& options) {
+void score_seeds(std::span<MutantSeed> trials, const ScoringOptions& options) {
   for (auto first = trials.begin(); first != trials.end();) {
     const auto last = is_search(*first) ? first + 1 : std::find_if(first, trials.end(), is_search);
     run_together({first, last}, options);

@@ -25,13 +25,13 @@ struct ScoredPlan {
 
 // One seed of one build. Its runs follow each other, beside those of other trials, and its budget is time under load.
 // A trial with a campaign is a search: it has the whole machine, and counts the wall-clock time that a user would wait.
-struct Trial {
+struct MutantSeed {
   std::string name;
   std::vector<ScoredPlan> plans;  // the runs take turns through them
   std::uint64_t seed = 1;
   Seconds budget{0};
   int min_runs = 1;  // even if they exceed the budget
-  // Filled in by run_trials():
+  // Filled in by score_seeds():
   SeedScore score{};
   std::filesystem::path evidence{};           // the last run that counted and did not pass
   std::string evidence_run{};                 // its plan and seed: "random, seed 7"
@@ -42,12 +42,12 @@ struct Trial {
 struct ScoringOptions {
   BatchOptions batch{};
   std::filesystem::path directory;  // keeps the runs that did not pass
-  std::function<void(const Trial&)> finished = [](const Trial&) {};
+  std::function<void(const MutantSeed&)> finished = [](const MutantSeed&) {};
   std::function<void()> tick = [] {};  // called at least four times a second
 };
 
 // Throws if a run is rejected (ConfigError) or cannot start, because then no run can measure anything. Also throws
 // if the harness failed in a search that found nothing.
-void run_trials(std::span<Trial> trials, const ScoringOptions& options);
+void score_seeds(std::span<MutantSeed> trials, const ScoringOptions& options);
 
 }  // namespace ordeal::harness

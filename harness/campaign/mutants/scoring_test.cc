@@ -7,11 +7,11 @@
 
 #include <algorithm>
 
+#include "harness/record/results/results_json.h"
 #include "harness/record/testing/ended_program.h"
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/units.h"
-#include "harness/record/results/results_json.h"
 
 namespace ordeal::harness {
 namespace {
@@ -76,8 +76,8 @@ class Scoring : public testing::Test {
             }};
   }
 
-  static Trial trial(const std::string& name, std::uint64_t seed = 1) {
-    Trial trial;
+  static MutantSeed trial(const std::string& name, std::uint64_t seed = 1) {
+    MutantSeed trial;
     trial.name = name;
     trial.plans = {{.source = source("kills.yaml", name), .duration = 20s}};
     trial.seed = seed;
@@ -86,29 +86,29 @@ class Scoring : public testing::Test {
   }
 
   // A search with one run for each of these ends.
-  static Trial search(const std::vector<std::string>& ends, const std::string& build = "by-plan") {
+  static MutantSeed search(const std::vector<std::string>& ends, const std::string& build = "by-plan") {
     Campaign campaign{.builds = {{}}, .seeds = {7}};
     for (const std::string& end : ends)
       campaign.plans.push_back(
           {.file = end, .fits = {{0, {source(end, build), [](std::uint64_t) { return RunProfile(); }}}}});
-    Trial searching = trial(build);
+    MutantSeed searching = trial(build);
     searching.plans = {{.campaign = campaign}};
     searching.budget = 1h;
     return searching;
   }
 
-  std::vector<std::optional<SeedScore>> scored(std::vector<Trial> trials, int jobs = 1) {
-    run_trials(trials, {.batch = {.jobs = jobs, .program = program(), .interrupted = [this] { return interrupted_; }},
-                        .directory = folder_.path() / "runs",
-                        .finished = [this](const Trial& one) { kept_ = one.evidence; }});
+  std::vector<std::optional<SeedScore>> scored(std::vector<MutantSeed> trials, int jobs = 1) {
+    score_seeds(trials, {.batch = {.jobs = jobs, .program = program(), .interrupted = [this] { return interrupted_; }},
+                         .directory = folder_.path() / "runs",
+                         .finished = [this](const MutantSeed& one) { kept_ = one.evidence; }});
     std::vector<std::optional<SeedScore>> scores;
-    for (const Trial& one : trials) scores.push_back(one.is_finished ? std::optional(one.score) : std::nullopt);
+    for (const MutantSeed& one : trials) scores.push_back(one.is_finished ? std::optional(one.score) : std::nullopt);
     return scores;
   }
 
   std::string calls() const { return text_of(folder_.path() / "calls"); }
 
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
   fs::path kept_;
   bool interrupted_ = false;
 };
@@ -132,7 +132,7 @@ TEST_F(Scoring, StopsAtTheRunThatKilledAndKeepsIt) {
 }
 
 TEST_F(Scoring, TakesItsPlansInTurnAndAllOfThemWhenAsked) {
-  Trial clean = trial("valid");
+  MutantSeed clean = trial("valid");
   clean.plans.push_back({.source = source("partitions.yaml", "valid"), .duration = 20s});
   clean.budget = 0s;
   clean.min_runs = 3;
@@ -141,7 +141,7 @@ TEST_F(Scoring, TakesItsPlansInTurnAndAllOfThemWhenAsked) {
 }
 
 TEST_F(Scoring, AScenarioIsPlayedAgainAndAgainWithASeedForWhatItDrawsAndNoDuration) {
-  Trial trial = Scoring::trial("valid");
+  MutantSeed trial = Scoring::trial("valid");
   trial.plans = {{.source = source("split-brain.yaml", "valid")}};
   trial.budget = 30s;
   EXPECT_EQ(scored({trial}).at(0)->runs, 2);
@@ -178,13 +178,13 @@ TEST_F(Scoring, AHarnessFailureInASearchThatFindsNothingIsAnError) {
 }
 
 TEST_F(Scoring, ASearchCountsARunThatEndsAfterTheBudget) {
-  std::vector<Trial> trials{search({"valid", "late"})};
+  std::vector<MutantSeed> trials{search({"valid", "late"})};
   const auto end_budget = [&] {
     if (trials[0].score.runs == 0) return;
     trials[0].budget = 0s;
     folder_.write("go", "");
   };
-  run_trials(trials, {.batch = {.jobs = 2, .program = program()}, .directory = folder_.path(), .tick = end_budget});
+  score_seeds(trials, {.batch = {.jobs = 2, .program = program()}, .directory = folder_.path(), .tick = end_budget});
   EXPECT_EQ(trials[0].score.status, MutantStatus::killed);
   EXPECT_EQ(trials[0].evidence_run, "late, seed 7");
 }

@@ -57,9 +57,8 @@ std::uint64_t events_until(std::string_view text) {
   return index + 1;
 }
 
-std::vector<PlayingRun> playing_runs(const StoreFiles& store, const std::vector<CampaignRow>& open,
-                                     std::int64_t now_s) {
-  std::vector<PlayingRun> playing;
+std::vector<ActiveRun> active_runs(const StoreFiles& store, const std::vector<CampaignRow>& open, std::int64_t now_s) {
+  std::vector<ActiveRun> playing;
   for (const std::string& folder : candidates(store, open)) {
     if (store.stamp(folder + "/results.json") != 0) continue;
     std::int64_t changed_s = 0;

@@ -15,7 +15,7 @@
 
 namespace ordeal::harness {
 
-struct PlayingRun {
+struct ActiveRun {
   std::string folder{};       // below the store
   std::string plan{};         // the name of its plan
   std::uint64_t events = 0;   // in its history
@@ -24,7 +24,7 @@ struct PlayingRun {
 };
 
 // `open`: campaigns that have not ended. `now_s`: since 1970.
-std::vector<PlayingRun> playing_runs(const StoreFiles& store, const std::vector<CampaignRow>& open, std::int64_t now_s);
+std::vector<ActiveRun> active_runs(const StoreFiles& store, const std::vector<CampaignRow>& open, std::int64_t now_s);
 
 // The value of `name: ` in a plan.yaml. Pure.
 std::string name_in(std::string_view plan_yaml);

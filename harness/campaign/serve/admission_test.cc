@@ -4,8 +4,8 @@
 
 #include <tuple>
 
-#include "harness/spec/schema/config_error.h"
 #include "harness/campaign/serve/listen_address.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

@@ -10,10 +10,10 @@
 #include <span>
 
 #include "harness/campaign/summary/summary_reports.h"
-#include "harness/transport/url.h"
 #include "harness/report/table.h"
-#include "harness/text/terminal_text.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/transport/url.h"
 
 namespace ordeal::harness {
 namespace {
@@ -149,7 +149,7 @@ TemplateFields run_banner(const RunRow& run) {
 
 }  // namespace
 
-std::string overview_page(const std::vector<PlayingRun>& playing, const std::vector<CampaignTally>& campaigns,
+std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignTally>& campaigns,
                           const std::vector<RunRow>& runs, const CampaignFailures& failures) {
   return site_page("runs", "serve.html#overview",
                    {{"active", playing.empty() ? "" : counted(playing.size(), "run")},
@@ -190,16 +190,16 @@ std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int numb
       {{"campaigns", campaign_table(campaigns, failures)}, {"pagination", pagination(number, has_more, url)}});
 }
 
-std::string campaign_page(const Night& night) {
+std::string campaign_page(const CampaignSummary& night) {
   return site_page(night.campaign.name, "serve.html#campaign",
                    {{"all", runs_url({.campaign = night.campaign.id})},
                     {"failed", runs_url({.campaign = night.campaign.id, .verdict = "failed"})},
                     {"report", to_sections(night, "")}});
 }
 
-std::string playing_page(const std::vector<PlayingRun>& playing) {
+std::string active_runs_page(const std::vector<ActiveRun>& playing) {
   TemplateList runs;
-  for (const PlayingRun& run : playing) {
+  for (const ActiveRun& run : playing) {
     runs.push_back({{"link", store_link(run.folder + "/", run.plan.empty() ? run.folder : run.plan)},
                     {"directory", run.folder},
                     {"events", grouped(run.events)},
@@ -209,7 +209,7 @@ std::string playing_page(const std::vector<PlayingRun>& playing) {
   return site_page("in progress", "serve.html#in_progress", {{"runs", runs}}, /*refresh=*/true);
 }
 
-std::string folder_page(const FolderPage& page) {
+std::string folder_page(const DirectoryPage& page) {
   Markup nodes;
   for (const auto& [node, entries] : page.nodes) {
     nodes += render("serve.html#node", {{"node", node}, {"files", file_list("nodes/" + node + "/", entries)}});

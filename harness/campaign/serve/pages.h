@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/campaign/index/campaign_index.h"
-#include "harness/campaign/summary/campaign_summary.h"
 #include "harness/campaign/serve/active_runs.h"
+#include "harness/campaign/summary/campaign_summary.h"
 #include "harness/record/directory/store_files.h"
 
 namespace ordeal::harness {
@@ -34,7 +34,7 @@ struct RunPage {
 };
 
 // The folder of a run, or a folder below it.
-struct FolderPage {
+struct DirectoryPage {
   std::string folder{};  // below the store
   bool is_run = false;   // it is the run's own folder, not one below it
   std::vector<StoreEntry> entries{};
@@ -42,15 +42,15 @@ struct FolderPage {
   std::optional<RunRow> run{};                                           // only of a run that was judged
 };
 
-std::string overview_page(const std::vector<PlayingRun>& playing, const std::vector<CampaignTally>& campaigns,
+std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignTally>& campaigns,
                           const std::vector<RunRow>& runs, const CampaignFailures& failures = {});
 std::string runs_page(const RunPage& page);
 // `number`: of the page, from 1.
 std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number = 1, bool has_more = false,
                            const CampaignFailures& failures = {});
-std::string campaign_page(const Night& night);
-std::string playing_page(const std::vector<PlayingRun>& playing);
-std::string folder_page(const FolderPage& page);
+std::string campaign_page(const CampaignSummary& night);
+std::string active_runs_page(const std::vector<ActiveRun>& playing);
+std::string folder_page(const DirectoryPage& page);
 // `text`: why the request is refused, and the cure.
 std::string refusal_page(const std::string& title, const std::string& text);
 

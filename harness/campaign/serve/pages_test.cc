@@ -25,9 +25,9 @@ TEST(Pages, ShowTextsOfTargetsAsText) {
   const RunRow one = run("2026-12-24T09:00:00Z");
   const StoreEntry entry{.name = hostile, .is_folder = false, .size = 1};
   const CampaignTally campaign{.campaign = {.id = 1, .name = hostile, .folder = hostile}, .failed = 1};
-  const PlayingRun playing{.folder = hostile, .last_lines = hostile};
+  const ActiveRun playing{.folder = hostile, .last_lines = hostile};
   const RunFilter filter{.campaign = 1, .verdict = hostile, .plan = hostile, .build = hostile, .fingerprint = hostile};
-  Night night{.campaign = campaign.campaign};
+  CampaignSummary night{.campaign = campaign.campaign};
   night.failures.push_back({.fingerprint = hostile, .runs = {one}});
   for (const std::string& page :
        {overview_page({playing}, {campaign}, {one}),
@@ -37,7 +37,7 @@ TEST(Pages, ShowTextsOfTargetsAsText) {
         .runs = {one},
         .latest = {one},
         .has_more = true}),
-        campaigns_page({campaign}), campaign_page(night), playing_page({playing}),
+        campaigns_page({campaign}), campaign_page(night), active_runs_page({playing}),
         folder_page({.folder = hostile, .entries = {entry}, .nodes = {{hostile, {entry}}}, .run = one}),
         folder_page({.folder = hostile, .is_run = true}), refusal_page(hostile, hostile)}) {
     EXPECT_FALSE(contains(page, "<script"));

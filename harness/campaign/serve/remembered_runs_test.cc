@@ -22,7 +22,7 @@ std::vector<RememberedRun> two_runs() {
 }
 
 TEST(RememberedRuns, AreThereTheNextTime) {
-  const TemporaryFolder store;
+  const TemporaryDirectory store;
   RememberedRuns(store.path()).save(two_runs());
   std::vector<RememberedRun> changed{{.stamp = 3, .run = {.verdict = "valid", .folder = "quick/b"}}};
   RememberedRuns(store.path()).save(changed);
@@ -40,7 +40,7 @@ TEST(RememberedRuns, AreThereTheNextTime) {
 }
 
 TEST(RememberedRuns, ReplaceAFileThatIsDamaged) {
-  const TemporaryFolder store;
+  const TemporaryDirectory store;
   store.write("single-runs.sqlite", std::string(4096, 'x'));
   RememberedRuns(store.path()).save(two_runs());
   EXPECT_EQ(RememberedRuns(store.path()).load().size(), 2U);

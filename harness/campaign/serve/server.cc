@@ -104,13 +104,13 @@ class Server {
       stream.expires_after(patience);
       const boost::system::error_code error = co_await read_header(stream, buffer, parser);
       if (is_nonsense(error)) {
-        SiteAnswer refused = refusal(400, "Bad request", "The HTTP request is malformed or too large.");
+        SiteResponse refused = refusal(400, "Bad request", "The HTTP request is malformed or too large.");
         co_await send(stream, parser.get(), refused, /*keep_alive=*/false);
       }
       if (error) break;
       const auto& request = parser.get();
       goes_on = request.keep_alive() && parser.is_done();
-      SiteAnswer answer = answer_to(request);
+      SiteResponse answer = answer_to(request);
       if (site_.has_unread()) read_on();
       goes_on = co_await send(stream, request, answer, goes_on);
     }
@@ -126,7 +126,7 @@ class Server {
     while (!error) error = std::get<0>(co_await stream.async_read_some(asio::buffer(unread), as_result));
   }
 
-  SiteAnswer answer_to(const http::request<http::empty_body>& request) {
+  SiteResponse answer_to(const http::request<http::empty_body>& request) {
     if (request.method() != http::verb::get && request.method() != http::verb::head) {
       return refusal(405, "Method not allowed", "This server is read-only. Use GET or HEAD.");
     }
@@ -156,7 +156,7 @@ class Server {
   }
 
   // Returns whether the connection can serve further requests.
-  asio::awaitable<bool> send(tcp_stream& stream, const http::request<http::empty_body>& request, SiteAnswer& answer,
+  asio::awaitable<bool> send(tcp_stream& stream, const http::request<http::empty_body>& request, SiteResponse& answer,
                              bool keep_alive) {
     Header header(static_cast<http::status>(answer.status), request.version());
     header.set(http::field::content_type, answer.type);
@@ -187,7 +187,7 @@ class Server {
     co_return sent&& header.keep_alive();
   }
 
-  asio::awaitable<bool> send_body(tcp_stream& stream, SiteAnswer& answer, bool chunked) {
+  asio::awaitable<bool> send_body(tcp_stream& stream, SiteResponse& answer, bool chunked) {
     if (const auto* text = std::get_if<std::string>(&answer.body)) co_return co_await send_piece(stream, *text);
     if (const auto* file = std::get_if<StoreFile>(&answer.body)) co_return co_await send_file(stream, *file);
     Archive& archive = *std::get<std::unique_ptr<Archive>>(answer.body);

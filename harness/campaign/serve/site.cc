@@ -6,10 +6,10 @@
 #include <chrono>
 
 #include <fmt/ranges.h>
-#include "harness/campaign/summary/campaign_summary.h"
 #include "harness/campaign/run_campaign.h"
 #include "harness/campaign/serve/pages.h"
 #include "harness/campaign/serve/served_file.h"
+#include "harness/campaign/summary/campaign_summary.h"
 
 namespace ordeal::harness {
 namespace {
@@ -114,19 +114,19 @@ bool cut_to(int page, std::vector<Row>& rows) {
   return has_more;
 }
 
-SiteAnswer not_there() {
+SiteResponse not_there() {
   return refusal(
       404, "Not found",
       "This page does not exist. If it belonged to a run, a campaign may have deleted the run to free disk space.");
 }
 
-SiteAnswer page(std::string html) {
+SiteResponse page(std::string html) {
   return {.body = std::move(html)};
 }
 
 }  // namespace
 
-SiteAnswer refusal(int status, const std::string& title, const std::string& text) {
+SiteResponse refusal(int status, const std::string& title, const std::string& text) {
   return {.status = status, .body = refusal_page(title, text)};
 }
 
@@ -140,12 +140,12 @@ void Site::read_on() {
   singles_.read_on(results);
 }
 
-std::vector<PlayingRun> Site::playing() const {
+std::vector<ActiveRun> Site::playing() const {
   std::vector<CampaignRow> open;
   if (auto campaigns = index()) open = campaigns->nights("", newest_campaigns);
   std::erase_if(open, [](const CampaignRow& campaign) { return !campaign.ended.empty(); });
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return playing_runs(files_, open, std::chrono::duration_cast<std::chrono::seconds>(now).count());
+  return active_runs(files_, open, std::chrono::duration_cast<std::chrono::seconds>(now).count());
 }
 
 std::vector<RunRow> Site::newest_runs(const RunFilter& filter, int most) {
@@ -155,7 +155,7 @@ std::vector<RunRow> Site::newest_runs(const RunFilter& filter, int most) {
   return newest_of(of_campaigns, singles_.find(filter, enough), enough);
 }
 
-SiteAnswer Site::runs(const WebAddress& address) {
+SiteResponse Site::runs(const WebAddress& address) {
   RunPage list{.filter = {.campaign = number_in(address.asked("campaign"), 0, INT64_MAX),
                           .verdict = address.asked("verdict"),
                           .plan = address.asked("plan"),
@@ -173,7 +173,7 @@ SiteAnswer Site::runs(const WebAddress& address) {
   return page(runs_page(list));
 }
 
-SiteAnswer Site::campaigns(const WebAddress& address) const {
+SiteResponse Site::campaigns(const WebAddress& address) const {
   const int number = page_in(address);
   std::vector<CampaignTally> list;
   if (auto campaigns = index()) list = campaigns->tallies(rows_until(number));
@@ -187,11 +187,11 @@ std::string Site::page_of_campaign(const std::string& folder) const {
   const std::vector<CampaignRow> nights = campaigns->nights("", INT32_MAX);
   const auto row = std::ranges::find(nights, folder, &CampaignRow::folder);
   if (row == nights.end()) return "";
-  return campaign_page(night_of(*campaigns, *row, known_to(*row, *campaigns, files_), last_day_of(*row)));
+  return campaign_page(summarize_campaign(*campaigns, *row, known_to(*row, *campaigns, files_), last_day_of(*row)));
 }
 
 std::string Site::page_of_folder(const std::string& folder, bool is_run) {
-  FolderPage list{.folder = folder, .is_run = is_run, .entries = files_.list(folder)};
+  DirectoryPage list{.folder = folder, .is_run = is_run, .entries = files_.list(folder)};
   if (!is_run) return folder_page(list);
   list.run = singles_.read(folder);
   std::erase_if(list.entries, [](const StoreEntry& entry) { return entry.name == "nodes"; });
@@ -201,7 +201,7 @@ std::string Site::page_of_folder(const std::string& folder, bool is_run) {
   return folder_page(list);
 }
 
-SiteAnswer Site::in_store(const WebAddress& address) {
+SiteResponse Site::in_store(const WebAddress& address) {
   const std::string path = below(address);
   if (address.is_folder && is_of_a_campaign(path)) {  // shown from the index, whatever is left of its folder
     const std::string html = page_of_campaign(path);
@@ -221,29 +221,29 @@ SiteAnswer Site::in_store(const WebAddress& address) {
   constexpr std::uint64_t begin = 4096;
   const bool is_report = is_campaigns_file ? is_campaign_page(address.path.back()) : path == run + "/report.html";
   const ServedFile served = served_as(is_report, file->size, files_.read(path, begin));
-  SiteAnswer answer{.type = served.type, .policy = served.policy};
+  SiteResponse answer{.type = served.type, .policy = served.policy};
   if (served.is_saved) answer.saved_as = address.path.back();
   answer.body = std::move(*file);
   return answer;
 }
 
-SiteAnswer Site::archive(const WebAddress& address) {
+SiteResponse Site::archive(const WebAddress& address) {
   std::string folder = below(address);
   if (!folder.ends_with(packed)) return not_there();
   folder.resize(folder.size() - packed.size());
   if (run_of(files_, folder).empty()) return not_there();
-  SiteAnswer answer{.type = "application/gzip", .saved_as = address.path.back()};
+  SiteResponse answer{.type = "application/gzip", .saved_as = address.path.back()};
   answer.body = std::make_unique<Archive>(files_, folder);
   return answer;
 }
 
-SiteAnswer Site::answer(const WebAddress& address) {
+SiteResponse Site::answer(const WebAddress& address) {
   const std::string what = address.path.empty() ? "" : address.path.front();
   if (address.path.size() > 1) {
     return what == "store" ? in_store(address) : what == "archive" ? archive(address) : not_there();
   }
   if (what == "runs") return runs(address);
-  if (what == "now") return page(playing_page(playing()));
+  if (what == "now") return page(active_runs_page(playing()));
   if (what == "campaigns") return campaigns(address);
   if (!what.empty()) return not_there();
   std::vector<CampaignTally> last;

@@ -17,15 +17,15 @@
 #include <vector>
 
 #include "harness/campaign/index/campaign_index.h"
-#include "harness/transport/url.h"
-#include "harness/record/directory/archive.h"
 #include "harness/campaign/serve/active_runs.h"
 #include "harness/campaign/serve/single_runs.h"
+#include "harness/record/directory/archive.h"
 #include "harness/record/directory/store_files.h"
+#include "harness/transport/url.h"
 
 namespace ordeal::harness {
 
-struct SiteAnswer {
+struct SiteResponse {
   int status = 200;
   std::string type = "text/html; charset=utf-8";
   std::string policy = page_policy;  // for the header Content-Security-Policy
@@ -38,13 +38,13 @@ struct SiteAnswer {
       "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 };
 
-SiteAnswer refusal(int status, const std::string& title, const std::string& text);
+SiteResponse refusal(int status, const std::string& title, const std::string& text);
 
 class Site {
  public:
   explicit Site(const std::filesystem::path& store) : files_(store), singles_(files_) {}
 
-  SiteAnswer answer(const WebAddress& address);
+  SiteResponse answer(const WebAddress& address);
 
   // After an answer there may be runs that no page knows yet: a store may have thousands. Call read_on() between
   // requests until nothing is unread; each call takes some hundredths of a second.
@@ -52,14 +52,14 @@ class Site {
   void read_on();
 
  private:
-  SiteAnswer runs(const WebAddress& address);
-  SiteAnswer campaigns(const WebAddress& address) const;
-  SiteAnswer in_store(const WebAddress& address);
-  SiteAnswer archive(const WebAddress& address);
+  SiteResponse runs(const WebAddress& address);
+  SiteResponse campaigns(const WebAddress& address) const;
+  SiteResponse in_store(const WebAddress& address);
+  SiteResponse archive(const WebAddress& address);
   std::string page_of_folder(const std::string& folder, bool is_run);
   std::string page_of_campaign(const std::string& folder) const;  // empty: the index has no campaign there
   std::vector<RunRow> newest_runs(const RunFilter& filter, int most);
-  std::vector<PlayingRun> playing() const;
+  std::vector<ActiveRun> playing() const;
   // Opened anew each time, since the file may be replaced. nullopt: there is none.
   std::optional<CampaignIndex> index() const;
 

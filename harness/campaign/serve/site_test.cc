@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/results/results_json.h"
+#include "harness/record/testing/temporary_directory.h"
 #include "harness/report/testing/text_parts.h"
 
 namespace ordeal::harness {
@@ -57,9 +57,9 @@ class SiteTest : public testing::Test {
     folder_.write(folder + "/nodes/n1/data/report.html", "<script>evil()</script>");
   }
 
-  SiteAnswer get(const std::string& address) { return site_.answer(parse_address(address).value()); }
+  SiteResponse get(const std::string& address) { return site_.answer(parse_address(address).value()); }
   std::string page(const std::string& address) {
-    const SiteAnswer answer = get(address);
+    const SiteResponse answer = get(address);
     EXPECT_EQ(answer.status, 200) << address;
     return std::get<std::string>(answer.body);
   }
@@ -73,7 +73,7 @@ class SiteTest : public testing::Test {
   }
 
   const std::string night_ = "campaigns/night/20261224T093000Z";
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   Site site_{folder_.path()};
 };
 
@@ -111,7 +111,7 @@ TEST_F(SiteTest, AnswersBeforeItHasReadAllOfThousandsOfRuns) {
   EXPECT_FALSE(contains(page("/runs?plan=many&verdict=failed"), "Still loading"));
 
   Site next(folder_.path());
-  const SiteAnswer answer = next.answer(parse_address("/runs?plan=many&page=4").value());
+  const SiteResponse answer = next.answer(parse_address("/runs?plan=many&page=4").value());
   EXPECT_FALSE(contains(std::get<std::string>(answer.body), "Still loading")) << "it remembers them";
 
   results.verdict = checker::Verdict::invalid;

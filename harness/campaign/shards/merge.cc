@@ -181,7 +181,7 @@ CampaignRow merge_campaigns(const std::vector<fs::path>& stores, const fs::path&
   }
   index.spend(merged.id, merged.spent_s);
   for (const Part& part : parts) {
-    for (const fs::path& from : remnants_of(part)) copy_folder(from, into / merged.folder / from.filename());
+    for (const fs::path& from : remnants_of(part)) copy_directory(from, into / merged.folder / from.filename());
     index.add_runs_of(part.store, part.campaign, merged);
     add_problems_of(part, merged, index);
     add_code_coverage_of(part, into, merged, index);

@@ -49,13 +49,13 @@ class MergedShards : public testing::Test {
     CampaignIndex index(last_);
     try {
       const CampaignRow row = merge_campaigns(stores, last_, options, index);
-      return headline(night_of(index, row, index.known_failures(row.id), "2026-12-18"));
+      return headline(summarize_campaign(index, row, index.known_failures(row.id), "2026-12-18"));
     } catch (const ConfigError& error) {
       return error.what();
     }
   }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   std::uint64_t stores_ = 0;
   std::filesystem::path last_;  // the store of the last merge
 };
@@ -82,7 +82,7 @@ TEST_F(MergedShards, CombineTheirCoverage) {
   }
   merged(stores);
   CampaignIndex index(last_);
-  const Night night = night_of(index, index.campaign(1).value(), {}, "2026-12-18");
+  const CampaignSummary night = summarize_campaign(index, index.campaign(1).value(), {}, "2026-12-18");
   EXPECT_THAT(to_markdown(night, ""),
               testing::HasSubstr("- Log-line templates: 3, with 1 new in the last 1 of 2 runs (still rising).\n"
                                  "- Code of build `mine`: 66.6% of 3 lines. A tool failed.\n"));
@@ -135,7 +135,7 @@ TEST_F(MergedShards, ReportWhatAnyOfThemAvoided) {
   CampaignIndex(stores[1]).add_avoided(1, {8, "main", "with kill faults", "4 of 4 failed"});
   merged(stores);
   CampaignIndex index(last_);
-  const Night night = night_of(index, index.campaign(1).value(), {}, "2026-12-18");
+  const CampaignSummary night = summarize_campaign(index, index.campaign(1).value(), {}, "2026-12-18");
   EXPECT_THAT(to_markdown(night, ""),
               testing::HasSubstr("avoided 2 runs with kill faults (build: main), because 5 of 5"));
   for (const std::string& report : {to_html(night), to_json(night)})

@@ -7,9 +7,9 @@
 
 namespace ordeal::harness {
 
-void copy_folder(const std::filesystem::path& from, const std::filesystem::path& to);
+void copy_directory(const std::filesystem::path& from, const std::filesystem::path& to);
 
 // Works between disks, too. `to` must not exist yet.
-void move_folder(const std::filesystem::path& from, const std::filesystem::path& to);
+void move_directory(const std::filesystem::path& from, const std::filesystem::path& to);
 
 }  // namespace ordeal::harness

@@ -9,12 +9,12 @@
 #include <thread>
 
 #include "harness/batch/last_error.h"
+#include "harness/campaign/shards/death_watch.h"
 #include "harness/campaign/shards/merge.h"
 #include "harness/campaign/shards/slurm.h"
-#include "harness/campaign/shards/death_watch.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

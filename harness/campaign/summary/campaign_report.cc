@@ -7,14 +7,14 @@
 #include <sstream>
 #include <system_error>
 
-#include "harness/campaign/summary/dead_links.h"
-#include "harness/campaign/summary/summary_reports.h"
-#include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/shards/death_watch.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/text/terminal_text.h"
+#include "harness/campaign/summary/dead_links.h"
+#include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/summary_reports.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/terminal_text.h"
 #include "os/log.h"
 #include "os/process.h"
 
@@ -39,11 +39,11 @@ void notify(const std::string& command, const std::string& text) {
 }
 
 // A campaign of which only the problem is known. It is named as on the command line, and has no directory.
-Night night_without_runs(const Publication& to, ProblemKind kind, const std::string& text) {
+CampaignSummary night_without_runs(const Publication& to, ProblemKind kind, const std::string& text) {
   return {.campaign = {.name = to.name}, .recorded_problems = {{.kind = kind, .text = text}}};
 }
 
-Night night_or_error(const Publication& to, const std::function<Night()>& work) {
+CampaignSummary night_or_error(const Publication& to, const std::function<CampaignSummary()>& work) {
   try {
     return work();
   } catch (const ConfigError& error) {
@@ -55,7 +55,7 @@ Night night_or_error(const Publication& to, const std::function<Night()>& work) 
 
 // Returns the first error; empty: all files were written. A file that cannot be written is removed, so that no report
 // with another outcome remains.
-std::string write_campaign_files(const Night& night, const fs::path& folder) {
+std::string write_campaign_files(const CampaignSummary& night, const fs::path& folder) {
   const std::pair<const char*, std::string> files[] = {{"campaign.html", without_dead_links(to_html(night), folder)},
                                                        {"campaign.md", to_markdown(night, as_typed(folder))},
                                                        {"campaign.json", to_json(night)},
@@ -89,10 +89,10 @@ void print_progress(const std::string& line) {
   std::fputs((for_terminal(line) + "\n").c_str(), stderr);
 }
 
-int run_and_report(const Publication& to, const std::function<Night()>& work) {
+int run_and_report(const Publication& to, const std::function<CampaignSummary()>& work) {
   outlive_readers();
   std::optional<DeathWatch> watch;
-  Night night = night_or_error(to, [&] {
+  CampaignSummary night = night_or_error(to, [&] {
     if (to.notify.empty()) return work();
     watch.emplace([&] {
       const std::string text =

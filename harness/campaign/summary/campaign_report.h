@@ -22,6 +22,6 @@ struct Publication {
 
 // Calls `work`, publishes what it returns, and returns the exit code. The command of --notify is called exactly once,
 // even if `work` throws, the disk is full, or this process is killed.
-int run_and_report(const Publication& to, const std::function<Night()>& work);
+int run_and_report(const Publication& to, const std::function<CampaignSummary()>& work);
 
 }  // namespace ordeal::harness

@@ -92,12 +92,12 @@ std::string why_never(const std::vector<std::string_view>& needed_faults, const 
   return fmt::format("needs a fault that no run injected: {}", fmt::join(needed_faults, ", "));
 }
 
-void count_situations(CampaignIndex& index, Night& night) {
+void count_situations(CampaignIndex& index, CampaignSummary& night) {
   const std::vector<CoverageRow> under_faults = index.coverage(night.campaign.id, Covered::situations_under_faults);
   std::uint64_t times = 0;
   for (const CoverageRow& row : index.coverage(night.campaign.id, Covered::situations)) {
     const checker::Situation kind = situation_called(row.what);
-    NightSituation situation{.name = row.what, .times = row.times, .runs = row.with_effect};
+    CampaignCoveragePoint situation{.name = row.what, .times = row.times, .runs = row.with_effect};
     const std::string prefix = row.what + "/";
     for (const CoverageRow& under : under_faults) {
       if (under.what.starts_with(prefix)) situation.under[under.what.substr(prefix.size())] = under.times;
@@ -113,7 +113,7 @@ void count_situations(CampaignIndex& index, Night& night) {
 
 // A known failure counts as long not seen only if the index goes back that far.
 void sort_out_known(const std::vector<KnownFailure>& known, const std::string& today, CampaignIndex& index,
-                    Night& night) {
+                    CampaignSummary& night) {
   const std::vector<SeenFailure> seen = index.failures_seen(night.campaign.name);
   for (FailureGroup& group : night.failures) {
     const KnownFailure* found = find_known(known, group.fingerprint, today);
@@ -152,14 +152,14 @@ std::string folder_name(const RunRow& run) {
   return run.folder.substr(run.folder.rfind('/') + 1);
 }
 
-int Night::new_failures() const {
+int CampaignSummary::new_failures() const {
   return static_cast<int>(std::ranges::count(failures, false, &FailureGroup::is_known));
 }
 
-Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vector<KnownFailure>& known,
-               const std::string& today) {
-  Night night{.campaign = index.campaign(campaign.id).value_or(campaign),
-              .recorded_problems = index.problems(campaign.id)};
+CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& campaign,
+                                   const std::vector<KnownFailure>& known, const std::string& today) {
+  CampaignSummary night{.campaign = index.campaign(campaign.id).value_or(campaign),
+                        .recorded_problems = index.problems(campaign.id)};
   std::map<std::string, bool> build_is_conclusive;
   std::set<std::string> workloads;
   const std::vector<RunRow> runs = index.runs(campaign.id);
@@ -206,7 +206,7 @@ Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vec
 
 std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
                                       const std::vector<KnownFailure>& known, const std::string& today) {
-  Night night{.campaign = campaign};
+  CampaignSummary night{.campaign = campaign};
   night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX), known, today);
   if (!night.failures.empty()) sort_out_known(known, today, index, night);
   return std::move(night.failures);

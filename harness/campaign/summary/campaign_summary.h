@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/coverage/behavior_curve.h"
+#include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/summary/failure_groups.h"
 #include "harness/campaign/summary/known_failures.h"
 
@@ -29,7 +29,7 @@ struct TrendRow {
 };
 
 // How often a situation came up in all runs of a night. Only campaign.json reports this.
-struct NightSituation {
+struct CampaignCoveragePoint {
   std::string name;
   std::uint64_t times = 0, runs = 0;
   std::map<std::string, std::uint64_t> under{};  // how often by the kind of fault that was active
@@ -42,7 +42,7 @@ struct PlanTally {
   std::uint64_t failed = 0, passed = 0, inconclusive = 0;  // harness failures count as inconclusive
 };
 
-struct Night {
+struct CampaignSummary {
   CampaignRow campaign{};
   int passed = 0, failed = 0, silent = 0;
   double load_s = 0;
@@ -52,11 +52,11 @@ struct Night {
   std::vector<CoverageRow> faults{}, operations{};
   std::vector<BehaviorCurve> curves{};  // those that are not empty
   std::vector<BuildCoverage> code_coverage{};
-  std::vector<NightSituation> situations{};   // those that the target shows
-  std::uint64_t situations_a_minute = 0;      // of the campaign's time, however many runs shared it
-  std::vector<TrendRow> trend{};              // the newest night first
-  std::vector<KnownFailure> long_not_seen{};  // known failures that did not occur in the last month
-  std::vector<KnownFailure> expired{};        // known failures that count as new again
+  std::vector<CampaignCoveragePoint> situations{};  // those that the target shows
+  std::uint64_t situations_a_minute = 0;            // of the campaign's time, however many runs shared it
+  std::vector<TrendRow> trend{};                    // the newest night first
+  std::vector<KnownFailure> long_not_seen{};        // known failures that did not occur in the last month
+  std::vector<KnownFailure> expired{};              // known failures that count as new again
   std::vector<RunRow> harness_failures{};
   std::vector<std::string> inconclusive_builds{};  // builds that have runs, none of which passed or failed
   std::vector<Problem> recorded_problems{};        // outcome_of() adds those that follow from the runs
@@ -67,10 +67,10 @@ struct Night {
 };
 
 // Reads the campaign's current row from the index. `today`: "2026-12-18".
-Night night_of(CampaignIndex& index, const CampaignRow& campaign, const std::vector<KnownFailure>& known,
-               const std::string& today);
+CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& campaign,
+                                   const std::vector<KnownFailure>& known, const std::string& today);
 
-// Only the failures of night_of(), without `bisect`. This is much faster.
+// Only the failures of summarize_campaign(), without `bisect`. This is much faster.
 std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
                                       const std::vector<KnownFailure>& known, const std::string& today);
 

@@ -2,31 +2,31 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/campaign/summary/summary_reports.h"
 #include "harness/campaign/run_campaign.h"
+#include "harness/campaign/summary/summary_reports.h"
 #include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
 
 TEST(CampaignLinks, ToMissingFilesBecomeText) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   folder.write("1/report.html", "");
   const std::string alive = (hyperlink("1/report.html", "run 1") + hyperlink("https://example.org/1", "issue")).str();
   EXPECT_EQ(without_dead_links(hyperlink("2/report.html", "run 2").str() + alive, folder.path()), "run 2" + alive);
 }
 
 TEST(CampaignLinks, LeadToTheLogOfARunWithoutResults) {
-  Night night;
+  CampaignSummary night;
   night.silent_runs.push_back({.verdict = missing_verdict, .folder = "campaigns/c/1/00001", .kept = Kept::all});
   EXPECT_THAT(to_html(night), ::testing::HasSubstr("href=\"00001.log\""));
 }
 
 TEST(CampaignLinks, OfInconclusiveRunsWorkUntilTheRunsAreDeleted) {
-  const TemporaryFolder store;
+  const TemporaryDirectory store;
   CampaignIndex index(store.path());
   const std::int64_t id = index.begin_campaign({.name = "c", .folder = "campaigns/c/1"});
-  Night night;
+  CampaignSummary night;
   for (std::uint64_t number = 1; number <= 9; ++number) {
     const RunRow run{.number = number,
                      .started = utc_text(std::chrono::system_clock::now()),

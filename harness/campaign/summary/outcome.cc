@@ -44,7 +44,7 @@ ExitCode exit_code_for(const std::vector<Problem>& problems, int new_failures) {
 
 }  // namespace
 
-CampaignOutcome outcome_of(const Night& night) {
+CampaignOutcome outcome_of(const CampaignSummary& night) {
   std::vector<Problem> problems = night.recorded_problems;
   const bool end_is_explained = std::ranges::any_of(problems, [](const Problem& problem) {
     return problem.kind <= ProblemKind::aborted || problem.kind == ProblemKind::stopped_early;

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/campaign/summary/campaign_summary.h"
 #include "harness/campaign/index/problem.h"
+#include "harness/campaign/summary/campaign_summary.h"
 #include "harness/record/results/exit_code.h"
 
 namespace ordeal::harness {
@@ -17,7 +17,7 @@ struct CampaignOutcome {
   std::vector<Problem> problems{};  // the most serious first
 };
 
-CampaignOutcome outcome_of(const Night& night);
+CampaignOutcome outcome_of(const CampaignSummary& night);
 
 // The names in campaign.json. Scripts rely on them.
 std::string_view outcome_name(ExitCode code);     // "passed", "failed", "incomplete", ...

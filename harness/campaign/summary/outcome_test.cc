@@ -9,67 +9,70 @@
 namespace ordeal::harness {
 namespace {
 
-Night green_night() {
+CampaignSummary green_night() {
   return {.campaign = {.name = "night", .started = "2026-12-18T05:00:00Z", .ended = "2026-12-18T06:00:00Z"},
           .passed = 3};
 }
 
-void add_crash(Night& night) {
+void add_crash(CampaignSummary& night) {
   const std::uint64_t number = night.harness_failures.size() + 1;
   night.harness_failures.push_back({.number = number, .why = fmt::format("SIGABRT in pid {}", number)});
 }
 
-void add_failure(Night& night, bool is_known) {
+void add_failure(CampaignSummary& night, bool is_known) {
   night.failures.push_back({.fingerprint = "exits/x", .runs = {RunRow{}}, .is_known = is_known});
   ++night.failed;
 }
 
 TEST(CampaignOutcome, IsTheSameInEveryReport) {
   const struct {
-    void (*change)(Night&);
+    void (*change)(CampaignSummary&);
     int exit_code;
     const char* headline;
   } table[] = {
-      {[](Night&) {}, 0, "no new failure; 3 runs passed"},
-      {[](Night& night) {
+      {[](CampaignSummary&) {}, 0, "no new failure; 3 runs passed"},
+      {[](CampaignSummary& night) {
          night.operations = {{"cas", 39, 0}, {"read", 9, 9}};
          night.faults = {{"dns-failure", 2, 0}, {"kill leader", 1, 0}, {"kill one", 1, 1}};
        },
        0, "no new failure; 3 runs passed; never worked: cas operations, dns-failure faults"},
-      {[](Night& night) { night.silent = 1; }, 0, "no new failure; 3 runs passed, 1 inconclusive"},
-      {[](Night& night) {
+      {[](CampaignSummary& night) { night.silent = 1; }, 0, "no new failure; 3 runs passed, 1 inconclusive"},
+      {[](CampaignSummary& night) {
          night.passed = 0;
          add_failure(night, true);
        },
        0, "no new failure, 1 known; 1 of 1 run failed, 0 passed"},
-      {[](Night& night) { add_failure(night, false); }, 1, "1 new failure; 1 of 4 runs failed, 3 passed"},
-      {[](Night& night) { night.passed = 0; }, 2, "INCOMPLETE (no run was conclusive); no new failure; 0 runs passed"},
-      {[](Night& night) { night.campaign.ended.clear(); }, 2, "INCOMPLETE (the campaign was interrupted"},
-      {[](Night& night) { night.inconclusive_builds = {"mine"}; }, 2,
+      {[](CampaignSummary& night) { add_failure(night, false); }, 1, "1 new failure; 1 of 4 runs failed, 3 passed"},
+      {[](CampaignSummary& night) { night.passed = 0; }, 2,
+       "INCOMPLETE (no run was conclusive); no new failure; 0 runs passed"},
+      {[](CampaignSummary& night) { night.campaign.ended.clear(); }, 2, "INCOMPLETE (the campaign was interrupted"},
+      {[](CampaignSummary& night) { night.inconclusive_builds = {"mine"}; }, 2,
        "INCOMPLETE (no run of build mine was conclusive)"},
-      {[](Night& night) { night.recorded_problems = {{.kind = ProblemKind::build_failed, .text = "build mine"}}; }, 2,
-       "INCOMPLETE (build mine)"},
-      {[](Night& night) {
+      {[](CampaignSummary& night) {
+         night.recorded_problems = {{.kind = ProblemKind::build_failed, .text = "build mine"}};
+       },
+       2, "INCOMPLETE (build mine)"},
+      {[](CampaignSummary& night) {
          add_crash(night);
          add_crash(night);
        },
        255, "HARNESS FAILURE (run 1 and 1 other: SIGABRT in pid 1); no new failure; 3 runs passed, 2 harness failures"},
-      {[](Night& night) {
+      {[](CampaignSummary& night) {
          add_crash(night);
          add_failure(night, false);
        },
        1, "HARNESS FAILURE (run 1: SIGABRT in pid 1); 1 new failure"},
-      {[](Night& night) {
+      {[](CampaignSummary& night) {
          add_crash(night);
          night.recorded_problems = {{.kind = ProblemKind::build_failed, .text = "build mine"}};
        },
        255, "HARNESS FAILURE (run 1: SIGABRT in pid 1) and 1 other problem"},
-      {[](Night& night) { night.recorded_problems = {{.kind = ProblemKind::aborted, .text = "disk full"}}; }, 255,
-       "HARNESS FAILURE (disk full)"},
+      {[](CampaignSummary& night) { night.recorded_problems = {{.kind = ProblemKind::aborted, .text = "disk full"}}; },
+       255, "HARNESS FAILURE (disk full)"},
   };
   for (const auto& [change, exit_code, expected] : table) {
     SCOPED_TRACE(expected);
-    Night night = green_night();
+    CampaignSummary night = green_night();
     change(night);
     EXPECT_EQ(static_cast<int>(outcome_of(night).code), exit_code);
     std::string markdown = to_markdown(night, "store");
@@ -84,7 +87,7 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
 
 TEST(CampaignOutcome, KeepsNamesAndMessagesAsText) {
   const std::string hostile = "<i>[x](y)`\x1b";
-  Night night = green_night();
+  CampaignSummary night = green_night();
   night.campaign.name = hostile;
   night.recorded_problems = {{.kind = ProblemKind::build_failed, .subject = hostile, .text = hostile}};
   add_failure(night, true);

@@ -6,13 +6,13 @@
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
-#include "harness/campaign/summary/summary_reports.h"
 #include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/summary_reports.h"
 #include "harness/campaign/summary/trend_plot.h"
-#include "harness/transport/url.h"
 #include "harness/report/table.h"
-#include "harness/text/terminal_text.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/transport/url.h"
 
 namespace ordeal::harness {
 namespace {
@@ -77,7 +77,7 @@ Markup counts_table(const std::vector<CoverageRow>& counts, const char* what, co
   return table.html();
 }
 
-Markup coverage(const Night& night) {
+Markup coverage(const CampaignSummary& night) {
   Markup curves;
   for (const BehaviorCurve& curve : night.curves) curves += curve_html(curve);
   TemplateList builds;
@@ -95,7 +95,7 @@ Markup coverage(const Night& night) {
                                            {"faults", counts_table(night.faults, "fault", "injected", "took effect")}});
 }
 
-Markup recent_campaigns(const Night& night) {
+Markup recent_campaigns(const CampaignSummary& night) {
   ReportTable table{.columns = {{"started (UTC)"}, {"build"}}, .style = "list"};
   for (const char* name : {"runs", "failed", "inconclusive", "ok ops/s", "longest stall", "median time to failure"}) {
     table.columns.push_back({name, "number"});
@@ -118,7 +118,7 @@ Markup runs_without_verdict(const std::vector<RunRow>& runs, const char* run_pag
   return table.html();
 }
 
-Markup avoided_runs(const Night& night) {
+Markup avoided_runs(const CampaignSummary& night) {
   ReportTable table{.columns = {{"runs"}, {"avoided", "number"}, {"build", "short"}, {"reason"}}};
   for (const AvoidedFeature& one : night.avoided) table.add({one.feature, grouped(one.runs), one.build, one.reason});
   return table.html();
@@ -144,7 +144,7 @@ ReportTable plan_table(const std::vector<PlanTally>& plans) {
   return table;
 }
 
-Markup to_sections(const Night& night, const char* run_page) {
+Markup to_sections(const CampaignSummary& night, const char* run_page) {
   const CampaignOutcome outcome = outcome_of(night);
   Markup problems, failures, not_seen, expired;
   for (const Problem& problem : outcome.problems) problems += named_item(problem_name(problem.kind), problem.text);
@@ -171,7 +171,7 @@ Markup to_sections(const Night& night, const char* run_page) {
                                            {"recent", recent_campaigns(night)}});
 }
 
-std::string to_html(const Night& night) {
+std::string to_html(const CampaignSummary& night) {
   return html_page(night.campaign.name, to_sections(night, "report.html"));
 }
 

@@ -9,12 +9,12 @@
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
-#include "harness/campaign/summary/summary_reports.h"
 #include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/summary_reports.h"
 #include "harness/report/junit.h"
-#include "harness/text/terminal_text.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {
@@ -37,7 +37,7 @@ std::string plain_or_code(const std::string& text, std::string_view harmless) {
 }
 
 // The kinds of operations and faults that were tried and did not work in any run.
-std::vector<std::string> never_worked(const Night& night) {
+std::vector<std::string> never_worked(const CampaignSummary& night) {
   std::vector<std::string> kinds;
   for (const auto& [rows, noun] : {std::pair(&night.operations, " operations"), std::pair(&night.faults, " faults")}) {
     std::map<std::string, std::uint64_t> worked;
@@ -52,7 +52,7 @@ std::vector<std::string> never_worked(const Night& night) {
 }
 
 // `quote` escapes the text of the problem.
-std::string headline_with(const Night& night, std::string (*quote)(const std::string&)) {
+std::string headline_with(const CampaignSummary& night, std::string (*quote)(const std::string&)) {
   constexpr std::size_t longest_problem = 500;
   const std::vector<Problem> problems = outcome_of(night).problems;
   std::string text;
@@ -122,9 +122,9 @@ json::array json_of(const std::vector<CoverageRow>& rows, const char* counted) {
   return all;
 }
 
-json::array json_of(const std::vector<NightSituation>& situations) {
+json::array json_of(const std::vector<CampaignCoveragePoint>& situations) {
   json::array all;
-  for (const NightSituation& one : situations) {
+  for (const CampaignCoveragePoint& one : situations) {
     json::object under;
     for (const auto& [fault, times] : one.under) under[valid_utf8(fault)] = times;
     all.push_back({{"name", valid_utf8(one.name)},
@@ -165,7 +165,7 @@ json::array json_of(const std::vector<BuildCoverage>& builds) {
 }
 
 // The plans that failed on some build. A code block stays aligned in terminals, and in chats that have no tables.
-std::string failed_plans_markdown(const Night& night) {
+std::string failed_plans_markdown(const CampaignSummary& night) {
   constexpr std::size_t most_rows = 12;
   std::vector<PlanTally> rows;
   PlanTally rest{.plan = "(all others)"};
@@ -186,7 +186,7 @@ std::string failed_plans_markdown(const Night& night) {
   return "\n```\n" + table + "\n```\n";
 }
 
-std::string coverage_markdown(const Night& night) {
+std::string coverage_markdown(const CampaignSummary& night) {
   std::string text;
   for (const BehaviorCurve& curve : night.curves) text += fmt::format("- {}\n", curve_summary(curve));
   if (const std::string summary = assertion_summary(night); !summary.empty()) text += "- " + summary + "\n";
@@ -200,11 +200,11 @@ std::string coverage_markdown(const Night& night) {
 
 }  // namespace
 
-std::string headline(const Night& night) {
+std::string headline(const CampaignSummary& night) {
   return headline_with(night, [](const std::string& text) { return text; });
 }
 
-std::string to_markdown(const Night& night, const std::string& folder) {
+std::string to_markdown(const CampaignSummary& night, const std::string& folder) {
   std::string text = fmt::format("**{}**: {}\n", plain_or_code(night.campaign.name, "-"), headline_with(night, code));
   for (const Problem& problem : outcome_of(night).problems) {
     text += fmt::format("\n- {}: {}\n", problem_name(problem.kind), code(problem.text));
@@ -246,7 +246,7 @@ std::string to_markdown(const Night& night, const std::string& folder) {
   return folder.empty() ? text : text + fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));
 }
 
-std::string to_junit(const Night& night) {
+std::string to_junit(const CampaignSummary& night) {
   std::vector<JunitCase> cases;
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
@@ -265,7 +265,7 @@ std::string to_junit(const Night& night) {
   return junit_suite(night.campaign.name, night.campaign.started, cases);
 }
 
-std::string to_json(const Night& night) {
+std::string to_json(const CampaignSummary& night) {
   const CampaignOutcome outcome = outcome_of(night);
   json::array problems, failures, trend, silent, harness_failures;
   for (const Problem& problem : outcome.problems) {

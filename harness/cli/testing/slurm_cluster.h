@@ -24,8 +24,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/record/testing/ended_program.h"
 #include "harness/cluster/builds/find_binary.h"
+#include "harness/record/testing/ended_program.h"
 
 namespace ordeal::harness {
 

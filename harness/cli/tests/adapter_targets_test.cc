@@ -9,11 +9,11 @@
 #include <ostream>
 #include <thread>
 
+#include "harness/cluster/builds/find_binary.h"
+#include "harness/record/results/results_json.h"
 #include "harness/record/testing/child.h"
 #include "harness/record/testing/ended_program.h"
-#include "harness/cluster/builds/find_binary.h"
 #include "harness/record/testing/temporary_directory.h"
-#include "harness/record/results/results_json.h"
 
 namespace ordeal::harness {
 namespace {
@@ -45,7 +45,7 @@ adapter: [python3, )" TEST_ADAPTER + words + "]\n");
 
   std::string store() const { return folder_.path() / "store"; }
 
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
   const fs::path output_ = folder_.path() / "output";
 };
 

@@ -11,13 +11,13 @@
 
 #include "harness/campaign/campaign.h"
 #include "harness/cli/file_kinds.h"
-#include "harness/spec/schema/input_file.h"
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/script/scenario.h"
 #include "harness/spec/target/target.h"
 #include "harness/spec/testing/flow_yaml.h"
 #include "harness/spec/testing/refusal.h"
 #include "harness/spec/testing/renamed_examples.h"
-#include "harness/spec/script/scenario.h"
 
 namespace ordeal::harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/testing/ended_program.h"
 #include "harness/cluster/builds/find_binary.h"
+#include "harness/record/testing/ended_program.h"
 #include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
@@ -34,7 +34,7 @@ class EtcdTest : public ::testing::Test {
                            "--set", "nemesis.interval=1s",
                            "--set", "nemesis.duration=300ms..1500ms",
                            "--set", "nemesis.faults=[partition,kill,pause]"};
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
 };
 
 TEST_F(EtcdTest, KeepsItsPromisesUnderFaults) {

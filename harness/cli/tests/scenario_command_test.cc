@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/results/results.h"
 #include "harness/record/testing/ended_program.h"
 #include "harness/record/testing/temporary_directory.h"
-#include "harness/record/results/results.h"
 #include "harness/report/testing/text_parts.h"
-#include "harness/record/directory/run_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -63,7 +63,7 @@ class ScenarioCommand : public ::testing::Test {
     return folder_.write(name + ".yaml", "name: " + name + "\ndescription: nothing\nsteps:\n" + steps);
   }
 
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
 };
 
 TEST_F(ScenarioCommand, PausesTheLeaderAtTheSyncOfASnapshotBesideTheBankWorkload) {
@@ -316,9 +316,9 @@ TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
 TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {
   const EndedProgram ended = ordeal({"scenario", "split-brain"});
   ASSERT_EQ(ended.exit_code, 0) << ended.output;
-  const RunCoverage coverage = results_in(RunFolder(folder_.path() / "store/latest")).coverage;
+  const RunCoverage coverage = results_in(RunDirectory(folder_.path() / "store/latest")).coverage;
   const auto row = [&](const std::string& name) {
-    return *std::ranges::find(coverage.situations, name, &SituationSeen::name);
+    return *std::ranges::find(coverage.situations, name, &CoveragePoint::name);
   };
   ASSERT_FALSE(coverage.situations.empty());
   EXPECT_GT(row("write-unanswered").times, 0U);
@@ -335,9 +335,9 @@ TEST_F(ScenarioCommand, CountsAChangeOfTheMembersAmongItsFaultsAndSituations) {
 )");
   const EndedProgram ended = ordeal({"scenario", name});
   ASSERT_EQ(ended.exit_code, 0) << ended.output;
-  const Results results = results_in(RunFolder(folder_.path() / "store/latest"));
+  const Results results = results_in(RunDirectory(folder_.path() / "store/latest"));
   EXPECT_EQ(results.faults.at("membership").with_effect, 1U);
-  EXPECT_EQ(std::ranges::find(results.coverage.situations, "members-changed-under-load", &SituationSeen::name)->times,
+  EXPECT_EQ(std::ranges::find(results.coverage.situations, "members-changed-under-load", &CoveragePoint::name)->times,
             1U);
 }
 

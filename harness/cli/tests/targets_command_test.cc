@@ -32,7 +32,7 @@ class OnTargets : public ::testing::Test {
     return folder_.write("target.yaml", "extends: raftd\nname: changed\n" + yaml);
   }
 
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
 };
 
 class TargetsCheck : public OnTargets {

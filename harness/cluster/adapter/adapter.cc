@@ -216,7 +216,7 @@ void Adapter::State::take(const std::string& line) {
   if (const auto* wrong = std::get_if<std::string>(&parsed)) {
     return complain(rubbish, fmt::format("a malformed response ({})", *wrong), line);
   }
-  AdapterAnswer& answer = std::get<AdapterAnswer>(parsed);
+  AdapterResponse& answer = std::get<AdapterResponse>(parsed);
   if (answer.id <= 0 || answer.id >= next_id) return complain(strange, "a response with an unknown id", line);
   ++answers_in_this_life;
   if (overdue.erase(answer.id) > 0) {

@@ -38,8 +38,8 @@ struct AdapterReply {
     answered,  //
   };
   Reach reach = Reach::unsent;
-  AdapterAnswer answer{};  // set if it was answered
-  std::string request{};   // the line for the adapter
+  AdapterResponse answer{};  // set if it was answered
+  std::string request{};     // the line for the adapter
 };
 
 class Adapter {

@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 using checker::EventType;
 using Clock = std::chrono::steady_clock;
 using Ids = std::vector<std::int64_t>;
-using Answers = std::map<std::int64_t, AdapterAnswer>;
+using Answers = std::map<std::int64_t, AdapterResponse>;
 
 constexpr auto grace = 3s;  // added to a call's timeout, since the machine may be busy
 
@@ -220,7 +220,7 @@ void survives_rubbish(AdapterDialogue& adapter) {
   ask(adapter, {1000}, node, 2000ms);
   while (const auto line = adapter.read(Clock::now() + 2s + grace)) {
     const auto parsed = parse_answer(*line);  // what it says to invalid input does not matter
-    const auto* answer = std::get_if<AdapterAnswer>(&parsed);
+    const auto* answer = std::get_if<AdapterResponse>(&parsed);
     if (answer != nullptr && answer->id == 1000) return;
     if (answer != nullptr && answer->type == EventType::ok) {
       throw BrokenPromise(fmt::format("the adapter responded with ok to malformed input: {}", printable(*line, 200)));

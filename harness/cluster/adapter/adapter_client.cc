@@ -19,7 +19,7 @@ Outcome unknown_outcome(const Operation& operation, std::string error) {
 }
 
 // Whether the answer contains every access of the transaction, with the values that were read.
-bool answers(const AdapterAnswer& answer, const Operation& transaction) {
+bool answers(const AdapterResponse& answer, const Operation& transaction) {
   const List& asked = *transaction.value.get_if<List>();
   if (!answer.accesses || answer.accesses->size() != asked.size()) return false;
   for (std::size_t i = 0; i < asked.size(); ++i) {
@@ -33,7 +33,7 @@ bool answers(const AdapterAnswer& answer, const Operation& transaction) {
 
 // The changes that an adapter told. Keys such as "3" were read as numbers, and become texts again. nullopt: this is not
 // an answer to a watch.
-std::optional<List> changes_told(const AdapterAnswer& answer) {
+std::optional<List> changes_told(const AdapterResponse& answer) {
   if (!answer.list) return std::nullopt;
   List changes;
   for (const Value& item : *answer.list) {
@@ -47,7 +47,7 @@ std::optional<List> changes_told(const AdapterAnswer& answer) {
   return changes;
 }
 
-Outcome outcome_of_ok(const Operation& operation, const AdapterAnswer& answer) {
+Outcome outcome_of_ok(const Operation& operation, const AdapterResponse& answer) {
   if (operation.f == "txn") {
     if (!answers(answer, operation)) return unknown_outcome(operation, "bad-answer");
     return {EventType::ok, *answer.accesses, ""};
@@ -86,7 +86,7 @@ Outcome outcome_of(const Operation& operation, const AdapterReply& reply) {
     case AdapterReply::Reach::answered:
       break;
   }
-  const AdapterAnswer& answer = reply.answer;
+  const AdapterResponse& answer = reply.answer;
   if (!answer.impossible.empty()) return impossible_outcome(operation, answer.error, answer.impossible);
   if (answer.type == EventType::ok) return outcome_of_ok(operation, answer);
   const bool compares = operation_kind(operation.f) == OperationKind::cas;

@@ -70,14 +70,14 @@ std::optional<std::string> AdapterDialogue::read(Time until) {
   }
 }
 
-std::optional<AdapterAnswer> AdapterDialogue::answer(Time until) {
+std::optional<AdapterResponse> AdapterDialogue::answer(Time until) {
   const auto line = read(until);
   if (!line) return std::nullopt;
   auto parsed = parse_answer(*line);
   if (const auto* wrong = std::get_if<std::string>(&parsed)) {
     throw BrokenPromise(fmt::format("malformed response ({}): {}", *wrong, printable(*line, 200)));
   }
-  return std::get<AdapterAnswer>(std::move(parsed));
+  return std::get<AdapterResponse>(std::move(parsed));
 }
 
 bool AdapterDialogue::ends_within(std::chrono::milliseconds within) {

@@ -33,7 +33,7 @@ class AdapterDialogue {
   // The next line; nullopt: none came in time. Throws BrokenPromise if the adapter has ended.
   std::optional<std::string> read(Time until);
   // The next answer. Also throws BrokenPromise for a line that is no answer.
-  std::optional<AdapterAnswer> answer(Time until);
+  std::optional<AdapterResponse> answer(Time until);
   // Closes its standard input. True: the adapter then ended in time.
   bool ends_within(std::chrono::milliseconds within);
 

@@ -135,10 +135,10 @@ std::variant<AdapterAbilities, std::string> parse_abilities(std::string_view lin
   return abilities;
 }
 
-std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line) {
+std::variant<AdapterResponse, std::string> parse_answer(std::string_view line) {
   auto object = object_of(line);
   if (!object) return "expected a JSON object";
-  AdapterAnswer answer;
+  AdapterResponse answer;
   answer.trace = text_in(*object, "trace");
   answer.line = object->erase("trace") > 0 ? json::serialize(*object) : std::string(line);
   const json::value* id = object->if_contains("id");

@@ -42,7 +42,7 @@ struct AdapterPlace {
 };
 
 // The answer to one call.
-struct AdapterAnswer {
+struct AdapterResponse {
   std::int64_t id = 0;
   checker::EventType type = checker::EventType::info;  // ok, fail or info
   std::optional<checker::Value> value;                 // nullopt: the line has no such field
@@ -60,7 +60,7 @@ std::string greeting();  // the first line that ordeal writes, with its line bre
 
 // If the line is invalid, the result is a text that says why: "it is no JSON object".
 std::variant<AdapterAbilities, std::string> parse_abilities(std::string_view line);
-std::variant<AdapterAnswer, std::string> parse_answer(std::string_view line);
+std::variant<AdapterResponse, std::string> parse_answer(std::string_view line);
 
 // The request for an operation, with its line break. The protocol has no operations for sets (adapter_client.h).
 std::string call_line(std::int64_t id, const AdapterPlace& place, const workloads::Operation& operation,

@@ -69,7 +69,7 @@ TEST(AdapterProtocol, ReadsAnswers) {
   };
   for (const auto& [line, type, value, error] : table) {
     const auto parsed = parse_answer(line);
-    const auto* answer = std::get_if<AdapterAnswer>(&parsed);
+    const auto* answer = std::get_if<AdapterResponse>(&parsed);
     ASSERT_NE(answer, nullptr) << line;
     EXPECT_EQ(answer->id, 9) << line;
     EXPECT_EQ(answer->type, type) << line;

@@ -119,7 +119,7 @@ TEST_F(AdapterTest, WhatItSaysBesideAnswersIsIgnoredAndTold) {
 }
 
 TEST_F(AdapterTest, IsStartedAgainWhenItEndsAndItsCallsAreIndeterminate) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   AdapterSpec kept = spec({"alone"});
   kept.log = folder.path() / "adapter.log";
   start(kept);
@@ -187,7 +187,7 @@ TEST(AdapterOutcome, AccusesNobodyOfWhatAnAdapterDidNotSay) {
   };
   const auto reported = [](const std::string& changes) {
     const auto answer = parse_answer(R"({"id":1,"type":"ok","value":)" + changes + "}");
-    return AdapterReply{AdapterReply::Reach::answered, std::get<AdapterAnswer>(answer)};
+    return AdapterReply{AdapterReply::Reach::answered, std::get<AdapterResponse>(answer)};
   };
   const struct {
     const Operation& operation;
@@ -243,7 +243,7 @@ TEST(AdapterOutcome, AnImpossibleReplyIsKeptAndLeavesAChangeIndeterminate) {
       {cas, R"("type":"info","impossible":null)", EventType::info, "unexplained", ""},
   };
   for (const auto& [operation, fields, type, error, impossible] : table) {
-    const auto answer = std::get<AdapterAnswer>(parse_answer(R"({"id":1,)" + fields + "}"));
+    const auto answer = std::get<AdapterResponse>(parse_answer(R"({"id":1,)" + fields + "}"));
     EXPECT_EQ(outcome_of(operation, {AdapterReply::Reach::answered, answer}),
               (Outcome{type, operation.value, error, impossible}))
         << fields;

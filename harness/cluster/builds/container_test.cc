@@ -9,11 +9,11 @@
 #include <ctime>
 
 #include "harness/cluster/builds/find_binary.h"
-#include "harness/cluster/testing/fake_cluster.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/testing/refusal.h"
 #include "harness/cluster/sandbox/mounts.h"
 #include "harness/cluster/sandbox/testing/world.h"
+#include "harness/cluster/testing/fake_cluster.h"
+#include "harness/spec/testing/refusal.h"
 #include "nemesis/inject/injector.h"
 
 namespace ordeal::harness {
@@ -54,7 +54,7 @@ class ImageWorkshop {
   }
 
  private:
-  TemporaryFolder directory_;
+  TemporaryDirectory directory_;
 };
 
 Target image_target(const std::string& lines) {
@@ -74,8 +74,8 @@ Target root_target(const std::string& settings) {
 
 // The output of a probe command, or why it failed.
 std::string shell_in(FakeCluster& cluster, const std::string& node, const std::string& script) {
-  const Question probe{.way = Question::Way::command, .command = {"sh", "-c", script}};
-  const ProbeAnswer answer = ask_and_wait(cluster.processes->question(node, probe), long_enough);
+  const ProbeSpec probe{.way = ProbeSpec::Way::command, .command = {"sh", "-c", script}};
+  const ProbeResponse answer = ask_and_wait(cluster.processes->question(node, probe), long_enough);
   return answer.status == 0 ? answer.error : answer.body;
 }
 
@@ -208,7 +208,7 @@ using NodesWithPrivateHome = NodesFromImages;
 TEST_F(NodesWithPrivateHome, SeeTheRealFilesButChangeOnlyTheRunDirectory) {
   for (const bool contains_mount : {false, true}) {
     testing::for_every_user([&] {
-      const TemporaryFolder home;
+      const TemporaryDirectory home;
       ::setenv("HOME", home.path().c_str(), 1);
       if (contains_mount) mount_tmpfs(home.path() / "sub");
       for (const char* name : {"old", "sub/old"}) home.write(name, "real,");

@@ -25,7 +25,7 @@ class FindBinary : public ::testing::Test {
     return file;
   }
 
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
   std::string path_;
 };
 

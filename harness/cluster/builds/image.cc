@@ -14,10 +14,10 @@
 #include <stdexcept>
 
 #include "harness/cluster/builds/find_binary.h"
-#include "harness/record/redaction/printable.h"
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/text/sha256.h"
+#include "harness/record/redaction/printable.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/text/sha256.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

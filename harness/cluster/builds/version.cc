@@ -12,11 +12,11 @@
 #include "harness/cluster/builds/build_files.h"
 #include "harness/cluster/builds/container.h"
 #include "harness/cluster/nodes/node_description.h"
-#include "harness/record/redaction/printable.h"
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/text/sha256.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/cluster/sandbox/init.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/text/sha256.h"
 
 namespace ordeal::harness {
 
@@ -47,10 +47,10 @@ std::shared_ptr<Container> bare_container(Target target, const std::filesystem::
 }
 
 // Runs a program in the network of the harness, and returns its output.
-ProbeAnswer output_of(const std::vector<std::string>& command, const Target& target,
-                      const std::filesystem::path& binary) {
-  NodeQuestion question;
-  question.question = {.way = Question::Way::command, .command = command};
+ProbeResponse output_of(const std::vector<std::string>& command, const Target& target,
+                        const std::filesystem::path& binary) {
+  NodeProbe question;
+  question.question = {.way = ProbeSpec::Way::command, .command = command};
   question.executable = find_executable(target, command.front(), binary);
   if (target.image) question.node.container = bare_container(target, binary);
   question.node.network_namespace = -1;
@@ -80,7 +80,7 @@ ReportedVersion ask_version(const Target& target, const std::filesystem::path& b
   variables.binary = image.entrypoint_text();
   const std::vector<std::string> command = substitute(target.version->command, variables);
   const std::string asked = fmt::format("{}", fmt::join(command, " "));
-  ProbeAnswer answer;
+  ProbeResponse answer;
   const std::string version = cached_probe(image.sha256 + asked + "\n" + target.version->pattern, binary, [&] {
     answer = output_of(command, target, binary);
     std::string match;

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <string_view>
 
-#include "harness/spec/target/target.h"
 #include "harness/record/results/results.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

@@ -51,7 +51,7 @@ TEST(Version, ThatIsOlderIsRefusedWithWhatToDo) {
 }
 
 TEST(Version, AndTheChecksumOfTheProgramNameItsBuild) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const std::filesystem::path program = folder.write("build of/fake", "#!/bin/sh\necho fake version 1.10.2\n");
   std::filesystem::permissions(program, std::filesystem::perms::owner_all);
   Target target;
@@ -66,7 +66,7 @@ TEST(Version, AndTheChecksumOfTheProgramNameItsBuild) {
 }
 
 TEST(BuildFiles, AreTheCodeThatAnInterpreterRuns) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const std::filesystem::path one = folder.write("kv/a", "1"), two = folder.write("kv/b", "2");
   folder.write("kv/__pycache__/a", "3");
   struct Case {

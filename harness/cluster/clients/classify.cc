@@ -64,7 +64,7 @@ Classification classify(const Attempt& attempt) {
   return {EventType::fail, attempt.transport_error};
 }
 
-Outcome classify_response(const workloads::Operation& operation, const HttpAnswer& answer,
+Outcome classify_response(const workloads::Operation& operation, const HttpResult& answer,
                           std::optional<checker::Value> result, std::optional<bool> definite, std::string code) {
   Classification classified = classify({.kind = operation_kind(operation.f),
                                         .reach = answer.reach,

@@ -55,7 +55,7 @@ struct Classification {
 Classification classify(const Attempt& attempt);
 
 // classify() for a response. `result` is the value of the operation if it is ok; nullopt: the body is not understood.
-workloads::Outcome classify_response(const workloads::Operation& operation, const HttpAnswer& answer,
+workloads::Outcome classify_response(const workloads::Operation& operation, const HttpResult& answer,
                                      std::optional<checker::Value> result, std::optional<bool> definite = {},
                                      std::string code = {});
 

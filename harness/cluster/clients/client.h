@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "harness/spec/target/target.h"
 #include "harness/record/results/exchange.h"
+#include "harness/spec/target/target.h"
 #include "workloads/generator.h"
 
 namespace boost::asio {

@@ -102,12 +102,12 @@ EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io
 boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   const HttpRequest message = etcd_request(operation, serializable_, value_bytes_);
   if (operation.f == "watch") {
-    const HttpAnswer stream = co_await connection_.listen(
+    const HttpResult stream = co_await connection_.listen(
         message, timeout, listening_of(operation, timeout),
         [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::etcd); });
     co_return watch_outcome(operation, stream, WatchDialect::etcd);
   }
-  const HttpAnswer answer = co_await connection_.exchange(message, timeout);
+  const HttpResult answer = co_await connection_.exchange(message, timeout);
   co_return etcd_outcome(operation, answer, &revisions_);
 }
 

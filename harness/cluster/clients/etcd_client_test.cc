@@ -26,7 +26,7 @@ const Operation read_x{"read", "x", Nil{}};
 const Operation write_x{"write", "x", 41};
 const Operation cas_x{"cas", "x", List{41, 42}};
 
-HttpAnswer answered(int status, const std::string& body) {
+HttpResult answered(int status, const std::string& body) {
   return {.reach = Reach::answered, .transport_error = {}, .status = status, .body = body};
 }
 

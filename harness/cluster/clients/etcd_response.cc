@@ -7,8 +7,8 @@
 
 #include "harness/cluster/clients/classify.h"
 #include "harness/cluster/clients/wire_value.h"
-#include "harness/text/json_field.h"
 #include "harness/spec/schema/units.h"
+#include "harness/text/json_field.h"
 #include "harness/transport/base64.h"
 
 namespace ordeal::harness {
@@ -91,7 +91,7 @@ EtcdError etcd_error(const std::string& message) {
   return {.name = message.substr(0, longest_name), .definite = false};
 }
 
-Outcome etcd_outcome(const Operation& operation, const HttpAnswer& answer, Revisions* of_read) {
+Outcome etcd_outcome(const Operation& operation, const HttpResult& answer, Revisions* of_read) {
   const json::value body = json_or_null(answer.body);
   if (of_read != nullptr && operation.f == "read") {
     const auto number = [&](const char* field) {

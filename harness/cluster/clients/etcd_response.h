@@ -40,6 +40,6 @@ struct EtcdError {
 EtcdError etcd_error(const std::string& message);
 
 // For a read, write or cas of one key, or a transaction without conditions.
-Outcome etcd_outcome(const workloads::Operation& operation, const HttpAnswer& answer, Revisions* of_read = nullptr);
+Outcome etcd_outcome(const workloads::Operation& operation, const HttpResult& answer, Revisions* of_read = nullptr);
 
 }  // namespace ordeal::harness

@@ -169,8 +169,8 @@ TEST(LineClient, ComparesByVersionWithMappedKeysAndResponsesOfSeveralLines) {
 
 TEST(RespProbe, FailsAtAnErrorReply) {
   ScriptedServer server({replies("+PONG\r\n"), replies("-LOADING\r\n")});
-  NodeQuestion probe;
-  probe.question = {.way = Question::Way::resp, .address = server.address(), .command = {"PING"}};
+  NodeProbe probe;
+  probe.question = {.way = ProbeSpec::Way::resp, .address = server.address(), .command = {"PING"}};
   EXPECT_EQ(why_not(ask_and_wait(probe, Asker::patient), 0, "^PONG$"), "");
   EXPECT_THAT(why_not(ask_and_wait(probe, Asker::patient), 0, ""), HasSubstr("RESP error LOADING"));
 }
@@ -254,8 +254,8 @@ TEST_F(GrpcClient, ReadsWritesAndProbesWithAProtoFileOrReflection) {
   EXPECT_EQ(result_of(with_reflection.ask(get_k)), "ok nil");
   EXPECT_EQ(result_of(with_file.ask(put_k)), "ok 7");
   EXPECT_EQ(result_of(with_reflection.ask(get_k)), "ok 7");
-  NodeQuestion probe;
-  probe.question = {.way = Question::Way::grpc, .request = {.url = "/test.Store/Get"}, .address = large.address};
+  NodeProbe probe;
+  probe.question = {.way = ProbeSpec::Way::grpc, .request = {.url = "/test.Store/Get"}, .address = large.address};
   EXPECT_EQ(ask_and_wait(probe, Asker::patient).body, R"({"key":"","stored_value":""})");
 }
 

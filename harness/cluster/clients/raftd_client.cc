@@ -120,7 +120,7 @@ std::optional<Value> raftd_result(const Operation& operation, const json::value&
   return Map{{"value", value}, {"index", index}};
 }
 
-Outcome raftd_outcome(const Operation& operation, const HttpAnswer& answer, Revisions* of_read = nullptr) {
+Outcome raftd_outcome(const Operation& operation, const HttpResult& answer, Revisions* of_read = nullptr) {
   const json::value body = json_or_null(answer.body);
   if (of_read != nullptr && operation.f == "read") {
     const auto number = [&](const char* name) {
@@ -138,7 +138,7 @@ Outcome raftd_outcome(const Operation& operation, const HttpAnswer& answer, Revi
 }
 
 // After a 4xx the node would give the same answer again.
-bool is_final(const Outcome& outcome, const HttpAnswer& answer) {
+bool is_final(const Outcome& outcome, const HttpResult& answer) {
   return outcome.type == EventType::ok || (answer.reach == Reach::answered && answer.status / 100 == 4);
 }
 
@@ -165,13 +165,13 @@ boost::asio::awaitable<Outcome> RaftdClient::request(const Operation& operation,
   if (operation.f == "watch") co_return co_await watch(operation, timeout);
   if (!session_.empty() && operation.f != "read") co_return co_await change_in_session(operation, timeout);
   request_ = request_for(operation);
-  HttpAnswer answer = co_await connections_.front()->exchange(request_, timeout);
+  HttpResult answer = co_await connections_.front()->exchange(request_, timeout);
   co_return raftd_outcome(operation, answer, &revisions_);
 }
 
 boost::asio::awaitable<Outcome> RaftdClient::watch(const Operation& operation, std::chrono::nanoseconds timeout) {
   request_ = {.method = "GET", .target = fmt::format("/watch?from={}", number_in(operation.value, "from"))};
-  const HttpAnswer answer = co_await connections_.front()->listen(
+  const HttpResult answer = co_await connections_.front()->listen(
       request_, timeout, listening_of(operation, timeout),
       [&](const std::string& heard) { return is_enough(operation, heard, WatchDialect::raftd); });
   co_return watch_outcome(operation, answer, WatchDialect::raftd);
@@ -208,7 +208,7 @@ boost::asio::awaitable<Outcome> RaftdClient::repeated(const Operation& operation
   bool was_acknowledged = false;
   at_ = 0;
   while (true) {
-    HttpAnswer answer = co_await connections_[at_]->exchange(request_, deadline.of_one_request());
+    HttpResult answer = co_await connections_[at_]->exchange(request_, deadline.of_one_request());
     Outcome outcome = raftd_outcome(operation, answer);
     // Whether a compare-and-set matches is decided only once, when it is applied. So a mismatch is a final answer, too.
     const bool is_applied = outcome.type == EventType::ok || outcome.error == "mismatch";
@@ -231,7 +231,7 @@ boost::asio::awaitable<void> RaftdClient::send_again(const Operation& operation,
   if (again == nullptr) co_return;
   const auto after = std::chrono::milliseconds(number_in(operation.value, "again"));
   if (after.count() > 0) co_await wait_for(after);
-  HttpAnswer answer = co_await next_connection().exchange(request_, timeout);
+  HttpResult answer = co_await next_connection().exchange(request_, timeout);
   Outcome second = raftd_outcome(operation, answer);
   if (second.type != EventType::ok) co_return;
   Map both = *outcome.value.get_if<Map>();

@@ -13,9 +13,9 @@
 #include "harness/cluster/clients/client.h"
 #include "harness/cluster/clients/redirected_client.h"
 #include "harness/cluster/clients/wire_value.h"
-#include "harness/text/json_field.h"
-#include "harness/spec/target/protocol.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/target/protocol.h"
+#include "harness/text/json_field.h"
 #include "harness/transport/base64.h"
 
 namespace ordeal::harness {
@@ -34,7 +34,7 @@ const json::value* at_pointer(const json::value& body, const std::string& pointe
   return found == nullptr || found->is_null() ? nullptr : found;
 }
 
-bool fits(const ResponseRule& pattern, const HttpAnswer& answer, const json::value& body) {
+bool fits(const ResponseRule& pattern, const HttpResult& answer, const json::value& body) {
   if (pattern.status && *pattern.status != answer.status) return false;
   if (!pattern.text.empty() && answer.body.find(pattern.text) == std::string::npos) return false;
   if (!pattern.matches.empty() && !re2::RE2::PartialMatch(answer.body, compiled_pattern(pattern.matches))) return false;
@@ -47,7 +47,7 @@ bool fits(const ResponseRule& pattern, const HttpAnswer& answer, const json::val
 }
 
 // nullptr: none matches.
-const ResponseRule* matching_rule(const OperationTemplate& request, const HttpAnswer& answer, const json::value& body) {
+const ResponseRule* matching_rule(const OperationTemplate& request, const HttpResult& answer, const json::value& body) {
   const auto rule = std::ranges::find_if(request.answers, [&](const auto& one) { return fits(one, answer, body); });
   return rule == request.answers.end() ? nullptr : &*rule;
 }
@@ -81,7 +81,7 @@ std::optional<Value> value_of_empty_body(Protocol protocol, int status, const Op
 }
 
 // nullopt: there is no valid value.
-std::optional<Value> value_in(Protocol protocol, const HttpAnswer& answer, const json::value& body,
+std::optional<Value> value_in(Protocol protocol, const HttpResult& answer, const json::value& body,
                               const OperationTemplate& request) {
   if (request.value.pointer.empty()) {
     const std::string found = text_at(answer.body, request.value).value_or("");
@@ -99,7 +99,7 @@ std::optional<Value> value_in(Protocol protocol, const HttpAnswer& answer, const
 // Restates a response that matches a rule in the terms of classify.h, which are raftd's: 409 "mismatch". Other
 // errors get no status, so that they cannot be mistaken for it.
 Outcome outcome_by_rule(Protocol protocol, const ResponseRule& rule, const Operation& operation,
-                        const HttpAnswer& answer, std::optional<Value> result) {
+                        const HttpResult& answer, std::optional<Value> result) {
   const auto error = [&](int status, bool definite, const std::string& code) {
     return classify_response(operation, {.reach = Reach::answered, .status = status}, std::nullopt, definite, code);
   };
@@ -123,7 +123,7 @@ Outcome outcome_by_rule(Protocol protocol, const ResponseRule& rule, const Opera
 }
 
 // A redirection means that the request must be sent elsewhere, so it was not done here. (303 says that it was done.)
-bool is_redirection(const HttpAnswer& answer) {
+bool is_redirection(const HttpResult& answer) {
   const int status = answer.status;
   return !answer.location.empty() && (status == 301 || status == 302 || status == 307 || status == 308);
 }
@@ -131,7 +131,7 @@ bool is_redirection(const HttpAnswer& answer) {
 }  // namespace
 
 Outcome template_outcome(Protocol protocol, const Operation& operation, const OperationTemplate& request,
-                         const HttpAnswer& answer) {
+                         const HttpResult& answer) {
   if (answer.reach != Reach::answered) return classify_response(operation, answer, std::nullopt);
   const json::value body = json_or_null(answer.body);
   std::optional<Value> result = operation.f == "read" ? value_in(protocol, answer, body, request) : operation.value;
@@ -145,7 +145,7 @@ Outcome template_outcome(Protocol protocol, const Operation& operation, const Op
   return outcome_by_rule(protocol, by_status, operation, answer, std::move(result));
 }
 
-std::optional<std::string> local_redirect(const OperationTemplate& request, const HttpAnswer& answer,
+std::optional<std::string> local_redirect(const OperationTemplate& request, const HttpResult& answer,
                                           const ClientOptions& client, const std::string& target) {
   if (answer.location.empty() || (!is_redirection(answer) && answer.status != 303)) return std::nullopt;
   if (matching_rule(request, answer, json_or_null(answer.body)) != nullptr) return std::nullopt;
@@ -166,7 +166,7 @@ std::optional<std::string> local_redirect(const OperationTemplate& request, cons
   return path + query;
 }
 
-std::string leader_hint_in(const OperationTemplate& request, const HttpAnswer& answer) {
+std::string leader_hint_in(const OperationTemplate& request, const HttpResult& answer) {
   const ResponseRule* rule = matching_rule(request, answer, json_or_null(answer.body));
   if (rule == nullptr || rule->leader == ResponseField())
     return answer.location.empty() ? answer.body : answer.location;
@@ -185,7 +185,7 @@ std::optional<std::string> text_at(const std::string& body, const ResponseField&
   return found == nullptr ? std::nullopt : std::optional(as_text(found));
 }
 
-std::string response_text(Protocol protocol, const HttpAnswer& answer) {
+std::string response_text(Protocol protocol, const HttpResult& answer) {
   if (answer.reach != Reach::answered) {
     return fmt::format("no complete response ({}) {}", answer.transport_error, answer.body);
   }

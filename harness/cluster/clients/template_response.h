@@ -20,19 +20,19 @@ namespace ordeal::harness {
 
 // For a read, write or cas of one key.
 Outcome template_outcome(Protocol protocol, const workloads::Operation& operation, const OperationTemplate& request,
-                         const HttpAnswer& answer);
+                         const HttpResult& answer);
 
 // The new path and query, if no rule matches and the response redirects the request for `target` within the node.
-std::optional<std::string> local_redirect(const OperationTemplate& request, const HttpAnswer& answer,
+std::optional<std::string> local_redirect(const OperationTemplate& request, const HttpResult& answer,
                                           const ClientOptions& client, const std::string& target);
 
 // The part of a not-leader response that may name the leader. A node's number becomes its name.
-std::string leader_hint_in(const OperationTemplate& request, const HttpAnswer& answer);
+std::string leader_hint_in(const OperationTemplate& request, const HttpResult& answer);
 
 // JSON values appear as a person would write them: 7, "7" and true become 7, 7 and true. nullopt: missing or null.
 std::optional<std::string> text_at(const std::string& body, const ResponseField& field);
 
 // For messages: "HTTP 503 no leader".
-std::string response_text(Protocol protocol, const HttpAnswer& answer);
+std::string response_text(Protocol protocol, const HttpResult& answer);
 
 }  // namespace ordeal::harness

@@ -38,7 +38,7 @@ class HttpProtocolConnection final : public ProtocolConnection {
   HttpProtocolConnection(const ClientOptions& options, const boost::asio::any_io_executor& executor)
       : http_(options.address, executor, connection_options(options)) {}
 
-  boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request,
+  boost::asio::awaitable<HttpResult> exchange(const ProtocolRequest& request,
                                               std::chrono::nanoseconds timeout) override {
     return http_.exchange(request.message, timeout);
   }
@@ -148,7 +148,7 @@ struct TemplatedClient::Values {
   }
 
   // As template_outcome(), but a successful response must also be one to the request that was sent with these values.
-  Outcome outcome_of(const Operation& operation, const OperationTemplate& request, const HttpAnswer& answer) const {
+  Outcome outcome_of(const Operation& operation, const OperationTemplate& request, const HttpResult& answer) const {
     const Protocol protocol = options.client.templates.protocol;
     Outcome outcome = template_outcome(protocol, operation, request, answer);
     if (outcome.type != EventType::ok) return outcome;
@@ -244,7 +244,7 @@ boost::asio::awaitable<Outcome> TemplatedClient::send(const Operation& operation
   co_return outcome;
 }
 
-boost::asio::awaitable<HttpAnswer> TemplatedClient::exchange(const ProtocolRequest& request, bool follows_ask,
+boost::asio::awaitable<HttpResult> TemplatedClient::exchange(const ProtocolRequest& request, bool follows_ask,
                                                              std::chrono::steady_clock::time_point deadline) {
   ProtocolConnection* connection = connection_.get();
   if (follows_ask) {
@@ -253,7 +253,7 @@ boost::asio::awaitable<HttpAnswer> TemplatedClient::exchange(const ProtocolReque
     connection = ask_connection_.get();
     ProtocolRequest asking;
     asking.arguments.emplace_back("ASKING");
-    HttpAnswer response = co_await connection->exchange(asking, deadline - std::chrono::steady_clock::now());
+    HttpResult response = co_await connection->exchange(asking, deadline - std::chrono::steady_clock::now());
     if (response.reach != Reach::answered) {
       response.reach = Reach::unsent;
       co_return response;

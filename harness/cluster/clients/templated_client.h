@@ -1,5 +1,5 @@
-// Sends the requests that the target file describes (spec/target/client_templates.h) to one node, in any of the protocols of
-// cluster/protocols/connection.h. Must be used only by the thread that runs its io_context.
+// Sends the requests that the target file describes (spec/target/client_templates.h) to one node, in any of the
+// protocols of cluster/protocols/connection.h. Must be used only by the thread that runs its io_context.
 //
 // If the target compares versions instead of values, a cas consists of a read and a conditional change:
 //
@@ -38,7 +38,7 @@ class TemplatedClient final : public KeyValueClient {
                                                  std::chrono::nanoseconds timeout);
   boost::asio::awaitable<Outcome> send(const workloads::Operation& operation, const OperationTemplate& request,
                                        const Values& values, std::chrono::nanoseconds timeout);
-  boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request, bool follows_ask,
+  boost::asio::awaitable<HttpResult> exchange(const ProtocolRequest& request, bool follows_ask,
                                               std::chrono::steady_clock::time_point deadline);
 
   const ClientOptions options_;
@@ -47,7 +47,7 @@ class TemplatedClient final : public KeyValueClient {
   const boost::asio::any_io_executor executor_;
   std::unique_ptr<ProtocolConnection> ask_connection_;  // never pipelined: ASKING applies to the next command only
   bool follows_ask_ = false;                            // the next operation follows an ASK redirect of Redis Cluster
-  HttpAnswer response_;                                 // the last one
+  HttpResult response_;                                 // the last one
   std::string leader_hint_;
 };
 

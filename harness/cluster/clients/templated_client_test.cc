@@ -213,7 +213,7 @@ TEST(TemplatedClient, SendsWhatTheTemplatesSay) {
   EXPECT_THAT(server.received().at(1), HasSubstr("eA===NDI="));
 }
 
-TEST(HttpAnswer, AReadIsOkOnlyIfTheValueIsAStringOrANumber) {
+TEST(HttpResult, AReadIsOkOnlyIfTheValueIsAStringOrANumber) {
   const ClientTemplates templates = templates_in(minimal);
   const auto outcome = [&](const std::string& body) {
     return template_outcome(Protocol::http, read_x, templates.reads.at("linearizable"),
@@ -232,11 +232,11 @@ TEST(HttpAnswer, AReadIsOkOnlyIfTheValueIsAStringOrANumber) {
   }
 }
 
-TEST(HttpAnswer, AValueMayBeAPlainText) {
+TEST(HttpResult, AValueMayBeAPlainText) {
   const std::string write = "\nwrite: {method: POST, url: \"/${key}\", body: \"${value}\"}\n";
   const auto seen = [&](const std::string& value, const std::string& body) {
     const ClientTemplates templates = templates_in("read: {url: \"/${key}\", value: " + value + "}" + write);
-    const HttpAnswer answer{.reach = Reach::answered, .transport_error = {}, .status = 200, .body = body};
+    const HttpResult answer{.reach = Reach::answered, .transport_error = {}, .status = 200, .body = body};
     const Outcome outcome = template_outcome(Protocol::http, read_x, templates.reads.at("linearizable"), answer);
     return outcome.type == EventType::ok ? to_string(outcome.value) : outcome.error;
   };
@@ -310,7 +310,7 @@ TEST(LocalRedirect, ResolvesOnlyLocationsOnTheSameNode) {
                                                        {"http://10.77.0.1:81/y", ""},
                                                        {"/kv/x?a", ""}};
   for (const auto& [location, target] : cases) {
-    const HttpAnswer answer{.reach = Reach::answered, .status = 307, .location = location};
+    const HttpResult answer{.reach = Reach::answered, .status = 307, .location = location};
     EXPECT_EQ(local_redirect({}, answer, {.node = "n1", .address = "10.77.0.1:80"}, "/kv/x?a").value_or(""), target);
   }
 }

@@ -35,10 +35,10 @@ TracedHttp::TracedHttp(const ClientOptions& options, const std::string& address,
       address_(address),
       node_(node_at_address(address, options)) {}
 
-boost::asio::awaitable<HttpAnswer> TracedHttp::traced(const HttpRequest& request,
-                                                      boost::asio::awaitable<HttpAnswer> sending) {
+boost::asio::awaitable<HttpResult> TracedHttp::traced(const HttpRequest& request,
+                                                      boost::asio::awaitable<HttpResult> sending) {
   const auto sent = unix_now();
-  HttpAnswer response = co_await std::move(sending);
+  HttpResult response = co_await std::move(sending);
   if (trace_) {
     trace_({node_, sent, unix_now(),
             fmt::format("{} {}{}{}", request.method, address_, request.target, headers_and_body(request)),

@@ -18,10 +18,10 @@ class TracedHttp {
  public:
   TracedHttp(const ClientOptions& options, const std::string& address, const boost::asio::any_io_executor& executor);
 
-  boost::asio::awaitable<HttpAnswer> exchange(const HttpRequest& request, std::chrono::nanoseconds timeout) {
+  boost::asio::awaitable<HttpResult> exchange(const HttpRequest& request, std::chrono::nanoseconds timeout) {
     return traced(request, http_.exchange(request, timeout));
   }
-  boost::asio::awaitable<HttpAnswer> listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
+  boost::asio::awaitable<HttpResult> listen(const HttpRequest& request, std::chrono::nanoseconds timeout,
                                             std::chrono::nanoseconds listening,
                                             const HttpConnection::IsEnough& is_enough) {
     return traced(request, http_.listen(request, timeout, listening, is_enough));
@@ -29,7 +29,7 @@ class TracedHttp {
   const std::string& node() const { return node_; }  // its address, if the name is unknown
 
  private:
-  boost::asio::awaitable<HttpAnswer> traced(const HttpRequest& request, boost::asio::awaitable<HttpAnswer> sending);
+  boost::asio::awaitable<HttpResult> traced(const HttpRequest& request, boost::asio::awaitable<HttpResult> sending);
 
   HttpConnection http_;
   const RequestTrace trace_;

@@ -10,8 +10,8 @@
 
 #include "checker/watch/watch_check.h"
 #include "harness/cluster/clients/wire_value.h"
-#include "harness/text/json_field.h"
 #include "harness/spec/script/reserved_keys.h"
+#include "harness/text/json_field.h"
 #include "harness/transport/base64.h"
 #include "workloads/watch.h"
 
@@ -118,7 +118,7 @@ bool is_enough(const Operation& watch, const std::string& heard, WatchDialect di
 }
 
 // A watch changes nothing, so one without an answer has failed for certain, as if it had never been sent.
-Outcome watch_outcome(const Operation& watch, const HttpAnswer& answer, WatchDialect dialect) {
+Outcome watch_outcome(const Operation& watch, const HttpResult& answer, WatchDialect dialect) {
   if (answer.reach != Reach::answered) return {EventType::fail, watch.value, answer.transport_error};
   if (answer.status != 200) {
     const std::string code = heard_in(answer.body + "\n", WatchDialect::raftd).error;

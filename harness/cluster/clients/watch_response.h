@@ -24,7 +24,7 @@ enum class WatchDialect : std::uint8_t { raftd, etcd };
 std::chrono::nanoseconds listening_of(const workloads::Operation& watch, std::chrono::nanoseconds timeout);
 bool is_enough(const workloads::Operation& watch, const std::string& heard, WatchDialect dialect);
 
-Outcome watch_outcome(const workloads::Operation& watch, const HttpAnswer& answer, WatchDialect dialect);
+Outcome watch_outcome(const workloads::Operation& watch, const HttpResult& answer, WatchDialect dialect);
 
 // The same for changes that were parsed already. Each is [revision, key, value, previous value], with the key as text.
 Outcome watch_outcome(const workloads::Operation& watch, checker::List changes);

@@ -24,7 +24,7 @@ std::string text(const Outcome& outcome) {
   return outcome.type == EventType::ok ? to_string(outcome.value) : "fail " + outcome.error;
 }
 
-HttpAnswer answered(const std::string& body, int status = 200) {
+HttpResult answered(const std::string& body, int status = 200) {
   return {.reach = Reach::answered, .transport_error = {}, .status = status, .body = body};
 }
 
@@ -39,7 +39,7 @@ TEST(WatchAnswer, IsTheListOfChangesOfRevisionsThatAreWhole) {
   const std::string all = R"([[813, "3", 5, nil], [814, "3", 6, 5], [814, "4", nil, 2]])",
                     first = R"([[813, "3", 5, nil]])";
   const std::string compacted = R"({"code":"compacted","message":"gone","definite":true,"compacted":900})";
-  const std::vector<std::pair<HttpAnswer, std::string>> cases{
+  const std::vector<std::pair<HttpResult, std::string>> cases{
       {answered(three), all},
       {answered(three + R"({"revision":814})" + "\n"), all},
       {answered(three.substr(0, three.size() - 1)), first},

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/hosts/frames.h"
+#include "harness/cluster/nodes/cluster_access.h"
 
 namespace ordeal::harness {
 

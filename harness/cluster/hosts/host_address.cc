@@ -11,8 +11,8 @@
 #include <cstring>
 
 #include <sstream>
-#include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/hosts/host_connection.h"
+#include "harness/cluster/nodes/cluster_error.h"
 #include "os/process.h"
 
 namespace ordeal::harness {

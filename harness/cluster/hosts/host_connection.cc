@@ -9,8 +9,8 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/hosts/agent_script.h"
+#include "harness/cluster/nodes/cluster_error.h"
 
 namespace ordeal::harness {
 namespace {

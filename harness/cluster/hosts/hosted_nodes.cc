@@ -12,13 +12,13 @@
 
 #include <boost/json/value_from.hpp>
 #include "checker/formats/json/json_value.h"
-#include "harness/cluster/nodes/cluster_error.h"
-#include "harness/cluster/leader/leader_tracker.h"
-#include "harness/record/logs/log_limit.h"
-#include "harness/cluster/probes/resource_usage.h"
 #include "harness/cluster/hosts/access_frames.h"
 #include "harness/cluster/hosts/host_packet_watch.h"
 #include "harness/cluster/hosts/host_traffic.h"
+#include "harness/cluster/leader/leader_tracker.h"
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/cluster/probes/resource_usage.h"
+#include "harness/record/logs/log_limit.h"
 
 namespace ordeal::harness {
 namespace {
@@ -50,7 +50,7 @@ std::future<Frame> ask_host(const Hosts& hosts, const nemesis::Node& node, boost
 }
 
 // Lets the agent run the question's command. The agent knows the node's folder under another name.
-std::future<Frame> run_on_host(const Hosts& hosts, const NodeQuestion& question, milliseconds within) {
+std::future<Frame> run_on_host(const Hosts& hosts, const NodeProbe& question, milliseconds within) {
   return ask_host(hosts, question.node.name,
                   {{"do", "run-command"},
                    {"words", boost::json::value_from(question.question.command)},
@@ -58,14 +58,14 @@ std::future<Frame> run_on_host(const Hosts& hosts, const NodeQuestion& question,
                    {"within", within.count()}});
 }
 
-boost::asio::awaitable<ProbeAnswer> answer_of(std::future<Frame> asked) {
+boost::asio::awaitable<ProbeResponse> answer_of(std::future<Frame> asked) {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   while (asked.wait_for(milliseconds(0)) != std::future_status::ready) {
     timer.expires_after(milliseconds(2));
     co_await timer.async_wait(boost::asio::use_awaitable);
   }
   const Frame answer = asked.get();
-  ProbeAnswer found;
+  ProbeResponse found;
   found.status = static_cast<int>(answer.number("status"));
   found.body = answer.bytes;
   found.error = answer.text("why");
@@ -79,7 +79,7 @@ void share_captured(const Hosts& hosts, const CapturedValue& value) {
 
 // `hosts` is all that may be used while the base class is still being constructed.
 NodeProcesses::Listeners with_agents(NodeProcesses::Listeners listeners, const Hosts& hosts) {
-  listeners.ask_elsewhere = [&hosts](const NodeQuestion& question, milliseconds within) {
+  listeners.ask_elsewhere = [&hosts](const NodeProbe& question, milliseconds within) {
     return answer_of(run_on_host(hosts, question, within));
   };
   listeners.captured = [&hosts](const CapturedValue& value) { share_captured(hosts, value); };

@@ -17,8 +17,8 @@
 #include <mutex>
 #include <utility>
 
-#include "harness/cluster/nodes/node_processes.h"
 #include "harness/cluster/hosts/hosts.h"
+#include "harness/cluster/nodes/node_processes.h"
 
 namespace ordeal::harness {
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/plan/nemesis_section.h"
 #include "harness/cluster/hosts/host_address.h"
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/spec/plan/nemesis_section.h"
 
 namespace ordeal::harness {
 namespace {

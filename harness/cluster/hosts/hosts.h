@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/spec/plan/plan.h"
 #include "harness/cluster/hosts/host_connection.h"
 #include "harness/cluster/hosts/node_setup.h"
+#include "harness/spec/plan/plan.h"
 
 namespace ordeal::harness {
 

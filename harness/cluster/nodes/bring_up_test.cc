@@ -11,8 +11,8 @@ namespace {
 
 using ::testing::HasSubstr;
 
-Question script(const std::string& text) {
-  return {.way = Question::Way::command, .command = {"sh", "-c", text}};
+ProbeSpec script(const std::string& text) {
+  return {.way = ProbeSpec::Way::command, .command = {"sh", "-c", text}};
 }
 
 TEST(BringUp, WritesFilesAndRunsCommandsBeforeEachNodesFirstStart) {
@@ -59,7 +59,7 @@ TEST(BringUp, DoesItsStepsInOrderUntilTheySucceed) {
       {.when = SetupStep::When::first_ready, .question = script("echo first ${node} >> ../log")},
       {.question = script("echo try >> ../tries; test $(wc -l < ../tries) -ge 3")},
       {.at_each = true, .question = script("echo all ${node} >> ../log; echo welcome"), .matches = "^welcome"},
-      {.question = question_at("http://${ip}:8100/lead/7")},
+      {.question = probe_at("http://${ip}:8100/lead/7")},
   };
   FakeCluster cluster(loopback_nodes(2), target);
   bring_up(*cluster.processes, target);
@@ -79,7 +79,7 @@ TEST(BringUp, SaysWhichStepFailedAndHow) {
            HasSubstr(
                "n1: a setup step did not succeed within 0.3 s: sh -c echo no quorum; false: exit status 1: no quorum"),
            HasSubstr("see `setup`"))},
-      {{.at_each = true, .question = question_at("http://${ip}:8101/"), .within = std::chrono::milliseconds(300)},
+      {{.at_each = true, .question = probe_at("http://${ip}:8101/"), .within = std::chrono::milliseconds(300)},
        AllOf(HasSubstr("n1: a setup step did not succeed"), HasSubstr(":8101/: connection refused"))},
       {{.when = SetupStep::When::before_start, .at_each = true, .question = script("echo bad disk; exit 4")},
        AllOf(HasSubstr("n1: cannot be started: a before-start setup command failed"),
@@ -96,7 +96,7 @@ TEST(BringUp, SaysWhichStepFailedAndHow) {
 TEST(BringUp, NodesAreReadyAndLeadAsTheirCommandsSay) {
   Target target = fake_target();
   target.ready = {
-      .question = {.way = Question::Way::tcp, .address = "${ip}:8100", .send = "GET /ready HTTP/1.0\r\n\r\n"},
+      .question = {.way = ProbeSpec::Way::tcp, .address = "${ip}:8100", .send = "GET /ready HTTP/1.0\r\n\r\n"},
       .matches = "^HTTP/1.. 200"};
   target.leader =
       LeaderProbe{.question = script("echo ${node} says; cat ../leader"), .matches = "leader=${node} term=(\\d+)"};

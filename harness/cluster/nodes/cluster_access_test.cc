@@ -6,10 +6,10 @@
 #include <gmock/gmock.h>
 
 #include "harness/cluster/nodes/bring_up.h"
-#include "harness/record/redaction/printable.h"
-#include "harness/record/redaction/secrets.h"
 #include "harness/cluster/testing/fake_cluster.h"
 #include "harness/cluster/testing/scripted_server.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/record/redaction/secrets.h"
 #include "harness/transport/tls.h"
 
 namespace ordeal::harness {
@@ -51,7 +51,7 @@ TEST_F(SealedCluster, IsInitializedOnceAndUnsealedAfterEveryStart) {
 }
 
 TEST_F(SealedCluster, AcceptsAndIsAcceptedOnlyWithTheRightCertificates) {
-  NodeQuestion echo = start(1).question("n1", question_at("https://${ip}:8200/echo"));
+  NodeProbe echo = start(1).question("n1", probe_at("https://${ip}:8200/echo"));
   echo.question.request.body = std::string(300'000, 'x');  // many records in both directions
   const auto [ca, cert, key] = tls_files_in(directory());
   const TlsFiles foreign = write_identity(CertificateAuthority().issue({"other"}), directory() / "other");
@@ -70,7 +70,7 @@ TEST_F(SealedCluster, AcceptsAndIsAcceptedOnlyWithTheRightCertificates) {
   };
   for (const auto& row : table) {
     echo.tls = std::make_shared<TlsContext>(row.options);
-    const ProbeAnswer answer = ask_and_wait(echo, long_enough);
+    const ProbeResponse answer = ask_and_wait(echo, long_enough);
     EXPECT_THAT(answer.error, row.error) << &row - table;
     EXPECT_EQ(answer.body == echo.question.request.body, answer.error.empty());
   }
@@ -78,12 +78,12 @@ TEST_F(SealedCluster, AcceptsAndIsAcceptedOnlyWithTheRightCertificates) {
 
 TEST_F(SealedCluster, ReceivesTheHeadersOfAProbeAndRawBytesOverTls) {
   const NodeProcesses& nodes = start(1);
-  Question echo = question_at("https://${ip}:8200/echo");
+  ProbeSpec echo = probe_at("https://${ip}:8200/echo");
   echo.request.headers = {{"Authorization", "Basic ", "Aladdin:open sesame"}, {"X-Node", "${node}\r\nX-More: 1"}};
   EXPECT_THAT(ask_and_wait(nodes.question("n1", echo), long_enough).body,
               AllOf(HasSubstr("Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ=="), HasSubstr("n1X-More"), Not(HasSubstr("Bearer"))));
   EXPECT_EQ(redacted("open sesame"), "***********");
-  const Question raw{.way = Question::Way::tcp, .address = "tls://${ip}:8200", .send = "GET /x HTTP/1.0\r\n\r\n"};
+  const ProbeSpec raw{.way = ProbeSpec::Way::tcp, .address = "tls://${ip}:8200", .send = "GET /x HTTP/1.0\r\n\r\n"};
   EXPECT_THAT(ask_and_wait(nodes.question("n1", raw), long_enough).body, HasSubstr("denied"));
 }
 
@@ -94,7 +94,7 @@ TEST_F(SealedCluster, ExplainsAFailedStepWithoutShowingSecrets) {
   EXPECT_THAT(
       nodes.try_step_and_wait("n1", step, long_enough),
       AllOf(HasSubstr("cannot capture other: found no /missing"), HasSubstr("fields keys"), Not(HasSubstr("s3cr3t"))));
-  step.question = question_at("https://${ip}:8200/${captured.key}");
+  step.question = probe_at("https://${ip}:8200/${captured.key}");
   step.question.request.headers = {{"Authorization", "${captured.key}"}};
   EXPECT_THAT(nodes.try_step_and_wait("n1", step, long_enough),
               AllOf(HasSubstr("denied: ***"), Not(HasSubstr("s3cr3t"))));
@@ -107,7 +107,7 @@ TEST(EachStartStep, KeepsANodeFromBeingReadyButNotFromStarting) {
   Target target = fake_target();
   target.setup = {{.when = SetupStep::When::each_start,
                    .at_each = true,
-                   .question = {.way = Question::Way::command, .command = {"test", "-e", "../../go"}},
+                   .question = {.way = ProbeSpec::Way::command, .command = {"test", "-e", "../../go"}},
                    .skips_first = true}};
   FakeCluster cluster(loopback_nodes(2), target);
   start_all(*cluster.processes);
@@ -140,10 +140,10 @@ TEST(Transports, ReportHowTheServerEndedAnExchange) {
   };
   for (const auto& row : table) {
     const ScriptedServer server({row.script});
-    NodeQuestion probe;
-    probe.question = question_at(row.scheme + server.address());
+    NodeProbe probe;
+    probe.question = probe_at(row.scheme + server.address());
     if (uses_tls(probe.question)) probe.tls = std::make_shared<TlsContext>(TlsOptions{.verify = false});
-    const ProbeAnswer answer = ask_and_wait(probe, long_enough);
+    const ProbeResponse answer = ask_and_wait(probe, long_enough);
     EXPECT_THAT(answer.body + answer.error, HasSubstr(row.result));
   }
 }
@@ -155,9 +155,9 @@ TEST(Secrets, AreMaskedInEveryEncodingAndAcrossCuts) {
     EXPECT_EQ(redacted("short " + form), "short " + std::string(form.size(), '*'));
   }
   EXPECT_EQ(printable("is pa\"ss/w0rd", 8), "is *****...");
-  EXPECT_EQ(as_said({.way = Question::Way::resp, .address = "n1:1", .command = {"JOIN", "pa\"ss/w0rd"}}),
+  EXPECT_EQ(as_said({.way = ProbeSpec::Way::resp, .address = "n1:1", .command = {"JOIN", "pa\"ss/w0rd"}}),
             "sending JOIN ********** to n1:1");
-  TemporaryFolder directory;
+  TemporaryDirectory directory;
   const std::string padding((1 << 20) - 3, 'x'), file = directory.write("log", padding + "pa\"ss/w0rd!");
   redact_file(file);
   EXPECT_EQ(content_of(file).substr(padding.size()), "**********!");

@@ -6,8 +6,8 @@
 #include <ctime>
 #include <stdexcept>
 
-#include "harness/cluster/testing/fake_cluster.h"
 #include "harness/cluster/sandbox/testing/world.h"
+#include "harness/cluster/testing/fake_cluster.h"
 #include "nemesis/inject/injector.h"
 
 namespace ordeal::harness {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/builds/container.h"
 #include "harness/cluster/builds/find_binary.h"
-#include "harness/spec/target/loopback_section.h"
+#include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/sandbox/private_home.h"
+#include "harness/spec/target/loopback_section.h"
 
 namespace ordeal::harness {
 

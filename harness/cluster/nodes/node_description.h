@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "harness/cluster/probes/node_probe.h"
-#include "harness/spec/target/target.h"
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 
@@ -30,7 +30,7 @@ enum class ProbeKind : std::uint8_t { ready, leader, status, metrics };
 struct NodeProbes {
   std::string node;
   std::string endpoint;
-  std::map<ProbeKind, NodeQuestion> requests{};  // those that the target defines
+  std::map<ProbeKind, NodeProbe> requests{};  // those that the target defines
   std::string ready_matches{};
   std::optional<LeaderProbe> claim{};
   std::optional<StatusReading> reading{};

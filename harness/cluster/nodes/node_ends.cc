@@ -14,10 +14,10 @@
 #include <utility>
 
 #include "harness/cluster/nodes/exit_watch.h"
-#include "harness/text/json_field.h"
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/cluster/probes/resource_usage.h"
+#include "harness/text/json_field.h"
 #include "nemesis/inject/process/program_seen.h"
 #include "os/process.h"
 

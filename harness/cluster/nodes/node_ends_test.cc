@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include "harness/record/logs/log_marks.h"
 #include "harness/cluster/testing/fake_cluster.h"
+#include "harness/record/logs/log_marks.h"
 
 namespace ordeal::harness {
 namespace {

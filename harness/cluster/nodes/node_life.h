@@ -13,11 +13,11 @@
 #include <string>
 #include <thread>
 
-#include "harness/record/logs/log_limit.h"
 #include "harness/cluster/nodes/node_description.h"
 #include "harness/cluster/nodes/node_log.h"
 #include "harness/cluster/nodes/node_processes.h"
 #include "harness/cluster/nodes/start_log.h"
+#include "harness/record/logs/log_limit.h"
 #include "nemesis/inject/clock/node_clock.h"
 #include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/node_disk.h"

@@ -7,9 +7,9 @@
 #include <cstring>
 
 #include "harness/cluster/nodes/cluster_error.h"
+#include "harness/record/events/reason_for_end.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
-#include "harness/record/events/reason_for_end.h"
 #include "simulator/guest/guest.h"
 
 namespace ordeal::harness {

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/record/logs/log_marks.h"
 #include "harness/cluster/nodes/output_pipes.h"
+#include "harness/record/logs/log_marks.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

@@ -25,7 +25,7 @@ class NodeLogTest : public ::testing::Test {
     std::ofstream(folder.path() / file, std::ios::app | std::ios::binary) << text;
   }
 
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   NodeLog log{folder.path()};
 };
 
@@ -71,7 +71,7 @@ TEST_F(NodeLogTest, LongStacksDoNotHideThePanicAboveThem) {
 }
 
 TEST(NodeLog, AFileThatCannotBeOpenedIsAnErrorAtTheStartAndNoneAtAMark) {
-  TemporaryFolder folder;
+  TemporaryDirectory folder;
   std::filesystem::create_directories(folder.path() / "stderr.log");
   NodeLog log(folder.path());
   EXPECT_THROW(log.open_for_start("starting n1"), ClusterError);

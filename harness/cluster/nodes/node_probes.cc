@@ -18,7 +18,7 @@ namespace asio = boost::asio;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-void add_access(NodeQuestion& asked, const nemesis::Node& node, const ClusterAccess& access) {
+void add_access(NodeProbe& asked, const nemesis::Node& node, const ClusterAccess& access) {
   const std::vector<HeaderTemplate> common = access.headers(node);
   std::vector<HeaderTemplate>& headers = asked.question.request.headers;
   headers.insert(headers.begin(), common.begin(), common.end());
@@ -45,11 +45,11 @@ asio::awaitable<std::string> NodeProcesses::poll_until_ready(const Node& node, m
     co_await timer.async_wait(asio::use_awaitable);
   }
   const NodeProbes probes = probes_of(node.name());
-  const NodeQuestion& probe = probes.requests.at(ProbeKind::ready);
+  const NodeProbe& probe = probes.requests.at(ProbeKind::ready);
   std::string why = "no probe has completed yet";
   while (lives() && steady_clock::now() < deadline) {
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now());
-    const ProbeAnswer answer = co_await ask(probe, std::clamp(left, shortest_timeout, longest_timeout));
+    const ProbeResponse answer = co_await ask(probe, std::clamp(left, shortest_timeout, longest_timeout));
     why = why_not(answer, target_.ready.status, probes.ready_matches);
     if (why.empty()) co_return why;
     timer.expires_after(probe.tls ? milliseconds(50) : pause);  // a handshake costs both sides about 1 ms of CPU
@@ -107,26 +107,26 @@ std::optional<std::string> NodeProcesses::why_not_ready(const nemesis::Node& nod
   return late.empty() ? std::nullopt : std::optional(late.front().why);
 }
 
-NodeQuestion NodeProcesses::question(const nemesis::Node& node, const Question& question) const {
+NodeProbe NodeProcesses::question(const nemesis::Node& node, const ProbeSpec& question) const {
   return this->question(node, question, {});
 }
 
-NodeQuestion NodeProcesses::question(const nemesis::Node& node, const Question& question,
-                                     const MemberVariables& member) const {
+NodeProbe NodeProcesses::question(const nemesis::Node& node, const ProbeSpec& question,
+                                  const MemberVariables& member) const {
   const Node& found = at(node);
   std::unique_lock lock(mutex_);
   NodeVariables values = found.variables;
   const Target& target = found.other ? *other_ : target_;
   lock.unlock();
   if (!target.image) values.binary = find_executable(target_, target.binary, values.binary);
-  NodeQuestion asked{.question = substitute(question, values, member),
-                     .executable = {},
-                     .node = found.description.sandbox,
-                     .folder = found.description.folder,
-                     .environment = environment_of(target, values),
-                     .elsewhere = listeners_.ask_elsewhere};
+  NodeProbe asked{.question = substitute(question, values, member),
+                  .executable = {},
+                  .node = found.description.sandbox,
+                  .folder = found.description.folder,
+                  .environment = environment_of(target, values),
+                  .elsewhere = listeners_.ask_elsewhere};
   require_askable(asked.question);
-  if (question.way == Question::Way::command) {
+  if (question.way == ProbeSpec::Way::command) {
     asked.executable = find_executable(target, asked.question.command.front(), values.binary);
   }
   add_access(asked, node, *access_);
@@ -150,7 +150,7 @@ NodeProbes NodeProcesses::probes_of(const nemesis::Node& name) const {
   }
   const std::string origin = probes.origin();
   if (!target_.metrics_path.empty()) {
-    probes.requests[ProbeKind::metrics].question = question_at(origin + substitute(target_.metrics_path, values));
+    probes.requests[ProbeKind::metrics].question = probe_at(origin + substitute(target_.metrics_path, values));
     add_access(probes.requests[ProbeKind::metrics], name, *access_);
   }
   const std::string status_path = substitute(target_.status_path, values);
@@ -160,10 +160,10 @@ NodeProbes NodeProcesses::probes_of(const nemesis::Node& name) const {
     probes.requests[ProbeKind::status] = question(name, *reading.probe);
     return probes;
   }
-  Question& status = probes.requests[ProbeKind::status].question;
+  ProbeSpec& status = probes.requests[ProbeKind::status].question;
   if (reading.by_tcp) {
     status = {
-        .way = Question::Way::tcp, .address = (probes.tls ? "tls://" : "") + probes.endpoint, .send = status_path};
+        .way = ProbeSpec::Way::tcp, .address = (probes.tls ? "tls://" : "") + probes.endpoint, .send = status_path};
   } else {
     status.request = {.method = reading.method,
                       .url = origin + status_path,
@@ -184,8 +184,8 @@ void NodeProcesses::watch_readiness(const nemesis::Node& name) {
     if (!node.ready) node.ready = steady_clock::now();
     node.joining = false;
   };
-  const Question::Way way = target_.ready.question.way;
-  const milliseconds pause(way == Question::Way::command || way == Question::Way::grpc ? 20 : 2);
+  const ProbeSpec::Way way = target_.ready.question.way;
+  const milliseconds pause(way == ProbeSpec::Way::command || way == ProbeSpec::Way::grpc ? 20 : 2);
   const auto never = steady_clock::time_point::max();
   asio::co_spawn(monitor_->loop, poll_until_ready(node, pause, never, lives), done);
 }

@@ -5,11 +5,11 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/cluster/nodes/cluster_access.h"
-#include "harness/record/directory/coverage_environment.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/leader/peer_capture.h"
+#include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/node_life.h"
+#include "harness/record/directory/coverage_environment.h"
 #include "harness/record/redaction/printable.h"
 
 namespace ordeal::harness {

@@ -25,14 +25,14 @@
 #include <string>
 #include <vector>
 
+#include "harness/cluster/leader/peer_packet.h"
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/probes/cluster_observer.h"
-#include "harness/cluster/leader/peer_packet.h"
 #include "harness/cluster/probes/node_probe.h"
 #include "harness/cluster/probes/traffic_capture.h"
-#include "harness/spec/target/target.h"
-#include "harness/record/results/results.h"
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/record/results/results.h"
+#include "harness/spec/target/target.h"
 #include "nemesis/inject/cluster.h"
 #include "nemesis/inject/disk/outside_file.h"
 #include "os/process.h"
@@ -53,7 +53,7 @@ class NodeProcesses : public nemesis::Cluster {
     std::function<void(const nemesis::Node&, pid_t)> began{};   // a life began; called before its exit can be reported
     std::function<void(const nemesis::Node&)> program_ended{};  // one program of it was killed alone, and starts again
     std::function<void(const nemesis::Node&)> emptied{};        // the node's data folder was emptied, between two lives
-    decltype(NodeQuestion::elsewhere) ask_elsewhere{};          // for a derived class whose nodes run on other machines
+    decltype(NodeProbe::elsewhere) ask_elsewhere{};             // for a derived class whose nodes run on other machines
     std::function<void(const CapturedValue&)> captured{};
     std::function<void(const nemesis::OutsideFile&)> outside_file{};  // must not throw
   };
@@ -78,8 +78,8 @@ class NodeProcesses : public nemesis::Cluster {
   void await_ready(std::chrono::nanoseconds within);
   void await_ready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   // Fills in the node's values. Throws ClusterError if a command's program is not found.
-  NodeQuestion question(const nemesis::Node& node, const Question& question) const;
-  NodeQuestion question(const nemesis::Node& node, const Question& question, const MemberVariables& member) const;
+  NodeProbe question(const nemesis::Node& node, const ProbeSpec& question) const;
+  NodeProbe question(const nemesis::Node& node, const ProbeSpec& question, const MemberVariables& member) const;
   // Tries a setup step once, and stores what it captures. Returns the request and why it failed; empty: it succeeded.
   boost::asio::awaitable<std::string> try_step(nemesis::Node node, SetupStep step, std::chrono::milliseconds timeout);
   std::string try_step_and_wait(const nemesis::Node& node, const SetupStep& step, std::chrono::milliseconds timeout);

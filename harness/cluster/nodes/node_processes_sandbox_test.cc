@@ -9,8 +9,8 @@
 #include <algorithm>
 #include <thread>
 
-#include "harness/cluster/testing/fake_cluster.h"
 #include "harness/cluster/sandbox/testing/world.h"
+#include "harness/cluster/testing/fake_cluster.h"
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/process/process_state.h"
 #include "nemesis/inject/process/program_seen.h"
@@ -293,7 +293,7 @@ TEST_F(NodeProcessesInSandbox, ARollTurnsNodesIntoTheOtherVersionAndBack) {
 
 TEST_F(NodeProcessesInSandbox, TheOtherVersionMayBeAnotherProgram) {
   testing::in_network(1, [](const Network& network) {
-    const TemporaryFolder folder;
+    const TemporaryDirectory folder;
     std::filesystem::copy_file(FAKE_NODE, folder.path() / "newer");
     Target target = fake_target();
     target.upgrade = OtherVersion{.binary = folder.path() / "newer"};

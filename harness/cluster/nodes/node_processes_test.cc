@@ -103,7 +103,7 @@ TEST(NodeProcesses, ANodeThatExitsBeforeItIsReadyIsNamedAtOnce) {
 }
 
 TEST(NodeProcesses, AProgramThatCannotBeExecutedIsAnErrorThatSaysWhy) {
-  TemporaryFolder folder;
+  TemporaryDirectory folder;
   const auto never = [](const NodeExit&) { ADD_FAILURE() << "nothing ran"; };
   const auto clock = [] { return std::chrono::nanoseconds(0); };
   struct Case {
@@ -128,7 +128,7 @@ TEST(NodeProcesses, AProgramThatCannotBeExecutedIsAnErrorThatSaysWhy) {
 }
 
 TEST(NodeProcesses, AFolderThatCannotBeMadeIsAnErrorThatNamesIt) {
-  TemporaryFolder folder;
+  TemporaryDirectory folder;
   folder.write("nodes", "a file");
   EXPECT_EQ(message_of([&] {
               NodeProcesses(fake_target(), loopback_nodes(1), FAKE_NODE, folder.path(),

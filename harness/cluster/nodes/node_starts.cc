@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "harness/cluster/builds/container.h"
-#include "harness/record/directory/coverage_environment.h"
 #include "harness/cluster/nodes/launch.h"
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
+#include "harness/record/directory/coverage_environment.h"
 #include "harness/record/logs/sdk_assertions.h"
 #include "os/process.h"
 #include "simulator/guest/guest.h"

@@ -16,11 +16,11 @@
 #include <fstream>
 #include <system_error>
 
-#include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/builds/container.h"
-#include "harness/text/json_field.h"
+#include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -75,7 +75,7 @@ std::string outline_of(const std::string& body) {
 }
 
 // Empty: the step has succeeded.
-std::string why_step_failed(const SetupStep& step, const ProbeAnswer& answer, const std::string& matches) {
+std::string why_step_failed(const SetupStep& step, const ProbeResponse& answer, const std::string& matches) {
   const bool has_secrets = answer.status / 100 == 2 && std::ranges::any_of(step.captures, &Capture::secret);
   const std::string shown = has_secrets ? outline_of(answer.body) : printable_answer(answer.body, shown_response_bytes);
   if (std::string why = why_not(answer, step.status, matches, shown); !why.empty()) return why;
@@ -97,8 +97,8 @@ asio::awaitable<std::string> NodeProcesses::try_step(nemesis::Node node, SetupSt
     throw ClusterError(
         fmt::format("{}: a setup step uses ${{{}}} before it is captured; reorder `setup`", node, missing));
   }
-  const NodeQuestion request = question(node, step.question);
-  const ProbeAnswer answer = co_await ask(request, timeout);
+  const NodeProbe request = question(node, step.question);
+  const ProbeResponse answer = co_await ask(request, timeout);
   const std::string why = why_step_failed(step, answer, substitute(step.matches, values));
   if (!why.empty()) co_return fmt::format("{}: {}", with_body(request.question), why);
   for (const Capture& capture : step.captures) {

@@ -4,12 +4,12 @@
 #include <fstream>
 #include <utility>
 
+#include "harness/cluster/builds/version.h"
 #include "harness/cluster/nodes/node_description.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
-#include "harness/cluster/builds/version.h"
-#include "harness/spec/schema/shell_word.h"
 #include "harness/record/results/evidence_json.h"
+#include "harness/spec/schema/shell_word.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/record/logs/log_marks.h"
-#include "harness/spec/target/target.h"
 #include "harness/record/results/node_start.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

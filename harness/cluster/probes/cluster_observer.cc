@@ -18,12 +18,12 @@
 
 #include "checker/status/leader_claim.h"
 #include "harness/cluster/leader/leader_tracker.h"
-#include "harness/cluster/probes/leader_claims.h"
 #include "harness/cluster/nodes/node_description.h"
+#include "harness/cluster/probes/leader_claims.h"
 #include "harness/cluster/probes/probe_result.h"
 #include "harness/cluster/probes/reported_status.h"
-#include "harness/transport/http_connection.h"
 #include "harness/record/results/role_history.h"
+#include "harness/transport/http_connection.h"
 
 namespace ordeal::harness {
 namespace {
@@ -134,7 +134,7 @@ struct ClusterObserver::State {
       const auto request = node.probes->requests.find(kind);
       if (request == node.probes->requests.end()) continue;
       milliseconds timeout = kind == ProbeKind::leader ? leader_poll_timeout : status_poll_timeout;
-      if (request->second.question.way == Question::Way::command) timeout = command_poll_timeout;
+      if (request->second.question.way == ProbeSpec::Way::command) timeout = command_poll_timeout;
       spawn(poll(node, kind, timeout, node.probes->same_request(kind, ProbeKind::status)), polls);
     }
   }
@@ -401,8 +401,8 @@ std::map<std::string, NodeView> ClusterObserver::latest(bool metrics) {
   return views;
 }
 
-std::vector<StatusAnswer> ClusterObserver::fetch_status(milliseconds timeout) {
-  std::vector<StatusAnswer> answers;
+std::vector<StatusResponse> ClusterObserver::fetch_status(milliseconds timeout) {
+  std::vector<StatusResponse> answers;
   for (const ProbeResult& result : state_->fetch_all(state_->members(), ProbeKind::status, timeout)) {
     const std::lock_guard lock(state_->mutex);
     const auto& last = state_->nodes.at(result.node).last;

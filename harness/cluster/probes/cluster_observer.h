@@ -27,7 +27,7 @@ class LeaderTracker;
 struct NodeProbes;
 
 // A node's status, as evidence for a report.
-struct StatusAnswer {
+struct StatusResponse {
   std::string node;
   std::chrono::nanoseconds time{0};  // of the response, since the run began
   std::string body;                  // empty: there was no response
@@ -71,7 +71,7 @@ class ClusterObserver final : public ClusterStatus {
 
   // Requests the status of all members. For a node that does not respond, `how` is the reason, and `body` and `time`
   // are those of the last response in its present life, if any.
-  std::vector<StatusAnswer> fetch_status(std::chrono::milliseconds timeout);
+  std::vector<StatusResponse> fetch_status(std::chrono::milliseconds timeout);
 
  private:
   struct State;

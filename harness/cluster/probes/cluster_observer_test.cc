@@ -20,8 +20,8 @@ class ClusterObserverTest : public ::testing::Test {
  protected:
   static NodeProbes node_at(const std::string& name, const std::string& address) {
     NodeProbes probes{.node = name, .endpoint = address, .claim = fake_target().leader};
-    probes.requests[ProbeKind::status].question = question_at("http://" + address + "/status");
-    probes.requests[ProbeKind::metrics].question = question_at("http://" + address + "/metrics");
+    probes.requests[ProbeKind::status].question = probe_at("http://" + address + "/status");
+    probes.requests[ProbeKind::metrics].question = probe_at("http://" + address + "/metrics");
     return probes;
   }
   static std::string body(const std::string& role, int term) {
@@ -95,7 +95,7 @@ TEST_F(ClusterObserverTest, RecordsAClaimToLeadOnlyWhenTheNextResponseRepeatsIt)
 
 TEST_F(ClusterObserverTest, PollsOverTcpWhereTheTargetHasNoHttp) {
   NodeProbes node = serve({{ReceiveBytes{5}, SendBytes{"role=follower term=7\n"}, Close{}}, {ReceiveBytes{5}}});
-  node.requests[ProbeKind::status].question = {.way = Question::Way::tcp, .address = node.endpoint, .send = "INFO\n"};
+  node.requests[ProbeKind::status].question = {.way = ProbeSpec::Way::tcp, .address = node.endpoint, .send = "INFO\n"};
   node.reading = StatusReading{.fields = {{"role", {.matches = "role=(\\w+)"}}, {"term", {.matches = "term=(\\d+)"}}}};
   observe({node});
   record_until_played(1);

@@ -20,12 +20,12 @@
 #include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/nodes/exit_watch.h"
-#include "harness/text/json_field.h"
 #include "harness/cluster/nodes/launch.h"
-#include "harness/record/redaction/printable.h"
 #include "harness/cluster/protocols/connection.h"
+#include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/spec/target/protocol.h"
+#include "harness/text/json_field.h"
 #include "harness/transport/http_connection.h"
 #include "os/descriptor.h"
 #include "os/log.h"
@@ -44,13 +44,13 @@ constexpr std::string_view tls_scheme = "tls://";
 
 // --- HTTP and TCP
 
-ProbeUrl probe_url_of(const Question& question) {
-  if (question.way == Question::Way::http) return parse_probe_url(question.request.url);
+ProbeUrl probe_url_of(const ProbeSpec& question) {
+  if (question.way == ProbeSpec::Way::http) return parse_probe_url(question.request.url);
   return parse_probe_url(uses_tls(question) ? "https://" + question.address.substr(tls_scheme.size())
                                             : "http://" + question.address);
 }
 
-ProbeAnswer to_probe_answer(HttpAnswer answer, milliseconds within) {
+ProbeResponse to_probe_answer(HttpResult answer, milliseconds within) {
   const std::string& error = answer.transport_error;
   if (error.ends_with("timeout")) return {.error = fmt::format("no response within {} ms", within.count())};
   if (error == "refused") return {.error = "connection refused", .refused = true};
@@ -60,17 +60,17 @@ ProbeAnswer to_probe_answer(HttpAnswer answer, milliseconds within) {
   return {.status = answer.status, .body = std::move(answer.body), .error = error};
 }
 
-asio::awaitable<HttpAnswer> ask_by_socket(const NodeQuestion& asked, milliseconds within,
+asio::awaitable<HttpResult> ask_by_socket(const NodeProbe& asked, milliseconds within,
                                           std::unique_ptr<HttpConnection>* kept) {
   const auto executor = co_await asio::this_coro::executor;
-  const Question& question = asked.question;
+  const ProbeSpec& question = asked.question;
   const ProbeUrl url = probe_url_of(question);
   assert(url.tls == (asked.tls != nullptr));
   std::unique_ptr<HttpConnection> own;
   std::unique_ptr<HttpConnection>& connection = kept != nullptr ? *kept : own;
   if (!connection)
     connection = std::make_unique<HttpConnection>(url.address, executor, ConnectionOptions{.tls = asked.tls});
-  if (question.way == Question::Way::tcp) co_return co_await connection->exchange_raw(question.send, within);
+  if (question.way == ProbeSpec::Way::tcp) co_return co_await connection->exchange_raw(question.send, within);
   const HttpRequest request{.method = question.request.method,
                             .target = url.target,
                             .body = question.request.body,
@@ -81,9 +81,9 @@ asio::awaitable<HttpAnswer> ask_by_socket(const NodeQuestion& asked, millisecond
 
 // --- RESP and gRPC
 
-asio::awaitable<ProbeAnswer> ask_by_protocol(Protocol protocol, const NodeQuestion& asked, milliseconds within) {
+asio::awaitable<ProbeResponse> ask_by_protocol(Protocol protocol, const NodeProbe& asked, milliseconds within) {
   const auto executor = co_await asio::this_coro::executor;
-  const Question& question = asked.question;
+  const ProbeSpec& question = asked.question;
   const std::string address = probe_url_of(question).address;
   const auto connection = protocol == Protocol::resp
                               ? resp_connection(address, executor, asked.tls)
@@ -93,7 +93,7 @@ asio::awaitable<ProbeAnswer> ask_by_protocol(Protocol protocol, const NodeQuesti
                                             .headers = encoded_headers(question.request.headers),
                                             .one_shot = true},
                                 .arguments = question.command};
-  HttpAnswer response = co_await connection->exchange(request, within);
+  HttpResult response = co_await connection->exchange(request, within);
   if (response.transport_error == "bad-answer")
     response.transport_error = "invalid response: " + printable(response.body);
   if (response.reach == Reach::answered) {
@@ -106,7 +106,7 @@ asio::awaitable<ProbeAnswer> ask_by_protocol(Protocol protocol, const NodeQuesti
 
 // --- commands
 
-os::Process start_command(const NodeQuestion& question, os::Descriptor output) {
+os::Process start_command(const NodeProbe& question, os::Descriptor output) {
   std::vector<std::string> arguments = question.question.command;
   arguments.front() = question.executable;
   return launch({.arguments = arguments,
@@ -124,9 +124,9 @@ std::string end_of(std::string_view output) {
   return output.size() <= most ? printable(output) : "..." + printable(output.substr(output.size() - most));
 }
 
-asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, milliseconds within) {
+asio::awaitable<ProbeResponse> ask_by_command(const NodeProbe& question, milliseconds within) {
   const auto executor = co_await asio::this_coro::executor;
-  ProbeAnswer answer;
+  ProbeResponse answer;
   os::Pipe pipe;
   ExitWatch process(executor, start_command(question, std::move(pipe.write_end)));
   asio::posix::stream_descriptor output(executor, pipe.read_end.release());
@@ -162,13 +162,13 @@ asio::awaitable<ProbeAnswer> ask_by_command(const NodeQuestion& question, millis
 }
 
 // Omits the response, which an error quotes after a colon. It may contain a secret that is not yet captured.
-void log_probe(const NodeQuestion& probe, const ProbeAnswer& response) {
+void log_probe(const NodeProbe& probe, const ProbeResponse& response) {
   os::log_debug("probe of {}: {} -> {}", probe.node.name, as_said(probe.question),
                 response.status == 0 ? response.error.substr(0, response.error.find(": "))
                                      : fmt::format("status {}, {} bytes", response.status, response.body.size()));
 }
 
-bool names_folder(const NodeQuestion& question) {
+bool names_folder(const NodeProbe& question) {
   return std::ranges::any_of(question.question.command, [&](const std::string& word) {
     return word.find(question.folder.native()) != std::string::npos;
   });
@@ -192,24 +192,24 @@ ProbeUrl parse_probe_url(const std::string& url) {
   throw wrong(is_socket_address(host + ":80") ? "invalid port" : "invalid IPv4 address");
 }
 
-bool uses_tls(const Question& question) {
+bool uses_tls(const ProbeSpec& question) {
   return question.request.url.starts_with("https://") || question.address.starts_with(tls_scheme);
 }
 
-void require_askable(const Question& question) {
-  if (question.way != Question::Way::command) probe_url_of(question);
+void require_askable(const ProbeSpec& question) {
+  if (question.way != ProbeSpec::Way::command) probe_url_of(question);
 }
 
-asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, milliseconds within,
-                                 std::unique_ptr<HttpConnection>* kept) {
-  ProbeAnswer answer;
-  const Question::Way way = question.question.way;
+asio::awaitable<ProbeResponse> ask(const NodeProbe& question, milliseconds within,
+                                   std::unique_ptr<HttpConnection>* kept) {
+  ProbeResponse answer;
+  const ProbeSpec::Way way = question.question.way;
   try {
-    if (way == Question::Way::resp || way == Question::Way::grpc) {
-      const Protocol protocol = way == Question::Way::resp ? Protocol::resp : Protocol::grpc;
+    if (way == ProbeSpec::Way::resp || way == ProbeSpec::Way::grpc) {
+      const Protocol protocol = way == ProbeSpec::Way::resp ? Protocol::resp : Protocol::grpc;
       answer = co_await ask_by_protocol(protocol, question, within);
-    } else if (way != Question::Way::command) {
-      HttpAnswer response = co_await ask_by_socket(question, within, kept);
+    } else if (way != ProbeSpec::Way::command) {
+      HttpResult response = co_await ask_by_socket(question, within, kept);
       answer = to_probe_answer(std::move(response), within);
     } else if (question.elsewhere && names_folder(question)) {
       answer = co_await question.elsewhere(question, within);
@@ -223,10 +223,10 @@ asio::awaitable<ProbeAnswer> ask(const NodeQuestion& question, milliseconds with
   co_return answer;
 }
 
-ProbeAnswer ask_and_wait(const NodeQuestion& question, milliseconds within) {
+ProbeResponse ask_and_wait(const NodeProbe& question, milliseconds within) {
   asio::io_context loop{1};
-  ProbeAnswer answer;
-  asio::co_spawn(loop, ask(question, within), [&](const std::exception_ptr& reason, ProbeAnswer got) {
+  ProbeResponse answer;
+  asio::co_spawn(loop, ask(question, within), [&](const std::exception_ptr& reason, ProbeResponse got) {
     if (reason) std::rethrow_exception(reason);
     answer = std::move(got);
   });
@@ -234,7 +234,8 @@ ProbeAnswer ask_and_wait(const NodeQuestion& question, milliseconds within) {
   return answer;
 }
 
-std::string why_not(const ProbeAnswer& answer, int status, const std::string& matches, const std::string& shown_body) {
+std::string why_not(const ProbeResponse& answer, int status, const std::string& matches,
+                    const std::string& shown_body) {
   const auto body = [&] {
     return shown_body.empty() ? printable_answer(answer.body, shown_response_bytes) : shown_body;
   };
@@ -250,25 +251,25 @@ std::string why_not(const ProbeAnswer& answer, int status, const std::string& ma
   return "";
 }
 
-std::string as_said(const Question& question) {
+std::string as_said(const ProbeSpec& question) {
   switch (question.way) {
-    case Question::Way::http:
+    case ProbeSpec::Way::http:
       return fmt::format("{} {}", question.request.method, redacted(question.request.url));
-    case Question::Way::tcp:
+    case ProbeSpec::Way::tcp:
       return question.send.empty()
                  ? fmt::format("connecting to {}", question.address)
                  : fmt::format("sending \"{}\" to {}", printable(question.send, 40), question.address);
-    case Question::Way::resp:
+    case ProbeSpec::Way::resp:
       return redacted(fmt::format("sending {} to {}", fmt::join(question.command, " "), question.address));
-    case Question::Way::grpc:
+    case ProbeSpec::Way::grpc:
       return fmt::format("calling {}{}", question.address, question.request.url);
-    case Question::Way::command:
+    case ProbeSpec::Way::command:
       return redacted(fmt::format("{}", fmt::join(question.command, " ")));
   }
   return "";
 }
 
-std::string with_body(const Question& question) {
+std::string with_body(const ProbeSpec& question) {
   return as_said(question) + (question.request.body.empty() ? "" : " " + printable(question.request.body));
 }
 

@@ -5,8 +5,8 @@
 #include <boost/json/parse.hpp>
 
 #include "harness/cluster/nodes/cluster_error.h"
-#include "harness/text/json_field.h"
 #include "harness/cluster/testing/fake_cluster.h"
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -21,12 +21,12 @@ class AskedNode : public ::testing::Test {
  protected:
   AskedNode() : cluster_(loopback_nodes(1)) { cluster_.start(); }
 
-  ProbeAnswer by_command(const std::string& script, milliseconds within = long_enough) {
-    const Question question{.way = Question::Way::command, .command = {"sh", "-c", script}};
+  ProbeResponse by_command(const std::string& script, milliseconds within = long_enough) {
+    const ProbeSpec question{.way = ProbeSpec::Way::command, .command = {"sh", "-c", script}};
     return ask_and_wait(cluster_.processes->question("n1", question), within);
   }
-  ProbeAnswer by_tcp(const std::string& address, const std::string& send, milliseconds within = long_enough) {
-    const Question question{.way = Question::Way::tcp, .address = address, .send = send};
+  ProbeResponse by_tcp(const std::string& address, const std::string& send, milliseconds within = long_enough) {
+    const ProbeSpec question{.way = ProbeSpec::Way::tcp, .address = address, .send = send};
     return ask_and_wait(cluster_.processes->question("n1", question), within);
   }
 
@@ -34,7 +34,7 @@ class AskedNode : public ::testing::Test {
 };
 
 TEST_F(AskedNode, AnswersByWhatACommandWritesWhenItEndsWell) {
-  const ProbeAnswer answer = by_command("echo ${ip}; echo two >&2");
+  const ProbeResponse answer = by_command("echo ${ip}; echo two >&2");
   EXPECT_EQ(answer.status, 200);
   EXPECT_EQ(answer.body, loopback_nodes(1)[0].address + "\ntwo\n");
 }
@@ -52,13 +52,13 @@ TEST_F(AskedNode, SaysHowACommandFailed) {
 }
 
 TEST_F(AskedNode, EndsACommandThatHangsAndAllThatItStarted) {
-  const ProbeAnswer answer = by_command("echo begun; sleep 1000 & sleep 1000", milliseconds(300));
+  const ProbeResponse answer = by_command("echo begun; sleep 1000 & sleep 1000", milliseconds(300));
   EXPECT_EQ(answer.status, 0);
   EXPECT_THAT(answer.error, StartsWith("timed out after 300 ms"));
 }
 
 TEST_F(AskedNode, ThatACommandIsNotThereIsSaid) {
-  const Question question{.way = Question::Way::command, .command = {"no-such-program-anywhere"}};
+  const ProbeSpec question{.way = ProbeSpec::Way::command, .command = {"no-such-program-anywhere"}};
   EXPECT_THAT([&] { cluster_.processes->question("n1", question); },
               ::testing::ThrowsMessage<ClusterError>(
                   AllOf(HasSubstr("no-such-program-anywhere was not found"), HasSubstr("install it"))));
@@ -66,13 +66,13 @@ TEST_F(AskedNode, ThatACommandIsNotThereIsSaid) {
 
 TEST_F(AskedNode, AnswersOverTcp) {
   EXPECT_EQ(by_tcp("${ip}:8100", "").status, 200);
-  const ProbeAnswer answer = by_tcp("${ip}:8100", "GET /status HTTP/1.0\r\n\r\n");
+  const ProbeResponse answer = by_tcp("${ip}:8100", "GET /status HTTP/1.0\r\n\r\n");
   EXPECT_EQ(answer.status, 200);
   EXPECT_THAT(answer.body, HasSubstr(R"("role":"follower")"));
 }
 
 TEST_F(AskedNode, WhereNobodyListensRefusesOverTcp) {
-  const ProbeAnswer answer = by_tcp("${ip}:8101", "");
+  const ProbeResponse answer = by_tcp("${ip}:8101", "");
   EXPECT_EQ(answer.status, 0);
   EXPECT_EQ(answer.error, "connection refused");
   EXPECT_TRUE(answer.refused);
@@ -83,16 +83,16 @@ TEST_F(AskedNode, ThatIsSilentIsNotWaitedForLongerThanAsked) {
   EXPECT_EQ(by_tcp("${ip}:8100", "GET /status HTTP/1.0\r\n\r\n", milliseconds(200)).error, "no response within 200 ms");
 }
 
-ProbeAnswer answered(int status, const std::string& body) {
-  ProbeAnswer answer;
+ProbeResponse answered(int status, const std::string& body) {
+  ProbeResponse answer;
   answer.status = status;
   answer.body = body;
   return answer;
 }
 
 TEST(WhyNot, SaysWhatTheAnswerLacks) {
-  const ProbeAnswer answer = answered(204, "mode: leader");
-  ProbeAnswer refused;
+  const ProbeResponse answer = answered(204, "mode: leader");
+  ProbeResponse refused;
   refused.error = "connection refused";
   EXPECT_EQ(why_not(answer, 204, ""), "");
   EXPECT_EQ(why_not(answer, 0, ""), "");

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/record/redaction/secrets.h"
 #include "harness/cluster/sandbox/testing/world.h"
+#include "harness/record/redaction/secrets.h"
 
 namespace ordeal::harness {
 namespace {

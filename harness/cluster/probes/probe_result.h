@@ -20,7 +20,7 @@ struct ProbeResult {
   std::chrono::steady_clock::time_point sent{};
   std::chrono::nanoseconds received{0};  // since the run began
   bool reused_connection = false;
-  ProbeAnswer answer{};
+  ProbeResponse answer{};
   NodeView view{};
   std::optional<std::uint64_t> term{};  // in which the node claims to lead
   std::optional<boost::json::object> status{};

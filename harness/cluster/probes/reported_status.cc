@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "checker/status/status_check.h"
-#include "harness/text/json_field.h"
 #include "harness/spec/target/status_section.h"
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 namespace {

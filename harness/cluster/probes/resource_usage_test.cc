@@ -11,7 +11,7 @@ namespace ordeal::harness {
 namespace {
 
 TEST(ResourceUsage, GroupsFilesAndCountsTheirBytesOnce) {
-  TemporaryFolder data;
+  TemporaryDirectory data;
   for (const char* directory : {"snap", "logs"}) std::filesystem::create_directory(data.path() / directory);
   for (const char* name : {"snap/00af.db", "snap/b100.db", "tmp17", "logs/debug"}) data.write(name, "12345");
   std::filesystem::create_hard_link(data.path() / "tmp17", data.path() / "tmp18");
@@ -21,7 +21,7 @@ TEST(ResourceUsage, GroupsFilesAndCountsTheirBytesOnce) {
 }
 
 TEST(ResourceUsage, AllowsOneDescriptorForEachExistingDataFile) {
-  TemporaryFolder data;
+  TemporaryDirectory data;
   const std::filesystem::path file = data.write("wal", "");
   const auto measure = [&] { return measure_resources({::getpid()}, data.path(), {}); };
   const ResourceUsage before = measure();

@@ -9,8 +9,8 @@
 #include <thread>
 #include <vector>
 
-#include "harness/record/results/run_samples.h"
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/record/results/run_samples.h"
 #include "nemesis/inject/network/link_counters.h"
 #include "os/descriptor.h"
 

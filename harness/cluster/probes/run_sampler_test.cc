@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/cluster/sandbox/testing/world.h"
+#include "harness/record/testing/temporary_directory.h"
 #include "nemesis/inject/network/firewall.h"
 
 namespace ordeal::harness {
@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 using RunSamplerTest = testing::SkippedFor<testing::why_no_partition>;
 
 TEST_F(RunSamplerTest, CountsSentAndDeliveredPacketsAndTheBytesOfLogs) {
-  const TemporaryFolder run;
+  const TemporaryDirectory run;
   testing::in_network(2, [&](const Network& network) {
     const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
     const auto firewall = nemesis::sandbox_firewall(n2.network_namespace);

@@ -7,10 +7,10 @@
 #include <cassert>
 #include <vector>
 
-#include "harness/text/json_field.h"
-#include "harness/record/logs/log_marks.h"
 #include "harness/cluster/probes/node_probe.h"
+#include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -46,20 +46,20 @@ std::optional<nemesis::Members> members_in_text(std::string_view answer, const M
 
 }  // namespace
 
-ProbeAnswer TargetControl::ask(const Question& question, const nemesis::Node& asked, const MemberVariables& about,
-                               Within within) const {
+ProbeResponse TargetControl::ask(const ProbeSpec& question, const nemesis::Node& asked, const MemberVariables& about,
+                                 Within within) const {
   return ask_and_wait(nodes_.question(asked, question, about), within);
 }
 
 nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::Node& asked,
                                    const nemesis::Member& about, Within within) const {
   const MemberVariables member{.node = about.node, .id = about.server, .ip = nodes_.address(about.node)};
-  const ProbeAnswer answer = ask(request.question, asked, member, within);
+  const ProbeResponse answer = ask(request.question, asked, member, within);
   if (trace_) trace_(substitute(request.question, nodes_.variables(asked), member), answer);
   if (answer.status == 0) return {.accepted = false, .said = answer.error, .in_doubt = !answer.refused};
   const std::string matches = substitute(request.matches, nodes_.variables(asked));
   const std::string said = printable_answer(answer.body, 120);
-  const bool by_http = request.question.way == Question::Way::http;
+  const bool by_http = request.question.way == ProbeSpec::Way::http;
   return {.accepted = why_not(answer, any_success, matches).empty(),
           .said = by_http ? fmt::format("{} {}", answer.status, said) : said};
 }
@@ -94,7 +94,7 @@ std::optional<nemesis::Members> TargetControl::members(const nemesis::Node& aske
   if (!target_.members) return std::nullopt;
   const MemberList& list = target_.members->list;
   const NodeVariables variables = nodes_.variables(asked);
-  const ProbeAnswer answer = ask(list.question, asked, {}, within);
+  const ProbeResponse answer = ask(list.question, asked, {}, within);
   if (!why_not(answer, any_success, "").empty()) return std::nullopt;
   NodeByText node_by_text;
   for (const nemesis::Node& node : nodes_.all_nodes()) {

@@ -23,7 +23,7 @@ class TargetControl final : public nemesis::Control {
   TargetControl(const Target& target, NodeProcesses& nodes) : target_(target), nodes_(nodes) {}
 
   // Passes every later transfer or membership request to `trace`, with its response. Call it before any request.
-  using ChangeTrace = std::function<void(const Question& request, const ProbeAnswer& response)>;
+  using ChangeTrace = std::function<void(const ProbeSpec& request, const ProbeResponse& response)>;
   void trace_changes(ChangeTrace trace) { trace_ = std::move(trace); }
 
   nemesis::ChangeRules rules() const override;
@@ -40,8 +40,8 @@ class TargetControl final : public nemesis::Control {
  private:
   nemesis::Reply send(const ChangeRequest& request, const nemesis::Node& asked, const nemesis::Member& about,
                       Within within) const;
-  ProbeAnswer ask(const Question& question, const nemesis::Node& asked, const MemberVariables& about,
-                  Within within) const;
+  ProbeResponse ask(const ProbeSpec& question, const nemesis::Node& asked, const MemberVariables& about,
+                    Within within) const;
 
   const Target& target_;
   NodeProcesses& nodes_;

@@ -55,7 +55,7 @@ TEST(MembersIn, AreFoundWhereTheTargetsFileSaysThatTheyStand) {
 TEST(TargetControl, TakesAMemberWithoutAnAddressForTheNodeThatResponds) {
   Target target = fake_target();
   MemberList& list = target.members.emplace().list;
-  list.question = {.way = Question::Way::command, .command = {"echo", "id=7 id=8@n1"}};
+  list.question = {.way = ProbeSpec::Way::command, .command = {"echo", "id=7 id=8@n1"}};
   list.matches = R"(id=(?P<id>\d+)(@(?P<node>\w+))?)";
   list.equals = "${member.node}";
   FakeCluster cluster(loopback_nodes(2), target);
@@ -65,7 +65,7 @@ TEST(TargetControl, TakesAMemberWithoutAnAddressForTheNodeThatResponds) {
 TEST(TargetControl, BelievesAHandOverByWhatIsAnswered) {
   Target target = fake_target();
   target.transfer = ChangeRequest{
-      .question = {.way = Question::Way::command, .command = {"sh", "-c", "echo ${node} asks ${member.id}"}},
+      .question = {.way = ProbeSpec::Way::command, .command = {"sh", "-c", "echo ${node} asks ${member.id}"}},
       .matches = "n1 asks 2"};
   FakeCluster cluster(loopback_nodes(3), target);
   TargetControl control(target, *cluster.processes);

@@ -19,7 +19,7 @@ class CommandConnection final : public ProtocolConnection {
  public:
   explicit CommandConnection(boost::asio::any_io_executor executor) : executor_(std::move(executor)) {}
 
-  boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request,
+  boost::asio::awaitable<HttpResult> exchange(const ProtocolRequest& request,
                                               std::chrono::nanoseconds timeout) override {
     const os::Descriptor output = os::memory_file(), errors = os::memory_file();
     boost::asio::steady_timer timer(executor_, timeout);
@@ -28,7 +28,7 @@ class CommandConnection final : public ProtocolConnection {
     const int status = co_await process->wait();
     std::string text = start_of(output);
     if (status != 0) text += start_of(errors);
-    HttpAnswer response{.reach = Reach::sent, .body = without_final_newlines(std::move(text))};
+    HttpResult response{.reach = Reach::sent, .body = without_final_newlines(std::move(text))};
     if (!WIFEXITED(status)) {
       response.transport_error = timer.cancel() == 0 ? "timeout" : "client-crashed";
     } else if (output.size() > response_limit) {

@@ -1,7 +1,8 @@
 // Sends requests to one node in any protocol that a target file can describe. Must be used only by the thread that runs
 // its executor, for one request at a time.
 //
-// Every protocol reports its result as an HttpAnswer, with a status of its own (spec/target/protocol.h), and guarantees:
+// Every protocol reports its result as an HttpResult, with a status of its own (spec/target/protocol.h), and
+// guarantees:
 //
 // - `reach` is below `sent` only if the request can never arrive.
 // - A status comes from the target. A timeout or a lost connection never has one.
@@ -36,7 +37,7 @@ class ProtocolConnection {
 
   // `timeout` covers connecting, sending and receiving. `request` must live until the return. Throws ClusterError if a
   // program that the protocol needs on this machine cannot run.
-  virtual boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request,
+  virtual boost::asio::awaitable<HttpResult> exchange(const ProtocolRequest& request,
                                                       std::chrono::nanoseconds timeout) = 0;
 
   // Call this if the last response was not understood, and so may not be the last that the server sends.

@@ -9,12 +9,12 @@
 #include <system_error>
 
 #include "harness/cluster/nodes/cluster_error.h"
-#include "harness/text/json_field.h"
-#include "harness/record/redaction/printable.h"
 #include "harness/cluster/protocols/connection.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/text/embedded_file.h"
+#include "harness/text/json_field.h"
 #include "harness/transport/tls.h"
 #include "harness/transport/transport.h"
-#include "harness/text/embedded_file.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -87,10 +87,10 @@ class GrpcConnection final : public ProtocolConnection {
                     {"server_name", options.server_name}};
   }
 
-  boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request,
+  boost::asio::awaitable<HttpResult> exchange(const ProtocolRequest& request,
                                               std::chrono::nanoseconds timeout) override {
     const ProtocolRequest call = encode(request.message, timeout);
-    const HttpAnswer line = co_await lines_->exchange(call, timeout);
+    const HttpResult line = co_await lines_->exchange(call, timeout);
     co_return decode(line);
   }
 
@@ -107,7 +107,7 @@ class GrpcConnection final : public ProtocolConnection {
     return {.message = {.target = {}, .body = boost::json::serialize(call_)}};
   }
 
-  HttpAnswer decode(const HttpAnswer& line) const {
+  HttpResult decode(const HttpResult& line) const {
     if (line.transport_error.ends_with("timeout") || line.transport_error == "bad-answer") return line;
     if (line.reach != Reach::answered) {
       throw ClusterError(fmt::format("the gRPC gateway failed ({}): {}", line.transport_error, gateway_.last_error()));
@@ -115,7 +115,7 @@ class GrpcConnection final : public ProtocolConnection {
     const boost::json::value result = json_or_null(line.body);
     if (const auto mistake = string_field(result, "invalid"))
       throw ClusterError("invalid gRPC request: " + printable(*mistake, 1000));
-    HttpAnswer response{.reach = Reach::answered, .body = as_text(field_of(result, "body"))};
+    HttpResult response{.reach = Reach::answered, .body = as_text(field_of(result, "body"))};
     if (const auto error = string_field(result, "error")) {
       response.reach = result.at("sent").as_bool() ? Reach::sent : Reach::unsent;
       response.transport_error = *error;

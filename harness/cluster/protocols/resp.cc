@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "harness/text/json_field.h"
-#include "harness/spec/target/protocol.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/target/protocol.h"
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -61,17 +61,17 @@ std::string encode_resp(const std::vector<std::string>& command) {
   return bytes;
 }
 
-std::optional<HttpAnswer> take_resp_reply(std::string& input) {
+std::optional<HttpResult> take_resp_reply(std::string& input) {
   std::string_view rest = input;
   boost::json::value value;
   const RespParse parsed = parse_resp_value(rest, value, 0);
   if (parsed == RespParse::incomplete) return std::nullopt;
   if (parsed == RespParse::malformed)
-    return HttpAnswer{.reach = Reach::sent, .transport_error = "bad-answer", .body = input};
+    return HttpResult{.reach = Reach::sent, .transport_error = "bad-answer", .body = input};
   const int status = input.front() == '-' ? resp_error : resp_ok;
   input.erase(0, input.size() - rest.size());
-  if (value.is_null()) return HttpAnswer{.reach = Reach::answered, .status = resp_nil};
-  return HttpAnswer{.reach = Reach::answered, .status = status, .body = as_text(&value)};
+  if (value.is_null()) return HttpResult{.reach = Reach::answered, .status = resp_nil};
+  return HttpResult{.reach = Reach::answered, .status = status, .body = as_text(&value)};
 }
 
 }  // namespace ordeal::harness

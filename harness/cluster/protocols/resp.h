@@ -19,6 +19,6 @@ namespace ordeal::harness {
 std::string encode_resp(const std::vector<std::string>& command);
 
 // Removes the first reply from `input`. nullopt: it is incomplete. A malformed one is the transport error "bad-answer".
-std::optional<HttpAnswer> take_resp_reply(std::string& input);
+std::optional<HttpResult> take_resp_reply(std::string& input);
 
 }  // namespace ordeal::harness

@@ -6,9 +6,9 @@
 #include <optional>
 #include <utility>
 
-#include "harness/text/json_field.h"
 #include "harness/cluster/protocols/connection.h"
 #include "harness/cluster/protocols/resp.h"
+#include "harness/text/json_field.h"
 #include "harness/transport/pipelines.h"
 #include "harness/transport/transport.h"
 
@@ -16,11 +16,11 @@ namespace ordeal::harness {
 namespace {
 
 // Removes the first response from the input. nullopt: it is incomplete.
-using TakeResponse = std::function<std::optional<HttpAnswer>(std::string& input)>;
+using TakeResponse = std::function<std::optional<HttpResult>(std::string& input)>;
 
 // The end of the stream does not end a response: a server that is killed could turn "VALUE 123" into "VALUE 12".
-boost::asio::awaitable<HttpAnswer> read_stream_response(Transport& transport, TakeResponse take) {
-  std::optional<HttpAnswer> result = take(transport.input());
+boost::asio::awaitable<HttpResult> read_stream_response(Transport& transport, TakeResponse take) {
+  std::optional<HttpResult> result = take(transport.input());
   while (!result && transport.input().size() <= response_limit) {
     result = co_await transport.receive();
     if (result) {
@@ -29,15 +29,15 @@ boost::asio::awaitable<HttpAnswer> read_stream_response(Transport& transport, Ta
       result = take(transport.input());
     }
   }
-  if (!result) result = HttpAnswer{.reach = Reach::sent, .transport_error = "bad-answer"};
+  if (!result) result = HttpResult{.reach = Reach::sent, .transport_error = "bad-answer"};
   co_return std::move(result).value();
 }
 
-std::optional<HttpAnswer> take_lines(std::string& input, const re2::RE2& until) {
+std::optional<HttpResult> take_lines(std::string& input, const re2::RE2& until) {
   re2::StringPiece rest(input);
   if (!re2::RE2::FindAndConsume(&rest, until)) return std::nullopt;
   const std::size_t length = input.size() - rest.size();
-  HttpAnswer response{.reach = Reach::answered, .body = without_final_newlines(input.substr(0, length))};
+  HttpResult response{.reach = Reach::answered, .body = without_final_newlines(input.substr(0, length))};
   input.erase(0, length);
   return response;
 }
@@ -51,12 +51,12 @@ class StreamConnection : public ProtocolConnection {
         pipelines_(std::move(pipelines)),
         read_([take](Transport& transport) { return read_stream_response(transport, take); }) {}
 
-  boost::asio::awaitable<HttpAnswer> exchange(const ProtocolRequest& request, std::chrono::nanoseconds timeout) final {
+  boost::asio::awaitable<HttpResult> exchange(const ProtocolRequest& request, std::chrono::nanoseconds timeout) final {
     std::string bytes = encode(request);
     if (pipelines_ && !request.message.one_shot) {
       co_return co_await pipelines_->exchange(transport_, std::move(bytes), timeout, read_);
     }
-    std::optional<HttpAnswer> result = co_await transport_.send(bytes, timeout, request.message.one_shot);
+    std::optional<HttpResult> result = co_await transport_.send(bytes, timeout, request.message.one_shot);
     if (!result) result = co_await read_(transport_);
     if (result->reach != Reach::answered || request.message.one_shot) close();
     co_return std::move(result).value();

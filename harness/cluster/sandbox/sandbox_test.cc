@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "harness/cluster/sandbox/testing/world.h"
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {

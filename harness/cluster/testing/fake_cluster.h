@@ -25,9 +25,9 @@ inline Target fake_target() {
   target.name = "fake";
   target.binary = "fake_node";
   target.command = {"${binary}", "${ip}:8100"};
-  target.ready = {.question = question_at("http://${ip}:8100/ready")};
+  target.ready = {.question = probe_at("http://${ip}:8100/ready")};
   target.leader = LeaderProbe{
-      .question = question_at("http://${ip}:8100/status"), .field = "role", .equals = "leader", .term_field = "term"};
+      .question = probe_at("http://${ip}:8100/status"), .field = "role", .equals = "leader", .term_field = "term"};
   target.endpoint = "${ip}:8100";
   return target;
 }
@@ -97,8 +97,8 @@ class FakeCluster {
   }
 
   // Sends a request to the node; returns its answer, with status 0 if there is none.
-  ProbeAnswer tell(const std::string& node, const std::string& path, std::chrono::milliseconds within = long_enough) {
-    return ask_and_wait(processes->question(node, question_at("http://" + processes->endpoint(node) + path)), within);
+  ProbeResponse tell(const std::string& node, const std::string& path, std::chrono::milliseconds within = long_enough) {
+    return ask_and_wait(processes->question(node, probe_at("http://" + processes->endpoint(node) + path)), within);
   }
 
   std::vector<std::string> noticed() const {  // the nodes whose exits were reported
@@ -111,7 +111,7 @@ class FakeCluster {
   std::vector<std::string> noticed_;
 
  public:
-  TemporaryFolder folder;
+  TemporaryDirectory folder;
   std::unique_ptr<NodeProcesses> processes;
 };
 

@@ -15,7 +15,7 @@ namespace {
 namespace fs = std::filesystem;
 
 TEST(Archives, AreUnpackedByTar) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const std::string long_name = "nodes/n1/data/" + std::string(120, 'd') + "/" + std::string(200, 'f');
   const std::pair<std::string, std::string> files[] = {
       {"plan.yaml", "name: x\n"},         {"empty", ""},
@@ -41,7 +41,7 @@ TEST(Archives, AreUnpackedByTar) {
 }
 
 TEST(Archives, CanBeAbandonedInTheMiddleOfAFile) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   std::string noise(1'000'000, '\0');
   std::minstd_rand random(1);
   for (char& byte : noise) byte = static_cast<char>(random());

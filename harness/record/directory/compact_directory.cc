@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "harness/record/directory/coverage_environment.h"
-#include "harness/record/history/open_sink.h"
 #include "harness/record/directory/simulation_file.h"
 #include "harness/record/directory/sparse_file.h"
+#include "harness/record/history/open_sink.h"
 
 namespace ordeal::harness {
 
@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-void for_each_file(const RunFolder& folder, const auto& visit) {
+void for_each_file(const RunDirectory& folder, const auto& visit) {
   std::error_code gone;
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder.path(), gone)) {
     if (!entry.is_symlink() && entry.is_regular_file(gone)) visit(entry.path());
@@ -27,7 +27,7 @@ void for_each_file(const RunFolder& folder, const auto& visit) {
 
 }  // namespace
 
-void pack_history(const RunFolder& folder) {
+void pack_history(const RunDirectory& folder) {
   const fs::path plain = folder.history();
   if (!fs::exists(plain) || plain.extension() == ".zst") return;
   const fs::path packed = plain.string() + ".zst", fresh = plain.string() + ".new.zst";
@@ -45,7 +45,7 @@ void pack_history(const RunFolder& folder) {
   fs::remove(plain);
 }
 
-void leave_results(const RunFolder& folder) {
+void leave_results(const RunDirectory& folder) {
   const std::set<fs::path> left{folder.plan(),
                                 folder.target(),
                                 folder.schedule(),
@@ -66,14 +66,14 @@ void leave_results(const RunFolder& folder) {
   for (const fs::path& other : others) fs::remove_all(other);
 }
 
-void make_small(const RunFolder& folder, checker::Verdict verdict) {
+void compact_run(const RunDirectory& folder, checker::Verdict verdict) {
   const bool green = verdict == checker::Verdict::valid || verdict == checker::Verdict::not_exercised;
   if (green) return leave_results(folder);
   pack_history(folder);
   for_each_file(folder, make_sparse);
 }
 
-std::uint64_t bytes_of(const RunFolder& folder) {
+std::uint64_t bytes_of(const RunDirectory& folder) {
   constexpr std::uint64_t block = 512;  // in which stat() counts, whatever the disk's own are
   std::uint64_t blocks = 0;
   for_each_file(folder, [&](const fs::path& file) {

@@ -11,16 +11,16 @@
 namespace ordeal::harness {
 
 // Compresses history.jsonl to history.jsonl.zst, about a tenth of its size. Does nothing if there is no history.jsonl.
-void pack_history(const RunFolder& folder);
+void pack_history(const RunDirectory& folder);
 
 // Removes everything except the plan, the target, the schedule or scenario, and the results. Write the reports again
 // afterwards, since their links lead to files that existed before.
-void leave_results(const RunFolder& folder);
+void leave_results(const RunDirectory& folder);
 
 // What `compact` means for a finished run: one that is valid, or would prove nothing, keeps only its results; any other
 // one keeps everything, in less room.
-void make_small(const RunFolder& folder, checker::Verdict verdict);
+void compact_run(const RunDirectory& folder, checker::Verdict verdict);
 
-std::uint64_t bytes_of(const RunFolder& folder);  // what its files take on the disk
+std::uint64_t bytes_of(const RunDirectory& folder);  // what its files take on the disk
 
 }  // namespace ordeal::harness

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/history/history_source.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -38,8 +38,8 @@ class SmallFolderTest : public testing::Test {
     return count;
   }
 
-  const TemporaryFolder temporary_;
-  const RunFolder folder_{temporary_.path()};
+  const TemporaryDirectory temporary_;
+  const RunDirectory folder_{temporary_.path()};
 };
 
 TEST_F(SmallFolderTest, APackedHistoryIsReadAsBefore) {
@@ -60,7 +60,7 @@ TEST_F(SmallFolderTest, APackedHistoryIsReadAsBefore) {
 }
 
 TEST_F(SmallFolderTest, OfAGreenRunIsLeftWhatTellsAndRepeatsIt) {
-  make_small(folder_, checker::Verdict::valid);
+  compact_run(folder_, checker::Verdict::valid);
   EXPECT_THAT(files(), UnorderedElementsAre("plan.yaml", "target.yaml", "schedule.jsonl", "results.json"));
 }
 
@@ -69,13 +69,13 @@ TEST_F(SmallFolderTest, ALogThatIsMostlyZerosTakesLittleRoomAndIsReadAsBefore) {
   log.replace(0, 5, "begin").replace(1'500'000, 6, "middle").replace(log.size() - 3, 3, "end");
   write_file(folder_.path() / "nodes/n1/data/log", log);
   EXPECT_GT(bytes_of(folder_), log.size());
-  make_small(folder_, checker::Verdict::invalid);
+  compact_run(folder_, checker::Verdict::invalid);
   EXPECT_LT(bytes_of(folder_), log.size() / 10);
   EXPECT_EQ(read_file(folder_.path() / "nodes/n1/data/log"), log);
 }
 
 TEST_F(SmallFolderTest, OfAFailureNothingIsMissing) {
-  make_small(folder_, checker::Verdict::invalid);
+  compact_run(folder_, checker::Verdict::invalid);
   EXPECT_THAT(files(), UnorderedElementsAre("plan.yaml", "target.yaml", "schedule.jsonl", "results.json", "ordeal.log",
                                             "nodes", "history.jsonl.zst"));
 }

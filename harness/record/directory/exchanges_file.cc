@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/events/exchange_log.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/record/results/evidence_json.h"
 #include "harness/record/results/results.h"
-#include "harness/record/directory/run_directory.h"
-#include "harness/record/events/exchange_log.h"
 
 namespace ordeal::harness {
 namespace {

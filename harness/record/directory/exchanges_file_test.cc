@@ -4,10 +4,10 @@
 
 #include <fstream>
 
-#include "harness/record/redaction/secrets.h"
-#include "harness/record/testing/temporary_directory.h"
-#include "harness/record/results/results.h"
 #include "harness/record/events/exchange_log.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/record/results/results.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -35,7 +35,7 @@ TEST(Exchanges, OfOneOperationAreBoundedAndIncludeTheLast) {
 }
 
 TEST(Exchanges, AreSavedRedactedForWitnessesAndCitedEventsOfFailedChecksOnly) {
-  const TemporaryFolder run;
+  const TemporaryDirectory run;
   ExchangeLog log;
   for (std::uint64_t call = 0; call < 10; call += 2) log.add(traced_read(call, "captured-later\n\xff"));
   add_secret("captured-later");

@@ -29,7 +29,7 @@ nemesis::Grudge rows_in(const Value* map) {
 
 }  // namespace
 
-void StruckSchedule::observe(const checker::Event& event) {
+void InjectedSchedule::observe(const checker::Event& event) {
   if (event.process != checker::nemesis_process) return;
   if (stage_of(event) == stage::load_began) load_began_ = event.time;
   const std::optional<std::int64_t> id = event.value.integer_at("id");
@@ -47,7 +47,7 @@ void StruckSchedule::observe(const checker::Event& event) {
                                                        .links = rows_in(event.value.find("links"))}};
 }
 
-nemesis::Schedule StruckSchedule::schedule() const {
+nemesis::Schedule InjectedSchedule::schedule() const {
   nemesis::Schedule struck;
   for (nemesis::ScheduledFault fault : drawn_) {
     const auto found = strikes_.find(fault.id);

@@ -22,9 +22,9 @@
 
 namespace ordeal::harness {
 
-class StruckSchedule {
+class InjectedSchedule {
  public:
-  explicit StruckSchedule(nemesis::Schedule drawn) : drawn_(std::move(drawn)) {}
+  explicit InjectedSchedule(nemesis::Schedule drawn) : drawn_(std::move(drawn)) {}
 
   void observe(const checker::Event& event);  // the events of the run's history, in order
   nemesis::Schedule schedule() const;

@@ -21,8 +21,8 @@ checker::Event injected(const ScheduledFault& fault, std::chrono::nanoseconds af
   return event;
 }
 
-StruckSchedule reported(const nemesis::Schedule& drawn, const checker::History& events) {
-  StruckSchedule struck(drawn);
+InjectedSchedule reported(const nemesis::Schedule& drawn, const checker::History& events) {
+  InjectedSchedule struck(drawn);
   checker::Event began = stage_event(stage::load_began);
   began.time = load_began;
   struck.observe(began);
@@ -30,7 +30,7 @@ StruckSchedule reported(const nemesis::Schedule& drawn, const checker::History& 
   return struck;
 }
 
-TEST(StruckSchedule, HasTheNodesLinksAndTimesThatWereStruck) {
+TEST(InjectedSchedule, HasTheNodesLinksAndTimesThatWereStruck) {
   const nemesis::Schedule drawn{
       {.id = 1, .at = 4s, .lasting = 1s, .fault = nemesis::Kill{{nemesis::NodeChoice::leader}}, .draw = 7},
       {.id = 2, .at = 6s, .lasting = 1s, .fault = nemesis::Partition{nemesis::PartitionKind::halves}, .draw = 8}};
@@ -45,7 +45,7 @@ TEST(StruckSchedule, HasTheNodesLinksAndTimesThatWereStruck) {
   EXPECT_EQ(struck[1].aim, (nemesis::Aim{.grudge = grudge, .draw = 8}));
 }
 
-TEST(StruckSchedule, AFaultThatBeganAfterItsTimeLastsAsLongAsItDid) {
+TEST(InjectedSchedule, AFaultThatBeganAfterItsTimeLastsAsLongAsItDid) {
   const nemesis::Schedule drawn{
       {.id = 1, .at = 4s, .lasting = 100ms, .fault = nemesis::Kill{{nemesis::NodeChoice::leader}}, .draw = 7}};
   const nemesis::Aim aim{.nodes = {"n2"}};
@@ -57,7 +57,7 @@ TEST(StruckSchedule, AFaultThatBeganAfterItsTimeLastsAsLongAsItDid) {
   EXPECT_EQ(struck[0].lasting, 15ms);
 }
 
-TEST(StruckSchedule, LeavesOutWhatStruckNobodyAndKeepsWhatWasStillToCome) {
+TEST(InjectedSchedule, LeavesOutWhatStruckNobodyAndKeepsWhatWasStillToCome) {
   const nemesis::Schedule drawn{
       {.id = 1, .at = 4s, .lasting = 1s, .fault = nemesis::Kill{{nemesis::NodeChoice::leader}}, .draw = 7},
       {.id = 2, .at = 9s, .lasting = 1s, .fault = nemesis::Pause{{nemesis::NodeChoice::leader}}, .draw = 8}};
@@ -68,7 +68,7 @@ TEST(StruckSchedule, LeavesOutWhatStruckNobodyAndKeepsWhatWasStillToCome) {
   EXPECT_FALSE(struck[0].aim);
 }
 
-TEST(StruckSchedule, WhatWaitedForAnEventWaitsAgain) {
+TEST(InjectedSchedule, WhatWaitedForAnEventWaitsAgain) {
   const nemesis::Trigger elected{.events = {{.kind = nemesis::EventKind::elected}}, .within = 5s};
   const nemesis::Schedule drawn{{.id = 1,
                                  .at = 4s,

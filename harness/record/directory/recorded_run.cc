@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/plan/schedule_file.h"
-#include "harness/spec/target/target.h"
-#include "harness/spec/generate/from_plan.h"
-#include "harness/record/results/results_json.h"
 #include "harness/record/directory/injected_schedule.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/history/history_source.h"
+#include "harness/record/results/results_json.h"
+#include "harness/spec/generate/from_plan.h"
+#include "harness/spec/plan/schedule_file.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/target.h"
 #include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
@@ -43,14 +43,14 @@ void drop_steps_after(std::uint64_t line, RecordedRun& run) {
 
 }  // namespace
 
-bool is_bundle(const RunFolder& directory) {
+bool is_bundle(const RunDirectory& directory) {
   return fs::exists(directory.path() / bundle_manifest);
 }
 
-RecordedRun read_recorded_run(const RunFolder& directory) {
+RecordedRun read_recorded_run(const RunDirectory& directory) {
   RecordedRun run{read_test(directory)};
   Test& test = run.test;
-  StruckSchedule struck(schedule_in(test.script));
+  InjectedSchedule struck(schedule_in(test.script));
   int line_at_crash = 0;  // under load, a script continues after a crash
   bool has_crashed = false;
   if (fs::exists(directory.history())) {
@@ -82,12 +82,12 @@ RecordedRun read_recorded_run(const RunFolder& directory) {
   return run;
 }
 
-bool can_replay_exactly(const RunFolder& directory) {
+bool can_replay_exactly(const RunDirectory& directory) {
   return is_simulated(directory) && !is_bundle(directory) &&
          read_simulation(directory.path() / simulation_file).is_complete;
 }
 
-RecordedRun read_simulated_run(const RunFolder& directory, bool must_be_complete) {
+RecordedRun read_simulated_run(const RunDirectory& directory, bool must_be_complete) {
   RecordedRun run = read_recorded_run(directory);
   SimulationRecord record = read_simulation(directory.path() / simulation_file);
   if (must_be_complete && !record.is_complete) {
@@ -103,7 +103,7 @@ RecordedRun read_simulated_run(const RunFolder& directory, bool must_be_complete
   return run;
 }
 
-RecordedRun read_reproducer(const RunFolder& directory) {
+RecordedRun read_reproducer(const RunDirectory& directory) {
   RecordedRun run = read_recorded_run(directory);
   const bool is_plan = fs::exists(directory.shrunk_plan());
   const fs::path file = is_plan ? directory.shrunk_plan() : directory.shrunk_scenario();

@@ -41,8 +41,8 @@ void point(const fs::path& link, const fs::path& at) {
 
 }  // namespace
 
-RunFolder RunFolder::create(const fs::path& store, const std::string& plan, std::uint64_t seed,
-                            std::chrono::system_clock::time_point now) {
+RunDirectory RunDirectory::create(const fs::path& store, const std::string& plan, std::uint64_t seed,
+                                  std::chrono::system_clock::time_point now) {
   const fs::path parent = fs::absolute(store) / plan;
   std::error_code error;
   fs::create_directories(parent, error);
@@ -53,24 +53,24 @@ RunFolder RunFolder::create(const fs::path& store, const std::string& plan, std:
     if (errno != EEXIST) throw_errno(errno, path, "create directory");
     path = parent / fmt::format("{}-{}", name, attempt);
   }
-  return RunFolder(path);
+  return RunDirectory(path);
 }
 
-void RunFolder::mark_latest() const {
+void RunDirectory::mark_latest() const {
   point(path_.parent_path() / "latest", path_);
   point(path_.parent_path().parent_path() / "latest", path_);
 }
 
-RunFolder RunFolder::create_at(const fs::path& path) {
+RunDirectory RunDirectory::create_at(const fs::path& path) {
   std::error_code error;
   fs::create_directories(path, error);
   if (error) throw_errno(error.value(), path, "create directory");
   if (!fs::is_empty(path))
     throw std::runtime_error(fmt::format("{} is not empty; specify a new or empty directory", path.string()));
-  return RunFolder(fs::absolute(path));
+  return RunDirectory(fs::absolute(path));
 }
 
-fs::path RunFolder::history() const {
+fs::path RunDirectory::history() const {
   fs::path plain = path_ / "history.jsonl", packed = path_ / "history.jsonl.zst";
   return !fs::exists(plain) && fs::exists(packed) ? packed : plain;
 }
@@ -99,7 +99,7 @@ void require_space(const fs::path& folder) {
   if (!blocks || !files) throw_errno(ENOSPC, folder, "write to");
 }
 
-Results results_in(const RunFolder& folder) {
+Results results_in(const RunDirectory& folder) {
   return results_from_json(read_file(folder.results()), folder.results().string());
 }
 

@@ -13,18 +13,18 @@ namespace ordeal::harness {
 
 struct Results;
 
-class RunFolder {
+class RunDirectory {
  public:
   // Creates STORE/PLAN/TIME-SEED. If the name is taken, appends `-2`, `-3`... Throws std::runtime_error,
   // naming the path and the cure, if the store cannot be written.
-  static RunFolder create(const std::filesystem::path& store, const std::string& plan, std::uint64_t seed,
-                          std::chrono::system_clock::time_point now);
+  static RunDirectory create(const std::filesystem::path& store, const std::string& plan, std::uint64_t seed,
+                             std::chrono::system_clock::time_point now);
   // For a directory from create(): points STORE/latest and STORE/PLAN/latest at it.
   void mark_latest() const;
   // Makes exactly this folder, and no links to it. Throws if it exists and is not empty.
-  static RunFolder create_at(const std::filesystem::path& path);
+  static RunDirectory create_at(const std::filesystem::path& path);
   // Opens an existing folder, to judge it again. Does not check its contents.
-  explicit RunFolder(std::filesystem::path path) : path_(std::move(path)) {}
+  explicit RunDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
   const std::filesystem::path& path() const { return path_; }
   std::filesystem::path plan() const { return path_ / "plan.yaml"; }
@@ -55,7 +55,7 @@ void write_file(const std::filesystem::path& file, std::string_view content);
 void require_space(const std::filesystem::path& folder);
 
 // What the run's results.json says. Throws what read_file() and results_from_json() throw.
-Results results_in(const RunFolder& folder);
+Results results_in(const RunDirectory& folder);
 
 // For the names of folders: "20261226T075656Z".
 std::string time_stamp(std::chrono::system_clock::time_point time = std::chrono::system_clock::now());

@@ -19,25 +19,25 @@ constexpr auto noon = std::chrono::system_clock::time_point(std::chrono::seconds
 
 class RunFolders : public testing::Test {
  protected:
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
   const fs::path store_ = folder_.path();
 };
 
 TEST_F(RunFolders, AreNamedByPlanTimeAndSeed) {
-  const RunFolder folder = RunFolder::create(store_, "quickstart", 7, noon);
+  const RunDirectory folder = RunDirectory::create(store_, "quickstart", 7, noon);
   EXPECT_EQ(folder.path(), store_ / "quickstart" / "20231114T221320Z-7");
   EXPECT_TRUE(fs::is_directory(folder.path()));
 }
 
 TEST_F(RunFolders, OfTheSameSecondAndSeedStayApart) {
-  const RunFolder first = RunFolder::create(store_, "quickstart", 7, noon);
-  const RunFolder second = RunFolder::create(store_, "quickstart", 7, noon);
+  const RunDirectory first = RunDirectory::create(store_, "quickstart", 7, noon);
+  const RunDirectory second = RunDirectory::create(store_, "quickstart", 7, noon);
   EXPECT_EQ(second.path(), first.path().string() + "-2");
 }
 
 TEST_F(RunFolders, AreFoundThroughTheLatestLinks) {
-  RunFolder::create(store_, "quickstart", 7, noon).mark_latest();
-  const RunFolder newest = RunFolder::create(store_, "nightly", 8, noon);
+  RunDirectory::create(store_, "quickstart", 7, noon).mark_latest();
+  const RunDirectory newest = RunDirectory::create(store_, "nightly", 8, noon);
   newest.mark_latest();
   EXPECT_EQ(fs::canonical(store_ / "latest"), fs::canonical(newest.path()));
   EXPECT_EQ(fs::canonical(store_ / "nightly" / "latest"), fs::canonical(newest.path()));
@@ -52,7 +52,7 @@ TEST(Paths, AreShownAsAPersonInTheWorkingDirectoryWouldTypeThem) {
 
 TEST_F(RunFolders, InAStoreThatIsAFileAreRefusedByName) {
   std::ofstream(store_ / "file") << "x";
-  EXPECT_THAT([&] { RunFolder::create(store_ / "file", "quickstart", 7, noon); },
+  EXPECT_THAT([&] { RunDirectory::create(store_ / "file", "quickstart", 7, noon); },
               ::testing::ThrowsMessage<std::system_error>(testing::HasSubstr((store_ / "file").string())));
 }
 

@@ -6,11 +6,11 @@
 #include <boost/json.hpp>
 #include <fstream>
 
+#include "harness/record/history/open_bytes.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
-#include "harness/text/sha256.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/record/history/open_bytes.h"
+#include "harness/text/sha256.h"
 #include "simulator/supervisor/simulate.h"
 
 namespace ordeal::harness {
@@ -53,8 +53,8 @@ std::string first_differing_event(const fs::path& one, const fs::path& other) {
   }
 }
 
-std::string first_differing_line(const std::string& name, const RunFolder& one, const RunFolder& other) {
-  const auto path = [&](const RunFolder& run) { return name == hashed_history ? run.history() : run.path() / name; };
+std::string first_differing_line(const std::string& name, const RunDirectory& one, const RunDirectory& other) {
+  const auto path = [&](const RunDirectory& run) { return name == hashed_history ? run.history() : run.path() / name; };
   if (!exists(path(one)) || !exists(path(other))) return name + " differs";
   UnpackedFile first(path(one)), second(path(other));
   for (std::uint64_t number = 1; first || second; ++number) {
@@ -78,7 +78,7 @@ std::string SimulationRecord::digest() const {
   return sha256_of_text(all).substr(0, 16);
 }
 
-bool is_simulated(const RunFolder& folder) {
+bool is_simulated(const RunDirectory& folder) {
   return exists(folder.path() / simulation_file);
 }
 
@@ -94,7 +94,7 @@ SimulationRecord read_simulation(const fs::path& file) {
                                 file.string(), (error ? error : record.error()).message()));
 }
 
-std::map<std::string, std::string> hash_run_files(const RunFolder& folder) {
+std::map<std::string, std::string> hash_run_files(const RunDirectory& folder) {
   std::string first_line;  // it holds the real date and the command line
   std::getline(std::ifstream(folder.history()), first_line);
   std::map<std::string, std::string> hashes{
@@ -109,7 +109,7 @@ std::map<std::string, std::string> hash_run_files(const RunFolder& folder) {
   return hashes;
 }
 
-std::string first_divergence(const RunFolder& first, const RunFolder& second) {
+std::string first_divergence(const RunDirectory& first, const RunDirectory& second) {
   SimulationRecord was = read_simulation(first.path() / simulation_file);
   const SimulationRecord is = read_simulation(second.path() / simulation_file);
   if (was.digest() == is.digest()) return "";

@@ -54,13 +54,13 @@ struct SimulationRecord {
   std::string digest() const;  // of the trace and the files
 };
 
-bool is_simulated(const RunFolder& folder);
+bool is_simulated(const RunDirectory& folder);
 std::string to_json(const SimulationRecord& record);
 SimulationRecord read_simulation(const std::filesystem::path& file);  // throws ConfigError
 
-std::map<std::string, std::string> hash_run_files(const RunFolder& folder);
+std::map<std::string, std::string> hash_run_files(const RunDirectory& folder);
 
 // Describes the first event or line in which two runs differ; empty: their digests are equal.
-std::string first_divergence(const RunFolder& first, const RunFolder& second);
+std::string first_divergence(const RunDirectory& first, const RunDirectory& second);
 
 }  // namespace ordeal::harness

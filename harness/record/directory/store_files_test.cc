@@ -21,7 +21,7 @@ class StoreFilesTest : public testing::Test {
     ::mkfifo((store_ / "plan/run/pipe").c_str(), 0600);
   }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   const fs::path store_ = folder_.path() / "store";
 };
 

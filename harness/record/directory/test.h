@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
-#include "harness/spec/target/target.h"
 #include "harness/record/directory/simulation_file.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

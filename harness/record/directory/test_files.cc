@@ -5,9 +5,9 @@
 #include <boost/describe/class.hpp>
 #include <boost/json.hpp>
 
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/plan/schedule_file.h"
 #include "harness/spec/generate/from_plan.h"
+#include "harness/spec/plan/schedule_file.h"
+#include "harness/spec/schema/config_error.h"
 #include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
@@ -40,7 +40,7 @@ std::optional<TestManifest> read_test_manifest(const std::filesystem::path& file
 
 }  // namespace
 
-void write_test(const Test& test, const RunFolder& directory) {
+void write_test(const Test& test, const RunDirectory& directory) {
   write_file(directory.plan(), to_yaml(test.settings()));
   write_file(directory.target(), test.target.yaml);
   if (test.policy.is_schedule) {
@@ -52,7 +52,7 @@ void write_test(const Test& test, const RunFolder& directory) {
   write_file(directory.test(), boost::json::serialize(boost::json::value_from(manifest)) + "\n");
 }
 
-Test read_test(const RunFolder& directory, const std::function<void(Target&)>& inspect) {
+Test read_test(const RunDirectory& directory, const std::function<void(Target&)>& inspect) {
   const std::optional<TestManifest> manifest = read_test_manifest(directory.test());
   const bool is_schedule = manifest ? manifest->policy.is_schedule : !exists(directory.scenario());
   const std::filesystem::path steps = is_schedule ? directory.schedule() : directory.scenario();

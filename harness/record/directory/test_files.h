@@ -9,10 +9,10 @@
 
 namespace ordeal::harness {
 
-void write_test(const Test& test, const RunFolder& directory);
+void write_test(const Test& test, const RunDirectory& directory);
 
 // Also reads directories without test.json. `inspect` may add what the target's adapter supports, before the script is
 // fitted to it; nothing else is executed. Throws ConfigError if this is no run directory.
-Test read_test(const RunFolder& directory, const std::function<void(Target&)>& inspect = {});
+Test read_test(const RunDirectory& directory, const std::function<void(Target&)>& inspect = {});
 
 }  // namespace ordeal::harness

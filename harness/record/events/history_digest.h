@@ -15,12 +15,12 @@
 #include "checker/event.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/statistics/history_statistics.h"
-#include "harness/record/events/snapshots_seen.h"
 #include "harness/record/events/failure_moment.h"
 #include "harness/record/events/fault_spans.h"
+#include "harness/record/events/snapshots_seen.h"
+#include "harness/record/events/time_slices.h"
 #include "harness/record/results/results.h"
 #include "harness/record/results/role_history.h"
-#include "harness/record/events/time_slices.h"
 
 namespace ordeal::harness {
 

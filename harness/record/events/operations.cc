@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <variant>
 
-#include "harness/text/terminal_text.h"
 #include "harness/record/results/accesses.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

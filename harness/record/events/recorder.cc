@@ -17,8 +17,8 @@
 
 #include "checker/formats/json/json_lines.h"
 #include "checker/streaming/retired_processes.h"
-#include "harness/record/redaction/secrets.h"
 #include "harness/record/events/exchange_log.h"
+#include "harness/record/redaction/secrets.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

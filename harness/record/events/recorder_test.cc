@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "checker/formats/json/json_lines.h"
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/testing/recorded_history.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -30,7 +30,7 @@ using checker::Process;
 class RecorderTest : public testing::Test {
  protected:
   std::filesystem::path file() const { return folder_.path() / "history.jsonl"; }
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
 };
 using RecorderDeathTest = RecorderTest;
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "checker/status/status_check.h"
-#include "harness/spec/schema/units.h"
 #include "harness/record/events/operations.h"
 #include "harness/record/results/results_fields.h"
+#include "harness/spec/schema/units.h"
 
 namespace ordeal::harness {
 
@@ -154,7 +154,7 @@ Event recovery_event(const NodeRecovery& recovery) {
   return harness_event("recovery", std::move(value), recovery.node);
 }
 
-Event step_event(const PlayedStep& step) {
+Event step_event(const ExecutedStep& step) {
   return harness_event("step", {{"line", step.line},
                                 {"text", step.text},
                                 {"result", std::string(words_of_results[static_cast<std::size_t>(step.result)])},
@@ -237,14 +237,14 @@ std::optional<FrozenNode> frozen_of(const Event& event) {
   return is(event, "frozen") ? std::optional(fields_in<FrozenNode>(event.value, event.time)) : std::nullopt;
 }
 
-std::optional<PlayedStep> step_of(const Event& event) {
+std::optional<ExecutedStep> step_of(const Event& event) {
   if (!is(event, "step")) return std::nullopt;
-  PlayedStep step{.line = static_cast<int>(event.value.field_or<std::int64_t>("line")),
-                  .text = event.value.text_at("text"),
-                  .result = StepResult::failed,
-                  .verdict = verdict_named(event.value.text_at("verdict")),
-                  .detail = event.value.text_at("detail"),
-                  .expected = event.value.text_at("expected")};
+  ExecutedStep step{.line = static_cast<int>(event.value.field_or<std::int64_t>("line")),
+                    .text = event.value.text_at("text"),
+                    .result = StepResult::failed,
+                    .verdict = verdict_named(event.value.text_at("verdict")),
+                    .detail = event.value.text_at("detail"),
+                    .expected = event.value.text_at("expected")};
   for (std::size_t i = 0; i < words_of_results.size(); ++i) {
     if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
   }

@@ -24,9 +24,9 @@
 #include <string_view>
 
 #include "checker/event.h"
-#include "harness/record/results/results.h"
 #include "harness/record/events/machine_strain.h"
 #include "harness/record/events/obligation_events.h"
+#include "harness/record/results/results.h"
 #include "nemesis/inject/disk/outside_file.h"
 #include "nemesis/inject/injector.h"
 
@@ -58,14 +58,14 @@ struct RunBegan {
 enum class StepResult : std::uint8_t { passed, failed, skipped };
 
 // A step of a scenario (harness/spec/script/script.h).
-struct PlayedStep {
+struct ExecutedStep {
   int line = 0;  // in the scenario's file; 0: a step that the harness added at the end
   std::string text;
   StepResult result = StepResult::passed;
   checker::Verdict verdict = checker::Verdict::valid;  // only for a failed step
   std::string detail;                                  // what was seen
   std::string expected{};                              // of a failed step: "n2 to catch up with n1"; may be empty
-  bool operator==(const PlayedStep&) const = default;
+  bool operator==(const ExecutedStep&) const = default;
 };
 
 // What a fault corrupt-file did.
@@ -87,7 +87,7 @@ checker::Event exit_event(const NodeExit& exit);
 checker::Event outside_file_event(const nemesis::OutsideFile& file);
 checker::Event emptied_event(const std::string& node);
 checker::Event recovery_event(const NodeRecovery& recovery);
-checker::Event step_event(const PlayedStep& step);
+checker::Event step_event(const ExecutedStep& step);
 checker::Event machine_event(const Strain& strain);
 
 std::optional<std::string> stage_of(const checker::Event& event);
@@ -98,7 +98,7 @@ std::optional<NodeExit> exit_of(const checker::Event& event);
 std::optional<nemesis::OutsideFile> outside_file_of(const checker::Event& event);
 std::optional<DamagedFiles> damaged_files_of(const checker::Event& event);
 std::optional<NodeRecovery> recovery_of(const checker::Event& event);
-std::optional<PlayedStep> step_of(const checker::Event& event);
+std::optional<ExecutedStep> step_of(const checker::Event& event);
 std::optional<Strain> strain_of(const checker::Event& event);
 
 }  // namespace ordeal::harness

@@ -5,8 +5,8 @@
 #include "checker/formats/history_reader.h"
 #include "checker/formats/json/json_lines.h"
 #include "checker/status/affected.h"
-#include "harness/report/testing/count_history.h"
 #include "harness/record/events/fault_event.h"
+#include "harness/report/testing/count_history.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,7 +8,7 @@
 #include "checker/formats/history_stream.h"
 #include "harness/record/history/key_files.h"
 #include "harness/record/history/open_bytes.h"
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -18,7 +18,7 @@ using testing::ElementsAre;
 
 class Folders : public testing::Test {
  protected:
-  const nemesis::TemporaryFolder folder_;
+  const nemesis::TemporaryDirectory folder_;
   const fs::path root_ = folder_.path();
 };
 

@@ -7,8 +7,8 @@
 #include <random>
 
 #include "checker/formats/json/json_lines.h"
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/testing/recorded_history.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -48,7 +48,7 @@ std::vector<std::vector<std::uint64_t>> contents(checker::EventSource& source) {
 
 // The source in memory is the reference.
 TEST(RunHistory, GivesWhatASourceInMemoryGivesAgainAndAgain) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const History history = some_history(20'000);
   const auto file = folder.path() / "history.jsonl";
   std::ofstream out(file);
@@ -74,7 +74,7 @@ TEST(RunHistory, GivesWhatASourceInMemoryGivesAgainAndAgain) {
 }
 
 TEST(RunHistory, WarnsOfALastLineThatWasCutShort) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const auto file = folder.path() / "history.jsonl";
   std::ofstream(file) << checker::write_json_line(some_history(1).front()) << "\n{\"index\":1,";
   RunHistory run(file);
@@ -94,7 +94,7 @@ class GrowingHistory : public testing::Test {
   void append(const std::string& text) { std::ofstream(file_, std::ios::app) << text; }
   void append(const Event& event) { append(checker::write_json_line(event) + "\n"); }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   const std::filesystem::path file_ = folder_.path() / "history.jsonl";
 };
 

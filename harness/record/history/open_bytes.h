@@ -1,5 +1,5 @@
-// Opens the bytes of a history from outside: a file, standard input, or the folder of another tool (history_directory.h);
-// plain, gzip or zstd. One thread.
+// Opens the bytes of a history from outside: a file, standard input, or the folder of another tool
+// (history_directory.h); plain, gzip or zstd. One thread.
 //
 // Compression is recognised by the first bytes, not by the name. Input that cannot be read twice (standard input, a
 // pipe) is kept as it is read: up to a mebibyte in memory, beyond that in an unnamed temporary file.

@@ -12,7 +12,7 @@
 #include "checker/testing/awkward_events.h"
 #include "harness/record/history/open_sink.h"
 #include "harness/record/history/raw_bytes.h"
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -45,7 +45,7 @@ class Bytes : public testing::Test {
   }
   std::string raw(const std::string& name) const { return nemesis::content_of(file(name)); }
 
-  const nemesis::TemporaryFolder folder_;
+  const nemesis::TemporaryDirectory folder_;
 };
 
 TEST_F(Bytes, ComeBackWhateverTheCompressionAndAgainAfterARewind) {

@@ -5,10 +5,10 @@
 #include <string>
 #include <utility>
 
+#include "harness/record/events/crash_report.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/logs/log_tail.h"
 #include "harness/record/redaction/printable.h"
-#include "harness/record/events/crash_report.h"
 
 namespace ordeal::harness {
 namespace {

@@ -13,7 +13,7 @@ TEST(CrashLines, ComeFromAboveALongDumpAndFromTheLifeThatCrashed) {
   const std::string end = "--- ordeal: n1 (pid 7) ended at 2.000 s: signal 6, unexpectedly\n";
   std::string dump;
   for (int line = 0; line < 500; ++line) dump += "used_memory:1\n";
-  const TemporaryFolder run;
+  const TemporaryDirectory run;
   run.write("nodes/n1/stdout.log",
             start + "PANIC\nflush failed\n" + dump + "RAM error?\n" + end + start + "up\n" + end);
   const auto exits =

@@ -22,7 +22,7 @@ using ::testing::IsEmpty;
 const std::vector<std::string> alarms = {"panic:", "Assertion"};
 
 TEST(LogAlarms, EveryLineThatHoldsAnAlarmIsFoundInTheOrderOfNodeFileAndLine) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   run.write("nodes/n10/stderr.log", "panic: ten");
   run.write("nodes/n2/stdout.log", "fine\nan Assertion, and panic: too\n");
   run.write("nodes/n2/stderr.log", "\n\npanic: two\nPANIC: \npanic : \n");
@@ -35,7 +35,7 @@ TEST(LogAlarms, EveryLineThatHoldsAnAlarmIsFoundInTheOrderOfNodeFileAndLine) {
 }
 
 TEST(LogAlarms, PatternsAreFoundBesideTexts) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   const std::string filler(200'000, 'x');
   run.write("nodes/n1/stderr.log", "12:00 FATAL no quorum\nnot FATAL: /store/FATAL here\n0 errors\n7 errors\n" +
                                        filler + "9 errors" + filler + "\n--- ordeal: starting n1: server --7 errors\n");
@@ -52,7 +52,7 @@ TEST(LogAlarms, PatternsAreFoundBesideTexts) {
 }
 
 TEST(LogAlarms, WhatTheHarnessWroteIsNoAlarm) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   run.write("nodes/n1/stderr.log", "--- ordeal: starting n1 at 0.1 s: raftd --say=panic:\n");
   EXPECT_THAT(scan_logs(run.path(), alarms), IsEmpty());
 }
@@ -84,7 +84,7 @@ TEST(LogAlarms, WhatANodeWritesWhenItWasFreeToEndIsExcusedUnlessItCrashes) {
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);
-    TemporaryFolder run;
+    TemporaryDirectory run;
     run.write("nodes/n1/stderr.log", one.log);
     std::vector<std::string> excuses;
     for (const LogAlarm& alarm : scan_logs(run.path(), alarms)) excuses.push_back(alarm.permitted_because);
@@ -93,7 +93,7 @@ TEST(LogAlarms, WhatANodeWritesWhenItWasFreeToEndIsExcusedUnlessItCrashes) {
 }
 
 TEST(LogAlarms, AFloodOfExcusedLinesHidesNoAlarmAfterIt) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   std::string log = "--- ordeal: starting n1\n--- ordeal: from 2.0 s on n1 may end: its disk failed a call\n";
   for (int i = 0; i < 100; ++i) log += "panic: EIO\n";
   run.write("nodes/n1/stderr.log", log + "--- ordeal: starting n1\npanic: nil\n");
@@ -119,14 +119,14 @@ TEST(LogAlarms, AFolderMayBeCalledAnything) {
       {"error opening /etc/fatal now", true},
   };
   for (const Case& one : cases) {
-    TemporaryFolder run;
+    TemporaryDirectory run;
     run.write("nodes/n1/stderr.log", one.line + "\n"s);
     EXPECT_EQ(scan_logs(run.path(), {"corrupt", "/etc/fatal"}).size(), one.alarm ? 1U : 0U) << one.line;
   }
 }
 
 TEST(LogAlarms, NothingIsFoundWithoutAlarmsOrLogs) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   EXPECT_THAT(scan_logs(run.path(), alarms), IsEmpty());
   run.write("nodes/n1/stderr.log", "panic: at once\n");
   EXPECT_THAT(scan_logs(run.path(), {}), IsEmpty());
@@ -134,7 +134,7 @@ TEST(LogAlarms, NothingIsFoundWithoutAlarmsOrLogs) {
 }
 
 TEST(LogAlarms, OfEachNodeOnlyTheFirstAreKept) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   std::string many;
   for (int i = 0; i < 50; ++i) many += "panic: " + std::to_string(i) + "\n";
   run.write("nodes/n1/stderr.log", many);
@@ -150,7 +150,7 @@ TEST(LogAlarms, OfEachNodeOnlyTheFirstAreKept) {
 
 // A line is read in pieces of 64 KiB; the alarm may be anywhere, also across two pieces.
 TEST(LogAlarms, AnAlarmIsFoundOnceWhereverItStandsInALongLine) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   for (std::size_t before = 2 * 65536 - 8; before < 2 * 65536 + 3; ++before) {
     SCOPED_TRACE(before);
     run.write("nodes/n1/stderr.log",
@@ -165,14 +165,14 @@ TEST(LogAlarms, AnAlarmIsFoundOnceWhereverItStandsInALongLine) {
 }
 
 TEST(LogAlarms, BinaryJunkIsSearchedAndShownEscaped) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   run.write("nodes/n1/stdout.log", "\x00\xff\x1b[31m\npanic: \x00\xfe\x1b"s + "\n"s);
   EXPECT_THAT(scan_logs(run.path(), alarms),
               ElementsAre(LogAlarm{"n1", "nodes/n1/stdout.log", 2, "panic: \\x00\\xfe\\x1b"}));
 }
 
 TEST(LogAlarms, ALogThatCannotBeReadIsAnError) {
-  TemporaryFolder run;
+  TemporaryDirectory run;
   std::filesystem::create_directories(run.path() / "nodes/n1/stderr.log");
   EXPECT_THROW(scan_logs(run.path(), alarms), std::runtime_error);
 }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/logs/timed_log.h"
 #include "harness/record/events/failure_window.h"
+#include "harness/record/logs/timed_log.h"
 
 namespace ordeal::harness {
 

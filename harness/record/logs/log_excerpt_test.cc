@@ -38,7 +38,7 @@ class LogExcerpt : public ::testing::Test {
     return lines;
   }
 
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
   LogTiming timing_{.zero = nine, .end = seconds(60)};
 };
 

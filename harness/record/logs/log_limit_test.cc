@@ -37,7 +37,7 @@ class TrimmedLog : public ::testing::Test {
     return content_of(file_);
   }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   const std::filesystem::path file_ = folder_.path() / "nodes/n1/stderr.log";
   const AlarmMatcher matcher_{{"panic"}, {"^FATAL"}};
   LogTrimmer trimmer_{file_, matcher_, end_bytes};

@@ -13,7 +13,7 @@ class LogTails : public ::testing::Test {
  protected:
   void append(const std::string& text) const { std::ofstream(file_, std::ios::app) << text; }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   const std::filesystem::path file_ = folder_.path() / "stderr.log";
 };
 

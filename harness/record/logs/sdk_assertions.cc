@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/text/json_field.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/text/json_field.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

@@ -80,20 +80,20 @@ struct Build {
 };
 
 // One of the situations in which consensus is hard to get right (checker/coverage/situations.h), under load.
-struct SituationSeen {
+struct CoveragePoint {
   std::string name;     // "election-under-load"
   std::string meaning;  // "a leader was elected while clients wrote"
   std::uint64_t times = 0;
   std::map<std::string, std::uint64_t> under{};  // by the kind of fault that was active: "partition"; "no fault"
   std::string why_never{};                       // empty: it came up
   bool visible = true;                           // false: what the target tells does not show it
-  bool operator==(const SituationSeen&) const = default;
+  bool operator==(const CoveragePoint&) const = default;
 };
 
 // How thorough the run was.
 struct RunCoverage {
   std::uint64_t a_minute = 0;               // situations of all kinds
-  std::vector<SituationSeen> situations{};  // empty: of a scenario, or of results that an older version wrote
+  std::vector<CoveragePoint> situations{};  // empty: of a scenario, or of results that an older version wrote
   bool operator==(const RunCoverage&) const = default;
 };
 

@@ -32,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(NodeExit, (), (node, time, expected, status, last_lines))
 BOOST_DESCRIBE_STRUCT(SeenViolation, (), (time, check, summary, ended_load))
 BOOST_DESCRIBE_STRUCT(FrozenNode, (), (node, folder, files, bytes, status, skipped))
 BOOST_DESCRIBE_STRUCT(Build, (), (version, sha256, program))
-BOOST_DESCRIBE_STRUCT(SituationSeen, (), (name, meaning, times, under, why_never, visible))
+BOOST_DESCRIBE_STRUCT(CoveragePoint, (), (name, meaning, times, under, why_never, visible))
 BOOST_DESCRIBE_STRUCT(RunCoverage, (), (a_minute, situations))
 BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,

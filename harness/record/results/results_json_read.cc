@@ -8,10 +8,10 @@
 #include <cstdint>
 
 #include "checker/formats/event_fields.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/results/evidence_json.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/record/results/results_json.h"
+#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,10 +9,10 @@
 #include <typeinfo>
 #include <vector>
 
-#include "harness/spec/testing/refusal.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/report/testing/text_parts.h"
+#include "harness/spec/testing/refusal.h"
 
 namespace ordeal::harness {
 namespace {
@@ -47,7 +47,7 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
   expect_all_described<FrozenNode>("node folder files bytes status skipped");
   expect_all_described<Build>("version sha256 program");
   expect_all_described<RunCoverage>("situations_a_minute situations");
-  expect_all_described<SituationSeen>("name meaning times under why_never visible");
+  expect_all_described<CoveragePoint>("name meaning times under why_never visible");
   expect_all_described<checker::Finding>("check verdict summary details witness skipped not_checked");
   expect_all_described<checker::Witness>(
       "key explanation call completion last_states operations states prefix_operations operations_in_all begins order "

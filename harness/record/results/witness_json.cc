@@ -5,9 +5,9 @@
 #include <boost/json/parse.hpp>
 
 #include "checker/formats/json/json_lines.h"
-#include "harness/text/terminal_text.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

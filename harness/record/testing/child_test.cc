@@ -18,7 +18,7 @@ int ended(Child& child) {
 }
 
 TEST(Child, LeavesWhatItPrintedAndHowItEnded) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   Child child({"/bin/sh", "-c", "echo out; echo err >&2; exit 3"}, folder.path() / "output");
   const int status = ended(child);
   EXPECT_TRUE(WIFEXITED(status));
@@ -27,7 +27,7 @@ TEST(Child, LeavesWhatItPrintedAndHowItEnded) {
 }
 
 TEST(Child, EndsWithItsOwner) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const std::filesystem::path pid_file = folder.path() / "output";
   {
     Child child({"/bin/sh", "-c", "echo $$; exec sleep 1000"}, pid_file);
@@ -39,7 +39,7 @@ TEST(Child, EndsWithItsOwner) {
 
 // SIGKILL gives the parent no opportunity to clean up.
 TEST(Child, DiesWithItsParentHoweverThatEnds) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const std::filesystem::path output = folder.path() / "output";
   int alive[2];  // only the grandchild holds the writing end, so end of file means that it is gone
   ASSERT_EQ(::pipe(alive), 0);

@@ -5,9 +5,9 @@
 #include <gtest/gtest.h>
 
 #include "checker/event.h"
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/events/recorder.h"
 #include "harness/record/history/history_source.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 
@@ -24,7 +24,7 @@ inline checker::History recorded(const Recorder& recorder) {
 
 class RecordingTest : public ::testing::Test {
  protected:
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   Recorder recorder_{folder_.path() / "history.jsonl"};
 };
 

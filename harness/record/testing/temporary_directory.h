@@ -2,11 +2,11 @@
 
 #pragma once
 
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 
 using nemesis::content_of;
-using nemesis::TemporaryFolder;
+using nemesis::TemporaryDirectory;
 
 }  // namespace ordeal::harness

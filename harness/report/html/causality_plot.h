@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "harness/verdict/diagnosis/causality.h"
 #include "harness/report/html/markup.h"
+#include "harness/verdict/diagnosis/causality.h"
 
 namespace ordeal::harness {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/html/svg.h"
 #include "harness/record/events/time_slices.h"
+#include "harness/report/html/svg.h"
 
 namespace ordeal::harness {
 

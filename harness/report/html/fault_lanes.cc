@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "harness/report/html/svg.h"
-#include "harness/text/terminal_text.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/html/chart_frame.h"
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/results/results.h"
+#include "harness/report/html/chart_frame.h"
 
 namespace ordeal::harness {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/verdict/diagnosis/suspects.h"
 #include "harness/record/results/results.h"
+#include "harness/verdict/diagnosis/suspects.h"
 
 namespace ordeal::harness {
 

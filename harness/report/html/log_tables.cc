@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "harness/transport/url.h"
 #include "harness/record/events/failure_window.h"
 #include "harness/report/table.h"
-#include "harness/text/terminal_text.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/transport/url.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/report/html/markup.h"
 #include "harness/record/results/log_line.h"
+#include "harness/report/html/markup.h"
 
 namespace ordeal::harness {
 

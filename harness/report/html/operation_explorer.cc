@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "harness/record/events/operations.h"
-#include "harness/text/terminal_text.h"
+#include "harness/record/results/witness_text.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
-#include "harness/record/results/witness_text.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -11,7 +11,9 @@
 #include <span>
 #include <vector>
 
-#include "harness/transport/url.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/events/operations.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/report/html/causality_plot.h"
 #include "harness/report/html/evidence_html.h"
 #include "harness/report/html/log_tables.h"
@@ -20,16 +22,14 @@
 #include "harness/report/html/sequence_diagram.h"
 #include "harness/report/html/witness_cycle.h"
 #include "harness/report/html/witness_timeline.h"
-#include "harness/record/results/exit_code.h"
-#include "harness/record/events/fault_spans.h"
-#include "harness/record/events/operations.h"
 #include "harness/report/table.h"
-#include "harness/text/terminal_text.h"
+#include "harness/report/text/consistency_words.h"
 #include "harness/report/text/coverage_words.h"
 #include "harness/report/text/headlines.h"
-#include "harness/report/text/consistency_words.h"
-#include "harness/text/quantities.h"
 #include "harness/report/text/verdict_words.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+#include "harness/transport/url.h"
 
 namespace ordeal::harness {
 namespace {
@@ -221,13 +221,13 @@ Markup fault_table(const std::vector<FaultSpan>& spans) {
   return table.html();
 }
 
-Markup coverage_table(const std::vector<SituationSeen>& points) {
+Markup coverage_table(const std::vector<CoveragePoint>& points) {
   ReportTable table{.caption = "A hit counts for every fault that was active or had healed less than a second earlier",
                     .columns = {{"coverage point"}, {"hits", "number"}, {"active faults, or why it was not reached"}}};
-  for (const SituationSeen& point : points) {
+  for (const CoveragePoint& point : points) {
     if (point.times > 0) table.add({point.meaning, grouped(point.times), fault_count_words(point.under)});
   }
-  for (const SituationSeen& point : points) {
+  for (const CoveragePoint& point : points) {
     if (point.times == 0) table.add({point.meaning, "never", prose(elided(point.why_never, 400))}, "weak");
   }
   return table.html();

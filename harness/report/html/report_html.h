@@ -11,13 +11,13 @@
 #include <string>
 #include <vector>
 
-#include "harness/verdict/diagnosis/causality.h"
-#include "harness/record/results/exchange.h"
 #include "harness/record/events/history_digest.h"
+#include "harness/record/results/exchange.h"
 #include "harness/record/results/log_line.h"
 #include "harness/record/results/node_start.h"
 #include "harness/record/results/results.h"
 #include "harness/record/results/run_samples.h"
+#include "harness/verdict/diagnosis/causality.h"
 
 namespace ordeal::harness {
 

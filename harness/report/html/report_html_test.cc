@@ -166,7 +166,7 @@ TEST(ReportHtml, HostileTextStaysTextEverywhere) {
         {"nodes", checker::List{hostile}}, {"evidence", checker::Map{{hostile, hostile}}}, {"note", hostile}};
   }
   count_history(run.history, results);
-  for (SituationSeen& one : results.coverage.situations) one.meaning = one.why_never = hostile;
+  for (CoveragePoint& one : results.coverage.situations) one.meaning = one.why_never = hostile;
   results.coverage.situations.front().under = {{hostile, 1}};
   results.exits.push_back({.node = hostile, .expected = false, .status = hostile, .last_lines = {hostile}});
   run.links = {.plan_yaml = hostile,

@@ -7,14 +7,14 @@
 #include <cstddef>
 #include <vector>
 
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/events/time_slices.h"
 #include "harness/report/html/chart_frame.h"
 #include "harness/report/html/fault_lanes.h"
-#include "harness/report/html/svg.h"
-#include "harness/record/events/fault_spans.h"
 #include "harness/report/html/leader_spans.h"
-#include "harness/record/events/time_slices.h"
-#include "harness/text/terminal_text.h"
+#include "harness/report/html/svg.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "harness/report/html/markup.h"
 #include "harness/record/events/history_digest.h"
 #include "harness/record/results/results.h"
+#include "harness/report/html/markup.h"
 
 namespace ordeal::harness {
 

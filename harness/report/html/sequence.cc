@@ -8,9 +8,9 @@
 
 #include "harness/record/events/crash_report.h"
 #include "harness/record/events/operations.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

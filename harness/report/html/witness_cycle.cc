@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/text/terminal_text.h"
 #include "harness/record/results/accesses.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

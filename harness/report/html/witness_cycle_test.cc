@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "checker/transactions/transaction_check.h"
-#include "harness/report/html/witness_timeline.h"
 #include "harness/record/events/operations.h"
+#include "harness/report/html/witness_timeline.h"
 
 namespace ordeal::harness {
 namespace {

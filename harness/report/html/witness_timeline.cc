@@ -8,12 +8,12 @@
 #include <map>
 #include <vector>
 
-#include "harness/report/html/witness_cycle.h"
 #include "harness/record/events/operations.h"
-#include "harness/report/table.h"
-#include "harness/text/terminal_text.h"
-#include "harness/text/quantities.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/report/html/witness_cycle.h"
+#include "harness/report/table.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "harness/record/results/witness_text.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/report/testing/text_parts.h"
 #include "harness/report/testing/well_formed.h"
-#include "harness/record/results/witness_text.h"
 
 namespace ordeal::harness {
 namespace {

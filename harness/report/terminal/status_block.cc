@@ -11,8 +11,8 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/text/terminal_text.h"
 #include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -11,14 +11,14 @@
 #include <vector>
 
 #include "harness/record/events/crash_report.h"
-#include "harness/record/results/exit_code.h"
 #include "harness/record/events/operations.h"
-#include "harness/report/table.h"
-#include "harness/text/terminal_text.h"
-#include "harness/report/text/coverage_words.h"
-#include "harness/text/quantities.h"
-#include "harness/report/text/verdict_words.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/report/table.h"
+#include "harness/report/text/coverage_words.h"
+#include "harness/report/text/verdict_words.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <sstream>
 #include <string>
 
-#include "harness/text/terminal_text.h"
 #include "harness/report/testing/sample_runs.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <fstream>
 
+#include "harness/record/results/results_json.h"
 #include "harness/report/html/report_html.h"
 #include "harness/report/junit.h"
-#include "harness/record/results/results_json.h"
 #include "harness/report/terminal/summary.h"
 #include "harness/report/testing/sample_runs.h"
 

@@ -10,8 +10,8 @@
 
 #include "checker/event.h"
 #include "checker/verdict.h"
-#include "harness/report/html/report_html.h"
 #include "harness/record/results/results.h"
+#include "harness/report/html/report_html.h"
 
 namespace ordeal::harness {
 

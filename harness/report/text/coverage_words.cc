@@ -17,7 +17,7 @@ std::string coverage_words(const Results& results) {
   std::string text = fmt::format("{} of {} coverage points reached, {} per minute", came, coverage.situations.size(),
                                  counted(coverage.a_minute, "hit"));
   if (hidden > 0) text += fmt::format("; {} of the others not observable", hidden);
-  const SituationSeen& first = coverage.situations.front();
+  const CoveragePoint& first = coverage.situations.front();
   // A violation is one, however short the run, and a scenario proves what its steps say.
   const bool proves =
       results.verdict == checker::Verdict::invalid ||

@@ -9,13 +9,13 @@
 #include <sstream>
 #include <string>
 
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/cluster/sandbox/sandbox.h"
 #include "harness/run/agent/agent_work.h"
 #include "harness/run/agent/host_lock.h"
 #include "harness/run/agent/undo_host.h"
-#include "harness/cluster/nodes/cluster_error.h"
 #include "harness/run/before_start.h"
 #include "harness/run/process/outlive_readers.h"
-#include "harness/cluster/sandbox/sandbox.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {

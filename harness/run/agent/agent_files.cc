@@ -4,9 +4,9 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/cluster/nodes/start_log.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/logs/sdk_assertions.h"
-#include "harness/cluster/nodes/start_log.h"
 
 namespace ordeal::harness {
 

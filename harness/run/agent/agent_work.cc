@@ -15,15 +15,15 @@
 
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/json/value_from.hpp>
-#include "harness/run/agent/agent_files.h"
-#include "harness/cluster/leader/peer_capture.h"
-#include "harness/cluster/nodes/node_processes.h"
-#include "harness/cluster/probes/resource_usage.h"
-#include "harness/spec/plan/schedule_file.h"
 #include "harness/cluster/hosts/access_frames.h"
 #include "harness/cluster/hosts/evidence_text.h"
 #include "harness/cluster/hosts/host_traffic.h"
+#include "harness/cluster/leader/peer_capture.h"
+#include "harness/cluster/nodes/node_processes.h"
+#include "harness/cluster/probes/resource_usage.h"
+#include "harness/run/agent/agent_files.h"
 #include "harness/run/before_start.h"
+#include "harness/spec/plan/schedule_file.h"
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/network/packet_watch.h"
@@ -118,14 +118,14 @@ class Agent {
 
   // On a thread of its own, since a command may take long.
   void run_command(const Frame& question) {
-    Question command{.way = Question::Way::command, .command = question.strings("words")};
+    ProbeSpec command{.way = ProbeSpec::Way::command, .command = question.strings("words")};
     for (std::string& argument : command.command)
       boost::replace_all(argument, question.text("folder"), (task_.folder / "nodes" / node_).native());
     // The arguments are no templates any more: a captured value may contain "${".
-    NodeQuestion asked = nodes_->question(node_, {.way = command.way, .command = {command.command.front()}});
+    NodeProbe asked = nodes_->question(node_, {.way = command.way, .command = {command.command.front()}});
     asked.question = command;
     std::thread([this, asked, within = question.number("within"), reply = question.number("ask")] {
-      const ProbeAnswer answer = ask_and_wait(asked, std::chrono::milliseconds(within));
+      const ProbeResponse answer = ask_and_wait(asked, std::chrono::milliseconds(within));
       tell({{{"reply", reply}, {"status", answer.status}, {"why", answer.error}}, answer.body});
     }).detach();
   }

@@ -7,11 +7,11 @@
 #include <sstream>
 
 #include "harness/record/directory/coverage_environment.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/events/fault_spans.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/logs/log_template.h"
 #include "harness/record/redaction/secrets.h"
-#include "harness/record/events/fault_spans.h"
-#include "harness/record/directory/run_directory.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {

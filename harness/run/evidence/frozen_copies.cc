@@ -8,11 +8,11 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/record/directory/run_directory.h"
 #include "harness/record/logs/log_limit.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
-#include "harness/record/directory/run_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t most_skipped = 50;  // sentences for each node; the others are only counted
 constexpr int deepest = 64;               // nesting of folders
 
-std::string status_json(const StatusAnswer& status) {
+std::string status_json(const StatusResponse& status) {
   boost::json::object object{{"node", status.node}, {"how", status.how}, {"time_ns", status.time.count()}};
   boost::system::error_code error;
   boost::json::value answer = boost::json::parse(status.body, error);
@@ -50,7 +50,7 @@ struct FrozenCopies::Copied {
 FrozenCopies::FrozenCopies(fs::path run_folder, CopyBounds bounds)
     : run_folder_(std::move(run_folder)), bounds_(bounds) {}
 
-FrozenNode FrozenCopies::copy(const std::string& node, const fs::path& data, const StatusAnswer& status) {
+FrozenNode FrozenCopies::copy(const std::string& node, const fs::path& data, const StatusResponse& status) {
   Copied copied;
   copied.root = run_folder_ / "nodes" / node;
   copied.node = {.node = node, .folder = fmt::format("nodes/{}/frozen", node), .status = status.how, .skipped = {}};
@@ -71,14 +71,14 @@ FrozenNode FrozenCopies::copy(const std::string& node, const fs::path& data, con
     if (!copy_trimmed_log(copied.root / log, frozen / log)) copy_file(copied.root / log, frozen / log, copied);
     redact_file(frozen / log);
   }
-  copy_folder(data, frozen / "data", copied);
+  copy_directory(data, frozen / "data", copied);
   if (copied.skipped > most_skipped) {
     copied.node.skipped.push_back(fmt::format("and {} more", copied.skipped - most_skipped));
   }
   return copied.node;
 }
 
-void FrozenCopies::copy_folder(const fs::path& from, const fs::path& to, Copied& copied) {
+void FrozenCopies::copy_directory(const fs::path& from, const fs::path& to, Copied& copied) {
   std::error_code error;
   if (copied.depth == deepest) return copied.skip(from, fmt::format("more than {} directories deep", deepest));
   ++copied.depth;
@@ -98,7 +98,7 @@ void FrozenCopies::copy_entry(const fs::directory_entry& from, const fs::path& t
   std::error_code error;
   switch (from.symlink_status(error).type()) {
     case fs::file_type::directory:
-      return copy_folder(from.path(), to, copied);
+      return copy_directory(from.path(), to, copied);
     case fs::file_type::regular:
       return copy_file(from.path(), to, copied);
     case fs::file_type::symlink:

@@ -34,11 +34,11 @@ class FrozenCopies {
 
   // `data` is the node's folder below the run folder, whatever it contains. Links are copied as links; sockets and
   // pipes are left out.
-  FrozenNode copy(const std::string& node, const std::filesystem::path& data, const StatusAnswer& status);
+  FrozenNode copy(const std::string& node, const std::filesystem::path& data, const StatusResponse& status);
 
  private:
   struct Copied;
-  void copy_folder(const std::filesystem::path& from, const std::filesystem::path& to, Copied& copied);
+  void copy_directory(const std::filesystem::path& from, const std::filesystem::path& to, Copied& copied);
   void copy_entry(const std::filesystem::directory_entry& from, const std::filesystem::path& to, Copied& copied);
   void copy_file(const std::filesystem::path& from, const std::filesystem::path& to, Copied& copied);
   std::string why_not(std::uintmax_t bytes) const;

@@ -5,8 +5,8 @@
 
 #include <limits>
 
-#include "harness/record/testing/temporary_directory.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -24,11 +24,11 @@ class FrozenCopiesTest : public testing::Test {
 
   FrozenNode copy(CopyBounds bounds = {}) { return FrozenCopies(folder_.path(), bounds).copy("n1", data_, status_); }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory folder_;
   const fs::path node_ = folder_.path() / "nodes" / "n1";
   const fs::path data_ = node_ / "data";
   const fs::path frozen_ = node_ / "frozen";
-  const StatusAnswer status_{.node = "n1", .time = {}, .body = R"({"term":7})", .how = "asked"};
+  const StatusResponse status_{.node = "n1", .time = {}, .body = R"({"term":7})", .how = "asked"};
 };
 
 TEST_F(FrozenCopiesTest, HoldDataLogsAndStatusAndOutliveChanges) {

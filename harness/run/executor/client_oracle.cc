@@ -14,9 +14,9 @@
 
 #include <algorithm>
 
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/script/reserved_keys.h"
 #include "harness/run/executor/executor.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {

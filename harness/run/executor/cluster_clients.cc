@@ -12,11 +12,11 @@
 #include <utility>
 
 #include "checker/status/leader_claim.h"
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/script/reserved_keys.h"
-#include "harness/run/load/recorded_client.h"
-#include "harness/verdict/reply_check.h"
 #include "harness/record/events/run_events.h"
+#include "harness/run/load/recorded_client.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/verdict/reply_check.h"
 
 namespace ordeal::harness {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/cluster_session.h"
 #include "harness/run/executor/bulk_clients.h"
 #include "harness/run/executor/environment.h"
-#include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
 
 namespace ordeal::harness {

@@ -15,9 +15,9 @@
 
 #include <algorithm>
 
+#include "harness/run/executor/executor.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
-#include "harness/run/executor/executor.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {

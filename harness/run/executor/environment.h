@@ -12,12 +12,12 @@
 #include <vector>
 
 #include "harness/cluster/clients/client.h"
-#include "harness/spec/script/cluster_status.h"
 #include "harness/cluster/probes/resource_usage.h"
+#include "harness/record/events/recorder.h"
 #include "harness/run/executor/scheduler.h"
 #include "harness/run/executor/step_keys.h"
 #include "harness/run/load/client_progress.h"
-#include "harness/record/events/recorder.h"
+#include "harness/spec/script/cluster_status.h"
 #include "harness/spec/script/script.h"
 #include "nemesis/inject/control.h"
 #include "nemesis/inject/injector.h"

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "harness/record/logs/log_tail.h"
-#include "harness/spec/target/abilities.h"
-#include "harness/spec/plan/nemesis_section.h"
 #include "harness/run/executor/step_words.h"
+#include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/abilities.h"
 
 namespace ordeal::harness {
 
@@ -51,7 +51,7 @@ bool Executor::run(Duration time_limit) {
     const StepOutcome outcome = outcome_of(rest.front());
     const RunState state = supervise_();
     if (state == RunState::decided) return true;  // the step may have been cut short, so its outcome proves nothing
-    PlayedStep step = as_recorded(rest.front(), outcome, expected);
+    ExecutedStep step = as_recorded(rest.front(), outcome, expected);
     if (state == RunState::interrupted) {
       step.result = StepResult::failed;
       step.verdict = checker::Verdict::unknown;
@@ -100,7 +100,7 @@ void Executor::bind_defaults(const script::Step& step) {
   for (const std::string& name : leader->followers) bindings_.nodes.try_emplace(name, all[next++ % all.size()]);
 }
 
-void Executor::record(const PlayedStep& step) const {
+void Executor::record(const ExecutedStep& step) const {
   if (step.line == 0) return;
   environment_.recorder.record(step_event(step));
   const std::string_view mark = step.verdict == checker::Verdict::not_exercised ? "MISSED: "

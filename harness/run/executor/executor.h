@@ -13,13 +13,13 @@
 #include <string>
 #include <vector>
 
-#include "harness/spec/target/target.h"
 #include "harness/run/executor/environment.h"
 #include "harness/run/executor/fault_driver.h"
 #include "harness/run/executor/outcome.h"
 #include "harness/run/executor/progress.h"
 #include "harness/run/executor/resource_watch.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 
@@ -56,7 +56,7 @@ class Executor {
   // executor.cc
   StepOutcome outcome_of(const script::Step& step);
   void bind_defaults(const script::Step& step);
-  void record(const PlayedStep& step) const;
+  void record(const ExecutedStep& step) const;
   StepOutcome execute(const script::Await& await);
   StepOutcome execute(const script::Assert& assertion);
   StepOutcome execute(const script::Resources& step);

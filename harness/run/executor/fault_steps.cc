@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/spec/plan/nemesis_section.h"
 #include "harness/run/executor/executor.h"
+#include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/script/names.h"
 
 namespace ordeal::harness {

@@ -59,8 +59,8 @@ StepOutcome passed(std::string detail) {
   return {StepEnd::passed, std::move(detail)};
 }
 
-PlayedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected) {
-  PlayedStep played{.line = step.line, .text = step.text, .detail = outcome.detail};
+ExecutedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected) {
+  ExecutedStep played{.line = step.line, .text = step.text, .detail = outcome.detail};
   if (outcome.end == StepEnd::skipped) played.result = StepResult::skipped;
   if (!outcome.failed()) return played;
   played.result = StepResult::failed;

@@ -16,8 +16,8 @@
 #include <string>
 
 #include "checker/event.h"
-#include "harness/spec/script/condition.h"
 #include "harness/record/events/run_events.h"
+#include "harness/spec/script/condition.h"
 #include "harness/spec/script/script.h"
 #include "nemesis/plan/fault.h"
 #include "nemesis/plan/members.h"
@@ -48,7 +48,7 @@ struct StepOutcome {
 StepOutcome passed(std::string detail);
 
 // The step as the history records it, with the verdict that its outcome supports.
-PlayedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected = "");
+ExecutedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected = "");
 
 // Whether an operation that should have succeeded may be retried: a node that has just been elected, or whose
 // leadership transfer failed, may reject requests for a moment. An indeterminate operation is retried only if applying

@@ -4,8 +4,8 @@
 
 #include "harness/cluster/clients/key_mapping.h"
 #include "harness/spec/script/reserved_keys.h"
-#include "harness/transport/base64.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/transport/base64.h"
 
 namespace ordeal::harness {
 namespace {

@@ -12,11 +12,11 @@
 
 #include <algorithm>
 
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/script/reserved_keys.h"
 #include "harness/run/executor/executor.h"
-#include "harness/text/quantities.h"
 #include "harness/spec/script/inference.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/text/quantities.h"
 #include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {

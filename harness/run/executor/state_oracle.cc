@@ -16,8 +16,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/spec/plan/consistency_section.h"
 #include "harness/run/executor/executor.h"
+#include "harness/spec/plan/consistency_section.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {

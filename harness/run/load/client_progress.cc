@@ -1,8 +1,8 @@
 #include "harness/run/load/client_progress.h"
 
 #include "harness/cluster/clients/classify.h"
-#include "harness/transport/pipelines.h"
 #include "harness/run/load/recorded_client.h"
+#include "harness/transport/pipelines.h"
 
 namespace ordeal::harness {
 

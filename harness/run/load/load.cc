@@ -20,9 +20,9 @@
 #include <utility>
 
 #include "harness/cluster/clients/classify.h"
+#include "harness/run/load/recorded_client.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/transport/pipelines.h"
-#include "harness/run/load/recorded_client.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {

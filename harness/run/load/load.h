@@ -21,11 +21,11 @@
 #include <vector>
 
 #include "checker/event.h"
+#include "harness/record/events/recorder.h"
+#include "harness/run/load/client_progress.h"
 #include "harness/spec/plan/bursts.h"
 #include "harness/spec/plan/client_behaviors.h"
 #include "harness/spec/target/target.h"
-#include "harness/run/load/client_progress.h"
-#include "harness/record/events/recorder.h"
 #include "nemesis/plan/range.h"
 #include "workloads/workload.h"
 

@@ -22,8 +22,8 @@
 #include <vector>
 
 #include "harness/cluster/clients/client.h"
-#include "harness/run/load/load.h"
 #include "harness/record/events/recorder.h"
+#include "harness/run/load/load.h"
 #include "harness/run/testing/register_stub.h"
 #include "workloads/workload.h"
 

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "harness/cluster/testing/scripted_server.h"
-#include "harness/run/load/recorded_client.h"
 #include "harness/record/testing/recorded_history.h"
+#include "harness/run/load/recorded_client.h"
 #include "harness/run/testing/register_stub.h"
 
 namespace ordeal::harness {

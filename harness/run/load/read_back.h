@@ -12,9 +12,9 @@
 #include <functional>
 #include <vector>
 
+#include "harness/record/events/obligation_events.h"
 #include "harness/run/load/acknowledged_writes.h"
 #include "harness/run/load/recovery.h"
-#include "harness/record/events/obligation_events.h"
 
 namespace ordeal::harness {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "harness/cluster/clients/retrying_client.h"
-#include "harness/verdict/reply_check.h"
 #include "harness/record/events/exchange_log.h"
+#include "harness/verdict/reply_check.h"
 #include "workloads/lock.h"
 
 namespace ordeal::harness {

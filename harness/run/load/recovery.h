@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/load/load.h"
 #include "harness/record/events/obligation_events.h"
+#include "harness/run/load/load.h"
 
 namespace ordeal::harness {
 

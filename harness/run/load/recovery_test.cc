@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "harness/cluster/testing/scripted_server.h"
-#include "harness/spec/target/templates_section.h"
-#include "harness/run/load/read_back.h"
 #include "harness/record/testing/recorded_history.h"
+#include "harness/run/load/read_back.h"
 #include "harness/run/testing/register_stub.h"
+#include "harness/spec/target/templates_section.h"
 
 namespace ordeal::harness {
 namespace {

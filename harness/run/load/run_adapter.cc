@@ -8,16 +8,16 @@
 #include <sstream>
 
 #include "harness/cluster/adapter/adapter_program.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/run/process/guarded_sandbox.h"
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/run/process/guarded_sandbox.h"
+#include "harness/spec/schema/config_error.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
 
 std::vector<std::string> with_tls_environment(std::vector<std::string> command, const TlsSpec& tls,
-                                              const RunFolder& folder) {
+                                              const RunDirectory& folder) {
   if (!tls.endpoint) return command;
   const TlsFiles files = client_tls_files(tls, folder.path());
   command.insert(command.begin(),
@@ -79,12 +79,12 @@ void require_abilities(Target& target) {
       target.name, fmt::join(target.client.adapter, " ")));
 }
 
-AdapterSpec adapter_spec_of(const Target& target, const RunFolder& folder) {
+AdapterSpec adapter_spec_of(const Target& target, const RunDirectory& folder) {
   return {.command = with_tls_environment(target.client.adapter, target.tls, folder),
           .log = std::filesystem::absolute(folder.path() / "adapter.log").string()};
 }
 
-Target with_running_adapter(Target target, const RunFolder& folder) {
+Target with_running_adapter(Target target, const RunDirectory& folder) {
   ClientSpec& client = target.client;
   if (client.kind != ClientKind::adapter) return target;
   client.running = std::make_shared<Adapter>(adapter_spec_of(target, folder));

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "harness/cluster/adapter/adapter.h"
-#include "harness/spec/target/target.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/spec/target/target.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {
@@ -25,10 +25,10 @@ void ask_adapter(Target& target);
 void require_abilities(Target& target);
 
 // The command, with the TLS settings in its environment, and the log.
-AdapterSpec adapter_spec_of(const Target& target, const RunFolder& folder);
+AdapterSpec adapter_spec_of(const Target& target, const RunDirectory& folder);
 
 // Starts the adapter and returns a target that uses it. The adapter ends with the last copy of that target. Only inside
 // the sandbox. Throws AdapterError.
-Target with_running_adapter(Target target, const RunFolder& folder);
+Target with_running_adapter(Target target, const RunDirectory& folder);
 
 }  // namespace ordeal::harness

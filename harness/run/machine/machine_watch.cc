@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/run/machine/disk_probe.h"
 #include "harness/record/events/run_events.h"
+#include "harness/run/machine/disk_probe.h"
 #include "os/procfs.h"
 #include "simulator/guest/guest.h"
 

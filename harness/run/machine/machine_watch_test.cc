@@ -8,11 +8,11 @@
 #include <atomic>
 #include <thread>
 
-#include "harness/record/testing/temporary_directory.h"
-#include "harness/run/machine/disk_probe.h"
+#include "harness/cluster/sandbox/sandbox.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/testing/recorded_history.h"
-#include "harness/cluster/sandbox/sandbox.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/run/machine/disk_probe.h"
 
 namespace ordeal::harness {
 namespace {
@@ -72,7 +72,7 @@ TEST(MachineStrain, IsTooMuchIfTheDiskIsSlowToSync) {
 }
 
 TEST(DiskProbe, TimesSyncsAndLeavesNoFile) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   DiskProbe probe(folder.path());
   while (probe.longest_sync() == 0ns) std::this_thread::yield();
   EXPECT_TRUE(std::filesystem::is_empty(folder.path()));
@@ -92,7 +92,7 @@ TEST(MachineStrain, SurvivesTheHistory) {
 
 // Starts sixty processes for each processor. They do nothing but run, with the lowest priority on this machine.
 TEST(MachineWatch, SeesThatTooManyRunAndRecordsIt) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const int code = run_in_sandbox([&] {
     std::vector<pid_t> busy;
     for (unsigned i = 0; i < 60 * std::max(1U, std::thread::hardware_concurrency()); ++i) {

@@ -10,8 +10,8 @@
 #include "checker/formats/history_reader.h"
 #include "checker/history.h"
 #include "checker/pipeline/assumptions.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/record/results/exit_code.h"
+#include "harness/spec/schema/config_error.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

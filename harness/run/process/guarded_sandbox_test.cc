@@ -8,17 +8,17 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/record/testing/temporary_directory.h"
+#include "harness/cluster/sandbox/testing/world.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/events/recorder.h"
-#include "harness/cluster/sandbox/testing/world.h"
+#include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
 
 TEST(GuardedSandbox, ACrashIsAHarnessFailureWithItsSignalAndReason) {
   ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   const std::filesystem::path log = folder.path() / "ordeal.log";
   const auto returns_without_a_call = [&] {
     Recorder(folder.path() / "history.jsonl").record({.process = 1, .type = checker::EventType::ok, .f = "read"});

@@ -26,11 +26,11 @@ fs::path program_file() {
   return fs::read_symlink("/proc/self/exe");
 }
 
-fs::path config_folder() {
+fs::path config_directory() {
   return shared_folder("configs");
 }
 
-fs::path mutant_folder() {
+fs::path mutant_directory() {
   return shared_folder("mutants");
 }
 

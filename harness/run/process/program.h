@@ -10,9 +10,9 @@
 
 namespace ordeal::harness {
 
-std::filesystem::path program_file();   // this executable
-std::filesystem::path config_folder();  // plans, and below it targets, scenarios
-std::filesystem::path mutant_folder();  // the patches that plant bugs into raftd
-std::string program_as_typed();         // how to call it again from the working directory
+std::filesystem::path program_file();      // this executable
+std::filesystem::path config_directory();  // plans, and below it targets, scenarios
+std::filesystem::path mutant_directory();  // the patches that plant bugs into raftd
+std::string program_as_typed();            // how to call it again from the working directory
 
 }  // namespace ordeal::harness

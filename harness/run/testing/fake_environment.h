@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/run/executor/environment.h"
 #include "harness/record/testing/recorded_history.h"
+#include "harness/run/executor/environment.h"
 #include "nemesis/inject/network/packet_watch.h"
 #include "nemesis/inject/testing/inert_cluster.h"
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness::generate {
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/spec/target/abilities.h"
-#include "harness/spec/schema/input_file.h"
-#include "harness/spec/plan/nemesis_section.h"
-#include "harness/spec/target/pace.h"
 #include "harness/spec/generate/builder.h"
+#include "harness/spec/plan/nemesis_section.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/pace.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness::generate {

@@ -7,13 +7,13 @@
 #include <numeric>
 #include <utility>
 
-#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/generate/builder.h"
+#include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
-#include "harness/spec/plan/nemesis_section.h"
-#include "harness/spec/target/pace.h"
-#include "harness/spec/generate/builder.h"
 #include "harness/spec/script/names.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/target/pace.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness::generate {

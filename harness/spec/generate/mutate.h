@@ -22,8 +22,8 @@
 #include <optional>
 #include <string>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness::generate {
 

@@ -5,11 +5,11 @@
 #include <cmath>
 #include <utility>
 
+#include "harness/spec/plan/open_choices.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/script/scenario.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/input_file.h"
-#include "harness/spec/plan/open_choices.h"
-#include "harness/spec/script/scenario.h"
 
 namespace ordeal::harness::generate {
 namespace {
@@ -36,7 +36,7 @@ class ProfileChooser {
   ProfileChooser(Activity focus, const Target& target, nemesis::Draw& random) : target_(target), random_(random) {
     profile_.focus = focus;
     settings_ = script::scenario_settings();
-    settings_.name = drawn_scenario;
+    settings_.name = random_scenario;
     settings_.target = target.name;
     settings_.seed = random.next_seed();
   }

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/spec/target/pace.h"
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/target/pace.h"
 #include "harness/spec/target/target.h"
 #include "nemesis/plan/draw.h"
 

@@ -24,8 +24,8 @@
 
 #include <cstdint>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness::generate {
 

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "checker/testing/sanitizers.h"
-#include "harness/spec/schema/input_file.h"
 #include "harness/spec/generate/best_addition.h"
 #include "harness/spec/generate/profile.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
 

@@ -6,8 +6,8 @@
 
 #include "checker/sessions/promises.h"
 #include "checker/transactions/consistency.h"
-#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/plan/plan_sections.h"
+#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {

@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "harness/spec/script/condition.h"
 #include "harness/spec/schema/keys.h"
+#include "harness/spec/script/condition.h"
 #include "nemesis/plan/event.h"
 
 namespace ordeal::harness {

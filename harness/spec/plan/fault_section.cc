@@ -6,8 +6,8 @@
 
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/plan/fault_values.h"
-#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/plan/plan_sections.h"
+#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/spec/schema/units.h"
 

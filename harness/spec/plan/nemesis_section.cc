@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "harness/spec/plan/fault_values.h"
-#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/plan/plan_sections.h"
+#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/units.h"
 
 namespace ordeal::harness {

@@ -8,11 +8,11 @@
 #include <utility>
 #include <variant>
 
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/target/pace.h"
 #include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/spec/target/pace.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/swarm.h"
 

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "harness/spec/plan/behaviors_section.h"
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/spec/plan/plan_sections.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/target/client_abilities.h"
 #include "harness/spec/testing/refusal.h"
 
 namespace ordeal::harness {

@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/spec/schema/aliases.h"
+#include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/plan/fault_values.h"
-#include "harness/spec/schema/input_file.h"
 #include "harness/spec/plan/nemesis_section.h"
-#include "harness/spec/target/pace.h"
+#include "harness/spec/plan/plan_sections.h"
+#include "harness/spec/plan/timeouts.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/path_setting.h"
 #include "harness/spec/schema/plain_text.h"
-#include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/plan/consistency_section.h"
-#include "harness/spec/plan/timeouts.h"
+#include "harness/spec/target/pace.h"
 
 namespace ordeal::harness {
 namespace {
@@ -318,10 +318,10 @@ Plan load_plan(const std::filesystem::path& file, const std::vector<std::string>
   return parse_plan(read_input_file(file, "plan"), file.string(), overrides);
 }
 
-std::filesystem::path find_plan(const std::string& name, const std::filesystem::path& config_folder) {
+std::filesystem::path find_plan(const std::string& name, const std::filesystem::path& config_directory) {
   std::error_code ignored;
   if (name.empty() || name.ends_with(".yml") || std::filesystem::is_regular_file(name, ignored)) return name;
-  return find_named_file(name, {"configs", config_folder}, "plan");
+  return find_named_file(name, {"configs", config_directory}, "plan");
 }
 
 }  // namespace ordeal::harness

@@ -61,8 +61,8 @@ Plan parse_plan(std::string_view yaml, const std::string& file, const std::vecto
 Plan load_plan(const std::filesystem::path& file, const std::vector<std::string>& overrides);
 
 // Finds the file that `ordeal run NAME` means: an existing file, a plan in configs/ of the working directory, or one
-// that came with the program (`config_folder`). Throws ConfigError.
-std::filesystem::path find_plan(const std::string& name, const std::filesystem::path& config_folder);
+// that came with the program (`config_directory`). Throws ConfigError.
+std::filesystem::path find_plan(const std::string& name, const std::filesystem::path& config_directory);
 
 // Writes the complete plan with all defaults. parse_plan() gives the same plan again.
 std::string to_yaml(const Plan& plan);

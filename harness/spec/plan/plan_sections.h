@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/spec/schema/keys.h"
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/keys.h"
 
 namespace ordeal::harness {
 

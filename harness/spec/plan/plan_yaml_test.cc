@@ -3,9 +3,9 @@
 
 #include <random>
 
-#include "harness/spec/schema/config_error.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/plan/schedule_file.h"
+#include "harness/spec/schema/config_error.h"
 #include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {

@@ -19,9 +19,9 @@ std::filesystem::path find_named_file(const std::string& name, const std::vector
                                       const std::string& what);
 
 // The names of scenarios that are generated from a seed (harness/spec/generate) instead of read from a file.
-inline constexpr std::string_view drawn_scenario = "random", varied_scenario = "varied", growth_scenario = "growth";
+inline constexpr std::string_view random_scenario = "random", varied_scenario = "varied", growth_scenario = "growth";
 inline bool is_generated_scenario(std::string_view name) {
-  return name == drawn_scenario || name == varied_scenario || name == growth_scenario;
+  return name == random_scenario || name == varied_scenario || name == growth_scenario;
 }
 
 // The names of the YAML files in a folder, without .yaml and sorted; empty if there is no such folder.

@@ -6,14 +6,14 @@
 #include <set>
 #include <utility>
 
-#include "harness/spec/target/abilities.h"
 #include "harness/spec/plan/behaviors_section.h"
+#include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/script/inference.h"
+#include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/script/scenario.h"
+#include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
-#include "harness/spec/plan/consistency_section.h"
-#include "harness/spec/script/reserved_keys.h"
-#include "harness/spec/script/inference.h"
-#include "harness/spec/script/scenario.h"
 
 namespace ordeal::harness::script {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "harness/spec/target/abilities.h"
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/abilities.h"
 #include "nemesis/plan/targets.h"
 
 namespace ordeal::harness::script {

@@ -1,5 +1,5 @@
-// Decides which waits use the target's status, and which are inferred from packets (harness/run/executor/progress.h). Pure;
-// any thread.
+// Decides which waits use the target's status, and which are inferred from packets (harness/run/executor/progress.h).
+// Pure; any thread.
 //
 // Packets show nearly the same as log indexes: an entry contains the key that a client writes, and a node that has
 // received it responds. A wrong inference makes a later step miss its state, which does not blame the target.
@@ -11,8 +11,8 @@
 #include <set>
 #include <string>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness::script {
 

@@ -8,9 +8,9 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/spec/plan/plan_sections.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/plain_text.h"
-#include "harness/spec/plan/plan_sections.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/script/syntax.h"

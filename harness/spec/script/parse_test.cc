@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
-#include "harness/spec/testing/refusal.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/testing/examples.h"
+#include "harness/spec/testing/refusal.h"
 
 namespace ordeal::harness::script {
 namespace {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness::script {
 

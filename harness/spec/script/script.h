@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "harness/spec/script/condition.h"
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/script/condition.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness::script {

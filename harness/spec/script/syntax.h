@@ -1,5 +1,5 @@
-// The syntax of single steps (see spec/schema/keys.h). The readers throw ConfigError, and leave names to names.h. Pure; any
-// thread.
+// The syntax of single steps (see spec/schema/keys.h). The readers throw ConfigError, and leave names to names.h. Pure;
+// any thread.
 
 #pragma once
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <cassert>
 
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/plan/fault_values.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/client_abilities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "harness/spec/plan/fault_values.h"
-#include "harness/spec/target/pace.h"
 #include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/target/target_sections.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/target/pace.h"
+#include "harness/spec/target/target_sections.h"
 
 namespace ordeal::harness {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/plain_text.h"
-#include "harness/spec/target/target_sections.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/target/target_sections.h"
 
 namespace ordeal::harness {
 namespace {

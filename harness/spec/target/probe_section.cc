@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::string_view probe_kinds[] = {"http", "tcp", "command", "resp", "grpc"};  // by Question::Way
+constexpr std::string_view probe_kinds[] = {"http", "tcp", "command", "resp", "grpc"};  // by ProbeSpec::Way
 
 std::string address_of(const Setting& setting, const Allowed& allowed) {
   std::string address = template_of(setting, allowed);
@@ -40,14 +40,14 @@ void require_pattern(const Setting& setting, const std::string& pattern) {
 }
 
 // Rejects the last key unless the probe is of one of these kinds.
-void require_probe_kind(const Keys& keys, const Question& probe, std::initializer_list<std::string_view> kinds) {
+void require_probe_kind(const Keys& keys, const ProbeSpec& probe, std::initializer_list<std::string_view> kinds) {
   const std::string_view kind = probe_kinds[static_cast<int>(probe.way)];
   if (std::ranges::count(kinds, kind) > 0) return;
   keys.reject_key_if(
       true, fmt::format("applies only to {}, but this request uses {}; remove it", fmt::join(kinds, " and "), kind));
 }
 
-void describe_success(Keys& keys, const Question& probe, int& status, std::string& matches) {
+void describe_success(Keys& keys, const ProbeSpec& probe, int& status, std::string& matches) {
   keys.add("status", status, an_integer(100, 599), "Required HTTP status",
            {.by_default = status == 0 ? "any 2xx" : ""});
   require_probe_kind(keys, probe, {"http"});
@@ -101,9 +101,9 @@ ValueType<std::string> a_grpc_method() {
   });
 }
 
-void describe_probe(Keys& keys, Question& probe, std::string_view missing, std::string_view default_method,
+void describe_probe(Keys& keys, ProbeSpec& probe, std::string_view missing, std::string_view default_method,
                     const Allowed& allowed) {
-  using enum Question::Way;
+  using enum ProbeSpec::Way;
   probe.way = keys.has("tcp")       ? tcp
               : keys.has("command") ? command
               : keys.has("resp")    ? resp
@@ -181,7 +181,7 @@ void describe_setup_step(Keys& keys, SetupStep& step) {
   describe_captures(keys, step.captures);
   describe_probe(keys, step.question, "specify the step with one of http, tcp or command", "POST");
   keys.reject_map_if(
-      step.when == before_start && step.question.way != Question::Way::command,
+      step.when == before_start && step.question.way != ProbeSpec::Way::command,
       "a before-start step must be a command, because no node is running yet; use command, or change when");
   std::string at = step.when == before_start || step.when == each_start ? "each" : "first";
   keys.add("at", at, a_word("node selection", {"first", "each", "others"}),

@@ -25,7 +25,7 @@ struct RequestTemplate {
 
 // One of three ways: an HTTP request, whose answer is the body; a TCP connection, whose answer is what comes until the
 // node closes it or is silent for a while; or a command, whose answer is its output if the exit status is 0.
-struct Question {
+struct ProbeSpec {
   enum class Way : std::uint8_t { http, tcp, command, resp, grpc };
   Way way = Way::http;
   RequestTemplate request{.method = "GET", .url = {}};
@@ -34,25 +34,25 @@ struct Question {
   std::vector<std::string> command{};  // runs in the node's namespaces and folder, with its environment
   // RESP sends `command` to `address`. gRPC sends `request.body` to the method `request.url` at `address`.
   std::string proto{};  // for grpc: the file that defines the service; empty: ask the server by reflection
-  bool operator==(const Question&) const = default;
+  bool operator==(const ProbeSpec&) const = default;
 };
 
 // Something that a node is asked to do. It is done if the node answers, over HTTP with a status from 200 to 299.
 struct ChangeRequest {
-  Question question;
+  ProbeSpec question;
   std::string matches{};  // a regular expression that the answer must contain, too; empty: any answer will do
   bool operator==(const ChangeRequest&) const = default;
 };
 
 // A GET.
-inline Question question_at(std::string url) {
-  Question question;
+inline ProbeSpec probe_at(std::string url) {
+  ProbeSpec question;
   question.request.url = std::move(url);
   return question;
 }
 
 struct ReadyProbe {
-  Question question;
+  ProbeSpec question;
   int status = 200;       // only for http
   std::string matches{};  // a regular expression to find in the answer; empty: any answer will do
   bool operator==(const ReadyProbe&) const = default;
@@ -60,7 +60,7 @@ struct ReadyProbe {
 
 // How to find out whether a node leads. If several claim to lead, the one with the largest term is believed.
 struct LeaderProbe {
-  Question question;
+  ProbeSpec question;
   // First way: the answer is JSON, and the node leads if `field` has the value `equals`, or the value of
   // `equals_field`. A name that begins with a slash is a JSON pointer: /header/raft_term.
   std::string field{};
@@ -86,7 +86,7 @@ struct SetupStep {
   enum class When : std::uint8_t { before_start, first_ready, all_ready, each_start };
   When when = When::all_ready;
   bool at_each = false;  // at every node, one after the other; false: only at the first
-  Question question;
+  ProbeSpec question;
   int status = 0;         // only for http; 0: any status from 200 to 299
   std::string matches{};  // as in ReadyProbe
   std::chrono::nanoseconds within = std::chrono::seconds(10);

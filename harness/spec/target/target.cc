@@ -9,12 +9,12 @@
 #include <filesystem>
 #include <map>
 
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/plan/fault_values.h"
-#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/target/protocol.h"
+#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/protocol.h"
 #include "harness/spec/target/target_sections.h"
 
 namespace ordeal::harness {
@@ -296,7 +296,7 @@ void describe_requests(Keys& keys, Target& target) {
     keys.require("ready", "the endpoint is a URL, so specify a probe, such as {tcp: \"${ip}:80\"}");
   if (!keys.add_section("ready", bound_to(describe_ready, target), "[Readiness probe](#readiness)",
                         {.by_default = "TCP connection to `endpoint`"}))
-    target.ready.question = {.way = Question::Way::tcp, .address = target.endpoint};
+    target.ready.question = {.way = ProbeSpec::Way::tcp, .address = target.endpoint};
   keys.add("transfer", target.transfer, a_section<ChangeRequest>(describe_change),
            "[Leadership transfer](#leadership-transfer) request");
   keys.add("members", target.members, a_section<MemberRequests>(describe_members),

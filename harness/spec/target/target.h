@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/spec/target/client_spec.h"
-#include "harness/spec/schema/document.h"
 #include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/schema/document.h"
+#include "harness/spec/target/client_spec.h"
 #include "harness/spec/target/probe_spec.h"
 #include "harness/spec/target/target_variables.h"
 #include "nemesis/plan/corruptible_files.h"
@@ -25,7 +25,7 @@ namespace ordeal::harness {
 
 // How to find out who belongs to the cluster.
 struct MemberList {
-  Question question;
+  ProbeSpec question;
   // First way: the answer contains a list of JSON objects, one for each member.
   std::string items;           // the field with the list; here and below /a/0/b is a JSON pointer; empty: all of it
   std::string id;              // the field with a member's number or name
@@ -98,7 +98,7 @@ struct StatusReading {
   std::string body{};
   std::map<std::string, StatusField> fields{};  // keyed by raftd's names: role, term, commit_index, ...
   std::optional<LeaderProbe> leader{};          // what a leader answers, if no field tells the role
-  std::optional<Question> probe{};              // a RESP or gRPC request, which replaces the request to the endpoint
+  std::optional<ProbeSpec> probe{};             // a RESP or gRPC request, which replaces the request to the endpoint
   std::vector<HeaderTemplate> headers{};
   bool operator==(const StatusReading&) const = default;
 };
@@ -207,8 +207,8 @@ Target parse_target(std::string_view yaml, const std::string& file);
 Target parse_target(const YamlNode& document);  // with current names (aliases.h)
 
 // `name` is a path if it contains a slash or ends in .yaml. Otherwise it is a file of configs/targets/, first in the
-// working directory, then beside the program's source or installation (`config_folder`).
-std::filesystem::path find_target(const std::string& name, const std::filesystem::path& config_folder);
+// working directory, then beside the program's source or installation (`config_directory`).
+std::filesystem::path find_target(const std::string& name, const std::filesystem::path& config_directory);
 
 // With `extends: NAME` a file only says what is different from another one. Its maps are merged into those of the
 // other, key by key; a null removes a value; `extra-args` are appended to the command; everything else replaces what
@@ -217,8 +217,8 @@ struct TargetFile {
   Target target;
   std::string yaml;  // the complete text, which needs no other file
 };
-TargetFile load_target_file(const std::string& name, const std::filesystem::path& config_folder);
-Target load_target(const std::string& name, const std::filesystem::path& config_folder);
+TargetFile load_target_file(const std::string& name, const std::filesystem::path& config_directory);
+Target load_target(const std::string& name, const std::filesystem::path& config_directory);
 // As if the file declared this calibration, unless it declares its own.
 TargetFile with_calibration(TargetFile file, const Calibration& calibration);
 

@@ -57,9 +57,9 @@ struct Document {
   bool composed = false;  // `text` lacks parts that come from other files
 };
 
-Document read_document(const std::string& name, const fs::path& config_folder, int bases);
+Document read_document(const std::string& name, const fs::path& config_directory, int bases);
 
-void extend(Document& document, const YamlNode& base_name, const fs::path& file, const fs::path& config_folder,
+void extend(Document& document, const YamlNode& base_name, const fs::path& file, const fs::path& config_directory,
             int bases) {
   const Setting setting{base_name, "extends"};
   std::string name = text_of(setting);
@@ -73,7 +73,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   const bool is_path = name.find('/') != std::string::npos || name.ends_with(".yaml");
   if (is_path && fs::path(name).is_relative()) name = (file.parent_path() / name).string();
   if (is_path && name.find('/') == std::string::npos) name = "./" + name;
-  YamlNode base = read_document(name, config_folder, bases + 1).root;
+  YamlNode base = read_document(name, config_directory, bases + 1).root;
   const std::optional<YamlNode> words = taken(document.root, "extra-args");
   // A calibration describes one program with its arguments.
   if (words || find(document.root, "command") != nullptr || find(document.root, "binary") != nullptr)
@@ -90,26 +90,26 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   document.composed = true;
 }
 
-Document read_document(const std::string& name, const fs::path& config_folder, int bases) {
-  const fs::path file = find_target(name, config_folder);
+Document read_document(const std::string& name, const fs::path& config_directory, int bases) {
+  const fs::path file = find_target(name, config_directory);
   Document document{.root = {}, .text = read_input_file(file, "target")};
   document.root = with_current_names(parse_document(document.text, file.string()), target_shape());
   if (document.text.find(here) != std::string::npos) {
     replace_here(document.root, fs::absolute(file).lexically_normal().parent_path());
     document.composed = true;
   }
-  if (const auto base = taken(document.root, "extends")) extend(document, *base, file, config_folder, bases);
+  if (const auto base = taken(document.root, "extends")) extend(document, *base, file, config_directory, bases);
   return document;
 }
 
 }  // namespace
 
-fs::path find_target(const std::string& name, const fs::path& config_folder) {
-  return find_named_file(name, {fs::path("configs") / "targets", config_folder / "targets"}, "target");
+fs::path find_target(const std::string& name, const fs::path& config_directory) {
+  return find_named_file(name, {fs::path("configs") / "targets", config_directory / "targets"}, "target");
 }
 
-TargetFile load_target_file(const std::string& name, const fs::path& config_folder) {
-  Document document = read_document(name, config_folder, 0);
+TargetFile load_target_file(const std::string& name, const fs::path& config_directory) {
+  Document document = read_document(name, config_directory, 0);
   TargetFile file{.target = parse_target(document.root), .yaml = std::move(document.text)};
   if (document.composed) file.yaml = document_yaml(document.root);
   return file;
@@ -124,8 +124,8 @@ TargetFile with_calibration(TargetFile file, const Calibration& calibration) {
   return file;
 }
 
-Target load_target(const std::string& name, const fs::path& config_folder) {
-  return load_target_file(name, config_folder).target;
+Target load_target(const std::string& name, const fs::path& config_directory) {
+  return load_target_file(name, config_directory).target;
 }
 
 }  // namespace ordeal::harness

@@ -25,7 +25,7 @@ ValueType<std::vector<ResponseRule>> a_rule_list(Protocol protocol, const std::v
 ValueType<ClientTemplates> a_client_section(Protocol protocol);
 
 // Requests to a node. `missing` is the hint if the map specifies none.
-void describe_probe(Keys& keys, Question& probe, std::string_view missing, std::string_view default_method,
+void describe_probe(Keys& keys, ProbeSpec& probe, std::string_view missing, std::string_view default_method,
                     const Allowed& allowed = of_node);
 void describe_headers(Keys& keys, std::vector<HeaderTemplate>& headers, const Allowed& allowed);  // and `auth`
 void describe_ready(Keys& keys, Target& target);

@@ -26,14 +26,14 @@ TEST(Target, NeedsOnlyHowToStartAndAskIt) {
   expected.name = "one";
   expected.binary = "/opt/one/bin/one";
   expected.command = {"${binary}"};
-  expected.ready = {question_at("http://${ip}:80/"), 200};
+  expected.ready = {probe_at("http://${ip}:80/"), 200};
   expected.endpoint = "${ip}:80";
   EXPECT_EQ(load_target((testdata / "target_minimal.good.yaml").string(), ""), expected);
 }
 
 TEST(Target, IsReadyByDefaultWhenItsEndpointAcceptsConnections) {
   const Target target = parse_target("name: a\nbinary: a\ncommand: [a]\nclient: raftd\nendpoint: ${ip}:80", "a.yaml");
-  EXPECT_EQ(target.ready.question, (Question{.way = Question::Way::tcp, .address = "${ip}:80"}));
+  EXPECT_EQ(target.ready.question, (ProbeSpec{.way = ProbeSpec::Way::tcp, .address = "${ip}:80"}));
 }
 
 TEST(Target, AcceptsAnEmptyArgumentButNoEmptyProgram) {
@@ -51,9 +51,9 @@ TEST(Target, SaysEverythingThatItsFileSays) {
                       "--data=${data}", "--all=${members}", "$HOME"};
   expected.programs = {{"server", {.matches = "^full"}}, {"helper", {.matches = "^help ", .supervised = true}}};
   expected.member = "${node}=${ip}:2";
-  expected.ready = {question_at("http://${ip}:80/health"), 204};
+  expected.ready = {probe_at("http://${ip}:80/health"), 204};
   expected.ready_within = std::chrono::minutes(1);
-  expected.leader = LeaderProbe{question_at("http://${ip}:80/status"), "leader", "${node}", "", "raft_term"};
+  expected.leader = LeaderProbe{probe_at("http://${ip}:80/status"), "leader", "${node}", "", "raft_term"};
   expected.endpoint = "${ip}:80";
   expected.knobs = {{"pace", {{"usual", {}}, {"fast", {"--tick=1ms", "--of=${node}"}}}},
                     {"size", {{"small", {"--size=1"}}}}};
@@ -75,9 +75,9 @@ TEST(Target, IsStartedAndAskedInEveryWayThatItsFileSays) {
   EXPECT_THAT(target.environment, ElementsAre(Pair("NODE", "${node}"), Pair("THREADS", "2")));
   EXPECT_THAT(target.files, ElementsAre(NodeFile{"${data}/myid", "${id}", false},
                                         NodeFile{"server.conf", "${nodes lines:server.{id}={ip}:2888:3888}\n", true}));
-  const Question by_command{.way = Question::Way::command, .command = {"${binary}", "--init", "${data}"}};
-  const Question by_http{.request = {.url = "http://${ip}:80/init", .body = R"({"peers":"${peers:{ip}}"})"}};
-  const Question by_tcp{.way = Question::Way::tcp, .address = "${ip}:80", .send = "hello\n"};
+  const ProbeSpec by_command{.way = ProbeSpec::Way::command, .command = {"${binary}", "--init", "${data}"}};
+  const ProbeSpec by_http{.request = {.url = "http://${ip}:80/init", .body = R"({"peers":"${peers:{ip}}"})"}};
+  const ProbeSpec by_tcp{.way = ProbeSpec::Way::tcp, .address = "${ip}:80", .send = "hello\n"};
   EXPECT_THAT(target.setup,
               ElementsAre(SetupStep{.when = SetupStep::When::before_start,
                                     .at_each = true,
@@ -85,9 +85,9 @@ TEST(Target, IsStartedAndAskedInEveryWayThatItsFileSays) {
                                     .within = std::chrono::seconds(20)},
                           SetupStep{.when = SetupStep::When::first_ready, .question = by_http, .status = 201},
                           SetupStep{.at_each = true, .question = by_tcp, .matches = "^welcome ${node}"}));
-  const Question ready{.way = Question::Way::tcp, .address = "${ip}:80", .send = "ruok"};
+  const ProbeSpec ready{.way = ProbeSpec::Way::tcp, .address = "${ip}:80", .send = "ruok"};
   EXPECT_EQ(target.ready, (ReadyProbe{.question = ready, .matches = "imok"}));
-  const Question leader{.request = {.url = "http://${ip}:80/status", .body = "{}"}};
+  const ProbeSpec leader{.request = {.url = "http://${ip}:80/status", .body = "{}"}};
   EXPECT_EQ(target.leader, (LeaderProbe{.question = leader,
                                         .field = "/leader",
                                         .equals_field = "/header/member_id",
@@ -203,7 +203,7 @@ TEST_F(TargetFiles, ExtendOneBesideThemAndKnowWhereTheyAre) {
       write("more.yaml", "extends: base.yaml\nname: more\nextra-args: [b]\nready: {status: 201}\ninstall: ~\n"),
       ORDEAL_CONFIGS);
   EXPECT_THAT(target.command, ElementsAre((folder_ / "start").lexically_normal().string(), "a", "b"));
-  EXPECT_EQ(target.ready, (ReadyProbe{question_at("http://${ip}:80/"), 201}));
+  EXPECT_EQ(target.ready, (ReadyProbe{probe_at("http://${ip}:80/"), 201}));
   EXPECT_EQ(target.install_hint, "");
 }
 

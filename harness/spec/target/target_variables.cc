@@ -244,7 +244,7 @@ std::vector<std::string> substitute(const std::vector<std::string>& words, const
   return result;
 }
 
-Question substitute(Question question, const NodeVariables& variables, const MemberVariables& member) {
+ProbeSpec substitute(ProbeSpec question, const NodeVariables& variables, const MemberVariables& member) {
   NodeVariables in_url = variables;
   if (variables.captured) {
     in_url.captured = [&](const std::string& name) { return percent_encoded(variables.captured(name).value_or("")); };

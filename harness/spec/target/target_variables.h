@@ -32,8 +32,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/spec/target/probe_spec.h"
 #include "harness/spec/schema/reader.h"
+#include "harness/spec/target/probe_spec.h"
 
 namespace ordeal::harness {
 
@@ -77,7 +77,7 @@ std::vector<std::string> words_of(const Setting& setting, std::string_view examp
 std::string substitute(std::string_view text, const NodeVariables& variables, const MemberVariables& member = {});
 std::vector<std::string> substitute(const std::vector<std::string>& words, const NodeVariables& variables,
                                     const MemberVariables& member = {});
-Question substitute(Question question, const NodeVariables& variables, const MemberVariables& member = {});
+ProbeSpec substitute(ProbeSpec question, const NodeVariables& variables, const MemberVariables& member = {});
 // Omits the headers that use a value which has not been captured yet.
 std::vector<HeaderTemplate> substitute_headers(const std::vector<HeaderTemplate>& headers,
                                                const NodeVariables& variables, const MemberVariables& member = {});

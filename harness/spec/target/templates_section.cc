@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/spec/target/protocol.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/protocol.h"
 #include "harness/spec/target/target_sections.h"
 
 namespace ordeal::harness {

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "harness/spec/target/client_templates.h"
 #include "harness/spec/schema/reader.h"
+#include "harness/spec/target/client_templates.h"
 
 namespace ordeal::harness {
 

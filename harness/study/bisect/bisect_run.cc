@@ -6,13 +6,13 @@
 #include <bit>
 #include <boost/algorithm/string/replace.hpp>
 
+#include "harness/batch/make_build.h"
 #include "harness/batch/trial.h"
+#include "harness/record/directory/scratch_directory.h"
 #include "harness/study/bisect/confidence.h"
 #include "harness/study/bisect/git_bisect.h"
-#include "harness/batch/make_build.h"
-#include "harness/verdict/diagnosis/symptom.h"
 #include "harness/text/quantities.h"
-#include "harness/record/directory/scratch_directory.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -87,7 +87,7 @@ class Bisector {
 
   Tally replay_commit(const std::string& commit, int times, const std::function<bool(const Tally&)>& is_enough) const {
     const ScratchDirectory checkout(scratch_.path() / "checkout-");
-    CampaignBuild build = options_.recipe;
+    BuildRecipe build = options_.recipe;
     build.name = commit.substr(0, 12);
     build.repository = git_.source();
     build.revision = commit;

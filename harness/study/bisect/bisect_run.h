@@ -8,16 +8,16 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/directory/recorded_run.h"
-#include "harness/batch/run_batch.h"
 #include "harness/batch/make_build.h"
+#include "harness/batch/run_batch.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/record/results/rate.h"
 
 namespace ordeal::harness {
 
 struct BisectOptions {
   std::string good{}, bad{};
-  CampaignBuild recipe{};  // its repository, command and binary
+  BuildRecipe recipe{};    // its repository, command and binary
   std::string replaces{};  // the path in the target that the built file replaces; empty: the binary
   double confidence = 95;  // in percent
   int max_replays = 100;   // of one commit

@@ -4,9 +4,9 @@
 
 #include <set>
 
-#include "harness/study/bisect/confidence.h"
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/study/bisect/confidence.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -25,7 +25,7 @@ class SixteenCommits : public testing::Test {
         .output;
   }
 
-  const TemporaryFolder repository_;
+  const TemporaryDirectory repository_;
 };
 
 TEST_F(SixteenCommits, NarrowToTheFirstBadCommitAndItsSkippedParentsWithoutAChangeToTheRepository) {
@@ -35,7 +35,7 @@ TEST_F(SixteenCommits, NarrowToTheFirstBadCommitAndItsSkippedParentsWithoutAChan
     std::set<int> skipped, left;
   } table[] = {{1, {}, {1}}, {16, {}, {16}}, {11, {8}, {11}}, {11, {9, 10}, {9, 10, 11}}};
   for (const auto& row : table) {
-    const TemporaryFolder scratch;
+    const TemporaryDirectory scratch;
     GitBisect git(repository_.path(), "HEAD~16", "HEAD", scratch.path() / "clone");
     const auto number = [&](const std::string& commit) { return std::stoi(git.describe(commit).substr(13)); };
     git.run([&](const std::string& commit) {
@@ -50,7 +50,7 @@ TEST_F(SixteenCommits, NarrowToTheFirstBadCommitAndItsSkippedParentsWithoutAChan
 }
 
 TEST_F(SixteenCommits, RejectWrongRevisionsAndStopAtAnAbort) {
-  const TemporaryFolder scratch;
+  const TemporaryDirectory scratch;
   for (const char* good : {"HEAD", "HEAD~1", "nothing", "--all"})
     EXPECT_THROW(GitBisect(repository_.path(), good, "HEAD~1", scratch.path() / "clone"), ConfigError) << good;
   GitBisect git(repository_.path(), "HEAD~16", "HEAD", scratch.path() / "clone");

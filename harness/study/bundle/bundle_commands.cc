@@ -4,8 +4,8 @@
 
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/shell_word.h"
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 namespace {
@@ -28,7 +28,7 @@ void list_commands(const YamlNode& node, const std::string& path, std::vector<st
 
 }  // namespace
 
-std::vector<std::string> bundle_commands(const RunFolder& unpacked) {
+std::vector<std::string> bundle_commands(const RunDirectory& unpacked) {
   std::vector<std::string> lines;
   const std::string target = load_target_file(unpacked.target(), {}).yaml;
   list_commands(with_current_names(parse_document(target, unpacked.target()), target_shape()), "", lines);

@@ -11,6 +11,6 @@ namespace ordeal::harness {
 
 // One line for each command, list of arguments, environment variable and generated file of the target and the
 // scenarios, such as "setup.command: sh init.sh". The lines are not escaped for a terminal. Throws ConfigError.
-std::vector<std::string> bundle_commands(const RunFolder& unpacked);
+std::vector<std::string> bundle_commands(const RunDirectory& unpacked);
 
 }  // namespace ordeal::harness

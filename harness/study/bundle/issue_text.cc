@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include "harness/spec/schema/shell_word.h"
-#include "harness/text/terminal_text.h"
-#include "harness/report/text/consistency_words.h"
-#include "harness/text/quantities.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/report/text/consistency_words.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {

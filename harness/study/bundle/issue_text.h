@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/study/bundle/repeat_rates.h"
 #include "harness/record/results/results.h"
 #include "harness/report/text/headlines.h"
+#include "harness/study/bundle/repeat_rates.h"
 
 namespace ordeal::harness {
 

@@ -2,11 +2,11 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/study/bundle/plain_steps.h"
 #include "harness/record/testing/temporary_directory.h"
-#include "harness/spec/plan/concrete_fault.h"
 #include "harness/report/testing/text_parts.h"
+#include "harness/spec/plan/concrete_fault.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/study/bundle/plain_steps.h"
 
 namespace ordeal::harness {
 namespace {
@@ -22,8 +22,8 @@ TEST(IssueText, NamesTheViolatedInvariantKeepsTextAsTextAndInventsNoRate) {
 }
 
 TEST(RepeatRates, ComeFromEveryMeasurementThatIsIntact) {
-  const TemporaryFolder folder;
-  const RunFolder run(folder.path());
+  const TemporaryDirectory folder;
+  const RunDirectory run(folder.path());
   folder.write("experiments.json", R"({"baseline":{"runs":10}})");
   folder.write("replays.json", "{");
   EXPECT_TRUE(repeat_rates(run).empty());

@@ -8,11 +8,11 @@
 #include <boost/json.hpp>
 #include <memory>
 
+#include "harness/record/directory/scratch_directory.h"
+#include "harness/record/history/open_bytes.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/plain_text.h"
-#include "harness/record/history/open_bytes.h"
 #include "harness/text/quantities.h"
-#include "harness/record/directory/scratch_directory.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -101,7 +101,7 @@ void unpack_bundle(const fs::path& archive, const fs::path& to, std::uint64_t ma
   try {
     extract_members(archive, scratch.path(), max_bytes);
     const fs::directory_iterator top(scratch.path());
-    if (top == fs::directory_iterator() || !is_bundle(RunFolder(top->path())))
+    if (top == fs::directory_iterator() || !is_bundle(RunDirectory(top->path())))
       throw std::runtime_error("bundle.json is missing");
     fs::rename(top->path(), to);
   } catch (const std::runtime_error& error) {
@@ -111,7 +111,7 @@ void unpack_bundle(const fs::path& archive, const fs::path& to, std::uint64_t ma
   }
 }
 
-std::vector<std::string> bundle_notes(const RunFolder& unpacked) {
+std::vector<std::string> bundle_notes(const RunDirectory& unpacked) {
   const fs::path file = unpacked.path() / bundle_manifest;
   boost::system::error_code ignored;
   const boost::json::value manifest = boost::json::parse(read_file(file), ignored);

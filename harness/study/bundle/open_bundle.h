@@ -20,6 +20,6 @@ void unpack_bundle(const std::filesystem::path& archive, const std::filesystem::
                    std::uint64_t max_bytes = max_bundle_bytes);
 
 // What the sender left out or changed. Throws ConfigError if the manifest is damaged or of a newer format.
-std::vector<std::string> bundle_notes(const RunFolder& unpacked);
+std::vector<std::string> bundle_notes(const RunDirectory& unpacked);
 
 }  // namespace ordeal::harness

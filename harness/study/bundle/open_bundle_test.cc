@@ -22,7 +22,7 @@ TEST(UnpackBundle, RejectsUnsafeOrDamagedArchivesAndLeavesNothing) {
       {"echo text > a", "cannot unpack"},
   };
   for (const auto& [command, message] : table) {
-    const TemporaryFolder folder;
+    const TemporaryDirectory folder;
     folder.write("b/bundle.json", "{}");
     ASSERT_EQ(
         os::run({.arguments = {"sh", "-c", command}, .directory = folder.path()}, std::chrono::minutes(1)).wait_status,
@@ -34,11 +34,11 @@ TEST(UnpackBundle, RejectsUnsafeOrDamagedArchivesAndLeavesNothing) {
 }
 
 TEST(BundleNotes, AreReadOnlyInAKnownFormat) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   folder.write("bundle.json", R"({"format":1,"notes":["a"]})");
-  EXPECT_THAT(bundle_notes(RunFolder(folder.path())), testing::ElementsAre("a"));
+  EXPECT_THAT(bundle_notes(RunDirectory(folder.path())), testing::ElementsAre("a"));
   folder.write("bundle.json", R"({"format":2,"notes":[]})");
-  EXPECT_THROW(bundle_notes(RunFolder(folder.path())), ConfigError);
+  EXPECT_THROW(bundle_notes(RunDirectory(folder.path())), ConfigError);
 }
 
 }  // namespace

@@ -5,8 +5,8 @@
 
 #include <map>
 
-#include "harness/spec/plan/concrete_fault.h"
 #include "harness/record/events/operations.h"
+#include "harness/spec/plan/concrete_fault.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {

@@ -8,18 +8,18 @@
 #include <set>
 #include <sstream>
 
-#include "harness/record/directory/recorded_run.h"
-#include "harness/study/bundle/plain_steps.h"
 #include "harness/cluster/nodes/start_log.h"
-#include "harness/spec/generate/from_plan.h"
-#include "harness/record/events/history_digest.h"
-#include "harness/report/text/evidence_text.h"
-#include "harness/text/quantities.h"
 #include "harness/record/directory/exchanges_file.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/events/history_digest.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/history/history_source.h"
+#include "harness/report/text/evidence_text.h"
+#include "harness/spec/generate/from_plan.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/study/bundle/plain_steps.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -43,7 +43,7 @@ void add_plain_step(const script::Step& step, const std::string& outcome, std::v
   if (const std::string text = plain_step(step); !text.empty()) steps.push_back(text + outcome);
 }
 
-std::string plain_outcome(const script::Step& step, const PlayedStep& played) {
+std::string plain_outcome(const script::Step& step, const ExecutedStep& played) {
   const bool is_informative = played.result != StepResult::passed || script::awaited<script::Leader>(step) != nullptr ||
                               std::holds_alternative<script::Invoke>(step.action) ||
                               std::holds_alternative<script::Receive>(step.action) ||
@@ -56,12 +56,12 @@ std::string plain_outcome(const script::Step& step, const PlayedStep& played) {
 }
 
 // Includes the step during which the failure occurred.
-void add_played_steps(const script::Script& script, const RunFolder& folder, nanoseconds until,
+void add_played_steps(const script::Script& script, const RunDirectory& folder, nanoseconds until,
                       std::vector<std::string>& steps) {
   auto next = script.steps.begin();
   bool is_over = false;
   for_each_event(folder.history(), [&](const checker::Event& event) {
-    const std::optional<PlayedStep> played = step_of(event);
+    const std::optional<ExecutedStep> played = step_of(event);
     if (!played || is_over) return;
     const auto step = std::ranges::find(next, script.steps.end(), played->line, &script::Step::line);
     if (step == script.steps.end()) return;
@@ -73,7 +73,7 @@ void add_played_steps(const script::Script& script, const RunFolder& folder, nan
     add_plain_step(*next, " → the test ended before this step completed", steps);
 }
 
-script::Script injected_faults(const RecordedRun& run, const RunFolder& folder, nanoseconds until) {
+script::Script injected_faults(const RecordedRun& run, const RunDirectory& folder, nanoseconds until) {
   FaultSpans faults;
   for_each_event(folder.history(), [&](const checker::Event& event) { faults.observe(event); });
   nemesis::Schedule schedule = schedule_in(run.test.script);
@@ -86,7 +86,7 @@ script::Script injected_faults(const RecordedRun& run, const RunFolder& folder, 
   return from_plan(plan, schedule);
 }
 
-std::vector<std::string> issue_steps(const RecordedRun& run, const RunFolder& folder) {
+std::vector<std::string> issue_steps(const RecordedRun& run, const RunDirectory& folder) {
   const bool from_history = run.shrunk.empty() && std::filesystem::exists(folder.history());
   const nanoseconds until = failure_deadline(*run.results);
   const bool has_recorded_steps = from_history && run.test.policy.checks_steps;
@@ -116,7 +116,7 @@ std::vector<std::string> issue_steps(const RecordedRun& run, const RunFolder& fo
 }
 
 // The log around the alarm, or else the last lines of the first node that crashed.
-IssueExcerpt crash_excerpt(const Results& results, const RunFolder& folder) {
+IssueExcerpt crash_excerpt(const Results& results, const RunDirectory& folder) {
   const checker::Finding& finding = reported_finding(results);
   std::string file;
   int alarm = 0;
@@ -137,7 +137,7 @@ IssueExcerpt crash_excerpt(const Results& results, const RunFolder& folder) {
 }
 
 // For a run directory without starts.jsonl.
-IssueExcerpt first_command_line(const RunFolder& folder) {
+IssueExcerpt first_command_line(const RunDirectory& folder) {
   std::ifstream log(folder.path() / "nodes/n1/stderr.log");
   std::string line, command;
   std::getline(log, line);
@@ -152,7 +152,7 @@ IssueExcerpt excerpt_of_text(const std::string& caption, const std::string& text
   return excerpt;
 }
 
-std::vector<IssueExcerpt> evidence_excerpts(const Results& results, const RunFolder& folder) {
+std::vector<IssueExcerpt> evidence_excerpts(const Results& results, const RunDirectory& folder) {
   constexpr std::size_t max_operations = 6;
   const checker::Finding& finding = reported_finding(results);
   std::vector<OperationExchanges> operations = load_exchanges(folder.path());
@@ -169,7 +169,7 @@ std::vector<IssueExcerpt> evidence_excerpts(const Results& results, const RunFol
 }
 
 // Each node's first start in each version. Nodes have similar files, so only those of the first are quoted.
-std::vector<IssueExcerpt> configuration_excerpts(const RunFolder& folder) {
+std::vector<IssueExcerpt> configuration_excerpts(const RunDirectory& folder) {
   constexpr std::size_t max_starts = 10;
   const std::vector<NodeStart> starts = load_starts(folder.path());
   if (starts.empty()) return {first_command_line(folder)};
@@ -185,7 +185,7 @@ std::vector<IssueExcerpt> configuration_excerpts(const RunFolder& folder) {
 
 }  // namespace
 
-Issue read_issue(const RunFolder& folder) {
+Issue read_issue(const RunDirectory& folder) {
   const RecordedRun run = read_reproducer(folder);
   const Results& results = run.results.value();
   HistoryDigest digest;

@@ -2,12 +2,12 @@
 
 #pragma once
 
-#include "harness/study/bundle/issue_text.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/study/bundle/issue_text.h"
 
 namespace ordeal::harness {
 
 // Leaves `versions`, `notes` and `bundle` to the caller. Throws like read_recorded_run().
-Issue read_issue(const RunFolder& folder);
+Issue read_issue(const RunDirectory& folder);
 
 }  // namespace ordeal::harness

@@ -24,7 +24,7 @@ Rate stored_rate(const std::filesystem::path& file, const std::string& key) {
 
 }  // namespace
 
-void add_replays(const RunFolder& folder, bool retargeted, const Rate& rate) {
+void add_replays(const RunDirectory& folder, bool retargeted, const Rate& rate) {
   const auto total = [&](const char* key, const Rate& added) {
     const Rate before = stored_rate(folder.path() / replays_file, key);
     return boost::json::object{{"failed", before.failed + added.failed}, {"runs", before.runs + added.runs}};
@@ -34,7 +34,7 @@ void add_replays(const RunFolder& folder, bool retargeted, const Rate& rate) {
   write_file(folder.path() / replays_file, boost::json::serialize(all) + "\n");
 }
 
-std::vector<RepeatRate> repeat_rates(const RunFolder& folder) {
+std::vector<RepeatRate> repeat_rates(const RunDirectory& folder) {
   std::vector<RepeatRate> rates;
   const auto add = [&](const std::string& what, const Rate& rate) {
     if (rate.runs > 0 && rate.failed <= rate.runs) rates.push_back({what, rate});

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/results/rate.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/results/rate.h"
 
 namespace ordeal::harness {
 
@@ -16,9 +16,9 @@ struct RepeatRate {
 };
 
 // Adds to the totals in replays.json. Throws std::system_error.
-void add_replays(const RunFolder& folder, bool retargeted, const Rate& rate);
+void add_replays(const RunDirectory& folder, bool retargeted, const Rate& rate);
 
 // From the shrunk files, replays.json and experiments.json. Ignores damaged files.
-std::vector<RepeatRate> repeat_rates(const RunFolder& folder);
+std::vector<RepeatRate> repeat_rates(const RunDirectory& folder);
 
 }  // namespace ordeal::harness

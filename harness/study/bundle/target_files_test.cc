@@ -11,7 +11,7 @@ namespace ordeal::harness {
 namespace {
 
 TEST(PortableTarget, BringsWhatTheTargetAndItsScriptsReferToExceptSecrets) {
-  const TemporaryFolder folder;
+  const TemporaryDirectory folder;
   for (const char* name : {"unused.py", "lib/a.py", "lib/.env", "lib/run/ordeal.log", "n1.conf", "n2.conf", "my dir/x",
                            "token", "schema.sql"})
     folder.write(name, "x");

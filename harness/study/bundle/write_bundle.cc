@@ -7,24 +7,24 @@
 #include <boost/json.hpp>
 #include <set>
 
+#include "harness/record/directory/archive.h"
 #include "harness/record/directory/recorded_run.h"
+#include "harness/record/directory/scratch_directory.h"
+#include "harness/record/events/history_digest.h"
+#include "harness/record/events/run_events.h"
+#include "harness/record/history/history_source.h"
+#include "harness/record/history/open_sink.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/report/write_reports.h"
+#include "harness/run/process/interruption.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/shell_word.h"
 #include "harness/study/bundle/open_bundle.h"
 #include "harness/study/bundle/read_issue.h"
 #include "harness/study/bundle/target_files.h"
-#include "harness/record/redaction/secrets.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/schema/shell_word.h"
-#include "harness/record/history/open_sink.h"
-#include "harness/record/events/history_digest.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
-#include "harness/record/directory/scratch_directory.h"
-#include "harness/run/process/interruption.h"
-#include "harness/record/events/run_events.h"
-#include "harness/record/history/history_source.h"
 #include "harness/verdict/check_run.h"
-#include "harness/report/write_reports.h"
-#include "harness/record/directory/archive.h"
 
 namespace ordeal::harness {
 namespace {
@@ -100,7 +100,7 @@ class BundleStage {
 };
 
 // Does not rely on the run's own redaction, which spares the inputs and may be that of an older version.
-Redactor bundle_redactor(const RunFolder& run, const PortableTarget& target) {
+Redactor bundle_redactor(const RunDirectory& run, const PortableTarget& target) {
   Redactor redactor(bundle_mask);
   const auto add = [&](const Credentials& values) { redactor.add_credentials(values, target.vocabulary); };
   add(credentials_of_document(parse_document(target.yaml, "target.yaml")));
@@ -125,7 +125,7 @@ std::string ambiguous_secret_note(const std::set<std::string>& files) {
 }
 
 // Logs are redacted at the end of a run in real time, which a killed harness has not reached.
-bool has_redacted_logs(const RunFolder& run) {
+bool has_redacted_logs(const RunDirectory& run) {
   if (!fs::exists(run.history())) return true;  // then there are none
   if (is_simulated(run)) return false;
   bool has_ended = false;
@@ -136,7 +136,7 @@ bool has_redacted_logs(const RunFolder& run) {
 }
 
 // Only files that ordeal has redacted are copied. That excludes the nodes' data, configuration files and keys.
-void stage_evidence(const RunFolder& run, const PortableTarget& target, BundleStage& stage,
+void stage_evidence(const RunDirectory& run, const PortableTarget& target, BundleStage& stage,
                     std::vector<std::string>& notes) {
   static const re2::RE2 evidence(
       R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv|csv)(\.zst)?|nodes/\w+/(std(out|err)\.log|(starts|antithesis-\d+)\.jsonl))");
@@ -165,7 +165,8 @@ void stage_evidence(const RunFolder& run, const PortableTarget& target, BundleSt
   if (!fs::exists(run.history())) notes.emplace_back("The history and the logs of this run had already been deleted.");
 }
 
-void stage_target(const PortableTarget& target, const RunFolder& staged, BundleStage& stage, WrittenBundle& written) {
+void stage_target(const PortableTarget& target, const RunDirectory& staged, BundleStage& stage,
+                  WrittenBundle& written) {
   if (stage.write("target.yaml", target.yaml))
     written.notes.emplace_back("The credentials that ordeal recognized in target.yaml were overwritten.");
   for (const auto& [name, file] : target.files) {
@@ -179,7 +180,7 @@ void stage_target(const PortableTarget& target, const RunFolder& staged, BundleS
 }
 
 // The original report links to files that the bundle lacks.
-void restage_reports(const RunFolder& staged, const std::string& archive, BundleStage& stage) {
+void restage_reports(const RunDirectory& staged, const std::string& archive, BundleStage& stage) {
   if (!fs::exists(staged.history())) return;
   Results results = results_in(staged);
   results.repeat_command = "ordeal replay " + shell_word(archive);
@@ -190,7 +191,7 @@ void restage_reports(const RunFolder& staged, const std::string& archive, Bundle
   stage.write("report.html", read_file(staged.report()));
 }
 
-std::vector<std::string> hints_for(const Issue& issue, const RunFolder& folder) {
+std::vector<std::string> hints_for(const Issue& issue, const RunDirectory& folder) {
   std::vector<std::string> hints;
   if (issue.rates.empty())
     hints.push_back(fmt::format("To state a repeat rate, run `ordeal replay RUN{}` and write the bundle again.",
@@ -215,14 +216,14 @@ void pack_directory(const fs::path& directory, const fs::path& to) {
 
 }  // namespace
 
-WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options) {
+WrittenBundle write_bundle(const RunDirectory& run, const BundleOptions& options) {
   const RecordedRun recorded = read_recorded_run(run);
   if (!recorded.results || recorded.results->verdict < checker::Verdict::unavailable ||
       recorded.results->findings.empty())
     throw ConfigError(fmt::format("{}: this run did not fail, so there is no bug to report", run.path().string()));
   const std::string archive = options.archive.filename();
   const ScratchDirectory scratch(options.archive.parent_path() / ".ordeal-bundle-");
-  const RunFolder staged(scratch.path() / options.archive.stem().stem());
+  const RunDirectory staged(scratch.path() / options.archive.stem().stem());
 
   LocalPaths paths;
   if (paths.root_of(options.shipped.string()).empty()) paths.add_root(options.shipped);

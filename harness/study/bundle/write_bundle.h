@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/results/rate.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/results/rate.h"
 
 namespace ordeal::harness {
 
@@ -30,6 +30,6 @@ struct WrittenBundle {
 };
 
 // Replaces the archive in one step. Throws ConfigError if the run did not fail or is too large.
-WrittenBundle write_bundle(const RunFolder& run, const BundleOptions& options);
+WrittenBundle write_bundle(const RunDirectory& run, const BundleOptions& options);
 
 }  // namespace ordeal::harness

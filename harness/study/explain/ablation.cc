@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/spec/script/names.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
-#include "harness/spec/script/names.h"
 #include "harness/study/shrink/fault_steps.h"
 
 namespace ordeal::harness {

@@ -13,9 +13,9 @@
 
 #include <functional>
 
+#include "harness/spec/script/script.h"
 #include "harness/spec/target/target.h"
 #include "harness/verdict/diagnosis/experiments.h"
-#include "harness/spec/script/script.h"
 
 namespace ordeal::harness {
 

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include "harness/record/directory/recorded_run.h"
-#include "harness/study/replay/exact_replay.h"
-#include "harness/verdict/diagnosis/symptom.h"
-#include "harness/text/quantities.h"
 #include "harness/record/directory/scratch_directory.h"
-#include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/record/history/history_source.h"
+#include "harness/study/replay/exact_replay.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -45,7 +45,7 @@ Rate run_branches(const RecordedRun& run, std::int64_t moment, const ExplainOpti
 
 }  // namespace
 
-Causality test_repeatability(const RunFolder& folder, const ExplainOptions& options) {
+Causality test_repeatability(const RunDirectory& folder, const ExplainOptions& options) {
   const RecordedRun run = on_chosen_build(read_recorded_run(folder), options);
   const ScratchDirectory scratch(options.directory);
   TrialOptions replays{.batch = options.batch, .directory = scratch.path()};
@@ -65,7 +65,7 @@ Causality test_repeatability(const RunFolder& folder, const ExplainOptions& opti
   return causality_in(folder);
 }
 
-void measure_causality(const RunFolder& folder, const ExplainOptions& options) {
+void measure_causality(const RunDirectory& folder, const ExplainOptions& options) {
   const RecordedRun run = on_chosen_build(read_simulated_run(folder), options);
   if (symptom_of(*run.results).starts_with("steps/"))
     return options.report("no causality curve: without the later faults, a correct system could fail this step, too");

@@ -5,18 +5,18 @@
 #include <algorithm>
 
 #include "harness/batch/trial.h"
-#include "harness/study/replay/exact_replay.h"
 #include "harness/cluster/builds/version.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/target/pace.h"
-#include "harness/verdict/diagnosis/symptom.h"
-#include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/report/write_reports.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/pace.h"
 #include "harness/study/explain/ablation.h"
-#include "harness/study/shrink/candidate.h"
 #include "harness/study/explain/causality_run.h"
+#include "harness/study/replay/exact_replay.h"
+#include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/fault_script.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -54,7 +54,7 @@ class Experimenter {
  public:
   Experimenter(const RecordedRun& run, const ExplainOptions& options) : run_(run), options_(options) {}
 
-  Experiments run(const RunFolder& folder) && {
+  Experiments run(const RunDirectory& folder) && {
     if (std::filesystem::exists(folder.shrunk_scenario()))
       try_steps(with_listing(run_.test, read_file(folder.shrunk_scenario()), "shrunk-scenario").script, {},
                 "the shrunk scenario");
@@ -140,7 +140,7 @@ class Experimenter {
 
 }  // namespace
 
-Experiments explain_run(const RunFolder& folder, const ExplainOptions& options) {
+Experiments explain_run(const RunDirectory& folder, const ExplainOptions& options) {
   RecordedRun run = read_recorded_run(folder);
   if (!run.has_failed())
     throw ConfigError(

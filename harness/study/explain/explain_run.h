@@ -9,8 +9,8 @@
 #include <string>
 
 #include "harness/batch/run_batch.h"
-#include "harness/verdict/diagnosis/experiments.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/verdict/diagnosis/experiments.h"
 
 namespace ordeal::harness {
 
@@ -27,6 +27,6 @@ struct ExplainOptions {
 // For a deterministic run, measures the causality curve instead (causality_run.h), unless `real_time` is set.
 // Starts from the shrunk scenario if there is one. Stores nothing if no replay was conclusive. Throws ConfigError if
 // the run did not fail, or if the binary has changed.
-Experiments explain_run(const RunFolder& folder, const ExplainOptions& options);
+Experiments explain_run(const RunDirectory& folder, const ExplainOptions& options);
 
 }  // namespace ordeal::harness

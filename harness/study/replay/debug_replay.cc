@@ -5,13 +5,13 @@
 #include <csignal>
 
 #include "harness/batch/child_run.h"
-#include "harness/study/replay/exact_replay.h"
 #include "harness/cluster/builds/find_binary.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/plan/nemesis_section.h"
-#include "harness/text/quantities.h"
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/plan/nemesis_section.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/study/replay/exact_replay.h"
+#include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "os/log.h"
 #include "os/process.h"
@@ -44,7 +44,7 @@ os::Command gdb_command(const std::string& gdb, const std::string& socket, const
 
 }  // namespace
 
-int debug_replay(const RunFolder& folder, RecordedRun run, const DebugOptions& options) {
+int debug_replay(const RunDirectory& folder, RecordedRun run, const DebugOptions& options) {
   const int node = debugged_node_number(run, options);
   const auto gdb = find_binary("gdb", program_file().parent_path());
   if (!gdb) throw ConfigError("--debug: gdb was not found on PATH; install it (Debian: apt install gdb)");

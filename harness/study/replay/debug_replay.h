@@ -17,7 +17,7 @@ struct DebugOptions {
   std::vector<std::string> gdb_commands;
 };
 
-int debug_replay(const RunFolder& folder, RecordedRun run,
+int debug_replay(const RunDirectory& folder, RecordedRun run,
                  const DebugOptions& options);  // returns the exit code when gdb has ended
 
 }  // namespace ordeal::harness

@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/plan/schedule_file.h"
-#include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/report/write_reports.h"
+#include "harness/spec/plan/schedule_file.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
 
 namespace ordeal::harness {
 
-ExactTally replay_exactly(const RunFolder& original, const Test& test, TrialOptions options) {
+ExactTally replay_exactly(const RunDirectory& original, const Test& test, TrialOptions options) {
   ExactTally tally;
   options.keeps_passed = true;
   options.finished = [&](const RunSpec& run, const RunOutcome& outcome) {
@@ -18,7 +18,7 @@ ExactTally replay_exactly(const RunFolder& original, const Test& test, TrialOpti
       tally.error = outcome.reason;
       return;
     }
-    const std::string divergence = first_divergence(original, RunFolder(run.directory));
+    const std::string divergence = first_divergence(original, RunDirectory(run.directory));
     ++tally.runs;
     tally.identical += divergence.empty() ? 1 : 0;
     if (!divergence.empty() && tally.divergence.empty()) {
@@ -34,7 +34,7 @@ ExactTally replay_exactly(const RunFolder& original, const Test& test, TrialOpti
   return tally;
 }
 
-void update_causality(const RunFolder& folder, const std::function<void(Causality&)>& change) {
+void update_causality(const RunDirectory& folder, const std::function<void(Causality&)>& change) {
   Causality causality = causality_in(folder);
   change(causality);
   write_file(folder.causality(), to_json(causality));

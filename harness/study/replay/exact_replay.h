@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "harness/record/directory/recorded_run.h"
 #include "harness/batch/trial.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/verdict/diagnosis/causality.h"
 
 namespace ordeal::harness {
@@ -17,10 +17,10 @@ struct ExactTally {
 };
 
 // Keeps the directory of the first replay, and of the first that diverges. `test` comes from read_simulated_run().
-ExactTally replay_exactly(const RunFolder& original, const Test& test, TrialOptions options);
+ExactTally replay_exactly(const RunDirectory& original, const Test& test, TrialOptions options);
 
 // Changes causality.json, and writes the reports of the run again.
-void update_causality(const RunFolder& folder, const std::function<void(Causality&)>& change);
+void update_causality(const RunDirectory& folder, const std::function<void(Causality&)>& change);
 void add_to_causality(const ExactTally& tally, Causality& causality);
 
 }  // namespace ordeal::harness

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <span>
 
-#include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/generate/from_plan.h"
+#include "harness/spec/plan/nemesis_section.h"
 
 namespace ordeal::harness {
 namespace {

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "harness/record/directory/recorded_run.h"
-#include "harness/spec/target/target.h"
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 

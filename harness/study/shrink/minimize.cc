@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/text/quantities.h"
 #include "harness/spec/script/names.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {

@@ -6,16 +6,16 @@
 #include <vector>
 
 #include "harness/batch/trial.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/spec/generate/from_plan.h"
-#include "harness/verdict/diagnosis/symptom.h"
-#include "harness/text/quantities.h"
 #include "harness/record/directory/scratch_directory.h"
+#include "harness/spec/generate/from_plan.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/exact_shrink.h"
 #include "harness/study/shrink/fault_script.h"
 #include "harness/study/shrink/minimize.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {

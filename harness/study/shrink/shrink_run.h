@@ -9,9 +9,9 @@
 #include <optional>
 #include <string>
 
-#include "harness/record/directory/recorded_run.h"
 #include "harness/batch/run_batch.h"
 #include "harness/batch/trial.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/record/results/rate.h"
 
 namespace ordeal::harness {

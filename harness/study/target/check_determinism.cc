@@ -5,9 +5,9 @@
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
+#include "harness/record/directory/simulation_file.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/text/quantities.h"
-#include "harness/record/directory/simulation_file.h"
 
 namespace ordeal::harness {
 namespace {
@@ -35,7 +35,7 @@ std::string check_determinism(const TargetCheck& check) {
     return std::chrono::steady_clock::now() > end;
   };
   write_file(check.folder / "determinism.yaml", determinism_plan(check));
-  const RunFolder first(check.folder / "deterministic-1"), second(check.folder / "deterministic-2");
+  const RunDirectory first(check.folder / "deterministic-1"), second(check.folder / "deterministic-2");
   TestImporter importer;
   const TestSource source{
       {.name = check.folder / "determinism.yaml", .target = check.file, .binary = check.binary, .deterministic = true},

@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "harness/cluster/probes/target_control.h"
-#include "harness/spec/target/abilities.h"
-#include "harness/run/executor/fault_driver.h"
 #include "harness/record/events/operations.h"
-#include "harness/text/quantities.h"
+#include "harness/run/executor/fault_driver.h"
 #include "harness/run/load/cluster_recovery.h"
+#include "harness/spec/target/abilities.h"
 #include "harness/study/target/check_probes.h"
+#include "harness/text/quantities.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {
@@ -90,7 +90,7 @@ struct RecoveryFailure {
 class FaultTester {
  public:
   explicit FaultTester(const FaultCheck& check) : check_(check), cluster_(check.cluster), client_(check.client) {
-    control_.trace_changes([this](const Question& request, const ProbeAnswer& response) {
+    control_.trace_changes([this](const ProbeSpec& request, const ProbeResponse& response) {
       const std::lock_guard lock(mutex_);
       TracedRequest traced = traced_probe(request, response);
       std::erase(changes_, traced);

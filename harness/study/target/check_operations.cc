@@ -8,10 +8,10 @@
 #include <thread>
 #include <utility>
 
+#include "harness/record/events/operations.h"
+#include "harness/spec/schema/units.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
-#include "harness/spec/schema/units.h"
-#include "harness/record/events/operations.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/nodes/node_description.h"
-#include "harness/record/redaction/printable.h"
 #include "harness/cluster/probes/reported_status.h"
 #include "harness/cluster/probes/target_control.h"
+#include "harness/record/redaction/printable.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/study/target/cluster_client.h"
 
@@ -22,15 +22,15 @@ TargetTestResult undefined_probe(const char* key) {
   return {TestStatus::skipped, key, fmt::format("skipped: the target file does not define `{}`", key)};
 }
 
-TracedRequest send_traced(const NodeQuestion& probe) {
+TracedRequest send_traced(const NodeProbe& probe) {
   return traced_probe(probe.question, ask_and_wait(probe, check_request_timeout));
 }
 
 }  // namespace
 
-TracedRequest traced_probe(const Question& request, const ProbeAnswer& response) {
+TracedRequest traced_probe(const ProbeSpec& request, const ProbeResponse& response) {
   if (response.status == 0) return {with_body(request), response.error};
-  const bool is_http = request.way == Question::Way::http;
+  const bool is_http = request.way == ProbeSpec::Way::http;
   return {with_body(request), is_http ? fmt::format("HTTP {} {}", response.status, response.body) : response.body};
 }
 
@@ -61,8 +61,8 @@ TargetTestResult check_status_probe(const Target& target, NodeProcesses& cluster
   if (target.status_path.empty()) return undefined_probe("status");
   const nemesis::Node node = cluster.nodes().front();
   const NodeProbes probes = cluster.probes_of(node);
-  const NodeQuestion& probe = probes.requests.at(ProbeKind::status);
-  const ProbeAnswer response = ask_and_wait(probe, check_request_timeout);
+  const NodeProbe& probe = probes.requests.at(ProbeKind::status);
+  const ProbeResponse response = ask_and_wait(probe, check_request_timeout);
   const boost::json::object status = parse_status(probes.reading, response.body).value_or(boost::json::object());
   std::vector<std::string> missing;
   for (const char* field : {"role", "term", "commit_index", "applied_index", "last_log_index", "state_hash"}) {

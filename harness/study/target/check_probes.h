@@ -12,6 +12,6 @@ TargetTestResult check_leader_probe(const Target& target, NodeProcesses& cluster
 TargetTestResult check_status_probe(const Target& target, NodeProcesses& cluster);
 TargetTestResult check_member_list(const Target& target, NodeProcesses& cluster);
 
-TracedRequest traced_probe(const Question& request, const ProbeAnswer& response);
+TracedRequest traced_probe(const ProbeSpec& request, const ProbeResponse& response);
 
 }  // namespace ordeal::harness

@@ -10,10 +10,10 @@
 
 #include "harness/cluster/adapter/adapter.h"
 #include "harness/record/redaction/printable.h"
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/plan/plan.h"
-#include "harness/text/quantities.h"
 #include "harness/run/load/run_adapter.h"
+#include "harness/spec/plan/plan.h"
+#include "harness/spec/target/client_abilities.h"
+#include "harness/text/quantities.h"
 #include "os/log.h"
 #include "workloads/workload.h"
 
@@ -27,7 +27,7 @@ ClusterClient::ClusterClient(const Target& target, NodeProcesses& cluster, const
   spec_.guide = cluster.guide();
   spec_.access = cluster.access();
   if (spec_.kind != ClientKind::adapter) return;
-  spec_.running = std::make_shared<Adapter>(adapter_spec_of(target, RunFolder(directory)));
+  spec_.running = std::make_shared<Adapter>(adapter_spec_of(target, RunDirectory(directory)));
   AdapterAbilities abilities = spec_.running->start();
   spec_.operations = std::move(abilities.operations);
   spec_.reads = std::move(abilities.reads);

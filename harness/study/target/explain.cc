@@ -14,14 +14,14 @@ std::string line(std::string_view label, std::string_view text) {
   return fmt::format("  {:<12} {}\n", label, text);
 }
 
-std::string expected_answer(const Question& question, int status, const std::string& matches) {
+std::string expected_answer(const ProbeSpec& question, int status, const std::string& matches) {
   std::string text = as_said(question);
-  if (question.way == Question::Way::http) {
+  if (question.way == ProbeSpec::Way::http) {
     text += status == 0 ? " returns 2xx" : fmt::format(" returns {}", status);
-  } else if (question.way == Question::Way::tcp) {
+  } else if (question.way == ProbeSpec::Way::tcp) {
     text += question.send.empty() ? " succeeds" : " gets a response";
   } else {
-    text += question.way == Question::Way::command ? " exits with status 0" : " returns no error";
+    text += question.way == ProbeSpec::Way::command ? " exits with status 0" : " returns no error";
   }
   return matches.empty() ? text : text + fmt::format(" and the output matches {}", matches);
 }
@@ -70,7 +70,7 @@ std::string status_text(const Target& target) {
   if (target.status_path.empty()) return "not defined; the `status` check is skipped";
   if (target.status_reading && target.status_reading->probe) return as_said(*target.status_reading->probe);
   if (!target.status_reading || !target.status_reading->by_tcp) return target.status_path;
-  return as_said({.way = Question::Way::tcp, .address = target.endpoint, .send = target.status_path});
+  return as_said({.way = ProbeSpec::Way::tcp, .address = target.endpoint, .send = target.status_path});
 }
 
 std::string upgrade_text(const Target& target) {

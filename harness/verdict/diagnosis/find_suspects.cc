@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/spec/schema/config_error.h"
+#include "harness/record/directory/simulation_file.h"
+#include "harness/record/events/run_events.h"
+#include "harness/record/history/history_source.h"
 #include "harness/spec/plan/nemesis_section.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/verdict/diagnosis/guesses.h"
 #include "harness/verdict/diagnosis/replica_facts.h"
 #include "harness/verdict/diagnosis/stale_read.h"
 #include "harness/verdict/diagnosis/suspects.h"
 #include "harness/verdict/diagnosis/symptom.h"
-#include "harness/record/directory/simulation_file.h"
-#include "harness/record/events/run_events.h"
 #include "harness/verdict/failure_evidence.h"
-#include "harness/record/history/history_source.h"
 #include "nemesis/plan/voting_group.h"
 #include "os/log.h"
 
@@ -37,7 +37,7 @@ class Diagnosis {
     if (found != results.findings.end()) witness_ = &*found->witness;
   }
 
-  std::vector<std::string> sentences(const RunFolder& folder, const Experiments& experiments) && {
+  std::vector<std::string> sentences(const RunDirectory& folder, const Experiments& experiments) && {
     const std::filesystem::path history = folder.history();
     for_each_event(history, [this](const checker::Event& event) { observe(event); });
     const Inquiry inquiry = choose_inquiry(folder);
@@ -72,7 +72,7 @@ class Diagnosis {
       failed_step_ = event.time;
   }
 
-  Inquiry choose_inquiry(const RunFolder& folder) const {
+  Inquiry choose_inquiry(const RunDirectory& folder) const {
     if (symptom_.starts_with("assertions/")) return {};  // the SDK records no time
     if (symptom_.starts_with("log-alarms/")) {
       const std::vector<FailureMoment> moments = locate_failure(results_, digest_, folder).moments;
@@ -127,7 +127,7 @@ class Diagnosis {
 
 }  // namespace
 
-std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunFolder& folder,
+std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunDirectory& folder,
                                        int nodes) {
   if (results.fingerprint.empty()) return {};
   const std::filesystem::path file = folder.experiments();
@@ -141,7 +141,7 @@ std::vector<std::string> find_suspects(const Results& results, const HistoryDige
   return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
 }
 
-Causality causality_in(const RunFolder& folder) {
+Causality causality_in(const RunDirectory& folder) {
   const std::filesystem::path file = folder.causality();
   return exists(file) ? causality_from_json(read_file(file)) : Causality();
 }

@@ -7,10 +7,10 @@
 #include <set>
 #include <utility>
 
-#include "harness/verdict/diagnosis/clues.h"
 #include "harness/record/events/operations.h"
-#include "harness/text/quantities.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/clues.h"
 
 namespace ordeal::harness {
 namespace {

@@ -20,9 +20,9 @@
 
 #include "checker/status/status_check.h"
 #include "checker/verdict.h"
-#include "harness/record/events/snapshots_seen.h"
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/events/history_digest.h"
+#include "harness/record/events/snapshots_seen.h"
 #include "harness/record/results/results.h"
 
 namespace ordeal::harness {

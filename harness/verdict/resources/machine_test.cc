@@ -4,7 +4,7 @@
 
 #include <limits>
 
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -12,7 +12,7 @@ namespace {
 namespace fs = std::filesystem;
 
 TEST(Machine, TheSmallestLimitOfTheGroupsAboveCounts) {
-  const nemesis::TemporaryFolder groups;
+  const nemesis::TemporaryDirectory groups;
   const fs::path& mount = groups.path();
   fs::create_directories(mount / "a" / "b" / "c");
   EXPECT_EQ(memory_limit_of_group(mount, "/a/b"), std::numeric_limits<std::size_t>::max());

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -13,7 +13,7 @@ namespace fs = std::filesystem;
 
 class CorruptFilesTest : public ::testing::Test {
  protected:
-  const TemporaryFolder temporary_;
+  const TemporaryDirectory temporary_;
   const fs::path folder_ = temporary_.path();
 };
 

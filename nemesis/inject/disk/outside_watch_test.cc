@@ -42,7 +42,7 @@ TEST_F(OutsideWatchTest, AFileIsReadBackOnlyIfItsContentsOutlivedARestart) {
 }
 
 TEST_F(OutsideWatchTest, AFileFromBeforeTheRunIsLeftOver) {
-  const TemporaryFolder fixed;
+  const TemporaryDirectory fixed;
   const std::string old = fs::canonical(fixed.write("old", "x"));
   fs::last_write_time(old, fs::last_write_time(old) - std::chrono::hours(1));
   live("for f in " + old + " " + old + ".new; do echo x >$f; echo y >>$f; done");

@@ -13,7 +13,7 @@
 #include <optional>
 #include <set>
 
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -83,7 +83,7 @@ class UndoLogTest : public ::testing::Test {
     return all;
   }
 
-  const TemporaryFolder temporary_;
+  const TemporaryDirectory temporary_;
   const fs::path root_ = temporary_.path();
   std::optional<UndoLog> log_;
 };
@@ -237,7 +237,7 @@ TEST_F(UndoLogTest, ANameStaysOnceItsFolderWasSyncedWhateverThatIsCalledByThen) 
 // Nested folders, none of which is ever synced. The journal holds the changes of all files together, and a sync that
 // needs nothing from the journal does not write it.
 TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
-  const TemporaryFolder root;
+  const TemporaryDirectory root;
   struct Case {
     const char* name;
     bool journaled;

@@ -16,7 +16,7 @@
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/membership/reconfiguration.h"
 #include "nemesis/inject/testing/inert_cluster.h"
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -42,7 +42,7 @@ class FiveNodes : public InertCluster {
   std::optional<Node> leads = "n5";
 
  private:
-  TemporaryFolder folder_;
+  TemporaryDirectory folder_;
   std::map<Node, std::unique_ptr<NodeDisk>> disks_;
 };
 

@@ -25,7 +25,7 @@
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/testing/machine_needs.h"
-#include "nemesis/inject/testing/temporary_folder.h"
+#include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::nemesis {
 
@@ -99,7 +99,7 @@ class WatchedNodeTest : public ::testing::Test {
     return all;
   }
 
-  const TemporaryFolder temporary_;
+  const TemporaryDirectory temporary_;
   const fs::path root_ = fs::canonical(temporary_.path());
   std::atomic<int> errors_ = 0;
   CallListener::Handlers handlers_;  // for the next start

@@ -2,8 +2,8 @@
 
 #include "harness/spec/generate/episodes/generator.h"
 
-#include "harness/spec/script/cluster_status.h"
 #include "harness/spec/plan/nemesis_section.h"
+#include "harness/spec/script/cluster_status.h"
 
 namespace ordeal::harness::generate {
 

@@ -14,10 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include "harness/spec/target/abilities.h"
-#include "harness/spec/target/target.h"
 #include "harness/spec/generate/builder.h"
 #include "harness/spec/generate/profile.h"
+#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/target.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/voting_group.h"
 

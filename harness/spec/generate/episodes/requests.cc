@@ -1,8 +1,8 @@
 // The client requests of generated steps.
 
-#include "harness/spec/target/client_abilities.h"
-#include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/generate/episodes/generator.h"
+#include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/target/client_abilities.h"
 
 namespace ordeal::harness::generate {
 
