@@ -2,13 +2,14 @@
 find_package(SQLite3 REQUIRED)
 harness_library(campaign
   SOURCES
+    campaign_request.cc execute_campaign.cc
     campaign.cc feature_filter.cc fitted_campaign.cc numbered_run.cc run_campaign.cc run_profile.cc run_scheduler.cc
     study_failures.cc
     coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc
     coverage/coverage_report.cc coverage/toolchain.cc
     index/campaign_index.cc index/database.cc index/indexed_run.cc index/retention.cc
     mutants/mutant.cc mutants/mutant_directory.cc mutants/score.cc mutants/scores_json.cc mutants/scores_table.cc
-    mutants/scoring.cc
+    mutants/score_builds.cc mutants/scoring.cc
     serve/active_runs.cc serve/admission.cc serve/listen_address.cc serve/pages.cc serve/remembered_runs.cc
     serve/served_file.cc serve/server.cc serve/single_runs.cc serve/site.cc
     shards/death_watch.cc shards/merge.cc shards/move_directory.cc shards/run_on_slurm.cc shards/shards.cc

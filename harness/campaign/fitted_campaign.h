@@ -16,4 +16,9 @@ void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::
 
 TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build);
 
+// Removes the scenarios that none of the campaign's builds supports, and the plans that all of them exclude. Prints
+// what it has removed, and which addition to a target file would enable the most. Throws ConfigError if nothing is
+// left.
+void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print);
+
 }  // namespace ordeal::harness

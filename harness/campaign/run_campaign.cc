@@ -18,9 +18,7 @@
 #include "harness/record/history/history_source.h"
 #include "harness/record/results/results.h"
 #include "harness/report/write_reports.h"
-#include "harness/spec/plan/plan.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/check_run.h"
 
 namespace ordeal::harness {
 namespace {

@@ -7,10 +7,10 @@
 
 #include "harness/batch/trial.h"
 #include "harness/cluster/probes/probe_cache.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/run/process/interruption.h"
 #include "harness/study/explain/causality_run.h"
 #include "harness/study/explain/explain_run.h"
-#include "harness/study/replay/exact_replay.h"
 #include "harness/study/shrink/shrink_run.h"
 #include "harness/text/quantities.h"
 #include "os/log.h"

@@ -1,7 +1,7 @@
 # The command line. One file a subcommand; main.cc holds the table of them.
 ordeal_program(ordeal
   SOURCES
-    adapter_command.cc agent_command.cc bisect_command.cc campaign_command.cc campaign_flags.cc check_command.cc
+    adapter_command.cc agent_command.cc bisect_command.cc campaign_command.cc check_command.cc
     check_flags.cc check_history.cc client_names.cc compare_command.cc complete_command.cc convert_command.cc
     doctor_command.cc explain_command.cc fault_list.cc given_path.cc help_command.cc init_command.cc list_command.cc
     main.cc mutants_command.cc one_of.cc plan_command.cc replay_command.cc report_command.cc run_flags.cc

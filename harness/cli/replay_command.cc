@@ -1,196 +1,19 @@
 // `ordeal replay RUN`: repeats a run with the same faults at the same nodes and times, and tells how often it fails.
 
-#include <fmt/format.h>
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
-#include <cstdio>
 #include <memory>
 
-#include "harness/batch/import/target_binary.h"
-#include "harness/batch/trial.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
-#include "harness/cluster/builds/version.h"
-#include "harness/cluster/probes/probe_cache.h"
-#include "harness/record/directory/recorded_run.h"
-#include "harness/record/directory/run_directory.h"
-#include "harness/record/directory/test_files.h"
-#include "harness/record/results/exit_code.h"
-#include "harness/run/process/interruption.h"
-#include "harness/run/process/outlive_readers.h"
-#include "harness/spec/generate/from_plan.h"
 #include "harness/spec/schema/aliases.h"
-#include "harness/spec/schema/config_error.h"
-#include "harness/study/bundle/bundle_commands.h"
-#include "harness/study/bundle/open_bundle.h"
-#include "harness/study/bundle/repeat_rates.h"
-#include "harness/study/replay/debug_replay.h"
-#include "harness/study/replay/exact_replay.h"
-#include "harness/text/quantities.h"
-#include "harness/text/terminal_text.h"
-#include "harness/verdict/diagnosis/symptom.h"
-#include "os/log.h"
+#include "harness/study/replay/replay_run.h"
 
 namespace ordeal::harness {
-namespace {
-
-namespace fs = std::filesystem;
-
-struct ReplayFlags {
-  std::string run;
-  std::optional<int> times;
-  int jobs = 0;
-  std::string binary;  // empty: the program of the recorded run
-  bool retarget = false, recorded = false, real_time = false, dry_run = false;
-  std::string until = "0s", debug;
-  std::vector<std::string> gdb_commands;
-  std::string store = "store";
-};
-
-// Prefers the program of the recorded run to the target's. Returns whether the build is the recorded one.
-bool choose_build(const ReplayFlags& flags, RecordedRun& run) {
-  const Target& target = run.test.target.target;
-  const bool there = fs::exists(run.build.program);
-  const fs::path binary = target_binary(flags.binary.empty() && there ? run.build.program : flags.binary, target);
-  const std::string sum = build_of(target, binary).sha256;
-  if (!run.build.sha256.empty() && sum != run.build.sha256) {
-    os::log_info("note: {} differs from the binary of the recorded run",
-                 as_typed(target.build.empty() ? binary : fs::path(target.build)));
-  }
-  run.test.build = binary;
-  return sum == run.build.sha256 && binary == run.build.program;
-}
-
-// A bundle stays unpacked in the store, because the failed replays refer to its files.
-RunDirectory open_run_or_bundle(const ReplayFlags& flags) {
-  must_exist(flags.run);
-  const bool is_archive = fs::is_regular_file(flags.run);
-  RunDirectory folder(is_archive ? fs::absolute(flags.store) / fmt::format("bundle-{}-{}", time_stamp(), ::getpid())
-                                 : fs::path(flags.run));
-  if (is_archive) unpack_bundle(flags.run, folder.path());
-  if (!is_bundle(folder)) return folder;
-  for (const std::string& note : bundle_notes(folder)) os::log_info("note: {}", for_terminal(note));
-  return folder;
-}
-
-void print_commands(const RunDirectory& folder, std::FILE* to) {
-  for (const std::string& line : bundle_commands(folder)) fmt::print(to, "  {}\n", for_terminal(line));
-}
-
-// For the issue text of a bundle, in which only the recorded failure counts.
-void save_rate(const RunDirectory& folder, const RecordedRun& run, bool retargeted, const Rate& rate) {
-  if (!run.has_failed() || rate.runs == 0 || interrupted()) return;
-  try {
-    add_replays(folder, retargeted, rate);
-  } catch (const std::system_error& error) {  // the run may belong to another user
-    os::log_info("note: the rate was not saved in {}: {}", as_typed(folder.path()), error.code().message());
-  }
-}
-
-void print_replay(const RunSpec& run, const RunOutcome& outcome) {
-  const bool failed = outcome.status == RunStatus::failed;
-  const std::string detail = failed ? outcome.results->fingerprint + "; " + as_typed(run.directory) : outcome.reason;
-  fmt::print(stderr, "{:>4}  {}{}{}\n", run.id + 1, label_of(outcome.status), detail.empty() ? "" : "  ", detail);
-}
-
-void print_tally(const Tally& tally, const RecordedRun& run) {
-  fmt::print("failed       {}\n", to_string(tally.of_any_failure()));
-  for (const auto& [fingerprint, times] : tally.fingerprints) {
-    const char* same = run.results && fingerprint == run.results->fingerprint ? "  (same as the recorded run)" : "";
-    fmt::print("  {:>4} x     {}{}\n", times, fingerprint, same);
-  }
-  if (tally.inconclusive > 0) fmt::print("not counted  {} (last reason: {})\n", tally.inconclusive, tally.last_reason);
-}
-
-int replay_simulation(const RunDirectory& source, const ReplayFlags& flags) {
-  RecordedRun run = read_simulated_run(source, /*must_be_complete=*/flags.debug.empty());
-  const ProbeCache probe_cache;
-  const bool is_same_binary = choose_build(flags, run);
-  const SimulationRecord record = read_simulation(source.path() / simulation_file);
-  const bool is_recorded = is_same_binary && record.ordeal_version == version_text();
-  if (!is_recorded) {
-    os::log_info("note: an exact replay needs the recorded build of {}, and {}", for_terminal(run.build.program),
-                 for_terminal(record.ordeal_version));
-  }
-  if (!flags.debug.empty())
-    return debug_replay(source, run,
-                        {flags.debug, duration_of_flag("--until", flags.until, "4.2s"), flags.gdb_commands});
-  const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), ::getpid());
-  os::log_info("replaying {} on {}, seed {}, deterministically", run.test.settings().name, as_typed(run.test.build),
-               run.test.seed());
-  remember_interruptions();
-  outlive_readers();
-  const int times = flags.times.value_or(1);
-  const ExactTally tally =
-      replay_exactly(source, run.test, {.batch = {.jobs = flags.jobs}, .directory = folder, .times = times});
-  const Rate& rate = tally.outcomes.rate;
-  fmt::print("identical    {} of {} (digest {})\nfailed       {} of {}\n", tally.identical, tally.runs, record.digest(),
-             rate.failed, tally.runs);
-  if (const int others = tally.runs - rate.runs) fmt::print("inconclusive {} of {}\n", others, tally.runs);
-  if (interrupted()) fmt::print("interrupted  {} of {} replays were not run\n", times - tally.runs, times);
-  if (!tally.divergence.empty()) fmt::print("divergence   {}\n", for_terminal(tally.divergence));
-  if (tally.runs > 0) fmt::print("run          {}\n", as_typed(tally.kept));
-  if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
-  if (!is_recorded && run.has_failed() && rate.failed == 0)
-    os::log_info("note: the replay took another course, so it does not prove a fix; try more seeds");
-  if (is_recorded && run.has_failed() && ::access(source.path().c_str(), W_OK) == 0)
-    update_causality(source, [&](Causality& known) { add_to_causality(tally, known); });
-  if (is_recorded && !tally.divergence.empty()) return static_cast<int>(ExitCode::harness_failure);
-  return static_cast<int>(rate.failed > 0                   ? ExitCode::violated
-                          : tally.outcomes.passed() < times ? ExitCode::inconclusive
-                                                            : ExitCode::valid);
-}
-
-int replay_run(const ReplayFlags& flags) {
-  const RunDirectory source = open_run_or_bundle(flags);
-  if (flags.dry_run) {
-    fmt::print("A replay of {} would execute:\n", as_typed(source.path()));
-    print_commands(source, stdout);
-    return 0;
-  }
-  if (is_bundle(source)) {
-    os::log_info("executing the commands of the bundle in {}", as_typed(source.path()));
-    print_commands(source, stderr);
-  }
-  if (is_simulated(source) && !is_bundle(source) && !flags.real_time && !flags.retarget)
-    return replay_simulation(source, flags);
-  if (!flags.debug.empty())
-    throw ConfigError("--debug needs the directory of a run that was started with --deterministic");
-  const int times = flags.times.value_or(10);
-  RecordedRun run = is_bundle(source) && !flags.recorded ? read_reproducer(source) : read_recorded_run(source);
-  const script::Script as_recorded = run.test.script;
-  if (flags.retarget) run.test = retargeted(run.test);
-  const std::size_t scheduled = run.shrunk.empty() ? schedule_in(run.test.script).size() : 0;
-  const ProbeCache probe_cache;
-  const bool is_recorded = choose_build(flags, run);
-  const fs::path folder = fs::absolute(flags.store) / fmt::format("replay-{}-{}", time_stamp(), run.test.seed());
-  os::log_info("replaying {} on {}, seed {}{}; storing failed runs in {}",
-               run.shrunk.empty() ? run.test.settings().name : run.shrunk, as_typed(run.test.build), run.test.seed(),
-               scheduled > 0 ? ", " + counted(scheduled, "scheduled fault") : "", as_typed(folder));
-  remember_interruptions();
-  outlive_readers();
-  fs::create_directories(folder);
-  write_test(run.test, RunDirectory(folder));  // it remains even if every replay passes
-  const Tally tally = trial(run.test, run.results,
-                            {.batch = {.jobs = flags.jobs},
-                             .directory = folder,
-                             .times = times,
-                             .vary = run.shrunk.empty() ? Variation() : vary_seed,
-                             .finished = print_replay});
-  print_tally(tally, run);
-  if (is_recorded) save_rate(source, run, run.test.script != as_recorded, tally.among_conclusive());
-  if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
-  if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
-  return static_cast<int>(tally.rate.runs < times ? ExitCode::inconclusive : ExitCode::valid);
-}
-
-}  // namespace
 
 Action declare_replay(CLI::App& app) {
-  auto flags = std::make_shared<ReplayFlags>();
+  auto flags = std::make_shared<ReplayRequest>();
   app.add_option("RUN", flags->run, "Run directory of a plan or scenario, or a bundle from `ordeal report --bundle`")
       ->required();
   app.add_option("--times", flags->times, "Number of replays")->check(CLI::Range(1, 100'000))->default_str("10");
@@ -231,7 +54,11 @@ Action declare_replay(CLI::App& app) {
       "  2    No replay failed, but some were inconclusive or did not finish\n"
       "  254  Usage error\n"
       "  255  Harness failure, or a deterministic replay of the same binary diverged");
-  return [flags] { return replay_run(*flags); };
+  return [flags] {
+    must_exist(flags->run);
+    flags->ordeal_version = version_text();
+    return replay_run(*flags);
+  };
 }
 
 }  // namespace ordeal::harness

@@ -82,13 +82,6 @@ CLI::Validator seed_number() {
   return CLI::Validator(complaint, "");
 }
 
-std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text, const char* example) {
-  const auto duration = parse_duration(text);
-  if (!duration)
-    throw ConfigError(fmt::format("{} {}: invalid duration; expected a value such as {}", flag, text, example));
-  return *duration;
-}
-
 void add_set(CLI::App& app, std::vector<std::string>& overrides, const std::string& help) {
   app.add_option("--set", overrides, help)
       ->type_name("PATH=VALUE")

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/spec/schema/flag_duration.h"
+
 namespace CLI {
 class App;
 class Validator;
@@ -34,9 +36,6 @@ void add_jobs(CLI::App& app, int& jobs, const std::string& by_default = "as many
 
 // Checks a flag that takes seeds: whole numbers from 0. CLI11 alone reads -1 as 18446744073709551615, and 010 as 8.
 CLI::Validator seed_number();
-
-// The value of a flag that takes a duration. Throws ConfigError, which names `flag` and shows `example`.
-std::chrono::nanoseconds duration_of_flag(const char* flag, const std::string& text, const char* example);
 
 // --set PATH=VALUE, as often as it is given.
 void add_set(CLI::App& app, std::vector<std::string>& overrides,

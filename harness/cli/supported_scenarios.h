@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/campaign.h"
 #include "harness/cli/fault_list.h"
 
 namespace ordeal::harness {
@@ -17,10 +16,5 @@ std::vector<ListRow> supported_scenarios(const std::string& target, const std::s
 
 // A Markdown table with a row for each thing that a target lacks.
 std::string table_of_supported_scenarios(const std::vector<std::string>& targets);
-
-// Removes the scenarios that none of the campaign's builds supports, and the plans that all of them exclude. Prints
-// what it has removed, and which addition to a target file would enable the most. Throws ConfigError if nothing is
-// left.
-void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print);
 
 }  // namespace ordeal::harness

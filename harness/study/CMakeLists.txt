@@ -5,7 +5,7 @@ harness_library(study
     bundle/bundle_commands.cc bundle/issue_text.cc bundle/local_paths.cc bundle/open_bundle.cc bundle/plain_steps.cc
     bundle/read_issue.cc bundle/repeat_rates.cc bundle/target_files.cc bundle/write_bundle.cc
     explain/ablation.cc explain/causality_run.cc explain/explain_run.cc
-    replay/debug_replay.cc replay/exact_replay.cc
+    replay/debug_replay.cc replay/exact_replay.cc replay/replay_run.cc
     shrink/candidate.cc shrink/exact_shrink.cc shrink/fault_script.cc shrink/fault_steps.cc shrink/minimize.cc
     shrink/shrink_run.cc
     target/check_determinism.cc target/check_faults.cc target/check_operations.cc target/check_probes.cc

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <variant>
 
-#include "harness/batch/import/target_binary.h"
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"

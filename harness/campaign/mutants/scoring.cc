@@ -8,7 +8,6 @@
 
 #include "harness/campaign/run_scheduler.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/spec/schema/units.h"
 
 namespace ordeal::harness {
 namespace {

@@ -9,14 +9,9 @@
 #include "harness/record/directory/test_files.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/history/history_source.h"
-#include "harness/record/results/results_json.h"
 #include "harness/spec/generate/from_plan.h"
-#include "harness/spec/plan/schedule_file.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/names.h"
-#include "harness/spec/script/scenario.h"
-#include "harness/spec/target/target.h"
-#include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
 

@@ -12,7 +12,6 @@
 #include "harness/study/bisect/confidence.h"
 #include "harness/study/bisect/git_bisect.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {

@@ -17,7 +17,6 @@
 #include "harness/record/history/history_source.h"
 #include "harness/report/text/evidence_text.h"
 #include "harness/spec/generate/from_plan.h"
-#include "harness/spec/script/scenario.h"
 #include "harness/study/bundle/plain_steps.h"
 #include "harness/text/quantities.h"
 

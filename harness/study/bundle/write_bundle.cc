@@ -24,7 +24,6 @@
 #include "harness/study/bundle/target_files.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/check_run.h"
 
 namespace ordeal::harness {
 namespace {

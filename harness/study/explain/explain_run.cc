@@ -6,16 +6,14 @@
 
 #include "harness/batch/trial.h"
 #include "harness/cluster/builds/version.h"
+#include "harness/record/directory/recorded_run.h"
 #include "harness/report/write_reports.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/spec/script/scenario.h"
 #include "harness/spec/target/pace.h"
 #include "harness/study/explain/ablation.h"
 #include "harness/study/explain/causality_run.h"
-#include "harness/study/replay/exact_replay.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/fault_script.h"
-#include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {

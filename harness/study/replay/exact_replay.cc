@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include "harness/report/write_reports.h"
-#include "harness/spec/plan/schedule_file.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 
 namespace ordeal::harness {

@@ -5,14 +5,13 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/batch/trial.h"
 #include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/scratch_directory.h"
-#include "harness/spec/generate/from_plan.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/minimize.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {

@@ -7,7 +7,6 @@
 
 #include "harness/batch/trial.h"
 #include "harness/record/directory/scratch_directory.h"
-#include "harness/spec/generate/from_plan.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/candidate.h"
@@ -15,7 +14,6 @@
 #include "harness/study/shrink/fault_script.h"
 #include "harness/study/shrink/minimize.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {

@@ -16,7 +16,7 @@
 
 namespace ordeal::harness {
 
-struct CampaignFlags {
+struct CampaignRequest {
   std::vector<std::string> words;  // the file; or "merge" and the stores
   std::string store = "store";
   std::string budget, explain, shrink, known, notify, shard, target;
@@ -36,25 +36,25 @@ struct CampaignFlags {
 
 // The campaign of the file, changed by the flags. Throws ConfigError, which names the flag, or the place in the file
 // and the cure.
-Campaign load_campaign(const CampaignFlags& flags);
+Campaign load_campaign(const CampaignRequest& flags);
 
 Shard shard_of(const std::string& text);  // "3/16"; empty: the whole campaign
 
 std::vector<KnownFailure> known_failures(const std::string& file);  // an empty name: none
 
 // What `--built` says about a build: its program, or an empty path if it is left out; nullopt: nothing.
-std::optional<std::filesystem::path> built_already(const CampaignFlags& flags, const std::string& build);
+std::optional<std::filesystem::path> built_already(const CampaignRequest& flags, const std::string& build);
 
 // `shards` is 0 if this machine plays. Throws ConfigError when Slurm is missing, or when flags contradict each other.
-SlurmOptions slurm_options(const CampaignFlags& flags);
+SlurmOptions slurm_options(const CampaignRequest& flags);
 
 // Throws ConfigError when a campaign would be resumed with another number of shards than it was begun with, since its
 // runs are in the stores of those shards.
-void refuse_another_engine(const CampaignFlags& flags, const CampaignRow& row);
+void refuse_another_engine(const CampaignRequest& flags, const CampaignRow& row);
 
 // The command that plays a part of this campaign elsewhere, without --shard and --store. It draws the same runs, and
 // uses the builds that were made here.
-std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Campaign& campaign, std::uint64_t seed,
+std::vector<std::string> command_of_shard(const CampaignRequest& flags, const Campaign& campaign, std::uint64_t seed,
                                           const CampaignOptions& options);
 
 }  // namespace ordeal::harness

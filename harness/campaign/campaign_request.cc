@@ -1,4 +1,4 @@
-#include "harness/cli/campaign_flags.h"
+#include "harness/campaign/campaign_request.h"
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 #include <charconv>
 
 #include "harness/campaign/shards/slurm.h"
-#include "harness/cli/run_flags.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/flag_duration.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/suggestion.h"
 
@@ -38,7 +38,7 @@ void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
 }
 
 // A program given by a flag belongs to the target that was named, or else to the one that all builds of the file have.
-void choose_builds(const CampaignFlags& flags, Campaign& campaign) {
+void choose_builds(const CampaignRequest& flags, Campaign& campaign) {
   std::string target = flags.target;
   const auto is_the_first = [&](const BuildRecipe& build) { return build.target == campaign.builds.front().target; };
   if (target.empty() && std::ranges::all_of(campaign.builds, is_the_first)) target = campaign.builds.front().target;
@@ -66,7 +66,7 @@ Shard shard_of(const std::string& text) {
   return shard;
 }
 
-Campaign load_campaign(const CampaignFlags& flags) {
+Campaign load_campaign(const CampaignRequest& flags) {
   const std::string& name = flags.words.front();
   const fs::path file = fs::is_regular_file(name)
                             ? fs::path(name)
@@ -95,7 +95,7 @@ std::vector<KnownFailure> known_failures(const std::string& file) {
   return parse_known_failures(read_input_file(file, "file of known failures"), file);
 }
 
-std::optional<fs::path> built_already(const CampaignFlags& flags, const std::string& build) {
+std::optional<fs::path> built_already(const CampaignRequest& flags, const std::string& build) {
   const std::string begin = build + "=";
   for (const std::string& built : flags.built) {
     if (built.starts_with(begin)) return built.substr(begin.size());
@@ -103,7 +103,7 @@ std::optional<fs::path> built_already(const CampaignFlags& flags, const std::str
   return std::nullopt;
 }
 
-SlurmOptions slurm_options(const CampaignFlags& flags) {
+SlurmOptions slurm_options(const CampaignRequest& flags) {
   SlurmOptions slurm{.shards = flags.shards};
   if (flags.engine.empty()) {
     if (flags.shards > 0 || !flags.sbatch.empty()) throw ConfigError("--shards and --sbatch require --engine slurm");
@@ -119,7 +119,7 @@ SlurmOptions slurm_options(const CampaignFlags& flags) {
   return slurm;
 }
 
-void refuse_another_engine(const CampaignFlags& flags, const CampaignRow& row) {
+void refuse_another_engine(const CampaignRequest& flags, const CampaignRow& row) {
   const int shards = count_shards(row, flags.store);
   // A campaign that failed before it submitted a job may be resumed with any number of shards.
   if (!flags.resume || shards == flags.shards || (shards == 0 && row.spent_s == 0)) return;
@@ -131,7 +131,7 @@ void refuse_another_engine(const CampaignFlags& flags, const CampaignRow& row) {
                 shards));
 }
 
-std::vector<std::string> command_of_shard(const CampaignFlags& flags, const Campaign& campaign, std::uint64_t seed,
+std::vector<std::string> command_of_shard(const CampaignRequest& flags, const Campaign& campaign, std::uint64_t seed,
                                           const CampaignOptions& options) {
   std::vector<std::string> words{options.batch.program.string(), "campaign", flags.words.front(), "--seed",
                                  std::to_string(seed)};
