@@ -12,7 +12,7 @@
 namespace ordeal::harness {
 namespace {
 
-using testing::HasSubstr;
+using ::testing::HasSubstr;
 
 // Each promise that the adapter broke, and how.
 std::vector<std::string> broken_by(const std::vector<std::string>& command) {
@@ -24,12 +24,12 @@ std::vector<std::string> broken_by(const std::vector<std::string>& command) {
 }
 
 TEST(AdapterCheck, FindsNothingInACorrectAdapter) {
-  EXPECT_THAT(broken_by({"python3", TEST_ADAPTER}), testing::IsEmpty());
+  EXPECT_THAT(broken_by({"python3", TEST_ADAPTER}), ::testing::IsEmpty());
 }
 
 TEST(AdapterCheck, FindsNothingInTheAdaptersThatShip) {
   for (const char* adapter : {"redis.py", "zookeeper.py", "nats.py", "ovsdb.py", "postgresql.py"}) {
-    EXPECT_THAT(broken_by({"python3", std::string(SHIPPED_ADAPTERS "/") + adapter}), testing::IsEmpty()) << adapter;
+    EXPECT_THAT(broken_by({"python3", std::string(SHIPPED_ADAPTERS "/") + adapter}), ::testing::IsEmpty()) << adapter;
   }
 }
 
@@ -59,7 +59,7 @@ TEST(AdapterCheck, FindsEachMistakeAndSaysIt) {
     }));
   }
   for (std::size_t i = 0; i < broken.size(); ++i) {
-    EXPECT_THAT(broken[i].get(), testing::Contains(HasSubstr(table[i].message))) << table[i].mistake;
+    EXPECT_THAT(broken[i].get(), ::testing::Contains(HasSubstr(table[i].message))) << table[i].mistake;
   }
 }
 

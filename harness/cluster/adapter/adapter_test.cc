@@ -23,14 +23,14 @@ using checker::List;
 using checker::Map;
 using checker::Nil;
 using checker::Value;
-using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::IsEmpty;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
 using workloads::Operation;
 
 constexpr auto patient = 60s;  // the timeout of calls that get an answer
 
-class AdapterTest : public testing::Test {
+class AdapterTest : public ::testing::Test {
  protected:
   static AdapterSpec spec(std::vector<std::string> mistakes) {
     AdapterSpec spec{.command = {"python3", TEST_ADAPTER}, .log = {}};
@@ -144,7 +144,7 @@ TEST_F(AdapterTest, AStatefulOneIsNotRestarted) {
   EXPECT_EQ(invoke({"write", "crash", Value(2)}).type, EventType::info);
   while (!adapter_->failure()) ASSERT_EQ(invoke({"read", "7", Nil{}}, 50ms).type, EventType::fail);
   EXPECT_THAT([&] { std::rethrow_exception(adapter_->failure()); },
-              testing::ThrowsMessage<AdapterError>(HasSubstr("exited and lost its state: exit status 3")));
+              ::testing::ThrowsMessage<AdapterError>(HasSubstr("exited and lost its state: exit status 3")));
 }
 
 TEST_F(AdapterTest, OneThatEndsAgainAndAgainWithoutAnAnswerIsAFailure) {
@@ -153,7 +153,7 @@ TEST_F(AdapterTest, OneThatEndsAgainAndAgainWithoutAnAnswerIsAFailure) {
     EXPECT_EQ(invoke({"read", "7", Nil{}}, 50ms).type, EventType::fail);
   }
   EXPECT_THAT([&] { std::rethrow_exception(adapter_->failure()); },
-              testing::ThrowsMessage<AdapterError>(HasSubstr(
+              ::testing::ThrowsMessage<AdapterError>(HasSubstr(
                   "short-lived: exited 5 times in a row without sending a response; last exit: exit status 4")));
   EXPECT_EQ(invoke({"write", "7", Value(1)}, 10ms), (Outcome{EventType::fail, Value(1), "adapter-busy"}));
 }

@@ -15,9 +15,9 @@ namespace ordeal::harness {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::ElementsAre;
+using ::testing::ElementsAre;
 
-class ClientBehaviorsTest : public testing::Test {
+class ClientBehaviorsTest : public ::testing::Test {
  protected:
   void start(std::unique_ptr<Client> client, const workloads::Operation& operation,
              std::chrono::nanoseconds timeout = Asker::patient) {

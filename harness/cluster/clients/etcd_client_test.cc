@@ -19,7 +19,7 @@ namespace {
 
 using checker::List;
 using checker::Nil;
-using testing::HasSubstr;
+using ::testing::HasSubstr;
 using workloads::Operation;
 
 const Operation read_x{"read", "x", Nil{}};

@@ -21,8 +21,8 @@ namespace {
 
 using checker::List;
 using checker::Nil;
-using testing::HasSubstr;
-using testing::ThrowsMessage;
+using ::testing::HasSubstr;
+using ::testing::ThrowsMessage;
 using workloads::Operation;
 
 const Operation get_k{"read", "k", Nil{}}, put_k{"write", "k", 7}, swap_k{"cas", "k", List{7, 8}};
@@ -164,7 +164,7 @@ TEST(LineClient, ComparesByVersionWithMappedKeysAndResponsesOfSeveralLines) {
   std::vector<std::string> requests;
   options.trace = [&](const Exchange& exchange) { requests.push_back(exchange.request); };
   EXPECT_EQ(ended(Asker(options).ask({"cas", "3.1", List{7, 8}})), "ok");
-  EXPECT_THAT(requests, testing::ElementsAre(server.address() + " GET 3z2e1", server.address() + " CAS 3z2e1 5 8"));
+  EXPECT_THAT(requests, ::testing::ElementsAre(server.address() + " GET 3z2e1", server.address() + " CAS 3z2e1 5 8"));
 }
 
 TEST(RespProbe, FailsAtAnErrorReply) {
@@ -215,7 +215,7 @@ TEST(CommandClient, DoesNotBlameTheTargetForAMissingProgram) {
   EXPECT_THAT([&] { Asker(options).ask(put_k); }, ThrowsMessage<ClusterError>(HasSubstr("no-such-client")));
 }
 
-class GrpcClient : public testing::Test {
+class GrpcClient : public ::testing::Test {
  protected:
   void SetUp() override {
     output_.write_end.close();
@@ -316,7 +316,7 @@ TEST(PaddedValues, KeepTheirNumberAtEverySizeAndShowCorruption) {
       EXPECT_EQ(text.size(), bytes);
       EXPECT_EQ(history_value(text), checker::Value(number));
       text[bytes / 2] = '-';
-      EXPECT_THAT(history_value(text).get_if<std::string>(), testing::Pointee(testing::SizeIs(testing::Lt(600U))));
+      EXPECT_THAT(history_value(text).get_if<std::string>(), testing::Pointee(::testing::SizeIs(testing::Lt(600U))));
     }
   }
 }
@@ -393,7 +393,7 @@ TEST(Deletes, AreWritesOfNil) {
     ScriptedServer server({answers_with(http_answer(one.status, R"({"index":3,"header":{"revision":"3"}})"))});
     Asker client({.client = one.client, .address = server.address()});
     EXPECT_EQ(result_of(client.ask({"write", "k", Nil{}})), one.result);
-    EXPECT_THAT(server.received().at(0), testing::StartsWith(one.request));
+    EXPECT_THAT(server.received().at(0), ::testing::StartsWith(one.request));
   }
 }
 

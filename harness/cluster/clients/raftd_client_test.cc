@@ -22,7 +22,7 @@ using checker::EventType;
 using checker::List;
 using checker::Nil;
 using checker::Value;
-using testing::HasSubstr;
+using ::testing::HasSubstr;
 using workloads::Operation;
 
 constexpr auto hasty = 50ms;  // reached in the tests of time-outs

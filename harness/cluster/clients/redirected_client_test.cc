@@ -83,7 +83,7 @@ TEST(RedirectedClient, FollowsARedirectionAHintOrWhoeverIsKnownToLead) {
     const std::string answer = row.redirects ? redirection(307, "http://" + n2.address() + "/x") : refusal;
     ScriptedServer n1({{ReceiveRequest{}, SendBytes{answer}}});
     EXPECT_EQ(write_at(n1, n2.address(), row.known).type, EventType::ok);
-    EXPECT_THAT(n2.received().at(0), testing::HasSubstr("PUT /x HTTP/1.1"));
+    EXPECT_THAT(n2.received().at(0), ::testing::HasSubstr("PUT /x HTTP/1.1"));
   }
 }
 

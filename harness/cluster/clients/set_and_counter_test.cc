@@ -19,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 using checker::EventType;
 using checker::Map;
-using testing::HasSubstr;
+using ::testing::HasSubstr;
 using workloads::Operation;
 
 // The outcomes of the operations for a client of the first address; it retries at the other addresses.
@@ -185,7 +185,7 @@ TEST(SetClient, AnAddIsAWriteOfTheElementsOwnKey) {
   EXPECT_EQ(text(ask(workloads::add_to_set("3", 172), {server.address()})), "ok 172");
   EXPECT_THAT(server.received().at(0), HasSubstr("PUT /kv/3.172 HTTP/1.1"));
   EXPECT_THAT(server.received().at(0), HasSubstr(R"({"value":"172"})"));
-  EXPECT_THAT(server.received().at(0), testing::Not(HasSubstr("Session")));
+  EXPECT_THAT(server.received().at(0), ::testing::Not(HasSubstr("Session")));
   ScriptedServer closing({{request, Close{}}});
   EXPECT_EQ(text(ask(workloads::add_to_set("3", 172), {closing.address()})), "info closed");
 }

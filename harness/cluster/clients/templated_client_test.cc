@@ -27,7 +27,7 @@ namespace {
 using checker::EventType;
 using checker::List;
 using checker::Nil;
-using testing::HasSubstr;
+using ::testing::HasSubstr;
 using workloads::Operation;
 
 ClientTemplates templates_in(const std::string& yaml) {
@@ -192,7 +192,7 @@ TEST(TemplatedClient, ALongNumberIsWrittenWithLeadingZeros) {
   Asker asker(
       {.client = {ClientKind::templated, templates_of("consul")}, .address = server.address(), .value_bytes = 8});
   EXPECT_EQ(ended(asker.ask(write_x(-5))), "ok");
-  EXPECT_THAT(server.received(), testing::ElementsAre(testing::EndsWith("\r\n\r\n-0000005")));
+  EXPECT_THAT(server.received(), ::testing::ElementsAre(::testing::EndsWith("\r\n\r\n-0000005")));
 }
 
 const char* const minimal =
@@ -294,7 +294,7 @@ TEST(TemplatedClient, FollowsARedirectWithinTheNodeUnlessThatCouldRepeatAChange)
     ScriptedServer server({{ReceiveRequest{}, SendBytes{response_with(status, "Location: /kv/x/")}, ReceiveRequest{},
                             SendBytes{http_answer(200, "41")}}});
     EXPECT_EQ(TemplatedAsker(templates_in(text_requests), server.address()).ask(operation), result);
-    EXPECT_THAT(server.received(), testing::Contains(HasSubstr(" /kv/x/ ")).Times(result.starts_with("ok") ? 1 : 0));
+    EXPECT_THAT(server.received(), ::testing::Contains(HasSubstr(" /kv/x/ ")).Times(result.starts_with("ok") ? 1 : 0));
   }
   ScriptedServer endless({answers_with(response_with(307, "Location: x/"), 6)});
   EXPECT_EQ(TemplatedAsker(templates_in(text_requests), endless.address()).ask(read_x), "fail redirect-loop");

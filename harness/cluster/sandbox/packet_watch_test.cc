@@ -57,12 +57,12 @@ struct PeerConnection {
   std::string heard(milliseconds silence = milliseconds(200)) const {
     std::string text;
     pollfd polled{.fd = receiver, .events = POLLIN, .revents = 0};
-    for (char byte = 0; poll(&polled, 1, static_cast<int>(silence.count())) == 1 && read(receiver, &byte, 1) == 1;)
+    for (char byte = 0; poll(&polled, 1, static_cast<int>(silence.count())) == 1 && ::read(receiver, &byte, 1) == 1;)
       text += byte;
     return text;
   }
   void send(char byte) const {
-    if (write(sender, &byte, 1) != 1) throw std::runtime_error("write");
+    if (::write(sender, &byte, 1) != 1) throw std::runtime_error("write");
   }
   int sender = -1, receiver = -1;
 };
@@ -106,7 +106,7 @@ TEST_P(PacketWatchTest, CountsTheBytesOfResponsesWithOrWithoutAPeerPortAndHoldsO
       const auto on_seen = [&seen](const auto&, const auto&) { ++seen; };
       const std::unique_ptr<nemesis::PacketWatch> watch = watch_packets_here(world.links);
       watch->watch(1, {EventKind::received_bytes, 4, {{"n1", {"n2"}}}}, on_seen);
-      ASSERT_EQ(write(responses.sender, "abc", 3), 3);
+      ASSERT_EQ(::write(responses.sender, "abc", 3), 3);
       responses.send('d');
       EXPECT_TRUE(testing::eventually([&] { return seen == 1; }));
       responses.send('e');

@@ -135,7 +135,7 @@ class Waiting {
       });
     });
     char byte = 0;
-    EXPECT_EQ(read(ends_[0], &byte, 1), 1);
+    EXPECT_EQ(::read(ends_[0], &byte, 1), 1);
     close(ends_[1]);
   }
   ~Waiting() { close(ends_[0]); }
@@ -237,13 +237,13 @@ TEST_F(Sandbox, CtrlCReachesTheInsideOnce) {
       sigaddset(&blocked, SIGTERM);
       signal(SIGTERM, [](int) { _exit(interrupts); });
       sigprocmask(SIG_BLOCK, &blocked, &before);
-      if (write(ready[1], "x", 1) != 1) return 100;
+      if (::write(ready[1], "x", 1) != 1) return 100;
       for (;;) sigsuspend(&before);
       return 101;
     });
   });
   char byte = 0;
-  ASSERT_EQ(read(ready[0], &byte, 1), 1);
+  ASSERT_EQ(::read(ready[0], &byte, 1), 1);
   ASSERT_EQ(kill(-supervisor, SIGINT), 0);
   // SIGTERM is handled in the same way. If both are pending, SIGINT comes first, because of its smaller number.
   ASSERT_EQ(kill(supervisor, SIGTERM), 0);
@@ -264,11 +264,11 @@ std::string refusal_after(const std::function<void()>& forbid) {
     } catch (const SandboxError& error) {
       said = error.what();
     }
-    return write(ends[1], said.data(), said.size()) > 0 ? 0 : 1;
+    return ::write(ends[1], said.data(), said.size()) > 0 ? 0 : 1;
   });
   close(ends[1]);
   std::array<char, 1024> buffer{};
-  const ssize_t length = read(ends[0], buffer.data(), buffer.size());
+  const ssize_t length = ::read(ends[0], buffer.data(), buffer.size());
   close(ends[0]);
   return {buffer.data(), length > 0 ? static_cast<std::size_t>(length) : 0};
 }

@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class FrozenCopiesTest : public testing::Test {
+class FrozenCopiesTest : public ::testing::Test {
  protected:
   FrozenCopiesTest() {
     folder_.write("nodes/n1/stdout.log", "out");

@@ -85,7 +85,7 @@ TEST_F(Execution, DescribesAFailedStepWithRealNodesAndValues) {
       {"{start: G}", "n3 to restart, but n3 was not"}};
   for (const auto& [steps, sentence] : table) {
     execute(steps);
-    EXPECT_THAT(last_failure_, testing::StartsWith(sentence));
+    EXPECT_THAT(last_failure_, ::testing::StartsWith(sentence));
   }
 }
 

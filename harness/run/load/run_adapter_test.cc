@@ -10,7 +10,7 @@ TEST(AskingAnAdapterDeathTest, LosesNoSignalThatEndsTheQuestion) {
   Target target;
   target.client.kind = ClientKind::adapter;
   target.client.adapter = {"sh", "-c", "kill -TERM $PPID; cat"};
-  EXPECT_EXIT(ask_adapter(target), testing::KilledBySignal(SIGTERM), "");
+  EXPECT_EXIT(ask_adapter(target), ::testing::KilledBySignal(SIGTERM), "");
 }
 
 }  // namespace

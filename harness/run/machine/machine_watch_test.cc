@@ -68,7 +68,7 @@ TEST(MachineStrain, IsWhatANodeWaitsForEachTurnOnAProcessor) {
 TEST(MachineStrain, IsTooMuchIfTheDiskIsSlowToSync) {
   EXPECT_FALSE(is_too_much({.sync = 100ms}));
   EXPECT_TRUE(is_too_much({.sync = 600ms}));
-  EXPECT_THAT(words_of({.sync = 600ms}, 3), testing::HasSubstr("an fsync took 600 ms"));
+  EXPECT_THAT(words_of({.sync = 600ms}, 3), ::testing::HasSubstr("an fsync took 600 ms"));
 }
 
 TEST(DiskProbe, TimesSyncsAndLeavesNoFile) {

@@ -89,7 +89,7 @@ TEST(Ablation, RarelyClaimsANeedForAFailureThatDependsOnlyOnChance) {
 TEST(Ablation, RequestsOnlyScriptsThatCanBeRun) {
   int variants = 0;
   const auto run = [&](const script::Script& variant, int, int) {
-    EXPECT_TRUE(candidate_run(variant, ScriptForm::scenario, {}, ablation_target())) << to_yaml(variant);
+    EXPECT_TRUE(candidate_of_steps({.target = {ablation_target(), ""}}, variant)) << to_yaml(variant);
     return ++variants % 2 == 0 ? Rate{2, 2} : Rate{1, 10};
   };
   for (std::uint64_t seed = 1; seed <= 10; ++seed)
