@@ -20,6 +20,7 @@
 #include "harness/campaign/shards/run_on_slurm.h"
 #include "harness/campaign/study_failures.h"
 #include "harness/campaign/summary/campaign_report.h"
+#include "harness/cluster/probes/probe_cache.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/program.h"
@@ -218,6 +219,7 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));
   std::vector<GitBuild> git_builds;
   const std::vector<Problem> failed_builds = make_builds(flags, campaign, options, git_builds);
+  const ProbeCache probe_cache;  // the importer and the runs ask a build for its version once
   // Each shard calibrates on its own machine.
   TestImporter importer({.store = slurm.shards > 0 ? "" : flags.store, .scratch = flags.scratch});
   for (std::size_t build = 0; build < campaign.builds.size(); ++build) {

@@ -64,10 +64,8 @@ std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
       return std::tuple(run.cause.needs.empty(), run.cause.needed_faults.empty(), faults_needed_by(run),
                         !is_shrunk(run), -static_cast<int>(run.kept), run.bytes);
     });
-    groups.push_back({.fingerprint = group.front().fingerprint,
-                      .runs = std::move(group),
-                      .is_known = key.first,
-                      .name = key.second});
+    const std::string fingerprint = group.front().fingerprint;
+    groups.push_back({.fingerprint = fingerprint, .runs = std::move(group), .is_known = key.first, .name = key.second});
   }
   return groups;
 }

@@ -340,7 +340,12 @@ steps:
         seen: set[str] = set()
         for run_number in range(10):  # the time of a run decides which of its faults come to pass
             target = targets[run_number % len(targets)]
-            self.assertEqual(self.start(OF_MEMBERS.replace("TARGET", target)).wait(), 0, self.printed())
+            code = self.start(OF_MEMBERS.replace("TARGET", target)).wait()
+            findings = json.loads((self.folder / "run/results.json").read_text())["findings"]
+            unmet = [finding for finding in findings if finding["verdict"] != "valid"]
+            self.assertEqual(code, 2 if unmet else 0, self.printed())
+            for finding in unmet:  # a later run makes up for a fault without effect, and nothing else may be missing
+                self.assertRegex(finding["summary"], r"^\w+ never took effect", self.printed())
             self.assertEqual([host.left() for host in HOSTS], [[], [], [], []])
             seen |= self.kinds_with_effect()
             shutil.rmtree(self.folder / "run")

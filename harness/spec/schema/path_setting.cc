@@ -34,7 +34,8 @@ std::string file_path_of(const Setting& setting) {
   if (!std::filesystem::exists(beside, ignored)) return path;
   if (!std::filesystem::exists(path, ignored)) return beside.string();
   // A run directory has its own copy of the target, and does not use the path in its plan.
-  const bool is_recorded = std::filesystem::exists(directory / "ordeal.log", ignored);
+  const bool is_recorded = std::filesystem::exists(directory / "ordeal.log", ignored) ||
+                           std::filesystem::exists(directory / "test.json", ignored);
   if (!is_recorded && !std::filesystem::equivalent(path, beside, ignored)) warn_of_hidden_file(setting, beside);
   return path;
 }
