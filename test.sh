@@ -42,7 +42,7 @@ tidy() {  # <files
 
 # The release preset lints everything that differs from this commit. Advance it only to a commit at which
 # `./test.sh tidy` passes.
-tidy_baseline=cb65dccf
+tidy_baseline=43bbe065
 
 # Fails if the history lacks the baseline, as in a shallow clone, or if the checks have changed.
 changed_since_baseline() {
