@@ -113,10 +113,14 @@ function(ordeal_test name)
   # GCC 12 takes what stands in tables of cases for uninitialised.
   target_compile_options(${name} PRIVATE ${quick_to_compile} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   group_sources(${name})
-  if(ARG_OPTIMIZE OR NOT CMAKE_BUILD_TYPE STREQUAL Release OR CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+  if(ARG_OPTIMIZE OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
     precompile_headers(${name} test_headers)
   else()
     target_compile_options(${name} PRIVATE -O0)
+    if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_FLAGS MATCHES "-fsanitize=address")
+      # A call for each memory check compiles faster than inline code.
+      target_compile_options(${name} PRIVATE --param=asan-instrumentation-with-call-threshold=0)
+    endif()
     precompile_headers(${name} unoptimized_test_headers)
   endif()
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
