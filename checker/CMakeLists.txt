@@ -81,9 +81,7 @@ checker_part(checker_linearizability
   linearizability/witness/blocks.cc
   linearizability/witness/crop.cc
   linearizability/witness/unseen_appends.cc
-  linearizability/witness/few_states.cc
   linearizability/witness/shrink.cc
-  linearizability/witness/some_ends.cc
   linearizability/witness/last_states.cc
   linearizability/witness/explain.cc
   linearizability/witness/witness.cc
@@ -240,7 +238,6 @@ ordeal_test(witness_test OPTIMIZE
   SOURCES
     linearizability/witness/linearization_test.cc
     linearizability/witness/shrink_test.cc
-    linearizability/witness/some_ends_test.cc
     linearizability/witness/witness_test.cc
   LINK checker_testing checker_generator
   TIMEOUT 1800)

@@ -62,18 +62,9 @@ struct FrontierOptions {
   // Begin after this many returns, or a few more, with whatever could be there; 0: at the start. Not with go_back.
   std::uint32_t begin_behind = 0;
   std::uint32_t end_behind = 0;  // give up after passing this many returns; 0: never
-  // With go_back: go on after the end until this many different final states are known, or for this many steps.
-  std::size_t ends = 1;
-  std::uint64_t steps_for_more_ends = 3000;
   // Drop a configuration as soon as some later operation could never succeed in it. Without this the walk is slower,
   // but the set becomes empty exactly at the return that ends the shortest prefix without a linearization, not before.
   bool look_ahead = true;
-};
-
-// A configuration after the last return.
-struct FrontierEnd {
-  StateId state = 0;
-  std::vector<std::uint64_t> used = {};  // for each class of the outline: how many were used
 };
 
 struct FrontierResult {
@@ -95,7 +86,6 @@ struct FrontierResult {
   std::size_t configurations = 0;  // how many were met
   std::size_t bytes = 0;
   Budget::Exceeded exceeded = Budget::Exceeded::nothing;
-  std::vector<FrontierEnd> ends = {};  // if more than one was asked for; may be filled whatever `end` says
 };
 
 // Changes `outline` while it runs; afterwards the outline can be used again.

@@ -53,8 +53,8 @@ class Outline {
   };
 
   // False: this layout does not suit the problem (an operation transforms, or there are too many kinds of optional ones
-  // to count). `exact_states` keeps states apart that nobody can tell apart, for callers that want the final state.
-  bool lay_out(const Problem& problem, bool exact_states = false);
+  // to count).
+  bool lay_out(const Problem& problem);
   // Goes back to before the first event.
   void rewind();
 

@@ -5,7 +5,6 @@
 #include "checker/linearizability/problem/useless_optional.h"
 #include "checker/linearizability/witness/crop.h"
 #include "checker/linearizability/witness/linearization.h"
-#include "checker/linearizability/witness/some_ends.h"
 #include "checker/linearizability/witness/unseen_appends.h"
 #include "checker/linearizability/witness/witness.h"
 
@@ -30,7 +29,6 @@ struct Scope {
   std::uint32_t cut = 0;  // everything before this position was cut off
   std::string caveat = {};
   std::vector<std::uint32_t> gone = {};  // optional operations that took effect before `initial`, as sources
-  std::vector<SearchEnd> ends = {};      // final states that are already known, so that no search is needed
   bool one_of_many = false;              // `initial` results from one of many possible orders
 };
 
@@ -90,8 +88,7 @@ std::optional<Scope> from_the_middle(const KeyHistory& key, const std::vector<Pr
 }
 
 // nullopt: a search would be too expensive.
-std::optional<Scope> scope_of(KeyHistory& key, std::vector<PreparedOperation> operations, std::size_t limit,
-                              Budget& budget) {
+std::optional<Scope> scope_of(KeyHistory& key, std::vector<PreparedOperation> operations, Budget& budget) {
   const std::size_t states = key.known_states.size();
   for (const std::uint32_t i : alone(operations)) {
     std::optional<Crop> cropped = crop(operations, key.initial, states, i);
@@ -104,10 +101,6 @@ std::optional<Scope> scope_of(KeyHistory& key, std::vector<PreparedOperation> op
     return from_the_middle(key, operations, many_that_step);
   }
   if (operations.size() > many && operations.size() <= most_in_full) {
-    std::vector<SearchEnd> ends = some_ends(key.problem(operations), budget, limit);
-    if (!ends.empty()) {
-      return Scope{.operations = std::move(operations), .initial = key.initial, .ends = std::move(ends)};
-    }
     if (std::optional<Scope> scope = end_of_one_order(key, operations, budget)) return scope;
   }
   if (operations.size() > most_in_full) {
@@ -157,12 +150,12 @@ std::vector<LastState> last_states(KeyHistory& key, std::uint32_t position, std:
   const std::uint32_t refused = key.prepared[returning_at(key, position)].source;
   std::vector<PreparedOperation> before = prefix(key.prepared, position);
   std::erase_if(before, [&](const PreparedOperation& operation) { return operation.source == refused; });
-  const std::optional<Scope> found = scope_of(key, before, limit, budget);
+  const std::optional<Scope> found = scope_of(key, before, budget);
   if (!found) return {};
   const Scope& scope = *found;
   std::vector<std::uint32_t> open = open_at_the_end(before, scope.cut, key.known_states.size());
   for (const std::uint32_t source : scope.gone) std::erase(open, source);
-  const std::vector<SearchEnd> ends = scope.ends.empty() ? ends_in(key, scope, limit, budget) : scope.ends;
+  const std::vector<SearchEnd> ends = ends_in(key, scope, limit, budget);
 
   std::vector<StateId> known;
   std::vector<LastState> states;

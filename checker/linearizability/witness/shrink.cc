@@ -18,7 +18,6 @@
 #include "checker/linearizability/search/search.h"
 #include "checker/linearizability/search/search_workspace.h"
 #include "checker/linearizability/witness/crop.h"
-#include "checker/linearizability/witness/few_states.h"
 #include "checker/linearizability/witness/unseen_appends.h"
 #include "checker/linearizability/zones/zones.h"
 
@@ -90,7 +89,8 @@ class Shrinker {
     const std::uint64_t cost = 1 + optional / 32;
     const std::uint64_t most = std::min(left, left / 8 + 4 * operations.size()) / cost;
     budget_.limit_steps(most);
-    const Problem problem = few_states_.problem(key_, operations, initial);
+    Problem problem = key_.problem(operations);
+    problem.initial = initial;
     const bool failing =
         search(problem, budget_, {.workspace = &workspace_}).answer == SearchResult::Answer::not_linearizable;
     const std::uint64_t spent = (most - budget_.steps_left()) * cost + operations.size();
@@ -276,7 +276,6 @@ class Shrinker {
   std::vector<PreparedOperation> operations_;  // relaxed ones are optional here
   std::uint32_t culprit_ = 0;
   SearchWorkspace workspace_;
-  FewStates few_states_;
   Core core_;
   bool capped_ = false;  // equal optional operations were left out because enough remained
 };
