@@ -1,0 +1,17 @@
+# A test server on hashicorp/raft.
+extends: raft-server-full
+name: hashicorp-raft
+binary: ${here}/server
+install: run build.sh in the directory of this target file; it needs Go 1.25 or later
+command: ["${binary}", "--id=${id}", "--cluster=${nodes:{id}={ip}:7100}", "--http=${ip}:8100", "--data=${data}"]
+election-timeout: {usual: 500ms, fast: 200ms, slow: 1s}
+knobs:
+  timing:
+    usual: []
+    fast: [--election-timeout-ms=200]
+    slow: [--election-timeout-ms=1000]
+  snapshots:
+    usual: []
+    often: [--snapshot-entries=50]
+    always: [--snapshot-entries=2]
+log-alarms: ["panic", "fatal"]
