@@ -1,0 +1,7 @@
+#!/bin/sh
+# Builds ./server.
+set -eu
+cd "$(dirname "$0")"
+target=${CARGO_TARGET_DIR:-target}
+cargo build --locked --target-dir "$target"
+install "$target/debug/openraft-server" server

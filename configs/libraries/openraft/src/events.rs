@@ -1,0 +1,10 @@
+//! Raft events for ordeal.
+
+/// Prints one event, such as `event!("term", "term": 4)`. `raft` must be the first key, but `json!` sorts the keys.
+macro_rules! event {
+    ($kind:literal, $($fields:tt)+) => {
+        println!("{{\"raft\":\"{}\",{}", $kind, &serde_json::json!({$($fields)+}).to_string()[1..])
+    };
+}
+
+pub(crate) use event;

@@ -1,0 +1,16 @@
+extends: raft-server-full
+name: openraft
+binary: ${here}/server
+install: run build.sh in the directory of this target file (needs Rust 1.88 or later)
+command: ["${binary}", "--id=${id}", "--cluster=${nodes:{id}={ip}:7100}", "--http=${ip}:8100", "--data=${data}"]
+# A follower first waits out the lease of the leader, which is twice --election-timeout-ms.
+election-timeout: {usual: 900ms, fast: 300ms}
+knobs:
+  timing:
+    usual: []
+    fast: [--election-timeout-ms=100]
+  snapshots:
+    usual: []
+    often: [--snapshot-entries=50]
+    always: [--snapshot-entries=2]
+log-alarms: ["panicked at"]
