@@ -1,0 +1,16 @@
+package kv;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Prints the Raft events that ordeal checks. */
+final class Events {
+  private Events() {}
+
+  static void print(String kind, Map<String, ?> fields) {
+    var event = new LinkedHashMap<String, Object>();
+    event.put("raft", kind); // ordeal recognizes an event by its first key.
+    event.putAll(fields);
+    System.out.print(Store.JSON.toJson(event) + "\n");
+  }
+}
