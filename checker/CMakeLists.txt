@@ -150,6 +150,8 @@ checker_part(checker_properties
   coverage/occurrences.cc
   coverage/situations.cc)
 
+checker_part(checker_raft raft/raft_check.cc raft/raft_rules.cc)
+
 # What is called a hundred million times.
 checker_part(checker_inner_loops
   linearizability/frontier/outline.cc linearizability/frontier/frontier.cc linearizability/search/quick_walk.cc

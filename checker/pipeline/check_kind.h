@@ -30,13 +30,14 @@ enum class CheckKind : std::uint8_t {
   read_back,
   convergence,
   data_directory,
+  raft,
   operations
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(CheckKind::operations)> check_names = {
-    "setup",        "complete",   "steps",     "replies",       "status",        "liveness",
-    "availability", "log-alarms", "exits",     "steady-leader", "growth",        "exercised",
-    "online",       "assertions", "read-back", "convergence",   "data-directory"};
+    "setup",        "complete",   "steps",     "replies",       "status",         "liveness",
+    "availability", "log-alarms", "exits",     "steady-leader", "growth",         "exercised",
+    "online",       "assertions", "read-back", "convergence",   "data-directory", "raft"};
 
 inline std::string check_name(CheckKind kind) {
   return std::string(check_names.at(static_cast<std::size_t>(kind)));

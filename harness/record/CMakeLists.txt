@@ -31,6 +31,7 @@ harness_library(record
     events/exchange_log.cc events/recorder.cc
     history/compressed_bytes.cc history/history_directory.cc history/jepsen_metadata.cc history/key_files.cc
     history/open_bytes.cc history/open_sink.cc history/raw_bytes.cc
+    logs/raft_line.cc
   LINK harness_spec checker_pipeline nemesis_inject simulator ${ZSTD_LIBRARY} ${LibArchive_LIBRARIES})
 # Boost.JSON 1.81 cannot read a std::map if another source of the group has included Boost.Range first.
 set_source_files_properties(directory/simulation_file.cc directory/test_files.cc DIRECTORY ..

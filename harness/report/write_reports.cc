@@ -50,11 +50,14 @@ void write_reports(const Results& results, const HistoryDigest& history, const R
   const FailureWindow failure = add_failure_evidence(results, history, folder, links);
   if (!at && failure.witness != nullptr) at = failure.witness->completion.time;
   if (!at && !failure.moments.empty()) at = failure.moments.front().time;
-  if (at && !links.history.empty()) {
-    OperationWindow window(*at);
-    for_each_event(folder.history(), [&](const checker::Event& event) { window.observe(event); });
-    links.operations = window.events();
-  }
+  const auto operations_in = [&](OperationWindow window) {
+    if (!links.history.empty())
+      for_each_event(folder.history(), [&](const checker::Event& event) { window.observe(event); });
+    return window.events();
+  };
+  if (at) links.operations = operations_in(OperationWindow(*at));
+  if (results.broken_rule)
+    links.requests_at_broken_rule = operations_in(OperationWindow(results.broken_rule->time, 16));
   write_file(folder.report(), to_html(results, history, links));
 }
 

@@ -15,7 +15,8 @@ harness_library(spec
     script/step_syntax.cc
     target/abilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
     target/image_section.cc target/limits_section.cc target/loopback_section.cc target/members_section.cc
-    target/pace.cc target/probe_section.cc target/protocol.cc target/responses_section.cc target/status_section.cc
+    target/pace.cc target/probe_section.cc target/protocol.cc target/raft_events_section.cc
+    target/responses_section.cc target/status_section.cc
     target/target.cc target/target_file.cc target/target_variables.cc target/templates_section.cc
   LINK harness_transport checker_formats nemesis_plan workloads yaml-cpp)
 

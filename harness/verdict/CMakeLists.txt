@@ -5,20 +5,21 @@ harness_library(verdict
     outside_files.cc run_checks.cc run_coverage.cc sdk_finding.cc stage_findings.cc
     diagnosis/causality.cc diagnosis/cause.cc diagnosis/clues.cc diagnosis/crash_signature.cc diagnosis/experiments.cc
     diagnosis/find_suspects.cc diagnosis/fingerprint.cc diagnosis/guesses.cc diagnosis/isolations.cc
-    diagnosis/kept_entries.cc diagnosis/replica_facts.cc diagnosis/stale_read.cc diagnosis/suspects.cc
+    diagnosis/replica_facts.cc diagnosis/stale_read.cc diagnosis/suspects.cc
     diagnosis/symptom.cc
   BUSY
-    reply_check.cc
+    raft_finding.cc reply_check.cc
     resources/machine.cc resources/memory_guard.cc resources/parallel.cc
   LINK harness_cluster)
 
 ordeal_test(harness_verdict_test
   SOURCES
     check_run_test.cc growth_check_test.cc obligations_test.cc online_check_test.cc outside_files_test.cc
-    sdk_finding_test.cc stage_findings_test.cc
+    raft_finding_test.cc sdk_finding_test.cc stage_findings_test.cc
     diagnosis/causality_test.cc diagnosis/clues_test.cc diagnosis/crash_signature_test.cc diagnosis/fingerprint_test.cc
-    diagnosis/guesses_test.cc diagnosis/kept_entries_test.cc diagnosis/replica_facts_test.cc
+    diagnosis/guesses_test.cc diagnosis/replica_facts_test.cc
     diagnosis/stale_read_test.cc diagnosis/suspects_test.cc
     resources/check_on_threads_test.cc resources/machine_test.cc resources/parallel_test.cc
   LINK harness_verdict harness_report_testing checker_generator
-  DEFINE FAILURES="${CMAKE_CURRENT_SOURCE_DIR}/testdata/failures.jsonl")
+  DEFINE FAILURES="${CMAKE_CURRENT_SOURCE_DIR}/testdata/failures.jsonl" RAFTD_SIM="$<TARGET_FILE:raftd-sim>"
+  RUNS raftd-sim)

@@ -20,10 +20,12 @@
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/exercise_check.h"
+#include "harness/verdict/failure_evidence.h"
 #include "harness/verdict/growth_check.h"
 #include "harness/verdict/log_finding.h"
 #include "harness/verdict/obligations.h"
 #include "harness/verdict/outside_files.h"
+#include "harness/verdict/raft_finding.h"
 #include "harness/verdict/resources/machine.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/run_coverage.h"
@@ -103,10 +105,14 @@ class FinalCheck {
     results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
                                        input_.target, results.load_ended - results.load_began);
     check_assertions();
+    check_raft();
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
     permit_data_loss(stages_, results.findings);
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
-    if (results.verdict != Verdict::invalid) results.other_keys.clear();
+    if (results.verdict != Verdict::invalid) {
+      results.other_keys.clear();
+      results.broken_rule.reset();
+    }
     Results as_recorded = results;
     as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
     results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
@@ -183,6 +189,16 @@ class FinalCheck {
     add_sdk_coverage(assertions, out_.results.coverage);
   }
 
+  void check_raft() {
+    if (!input_.target.raft_events) return;
+    Results& results = out_.results;
+    RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, stages_.damaged,
+                                         log_timing_of(results, out_.history, input_.folder));
+    if (raft.broken_rule) anomalies_[raft.finding.check] = raft.broken_rule->rule;
+    results.findings.insert(raft.broken_rule ? results.findings.begin() : results.findings.end(), raft.finding);
+    results.broken_rule = std::move(raft.broken_rule);
+  }
+
   void evaluate(const Obligation& obligation) {
     const std::string& name = obligation.name;
     if (!obligation.waiver.empty()) return add(checker::skipped_finding(name, obligation.waiver));
@@ -230,7 +246,8 @@ class FinalCheck {
       case CheckKind::replies:
       case CheckKind::assertions:
       case CheckKind::online:
-        assert(false);  // these can only object, so no run owes evidence for them
+      case CheckKind::raft:
+        assert(false);  // these do not depend on the plan, and are checked separately
     }
   }
 

@@ -150,6 +150,7 @@ void add_protocol_options(CLI::App& app, Flags& flags, Texts& texts) {
                  "Clock drift that leases tolerate, as a percentage of the election timeout")
       ->check(CLI::Range(0, 90))
       ->capture_default_str();
+  app.add_flag("--events", flags.events, "Print Raft events as JSON lines on standard output");
   app.add_flag("!--no-lease", flags.lease, "Disable leases: read=lease behaves like read=linearizable");
   app.add_flag("!--no-pre-vote", flags.pre_vote, "Disable the pre-vote phase of elections");
   app.add_flag("!--no-check-quorum", flags.check_quorum,

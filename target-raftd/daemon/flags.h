@@ -29,6 +29,7 @@ struct Flags {
   std::chrono::milliseconds heartbeat{50};
   std::chrono::milliseconds election_timeout{300};  // each timeout is drawn from [n, 2n)
   std::chrono::milliseconds deadline{5000};         // for a client's request
+  bool events = false;
   bool pre_vote = true;
   bool check_quorum = true;
   bool lease = true;          // false: a lease read is confirmed like a linearizable one

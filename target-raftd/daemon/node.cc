@@ -8,6 +8,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cassert>
+#include <cstdio>
 #include <random>
 #include <stdexcept>
 #include <utility>
@@ -63,6 +64,11 @@ storage::DataFolder::Options folder_options(const Flags& flags) {
           .segment_bytes = flags.segment_bytes()};
 }
 
+void print_event(const std::string& line) {
+  std::puts(line.c_str());
+  std::fflush(stdout);
+}
+
 kv::Store store_of(const raft::Snapshot& snapshot, const Flags& flags) {
   if (snapshot.meta.position.index == 0) return kv::Store();
   std::optional<kv::Store> store = kv::Store::restore(*snapshot.data);
@@ -110,6 +116,7 @@ Node::Node(asio::io_context& loop, const Flags& flags, std::function<void(std::s
       membership_(flags.id, flags.cluster),
       on_failure_(std::move(on_failure)) {
   for (const std::string& note : folder_->notes()) spdlog::warn("{}", note);
+  if (flags.events) events_ = raft::EventReporter(print_event);
   raft::Persisted found = folder_->take_recovered();
   spdlog::info("recovered from {}: term {}, vote {}, snapshot up to entry {}, {} entries after {}", flags.data.string(),
                found.hard_state.current_term, found.hard_state.voted_for.value_or(0),
@@ -118,6 +125,7 @@ Node::Node(asio::io_context& loop, const Flags& flags, std::function<void(std::s
   applied_index_ = found.snapshot.meta.position.index;
   applied_term_ = found.snapshot.meta.position.term;
   incarnation_ = folder_->identity().incarnation;
+  events_.started(found, store_.state_hash());
   raft_ = std::make_unique<raft::Raft>(raft_config(flags), std::move(found));
   noted_ = raft_->status();
   start_network();
@@ -144,6 +152,7 @@ void Node::start_threads() {
                                                                   on_loop([this, done = std::move(done)]() mutable {
                                                                     fsync_.observe(done.took);
                                                                     identified(done.up_to);
+                                                                    events_.written(done.up_to);
                                                                     lanes_.done(done.up_to, std::move(done.installed));
                                                                     pump();
                                                                   });
@@ -183,11 +192,24 @@ void Node::start_network() {
 }
 
 Lanes::Duties Node::duties() {
-  return {.store = [this](LogWriter::Job job) { return writer_->enqueue(std::move(job)); },
+  return {.store =
+              [this](LogWriter::Job job) {
+                const std::uint64_t number = writer_->enqueue(std::move(job));
+                events_.writes(number);
+                return number;
+              },
           .durable = [this](raft::LogPosition position) { raft_->durable(position); },
           .send = [this](raft::Envelope envelope) { peers_->send(std::move(envelope)); },
-          .install = [this](raft::LogPosition position, kv::Store store) { install(position, std::move(store)); },
-          .apply = [this](const raft::Entry& entry) { apply(entry); },
+          .install =
+              [this](raft::LogPosition position, kv::Store store) {
+                install(position, std::move(store));
+                events_.applied(position, store_.state_hash());
+              },
+          .apply =
+              [this](const raft::Entry& entry) {
+                apply(entry);
+                events_.applied({entry.term, entry.index}, store_.state_hash());
+              },
           .ready =
               [this](raft::ReadyRead read) {
                 for (const Reads::Read& one : reads_.ready(read.read, read.read_index)) {
@@ -230,6 +252,7 @@ void Node::pump() {
     // The clock is read after the requests have arrived. So a lease that is valid now was valid when they were sent,
     // even if this process is stopped for long between this line and the answer.
     raft::Effects effects = raft_->take_effects(monotonic_now());
+    events_.took(*raft_, effects);
     if (effects.empty()) break;
     lanes_.admit(std::move(effects));
     answer_reads();

@@ -29,6 +29,7 @@
 #include "target-raftd/daemon/transfers.h"
 #include "target-raftd/daemon/watchers.h"
 #include "target-raftd/net/peers.h"
+#include "target-raftd/raft/event_reporter.h"
 
 namespace raftd::daemon {
 
@@ -107,6 +108,7 @@ class Node {
   raft::Term identified_in_ = 0;   // the last term in which this server has proposed one
 
   std::unique_ptr<raft::Raft> raft_;
+  raft::EventReporter events_;
   Lanes lanes_;
   Membership membership_;
   std::unique_ptr<net::Peers> peers_;

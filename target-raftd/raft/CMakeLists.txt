@@ -4,6 +4,7 @@ ordeal_library(raftd_raft SOURCES
   configuration.cc
   describe.cc
   election.cc
+  event_reporter.cc
   log.cc
   membership.cc
   progress.cc

@@ -40,7 +40,7 @@ std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t b
   while (!rest.empty()) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-    if (!line.starts_with(harness_mark)) lines.push_back(printable(line));
+    if (!line.starts_with(harness_mark) && !is_raft_event(line)) lines.push_back(printable(line));
   }
   if (lines.size() <= at_most) return lines;
   const std::size_t last = lines.size() - at_most;

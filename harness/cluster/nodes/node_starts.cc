@@ -68,6 +68,7 @@ void NodeProcesses::launch_one(Node& node) {
   node.start_log.add(describe_start(target, variables, arguments), clock_(), other);
   const std::string mark =
       fmt::format("{}{} at {:.3f} s: {}", starting_mark, node.name(), in_seconds(clock_()), fmt::join(arguments, " "));
+  if (target.raft_events && !prepared) node.log.mark(fmt::format("{}{}", new_server_mark, variables.id));
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);
   const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_, intercepts_reads_));
   os::Command program{.arguments = arguments,

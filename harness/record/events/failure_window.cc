@@ -63,6 +63,7 @@ FailureWindow failure_window(const Results& results, const HistoryDigest& histor
       std::ranges::move(moments_of_finding(finding, history), std::back_inserter(moments));
     }
   }
+  if (const auto& broken = results.broken_rule) moments.push_back({broken->time, "first broken rule: " + broken->rule});
   if (moments.empty() && results.seen_online)
     moments.push_back({results.seen_online->time, results.seen_online->summary});
   if (const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected); crash != results.exits.end()) {

@@ -22,7 +22,7 @@ std::vector<CrashReport> crash_reports_in(const std::filesystem::path& node, con
     std::deque<std::string> life;
     std::size_t next = 0;
     for_each_log_line(node / file, [&](std::string_view line) {
-      if (next == exits.size()) return;
+      if (next == exits.size() || is_raft_event(line)) return;
       if (!line.starts_with(harness_mark)) {
         life.emplace_back(line.substr(0, longest_line));
         if (life.size() > most_lines) life.pop_front();

@@ -117,6 +117,7 @@ std::vector<LogLine> log_excerpt(const std::filesystem::path& run_folder, const 
     for (const char* file : {standard_error, standard_output}) {
       LogChoice choice(window, quoted, timing.ready);
       read_timed_log(node.path() / file, timing, [&](LogLine& line) {
+        if (is_raft_event(line.text)) return;
         // The lines of the harness are in both files.
         if (line.topic != LogLine::Topic::harness || line.file == standard_error) choice.add(line);
       });

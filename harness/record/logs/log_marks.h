@@ -8,7 +8,8 @@ namespace ordeal::harness {
 inline constexpr const char* standard_output = "stdout.log";
 inline constexpr const char* standard_error = "stderr.log";
 inline constexpr const char* starts_file = "starts.jsonl";
-inline constexpr std::string_view harness_mark = "--- ordeal: ";  // begins every line that the harness writes
+inline constexpr std::string_view harness_mark = "--- ordeal: ";            // begins every line that the harness writes
+inline constexpr std::string_view new_server_mark = "new server with ID ";  // only if the target reports Raft events
 // The parts of these lines that log_alarms.h searches for:
 inline constexpr std::string_view starting_mark = "starting ";  // at the beginning, when a node is started
 inline constexpr std::string_view disk_error_injected = "a disk error was injected";  // a reason why a node may end
@@ -16,5 +17,10 @@ inline constexpr std::string_view may_end_mark = " may end: ";                  
 inline constexpr std::string_view being_removed = "it is being removed";
 inline constexpr std::string_view unexpected_mark =
     ", unexpectedly";  // at the end, when a node ended for no known reason
+
+// Such a line is data for a check, and no message for a person.
+inline bool is_raft_event(std::string_view line) {
+  return line.starts_with(R"({"raft")") || line.starts_with(R"({ "raft")");
+}
 
 }  // namespace ordeal::harness

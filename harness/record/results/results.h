@@ -97,6 +97,24 @@ struct RunCoverage {
   bool operator==(const RunCoverage&) const = default;
 };
 
+// A part of a node's Raft log at one moment.
+struct RaftLogRow {
+  std::string node{};
+  std::string note{};  // "after line 12"; empty: the broken rule cites no event of the node
+  std::chrono::nanoseconds time{0};
+  std::uint64_t last_index = 0, committed = 0;
+  std::vector<std::uint64_t> terms{};  // from BrokenRule::first_index on; 0: missing or unknown
+};
+
+// The first rule of Raft that the nodes' events show to be broken.
+struct BrokenRule {
+  std::string rule{}, statement{};
+  std::chrono::nanoseconds time{0};
+  std::uint64_t index = 0;  // of the entry in question; 0: none
+  std::uint64_t first_index = 0;
+  std::vector<RaftLogRow> logs{};
+};
+
 struct Results {
   std::string plan;  // name
   std::string target;
@@ -126,6 +144,7 @@ struct Results {
   std::chrono::nanoseconds overloaded{0};  // of the load: the machine was too slow for the run
   std::uint64_t last_step_line = 0;        // the highest line of the scenario whose step has ended; 0: none, or unknown
   std::string firewall{};                  // "nftables", "iptables" or "simulator"; empty: none needed, or unknown
+  std::optional<BrokenRule> broken_rule{};
 };
 
 OutcomeCounts all_operations(const Results& results);

@@ -34,11 +34,13 @@ BOOST_DESCRIBE_STRUCT(FrozenNode, (), (node, folder, files, bytes, status, skipp
 BOOST_DESCRIBE_STRUCT(Build, (), (version, sha256, program))
 BOOST_DESCRIBE_STRUCT(CoveragePoint, (), (name, meaning, times, under, why_never, visible))
 BOOST_DESCRIBE_STRUCT(RunCoverage, (), (a_minute, situations))
+BOOST_DESCRIBE_STRUCT(RaftLogRow, (), (node, note, time, last_index, committed, terms))
+BOOST_DESCRIBE_STRUCT(BrokenRule, (), (rule, statement, time, index, first_index, logs))
 BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
                        suspects, seen_online, frozen, build, coverage, fingerprint, overloaded, leader_inferred_from,
-                       last_step_line, firewall))
+                       last_step_line, firewall, broken_rule))
 
 inline std::string stored_name(const std::string& member, bool is_duration) {
   if (member == "latencies") return "latencies_of_ok";

@@ -14,6 +14,7 @@
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/events/operations.h"
 #include "harness/record/results/exit_code.h"
+#include "harness/report/html/broken_rule_html.h"
 #include "harness/report/html/causality_plot.h"
 #include "harness/report/html/evidence_html.h"
 #include "harness/report/html/log_tables.h"
@@ -99,7 +100,9 @@ Markup banner(const Results& results, const HistoryDigest& history) {
                  {"headline", verdict_word(results.verdict)},
                  {"meaning", verdict_meaning(results.verdict, results.findings)},
                  {"exit_code", static_cast<int>(exit_code_of(results.verdict))},
-                 {"expected", prose(violated ? promise_words(worst->check) : "")},
+                 {"expected", prose(results.broken_rule ? results.broken_rule->statement
+                                    : violated          ? promise_words(worst->check)
+                                                        : "")},
                  {"observed", prose(violated ? elided(worst->summary, 400) : "")},
                  {"headlines", headlines},
                  {"plan", results.plan},
@@ -285,37 +288,40 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
   for (const Finding& finding : worst_first(results.findings)) findings += finding_part(finding, number++);
   const Sequence sequence =
       sequence_of(results, history, failure_window(results, history, links.alarms), links.samples);
-  const TemplateFields fields{{"banner", banner(results, history)},
-                              {"failed", results.verdict >= Verdict::unavailable},
-                              {"figures", figures(results)},
-                              {"findings", findings},
-                              {"causes", cause_list(results.suspects)},
-                              {"causality", causality_section(links.causality, history)},
-                              {"sequence", sequence_diagram(sequence, history)},
-                              {"pcap", links.pcap},
-                              {"zero_utc", utc_of_time_zero(results)},
-                              {"log_lines", log_tables(links.log_lines, links.nodes)},
-                              {"failing_keys", failing_keys_table(results)},
-                              {"explorer", operation_explorer(results, links.operations)},
-                              {"chart", run_chart(results, history)},
-                              {"coverage", coverage_words(results)},
-                              {"coverage_points", coverage_table(results.coverage.situations)},
-                              {"operations", operation_table(results).html()},
-                              {"errors", error_table(results)},
-                              {"fault_counts", fault_count_table(results).html()},
-                              {"faults", fault_table(history.faults())},
-                              {"frozen", frozen_table(results, links)},
-                              {"exits", exit_table(results.exits, links)},
-                              {"nodes", node_list(results, history, links)},
-                              {"exchanges", exchanges_section(links.exchanges, results)},
-                              {"configuration", configuration_section(links.starts)},
-                              {"command", results.repeat_command},
-                              {"plan_yaml", elided(links.plan_yaml, longest_plan)},
-                              {"results", links.results},
-                              {"history", links.history},
-                              {"schedule", links.schedule},
-                              {"plan", links.plan},
-                              {"log", links.log}};
+  const TemplateFields fields{
+      {"banner", banner(results, history)},
+      {"failed", results.verdict >= Verdict::unavailable},
+      {"figures", figures(results)},
+      {"findings", findings},
+      {"broken_rule",
+       results.broken_rule ? broken_rule_section(*results.broken_rule, links.requests_at_broken_rule) : ""},
+      {"causes", cause_list(results.suspects)},
+      {"causality", causality_section(links.causality, history)},
+      {"sequence", sequence_diagram(sequence, history)},
+      {"pcap", links.pcap},
+      {"zero_utc", utc_of_time_zero(results)},
+      {"log_lines", log_tables(links.log_lines, links.nodes)},
+      {"failing_keys", failing_keys_table(results)},
+      {"explorer", operation_explorer(results, links.operations)},
+      {"chart", run_chart(results, history)},
+      {"coverage", coverage_words(results)},
+      {"coverage_points", coverage_table(results.coverage.situations)},
+      {"operations", operation_table(results).html()},
+      {"errors", error_table(results)},
+      {"fault_counts", fault_count_table(results).html()},
+      {"faults", fault_table(history.faults())},
+      {"frozen", frozen_table(results, links)},
+      {"exits", exit_table(results.exits, links)},
+      {"nodes", node_list(results, history, links)},
+      {"exchanges", exchanges_section(links.exchanges, results)},
+      {"configuration", configuration_section(links.starts)},
+      {"command", results.repeat_command},
+      {"plan_yaml", elided(links.plan_yaml, longest_plan)},
+      {"results", links.results},
+      {"history", links.history},
+      {"schedule", links.schedule},
+      {"plan", links.plan},
+      {"log", links.log}};
   const std::string title = verdict_word(results.verdict) + (results.plan.empty() ? "" : ": " + results.plan);
   return html_page(title, render("report.html#report", fields), {.script = "explorer.js"});
 }

@@ -39,6 +39,7 @@ struct ReportLinks {
   std::vector<OperationExchanges> exchanges{};
   std::vector<NodeStart> starts{};
   CausalityCurve causality{};
+  checker::History requests_at_broken_rule{};
 };
 
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links);

@@ -162,7 +162,7 @@ void write_verdict(Page& page, const Results& results, const std::vector<Headlin
     columns.check = std::max(columns.check, std::min(columns_of(for_terminal(finding.check)), widest_check));
   }
   const auto witnessed = std::ranges::find_if(findings, [](const Finding& one) { return one.witness.has_value(); });
-  const auto suspected = witnessed != findings.end() ? witnessed : findings.begin();
+  const auto suspected = witnessed != findings.end() && !results.broken_rule ? witnessed : findings.begin();
   for (auto finding = findings.begin(); finding != findings.end(); ++finding) {
     write_finding(page, *finding, columns);
     if (finding == suspected) write_suspects(page, results);

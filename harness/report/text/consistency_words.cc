@@ -11,7 +11,7 @@ namespace ordeal::harness {
 
 std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Words, 20> table = {{
+  constexpr std::array<Words, 21> table = {{
       {"linearizable",
        "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
@@ -27,6 +27,7 @@ std::string promise_words(std::string_view check) {
       {"txn",
        "Transactions satisfy the declared isolation level. Serializable transactions appear to run one at a time."},
       {"status", "Each term has at most one leader, and nodes that applied the same entries have the same state."},
+      {"raft", "The events that the nodes report obey the safety rules of Raft."},
       {"liveness", "Every node serves requests again after all faults are healed."},
       {"read-back", "Every acknowledged write can be read after all faults are healed."},
       {"convergence", "Every member catches up with the others after all faults are healed."},

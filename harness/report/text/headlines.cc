@@ -55,13 +55,17 @@ std::string overlap_text(const LeaderOverlap& overlap) {
 std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& history) {
   std::vector<Headline> headlines;
   if (results.verdict < checker::Verdict::unavailable || results.findings.empty()) return headlines;
+  if (results.broken_rule) return headlines;  // its finding says more
   if (const auto overlap = overlap_near(failure_window(results, history), history.roles()))
     headlines.push_back({"Two leaders", overlap_text(*overlap)});
   const auto worst = std::ranges::max_element(results.findings, {}, &checker::Finding::verdict);
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
-  if (crash != results.exits.end() && checker::check_kind(worst->check) != checker::CheckKind::exits)
-    headlines.push_back(
-        {"Crash", fmt::format("{} at {}, {}", crash->node, window_time_text(crash->time), crash_text(*crash))});
+  if (crash != results.exits.end() && checker::check_kind(worst->check) != checker::CheckKind::exits) {
+    std::string text = fmt::format("{} at {}, {}", crash->node, window_time_text(crash->time), crash_text(*crash));
+    if (crash_report(*crash).cause.empty() && !crash->last_lines.empty())
+      text += fmt::format("; its last line was: {:.200}", crash->last_lines.back());
+    headlines.push_back({"Crash", text});
+  }
   return headlines;
 }
 

@@ -332,6 +332,8 @@ void describe_target(Keys& keys, Target& target) {
                                     "[Log messages](#log-alarms) that fail the run", {.former = "log_alarms"})) {
     for (const Setting& item : items_or_none_of(*alarms, example_of_alarms)) Keys::read(item, alarm);
   }
+  keys.add("raft-events", target.raft_events, a_section<RaftEventsSpec>(describe_raft_events),
+           "Where the nodes report [Raft events](raft-events.md)");
   keys.add_section("disk", bound_to(describe_disk, target), "[Settings for disk faults](#disk)");
   keys.add("build", target.build, a_template(of_no_node), "File or directory that [identifies the build](#build)",
            {.by_default = "derived from `command`"});

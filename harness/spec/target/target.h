@@ -17,6 +17,7 @@
 #include "harness/spec/schema/document.h"
 #include "harness/spec/target/client_spec.h"
 #include "harness/spec/target/probe_spec.h"
+#include "harness/spec/target/raft_events_spec.h"
 #include "harness/spec/target/target_variables.h"
 #include "nemesis/plan/corruptible_files.h"
 #include "nemesis/plan/schedule.h"
@@ -185,6 +186,7 @@ struct Target {
   std::optional<MemberRequests> members;
   std::optional<OtherVersion> upgrade{};
   GrowthAllowance growth{};
+  std::optional<RaftEventsSpec> raft_events{};
   Knobs knobs;
   PromisesByRead promises{};                           // only what is weaker than linearizable or strict-serializable
   std::vector<std::string> log_alarms;                 // texts that a healthy node never writes to its output ...

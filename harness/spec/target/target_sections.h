@@ -36,6 +36,8 @@ void describe_change(Keys& keys, ChangeRequest& request);
 void describe_members(Keys& keys, MemberRequests& members);
 void describe_status(Keys& keys, Target& target);  // after `leader`
 
+void describe_raft_events(Keys& keys, RaftEventsSpec& events);
+
 // Groups of top-level keys.
 void describe_program(Keys& keys, Target& target);       // image, binary, command
 void describe_program(Keys& keys, OtherVersion& other);  // these keys in `upgrade`; `other` has the target's image

@@ -15,16 +15,9 @@ std::string cause_text(Cause cause) {
     case Cause::early_commit:
       return "Early commit. An entry is acknowledged or counted as committed before a majority of the voters has "
              "stored it.";
-    case Cause::vote_counting:
-      return "Vote counting. A node votes twice in one term, or a candidate wins without a majority of that term.";
-    case Cause::forgotten_vote:
-      return "Forgotten vote. A node does not persist its term and vote, or does not reload them.";
     case Cause::incomplete_leader:
       return "Incomplete leader. A new leader lacks committed entries. Check how voters compare logs, and that only "
              "entries of the current term are committed by counting.";
-    case Cause::log_conflict:
-      return "Log conflict. A follower keeps, drops or commits the wrong entries when its log differs from the "
-             "leader's.";
     case Cause::missing_sync:
       return "Missing sync. A node relies on data, or on a new or renamed file, that it has not synced to disk.";
     case Cause::recovery:
@@ -47,8 +40,6 @@ std::string cause_text(Cause cause) {
       return "State machine. Requests are applied incorrectly, or in the wrong order, even in a healthy cluster.";
     case Cause::stuck_election:
       return "Stuck election. The voters of a connected majority cannot elect a leader, or keep deposing it.";
-    case Cause::stuck_follower:
-      return "Stuck follower. Replication to a follower repeats a step that cannot succeed.";
     case Cause::stuck_leader:
       return "Stuck leader. A leader that no longer commits writes neither recovers nor steps down.";
     case Cause::leak:

@@ -12,10 +12,7 @@ enum class Cause : std::uint8_t {
   deposed_leader,
   early_read,
   early_commit,
-  vote_counting,
-  forgotten_vote,
   incomplete_leader,
-  log_conflict,
   missing_sync,
   recovery,
   disk_error,
@@ -27,7 +24,6 @@ enum class Cause : std::uint8_t {
   watch,
   state_machine,
   stuck_election,
-  stuck_follower,
   stuck_leader,
   leak,
 };

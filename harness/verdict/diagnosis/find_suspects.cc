@@ -48,13 +48,13 @@ class Diagnosis {
       if (!sentence.empty()) lines.push_back("Experiment: " + sentence);
     }
     for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
-    const FailureFacts facts = gather_facts(history, inquiry);
-    const std::vector<Guess> guesses = guess_causes(facts, experiments);
+    std::vector<Guess> guesses;
+    if (!results_.broken_rule) guesses = guess_causes(gather_facts(history, inquiry), experiments);
     for (std::size_t rank = 0; rank < guesses.size(); ++rank) {
       if (rank < 2) lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + cause_text(guesses[rank].cause));
       if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
     }
-    for (const std::string& event : suspects(inquiry, around_)) lines.push_back("Observed: " + event);
+    for (const std::string& event : suspects(until_failure(inquiry), around_)) lines.push_back("Observed: " + event);
     if (is_simulated(folder)) {
       lines.emplace_back("Observed: Time, the network and the order of threads were simulated.");
       if (repeatability_text(causality).empty())
@@ -73,6 +73,10 @@ class Diagnosis {
   }
 
   Inquiry choose_inquiry(const RunDirectory& folder) const {
+    if (const auto& broken = results_.broken_rule) {
+      constexpr std::chrono::nanoseconds span = std::chrono::seconds(3);
+      return {.time = {std::max(broken->time, span) - span, broken->time}, .written = broken->time};
+    }
     if (symptom_.starts_with("assertions/")) return {};  // the SDK records no time
     if (symptom_.starts_with("log-alarms/")) {
       const std::vector<FailureMoment> moments = locate_failure(results_, digest_, folder).moments;
@@ -88,6 +92,14 @@ class Diagnosis {
     return {.time = {.to = failed_step_.value_or(results_.seen_online ? results_.seen_online->time : end)}};
   }
 
+  // An outage is noticed long after it began, and the faults continue meanwhile.
+  Inquiry until_failure(Inquiry inquiry) const {
+    if (!results_.fingerprint.starts_with("availability/") || symptom_ != outage_symptom) return inquiry;
+    for (const FailureMoment& moment : failure_window(results_, digest_).moments)
+      inquiry.time.to = std::min(inquiry.time.to, moment.time);
+    return inquiry;
+  }
+
   FailureFacts gather_facts(const std::filesystem::path& history, const Inquiry& inquiry) const {
     const TimeInQuestion& time = inquiry.time;
     ReplicaFacts replicas(isolations_);
@@ -97,19 +109,18 @@ class Diagnosis {
       if (event.time <= time.to) replicas.observe(event);
       if (clues) clues->observe(event);
     });
-    FailureFacts facts{.symptom = symptom_, .violations = replicas.violations(), .outage = replicas.outage()};
+    FailureFacts facts{.symptom = symptom_, .early_commit = replicas.early_commit(), .outage = replicas.outage()};
     if (const checker::Event* newest = clues ? newest_change(*witness_) : nullptr) {
       const Clues& found = clues->clues();
       if (!symptom_.starts_with("status/"))
         facts.stale_read = guess_from_read({serving_node(*witness_), witness_->call.time, newest->node}, found);
-      if (!facts.stale_read && found.shows_later != true) facts.lost_write_was_read = found.shown_before;
+      facts.has_lost_write = !facts.stale_read && found.shows_later != true;
     }
     facts.nearby = nearby_events(inquiry, around_);
     facts.members_differ = results_.fingerprint.starts_with("steps/await-same-members");
     for (const FaultSpan& fault : around_.faults) {
       facts.has_earlier_fault |= fault.began <= time.to;
       facts.has_slow_disk |= fault.began <= time.to && fault.kind == "slow-disk";
-      facts.has_earlier_loss |= fault.began <= time.to && !fault.losses.empty();
     }
     return facts;
   }

@@ -105,8 +105,8 @@ const Finding* decisive(const Results& results) {
   const Finding* first = nullptr;
   for (const Finding& finding : results.findings) {
     if (finding.verdict != results.verdict) continue;
-    if (check_kind(finding.check) == CheckKind::log_alarms || check_kind(finding.check) == CheckKind::status)
-      return &finding;
+    const CheckKind kind = check_kind(finding.check);
+    if (kind == CheckKind::raft || kind == CheckKind::log_alarms || kind == CheckKind::status) return &finding;
     if (first == nullptr || check_kind(first->check) == CheckKind::steps) first = &finding;
   }
   return first;
@@ -155,7 +155,8 @@ std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>&
   if (finding == nullptr) return "";
   std::string text = finding->check;
   if (const std::string anomaly = anomaly_of(*finding, results, anomalies); !anomaly.empty()) text += "/" + anomaly;
-  const nanoseconds moment = finding->witness      ? finding->witness->completion.time
+  const nanoseconds moment = results.broken_rule   ? results.broken_rule->time
+                             : finding->witness    ? finding->witness->completion.time
                              : results.seen_online ? results.seen_online->time
                                                    : results.load_ended;
   return text.append("/").append(fault_at(moment, faults));

@@ -12,13 +12,11 @@ bool is_refuted(Cause cause, const FailureFacts& facts, const Experiments& exper
   switch (cause) {
     case Cause::missing_sync:  // a kill also loses the writes that wait for a slow disk
       return experiments.needs_no_fault() || (experiments.rules_out(Factor::unsynced_loss) && !facts.has_slow_disk);
-    case Cause::forgotten_vote:
     case Cause::recovery:
       return experiments.needs_no_fault() || experiments.rules_out(Factor::restart);
     case Cause::deposed_leader:
       return experiments.needs_no_fault() || experiments.needs(Factor::follower_reads);
     case Cause::incomplete_leader:
-    case Cause::log_conflict:
       return experiments.needs_no_fault();
     case Cause::follower_read:
       return experiments.rules_out(Factor::follower_reads);
@@ -56,16 +54,8 @@ std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& ex
   add_if(needs_fault("clock"), Cause::clock);
   add_if(needs_fault("membership") || facts.members_differ, Cause::membership);
 
-  // Rules of Raft that a node was seen to break.
-  const bool has_two_leaders = shows("status/two-leaders");
-  add_if(shows("status/term-forgotten") || (has_two_leaders && nearby.restart), Cause::forgotten_vote);
-  add_if(has_two_leaders, Cause::vote_counting);
-  for (const Guess& violation : facts.violations) {
-    add_if(violation.cause == Cause::incomplete_leader && facts.has_earlier_loss, Cause::missing_sync);
-    add(violation);
-  }
-  add_if(shows("status/stale-entries"), Cause::log_conflict);
-  add_if(shows("status/older-term-committed"), Cause::early_commit);
+  // What a node was seen to do.
+  add(facts.early_commit);
   add_if(facts.symptom.starts_with("watch/"), Cause::watch);
   add_if(is_inconsistent && (shows("/retry-") || shows("/applied-twice") || shows("/duplicate-elements")),
          Cause::duplicate);
@@ -79,13 +69,11 @@ std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& ex
   add_if(is_inconsistent && (experiments.needs_no_fault() || !facts.has_earlier_fault), Cause::state_machine);
 
   // Events that can produce the symptom.
-  const bool lacks_data = cannot_start || facts.lost_write_was_read.has_value();
+  const bool lacks_data = cannot_start || facts.has_lost_write;
   add_if(lacks_data && nearby.ignored_disk_error, Cause::disk_error);
   add_if(lacks_data && nearby.unsynced_loss, Cause::missing_sync);
   add_if(cannot_start, Cause::recovery);
   add_if(shows("status/states-differ") && nearby.snapshot, Cause::snapshot);
-  if (facts.lost_write_was_read && nearby.election && (!nearby.restart || experiments.rules_out(Factor::restart)))
-    add(Guess{*facts.lost_write_was_read ? Cause::incomplete_leader : Cause::early_commit});
   return guesses;
 }
 

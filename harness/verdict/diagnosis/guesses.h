@@ -18,14 +18,13 @@ namespace ordeal::harness {
 
 struct FailureFacts {
   std::string symptom{};
-  std::vector<Guess> violations{};    // see ReplicaFacts
-  std::optional<Guess> outage{};      // likewise
-  std::optional<Guess> stale_read{};  // see stale_read.h
-  // Set if a read missed an acknowledged write that was never seen again: whether it had been read before.
-  std::optional<bool> lost_write_was_read{};
+  std::optional<Guess> early_commit{};  // see ReplicaFacts
+  std::optional<Guess> outage{};        // likewise
+  std::optional<Guess> stale_read{};    // see stale_read.h
+  bool has_lost_write = false;          // a read missed an acknowledged write that was never seen again
   NearbyEvents nearby{};
   bool members_differ = false;
-  bool has_earlier_fault = false, has_earlier_loss = false;  // at any time; the latter of unsynced writes
+  bool has_earlier_fault = false;  // at any time
   bool has_slow_disk = false;
 };
 

@@ -30,19 +30,14 @@ TEST(Experiments, InADamagedFileAreRejected) {
 
 TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
   using enum Cause;
-  const FailureFacts lost{.symptom = "set/lost", .nearby = {.restart = true}, .has_earlier_fault = true};
-  const FailureFacts after_election{.symptom = "linearizable/stale",
-                                    .lost_write_was_read = false,
-                                    .nearby = {.election = true},
-                                    .has_earlier_fault = true};
+  const FailureFacts lost{.symptom = "set/lost", .has_earlier_fault = true};
   const FailureFacts diverged{.symptom = "status/states-differ",
 
                               .nearby = {.snapshot = true},
                               .has_earlier_fault = true};
-  FailureFacts two_leaders = lost, at_follower = lost, acknowledged_alone = lost;
-  two_leaders.symptom = "status/two-leaders";
+  FailureFacts at_follower = lost, acknowledged_alone = lost;
   at_follower.stale_read = acknowledged_alone.stale_read = Guess{follower_read};
-  acknowledged_alone.violations = {{early_commit}};
+  acknowledged_alone.early_commit = Guess{early_commit};
   const struct {
     FailureFacts facts;
     std::vector<Experiment> experiments;
@@ -56,25 +51,21 @@ TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
       {lost, {needed_factor(Factor::knob, "elections")}, std::nullopt},
       {lost, {needed_factor(Factor::fault_kind, "io-error")}, disk_error},
       {lost, {unneeded_factor(Factor::any_fault)}, state_machine},
-      {two_leaders, {needed_factor(Factor::fault_kind, "transfer")}, forgotten_vote},
-      {two_leaders, {unneeded_factor(Factor::restart)}, vote_counting},
       {{.symptom = "crash/a", .nearby = {.just_started = true}}, {}, recovery},
       {{.symptom = "crash/a", .nearby = {.unsynced_loss = true, .just_started = true}}, {}, missing_sync},
       {{.symptom = "crash/a", .nearby = {.unsynced_loss = true}}, {}, std::nullopt},
-      {{.lost_write_was_read = true, .nearby = {.unsynced_loss = true}},
+      {{.has_lost_write = true, .nearby = {.unsynced_loss = true}},
        {unneeded_factor(Factor::unsynced_loss)},
        std::nullopt},
-      {{.lost_write_was_read = true, .nearby = {.unsynced_loss = true}, .has_slow_disk = true},
+      {{.has_lost_write = true, .nearby = {.unsynced_loss = true}, .has_slow_disk = true},
        {unneeded_factor(Factor::unsynced_loss)},
        missing_sync},
-      {after_election, {}, early_commit},
       {diverged, {}, snapshot},
       {diverged, {{.factor = Factor::knob, .subject = "snapshots", .without = {2, 2}}}, std::nullopt},
       {at_follower, {}, follower_read},
       {at_follower, {unneeded_factor(Factor::follower_reads)}, std::nullopt},
       {acknowledged_alone, {}, early_commit},
       {{.symptom = "counter/applied-twice"}, {}, duplicate},
-      {{.symptom = "status/term-forgotten"}, {}, forgotten_vote},
       {{.symptom = "crash/retry-failed"}, {}, std::nullopt},
       {{.symptom = "outage", .outage = Guess{stuck_leader}}, {}, stuck_leader},
   };

@@ -8,12 +8,10 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "checker/event.h"
 #include "harness/verdict/diagnosis/cause.h"
 #include "harness/verdict/diagnosis/isolations.h"
-#include "harness/verdict/diagnosis/kept_entries.h"
 
 namespace ordeal::harness {
 
@@ -22,8 +20,7 @@ class ReplicaFacts {
   explicit ReplicaFacts(const Isolations& isolations) : isolations_(isolations) {}  // which must outlive this
 
   void observe(const checker::Event& event);  // the events up to the failure, in order
-  // One for each cause. The earliest comes first, because it may have led to the others.
-  const std::vector<Guess>& violations() const { return violations_; }
+  const std::optional<Guess>& early_commit() const { return early_commit_; }
   std::optional<Guess> outage() const;  // by the last reports of the nodes
 
  private:
@@ -31,21 +28,18 @@ class ReplicaFacts {
     std::string node{};
     std::chrono::nanoseconds time{0};
     bool leads = false;
-    std::int64_t term = 0, commit = 0, log_end = 0;  // 0: not reported
+    std::int64_t term = 0, commit = 0;  // 0: not reported
     std::chrono::nanoseconds role_since{0}, commit_since{0};
   };
 
   void observe_operation(const checker::Event& event);
   void observe_report(Report report);
-  void add(Cause cause, std::string observation);
 
   const Isolations& isolations_;
-  KeptEntriesFinder kept_entries_;
   std::chrono::nanoseconds now_{0};
   std::map<checker::Process, std::chrono::nanoseconds> invoked_;
-  std::map<std::string, Report> last_, before_term_;  // by node; the latter is its last report of an earlier term
-  Report highest_commit_;
-  std::vector<Guess> violations_;
+  std::map<std::string, Report> last_;  // by node
+  std::optional<Guess> early_commit_;
 };
 
 }  // namespace ordeal::harness

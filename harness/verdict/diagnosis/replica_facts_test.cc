@@ -36,7 +36,7 @@ std::optional<Cause> first_cause(std::vector<Event> events, bool is_outage = fal
   ReplicaFacts facts(isolations);
   for (const Event& event : events) facts.observe(event);
   if (const auto guess = facts.outage(); guess && is_outage) return guess->cause;
-  return facts.violations().empty() ? std::nullopt : std::optional(facts.violations().front().cause);
+  return facts.early_commit() ? std::optional(facts.early_commit()->cause) : std::nullopt;
 }
 
 TEST(ReplicaFacts, IncludeAWriteOnlyIfNoMajorityCanHaveAcknowledgedIt) {
@@ -57,20 +57,6 @@ TEST(ReplicaFacts, IncludeAWriteOnlyIfNoMajorityCanHaveAcknowledgedIt) {
   EXPECT_FALSE(with_write({noted_at(2, "voters", {{"voters", checker::Value()}}), cut_at(9, "injected")}));
 }
 
-TEST(ReplicaFacts, IncludeALeaderWithoutAMajorityOrWithoutCommittedEntries) {
-  const Event follows = status_at(5, "n1", "follower", 1, 5), leads = status_at(7, "n1", "leader", 2, 6);
-  EXPECT_EQ(first_cause({cut_at(4, "injected"), follows, leads}), Cause::vote_counting);
-  EXPECT_FALSE(first_cause({follows, cut_at(6, "injected"), leads}));
-  EXPECT_EQ(first_cause({status_at(5, "n2", "leader", 1, 9), leads}), Cause::incomplete_leader);
-  EXPECT_FALSE(first_cause({status_at(5, "n2", "leader", 3, 9), leads})) << "a deposed leader may be behind";
-}
-
-TEST(ReplicaFacts, IncludeAFollowerThatDropsCommittedEntriesWithinATerm) {
-  EXPECT_EQ(first_cause({status_at(1, "n1", "follower", 2, 9), status_at(2, "n1", "follower", 2, 8)}),
-            Cause::log_conflict);
-  EXPECT_FALSE(first_cause({status_at(1, "n1", "follower", 2, 9), status_at(2, "n1", "follower", 3, 8)}));
-}
-
 TEST(ReplicaFacts, NameWhatIsStuckInAnOutage) {
   const auto outage = [](const char* role, int commit, int follower_commit) {
     return first_cause({status_at(1, "n1", role, 1, 5), status_at(1, "n2", "follower", 1, 5),
@@ -78,7 +64,7 @@ TEST(ReplicaFacts, NameWhatIsStuckInAnOutage) {
                        true);
   };
   EXPECT_EQ(outage("candidate", 5, 5), Cause::stuck_election);
-  EXPECT_EQ(outage("leader", 9, 5), Cause::stuck_follower);
+  EXPECT_FALSE(outage("leader", 9, 5));
   EXPECT_EQ(outage("leader", 5, 5), Cause::stuck_leader);
   EXPECT_FALSE(outage("leader", 9, 8));
 }

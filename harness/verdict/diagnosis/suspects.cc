@@ -121,9 +121,6 @@ std::vector<std::string> most_suspicious(std::vector<Suspect> suspects) {
 NearbyEvents nearby_events(const Inquiry& question, const Surroundings& around) {
   const TimeInQuestion& time = question.time;
   NearbyEvents events;
-  for (const NodeExit& exit : around.exits) events.restart |= time.holds(exit.time);
-  for (const Leadership& leader : around.leaders)
-    events.election |= time.holds(leader.since) && &leader != &around.leaders.front();
   for (const SnapshotSeen& snapshot : around.snapshots)
     events.snapshot |= time.holds(snapshot.time) && question.nodes.contains(snapshot.node);
   for (const std::string& node : question.nodes)

@@ -53,7 +53,6 @@ Inquiry inquiry_into(const NodeExit& crash, const Surroundings& around);
 
 // What happened in the time in question.
 struct NearbyEvents {
-  bool restart = false, election = false;
   bool unsynced_loss = false;  // a power failure may have taken the data in question
   // At a node that the failure names:
   bool snapshot = false, ignored_disk_error = false, just_started = false;

@@ -32,7 +32,7 @@ std::string anomaly_of_symptom(const std::string& symptom) {
   using enum checker::CheckKind;
   if (symptom.empty() || symptom == outage_symptom || symptom.starts_with("crash/")) return symptom;
   const checker::CheckKind kind = checker::check_kind(symptom.substr(0, symptom.find('/')));
-  return kind == operations || kind == status ? inconsistency_anomaly : symptom;
+  return kind == operations || kind == status || kind == raft ? inconsistency_anomaly : symptom;
 }
 
 bool is_same_failure(const Results& one, const Results& other) {

@@ -30,12 +30,13 @@ std::string printable(std::string line) {
 
 }  // namespace
 
-Cluster::Cluster(const Options& options, Trace trace)
+Cluster::Cluster(const Options& options, Trace trace, Trace events)
     : world_{.options = options,
              .dice = Dice(options.seed),
              .timeline = {},
              .statistics = {},
-             .trace = std::move(trace)},
+             .trace = std::move(trace),
+             .events = std::move(events)},
       network_(world_, [this](NodeId to, const raft::Envelope& from) { machines_.deliver(to, from); }),
       invariants_(world_.statistics, bootstrap_of(options)),
       machines_(world_, network_, invariants_),

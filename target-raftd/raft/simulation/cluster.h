@@ -19,7 +19,7 @@ namespace raftd::simulation {
 
 class Cluster {
  public:
-  Cluster(const Options& options, Trace trace);
+  Cluster(const Options& options, Trace trace, Trace events = {});
 
   // All throw Violation. To be called in this order.
   void run_with_faults();

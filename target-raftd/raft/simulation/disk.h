@@ -36,6 +36,7 @@ class Disk {
 
   // The first batch is durable. Returns what is left of it: its messages, and what to tell the server.
   raft::Effects finish_first();
+  std::uint64_t last_finished() const { return finished_; }
   bool finished(std::uint64_t number) const { return number <= finished_; }
 
   // The messages that may leave at once: those before which no hard state is still under way.

@@ -42,6 +42,9 @@ void Machine::start() {
   const raft::Persisted found = storage().recover();
   restore(found.snapshot);
   judge().started(id_, found, store_);
+  if (world_.events)
+    events_ = raft::EventReporter([this](const std::string& line) { world_.events(fmt::format("{} {}", id_, line)); });
+  events_.started(found, store_.state_hash());
   raft_.emplace(config(), found);
   tick();
 }
@@ -192,6 +195,7 @@ void Machine::changed() {
 void Machine::take() {
   raft::Effects effects = raft_->take_effects(clock_.now());
   trace_effects(effects);
+  events_.took(*raft_, effects);
   judge().stepped(id_, *raft_, effects);
   const raft::Status status = raft_->status();
   require(status.log_losses == 0 || world_.statistics.old_copies > 0, "Acknowledged Is Kept",
@@ -212,6 +216,7 @@ void Machine::take() {
   const bool must_wait = duties.install || world_.dice.chance(world_.options.after_disk);
   const std::uint64_t batch = storage().write(std::move(effects), world_.timeline.now(),
                                               must_write ? world_.dice.between(1, world_.options.disk) : 0);
+  events_.writes(batch);
   duties.batch = must_wait ? batch : 0;
   send(storage().take_messages_at_once());
   plan_disk();
@@ -265,6 +270,7 @@ void Machine::disk_done() {
     return;
   }
   const raft::Effects effects = storage().finish_first();
+  events_.written(storage().last_finished());
   send(effects.messages);
   send(storage().take_messages_at_once());
   plan_disk();

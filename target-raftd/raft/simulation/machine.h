@@ -14,6 +14,7 @@
 
 #include "target-raftd/kv/store.h"
 #include "target-raftd/raft/acquaintances.h"
+#include "target-raftd/raft/event_reporter.h"
 #include "target-raftd/raft/raft.h"
 #include "target-raftd/raft/simulation/clock.h"
 #include "target-raftd/raft/simulation/disk.h"
@@ -154,6 +155,7 @@ class Machine {
   bool lost_ = false;
 
   std::optional<raft::Raft> raft_;
+  raft::EventReporter events_;
   raft::Role role_ = raft::Role::follower;
   int ticks_handing_over_ = 0;
   std::uint64_t log_losses_ = 0;

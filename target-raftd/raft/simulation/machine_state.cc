@@ -113,6 +113,7 @@ void Machine::apply(const raft::Entry& entry) {
     judge().performed(command, entry.index, *result);
   }
   applied_ = entry.index;
+  events_.applied({entry.term, entry.index}, store_.state_hash());
   if (folder().acquaintances.incarnation() == 0) {
     folder().acquaintances.learn(1);  // there is only one cluster here; its first entry stands in for Identify
   }

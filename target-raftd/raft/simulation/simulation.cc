@@ -7,9 +7,9 @@
 
 namespace raftd::simulation {
 
-Outcome simulate(const Options& options, Trace trace) {
+Outcome simulate(const Options& options, Trace trace, Trace events) {
   present_seed = options.seed;
-  Cluster cluster(options, std::move(trace));
+  Cluster cluster(options, std::move(trace), std::move(events));
   Outcome outcome;
   try {
     cluster.run_with_faults();

@@ -17,6 +17,6 @@ struct Outcome {
   Statistics statistics;
 };
 
-Outcome simulate(const Options& options, Trace trace = {});
+Outcome simulate(const Options& options, Trace trace = {}, Trace events = {});
 
 }  // namespace raftd::simulation

@@ -21,6 +21,7 @@ struct World {
   Timeline timeline;
   Statistics statistics;
   Trace trace;
+  Trace events;  // gets the ID of a server, a space, and one of its Raft events
 
   // Lets `act` happen at random times, `mean` apart on average (0: never), until `stopped` is set.
   void every(Time mean, const bool& stopped, const std::function<void()>& act) {

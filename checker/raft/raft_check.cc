@@ -1,0 +1,360 @@
+#include "checker/raft/raft_check.h"
+
+#include <algorithm>
+#include <array>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <limits>
+#include <utility>
+
+#include "checker/raft/raft_facts.h"
+
+namespace ordeal::checker {
+namespace {
+
+constexpr std::array<std::pair<std::string_view, std::string_view>, 9> raft_rules{{
+    {"one vote per term", "A server votes for at most one candidate in a term, even across restarts."},
+    {"persistent state", "The term, the vote and the log survive a restart once they are stored."},
+    {"election safety", "A term has at most one leader, which a majority of the voters has elected."},
+    {"leader append-only", "A leader never removes or overwrites entries in its own log."},
+    {"leader completeness", "A leader has every entry that was committed in an earlier term."},
+    {"log matching", "Logs that have an entry with the same index and term are identical up to that entry."},
+    {"commit rule", "A leader commits only through an entry of its own term that a majority of the voters has stored."},
+    {"state machine safety", "All servers commit the same entry at each index, and reach the same state."},
+    {"truncation rule", "A follower removes only entries that conflict with the leader's, so never a committed one."},
+}};
+
+// The first hash that was reported, by index and term.
+using ReportedHashes =
+    boost::unordered_flat_map<std::pair<std::uint64_t, std::uint64_t>, std::pair<std::uint64_t, RaftFacts::Origin>>;
+
+// Follows the events of one server, and adds to the facts.
+class ServerReader {
+ public:
+  ServerReader(RaftFacts& facts, ReportedHashes& hashes)
+      : facts_(facts), hashes_(hashes), here_{.server = facts.servers.size() - 1} {}
+
+  void observe(const RaftEvent& event) {
+    using enum RaftEvent::Kind;
+    if (!event.id.empty()) server().id = event.id;
+    here_.line = event.line;
+    here_.term = std::max({here_.term, event.term, event.leader_term});
+    synced_ = event.synced && !server().is_damaged;
+    if (std::exchange(has_restarted_, false) && !(event.kind == start && event.last)) log_ = {};
+    switch (event.kind) {
+      case start:
+        return recover(event);
+      case term:
+      case vote:
+        return store_term(event);
+      case leader:
+        return lead(event);
+      case append:
+        return store_entries(event);
+      case truncate:
+        return remove_from(event.index, /*by_restart=*/false);
+      case snapshot:
+        install(event);
+        [[fallthrough]];
+      case commit:
+      case apply:
+        return learn_commit(event);
+      case configuration:
+        return configure(event.configuration);
+    }
+  }
+
+  void restart() {
+    ++starts_;
+    has_restarted_ = true;
+    process_ = {};
+    if (!incomplete_from_) incomplete_from_ = log_.terms.last().term;
+  }
+
+  void gap() {
+    process_ = {};
+    if (!incomplete_from_) incomplete_from_ = log_.terms.last().term;
+    log_ = {};
+  }
+
+  void finish() {
+    gap();
+    complete_from(std::numeric_limits<std::uint64_t>::max());
+  }
+
+  const TermLog& log() const { return log_.terms; }
+  std::uint64_t committed() const { return log_.committed ? log_.committed->id.index : 0; }
+
+ private:
+  using Origin = RaftFacts::Origin;
+  using Entry = RaftFacts::Entry;
+
+  RaftFacts::Server& server() { return facts_.servers[here_.server]; }
+  void checks(RaftRule rule) { facts_.verdict.checked.insert(rule); }
+
+  void complete_from(std::uint64_t term) {
+    if (!incomplete_from_) return;
+    std::pair range(*incomplete_from_, term);
+    incomplete_from_.reset();
+    if (range.first >= range.second) return;
+    auto& ranges = server().incomplete;
+    for (; !ranges.empty() && ranges.back().second >= range.first; ranges.pop_back())
+      range = {std::min(range.first, ranges.back().first), std::max(range.second, ranges.back().second)};
+    ranges.push_back(range);
+  }
+
+  void recover(const RaftEvent& event) {
+    restart();
+    has_restarted_ = false;
+    // The recovered state shows all that the server has promised in its last term.
+    complete_from(event.last && event.candidate ? event.term : event.term + 1);
+    compare_with_stored(event);
+    if (event.last) {
+      recover_log(*event.last);
+    } else {
+      log_ = {};
+    }
+    here_.term = event.term;
+    // After a kill, the server may have recovered writes that were never synced.
+    if (event.candidate && !event.candidate->empty())
+      server().votes[event.term].push_back({*event.candidate, here_, starts_, /*synced=*/false});
+  }
+
+  void compare_with_stored(const RaftEvent& start) {
+    if (stored_.term == 0) return;
+    checks(RaftRule::persistent_state);
+    const bool lost_vote = start.term == stored_.term && stored_.has_vote && start.candidate == "";
+    if (start.term >= stored_.term && !lost_vote) return;
+    facts_.report(RaftRule::persistent_state, {0, stored_.term}, {stored_.origin, here_},
+                  "{} {} term {}, and restarted in term {}{}", server().node, stored_.has_vote ? "voted in" : "stored",
+                  stored_.term, start.term, lost_vote ? " without a vote" : "");
+  }
+
+  void recover_log(EntryId last) {
+    TermLog& terms = log_.terms;
+    remove_from(last.index + 1, /*by_restart=*/true);
+    while (terms.last().term > last.term) remove_from(terms.range_at(terms.last().index).first, /*by_restart=*/true);
+    if (terms.last().term != last.term) log_ = {};  // unreported entries may have replaced any others
+    if (last.index > terms.last().index) terms.append({last.index, last.index, last.term});
+    hold(last);
+  }
+
+  void store_term(const RaftEvent& event) {
+    const bool is_vote = event.kind == RaftEvent::Kind::vote && event.candidate;
+    if (is_vote && !event.voter.empty())
+      return facts_.terms[event.term].received_votes.push_back({event.voter, {*event.candidate, here_}});
+    complete_from(event.term + 1);
+    if (synced_ && std::pair(event.term, is_vote) > std::pair(stored_.term, stored_.has_vote))
+      stored_ = {event.term, is_vote, here_};
+    if (!is_vote) return;
+    facts_.has_votes = true;
+    server().votes[event.term].push_back({*event.candidate, here_, starts_, synced_});
+  }
+
+  void lead(const RaftEvent& event) {
+    RaftFacts::Term& term = facts_.terms[event.term];
+    term.elections.push_back(decide({0, event.term}));
+    if (event.last && !term.elected_with) term.elected_with = Entry{*event.last, here_};
+    process_.election = Entry{{0, event.term}, here_};
+    process_.removal.reset();
+  }
+
+  RaftFacts::Decision decide(EntryId entry) {
+    return {entry, here_, process_.configuration, std::exchange(process_.previous_configuration, 0)};
+  }
+
+  void configure(const VoterSets& configuration) {
+    if (facts_.configurations[process_.configuration] == configuration) return;
+    process_.previous_configuration = std::exchange(process_.configuration, facts_.configurations.size());
+    facts_.configurations.push_back(configuration);
+  }
+
+  void hold(EntryId entry) {
+    std::uint64_t& highest = server().stored[entry.term];
+    highest = std::max(highest, entry.index);
+  }
+
+  void store_entries(const RaftEvent& event) {
+    server().reports_appends = true;
+    const std::uint64_t last = event.index + event.count - 1;
+    const TermLog::Range present = log_.terms.range_at(event.index);
+    const std::uint64_t first = present.term == event.term ? present.last + 1 : event.index;
+    if (first <= last) {
+      // An entry whose term is unknown may merely be stored again.
+      if (first <= log_.terms.last().index && log_.terms.term_at(first) == 0) log_ = {};
+      remove_from(first, /*by_restart=*/false);
+      check_append_only(event.term);
+      if (event.synced) check_parent({first, event.term});
+      log_.terms.append({first, last, event.term});
+    }
+    hold({last, event.term});
+    if (synced_) log_.synced = std::max(log_.synced, last);
+    if (event.synced && event.hash) compare_hash({event.index, event.term}, *event.hash);
+  }
+
+  // A deposed leader truncates, too, but it replaces the entries with those of another term.
+  void check_append_only(std::uint64_t term) {
+    const std::optional<Entry> removal = std::exchange(process_.removal, std::nullopt);
+    if (!process_.election) return;
+    checks(RaftRule::leader_append_only);
+    if (process_.election->id.term != term || here_.term > term) return process_.election.reset();
+    if (!removal) return;
+    facts_.report(RaftRule::leader_append_only, {removal->id.index, term}, {process_.election->origin, removal->origin},
+                  "{}, the leader of term {}, removed its own entries from index {} on", server().node, term,
+                  removal->id.index);
+  }
+
+  // If all logs agree on where each term begins and on the term before it, log matching follows by induction.
+  void check_parent(EntryId entry) {
+    const EntryId parent{entry.index - 1, log_.terms.term_at(entry.index - 1)};
+    if (parent.term == entry.term) return;
+    checks(RaftRule::log_matching);
+    RaftFacts::Term& term = facts_.terms[entry.term];
+    if (!term.first_stored || entry.index < term.first_stored->id.index) term.first_stored = Entry{entry, here_};
+    if (parent.term == 0 && parent.index > 0) return;
+    if (parent.term > entry.term) {
+      return facts_.report(RaftRule::log_matching, {entry.index, here_.term}, {here_},
+                           "{} stored entry {} of term {} after an entry of term {}", server().node, entry.index,
+                           entry.term, parent.term);
+    }
+    if (!term.parent) term.parent = Entry{parent, here_};
+    if (const auto& [other, origin] = *term.parent; other != parent) {
+      facts_.report(RaftRule::log_matching, {entry.index, std::max(here_.term, origin.term)}, {origin, here_},
+                    "the entries of term {} follow entry {} of term {} at {}, but entry {} of term {} at {}",
+                    entry.term, other.index, other.term, facts_.node(origin), parent.index, parent.term, server().node);
+    }
+  }
+
+  void remove_from(std::uint64_t index, bool by_restart) {
+    Origin origin = here_;
+    origin.removes_entries = true;
+    for (const TermLog::Range& range : log_.terms.truncate(index)) {
+      if (range.term == 0 || (by_restart && range.first > log_.synced)) continue;
+      facts_.removals.push_back({range, origin, by_restart});
+      if (log_.committed && range.first <= committed()) facts_.removals.back().commit = log_.committed->origin;
+      process_.removal = Entry{{index, range.term}, origin};
+    }
+    log_.synced = std::min(log_.synced, index - 1);
+    if (index <= committed()) log_.committed.reset();
+  }
+
+  // Implementations differ in whether they keep the entries after a snapshot, so those may vanish at a restart.
+  void install(const RaftEvent& event) {
+    hold({event.index, event.term});
+    log_.synced = std::min(log_.synced, event.index);
+    const std::uint64_t term = log_.terms.term_at(event.index);
+    const EntryId last = log_.terms.last();
+    if (term == event.term || (term == 0 && last.index > event.index && last.term >= event.term)) return;
+    log_ = {.synced = synced_ ? event.index : 0};
+    log_.terms.append({event.index, event.index, event.term});
+  }
+
+  void learn_commit(const RaftEvent& event) {
+    const Entry entry{{event.index, event.term}, here_};
+    if (event.hash) compare_hash({event.index, 0}, *event.hash);
+    if (event.term == 0) return;
+    if (event.leader_term > 0) facts_.terms[event.leader_term].commits.push_back(decide(entry.id));
+    if (event.index > committed() && log_.terms.term_at(event.index) == event.term) log_.committed = entry;
+    RaftFacts::Term& term = facts_.terms[event.term];
+    if (!term.first_committed || event.index < term.first_committed->id.index) term.first_committed = entry;
+    if (!term.last_committed || event.index > term.last_committed->id.index) term.last_committed = entry;
+  }
+
+  // Term 0 stands for the state after the entry.
+  void compare_hash(EntryId entry, std::uint64_t hash) {
+    const RaftRule rule = entry.term == 0 ? RaftRule::state_machine_safety : RaftRule::log_matching;
+    checks(rule);
+    const auto& [first, origin] = hashes_.try_emplace({entry.index, entry.term}, hash, here_).first->second;
+    if (first == hash) return;
+    facts_.report(rule, {entry.index, std::max(here_.term, origin.term)}, {origin, here_},
+                  "{} and {} {} entry {} with different hashes", facts_.node(origin),
+                  origin.server == here_.server ? "later the same server" : server().node,
+                  entry.term == 0 ? "applied" : "stored", entry.index);
+  }
+
+  struct StoredTerm {
+    std::uint64_t term = 0;
+    bool has_vote = false;
+    Origin origin{};
+  };
+  struct Log {
+    TermLog terms{};
+    std::uint64_t synced = 0;
+    std::optional<Entry> committed{};
+  };
+  struct VolatileState {
+    std::size_t configuration = 0, previous_configuration = 0;
+    std::optional<Entry> election{}, removal{};  // the removal since the last append
+  };
+
+  RaftFacts& facts_;
+  ReportedHashes& hashes_;
+  Origin here_;         // of the current event
+  bool synced_ = true;  // likewise
+  std::uint64_t starts_ = 1;
+  bool has_restarted_ = false;
+  std::optional<std::uint64_t> incomplete_from_ = 0;  // events may be missing from this term on
+  StoredTerm stored_;
+  Log log_;
+  VolatileState process_;
+};
+
+}  // namespace
+
+std::string_view rule_name(RaftRule rule) {
+  return raft_rules.at(static_cast<std::size_t>(rule)).first;
+}
+
+std::string_view rule_statement(RaftRule rule) {
+  return raft_rules.at(static_cast<std::size_t>(rule)).second;
+}
+
+struct RaftCheck::State {
+  RaftFacts facts;
+  ReportedHashes hashes;
+  std::optional<ServerReader> reader;
+};
+
+RaftCheck::RaftCheck() : state_(std::make_unique<State>()) {}
+RaftCheck::~RaftCheck() = default;
+
+void RaftCheck::begin_server(const std::string& node, const std::string& id, bool is_damaged) {
+  if (state_->reader) state_->reader->finish();
+  state_->facts.servers.push_back({node, id, is_damaged});
+  state_->reader.emplace(state_->facts, state_->hashes);
+}
+
+void RaftCheck::observe(const RaftEvent& event) {
+  ++state_->facts.verdict.events;
+  state_->reader.value().observe(event);
+}
+
+void RaftCheck::restart() {
+  state_->reader.value().restart();
+}
+
+void RaftCheck::gap() {
+  state_->reader.value().gap();
+}
+
+bool RaftCheck::reports_log() const {
+  return state_->facts.servers.back().reports_appends;
+}
+
+const TermLog& RaftCheck::log() const {
+  return state_->reader.value().log();
+}
+
+std::uint64_t RaftCheck::committed() const {
+  return state_->reader.value().committed();
+}
+
+RaftVerdict RaftCheck::finish() && {
+  if (state_->reader) state_->reader->finish();
+  RaftFacts& facts = state_->facts;
+  compare_servers(facts);
+  for (auto& [rule, violation] : facts.violations) facts.verdict.violations.push_back(std::move(violation));
+  std::ranges::stable_sort(facts.verdict.violations, {}, &RaftViolation::term);
+  return std::move(facts.verdict);
+}
+
+}  // namespace ordeal::checker

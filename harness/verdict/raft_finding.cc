@@ -1,0 +1,196 @@
+#include "harness/verdict/raft_finding.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "checker/pipeline/check_kind.h"
+#include "checker/raft/raft_check.h"
+#include "harness/record/logs/log_marks.h"
+#include "harness/record/logs/log_tail.h"
+#include "harness/record/logs/raft_line.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::RaftViolation;
+
+// Passes the lines of one node's log to a check.
+class RaftLogReader {
+ public:
+  RaftLogReader(const RaftEventsSpec& spec, std::string node, bool is_damaged, checker::RaftCheck& check)
+      : parser_(spec.lines), node_(std::move(node)), is_damaged_(is_damaged), check_(check) {}
+
+  void read(std::string_view text) {
+    ++number_;
+    if (text.starts_with(harness_mark)) return read_mark(text.substr(harness_mark.size()));
+    if (!has_server_) return;
+    if (doubtful_) accept(*doubtful_);
+    doubtful_.reset();
+    std::optional<RaftLine> line = parser_.parse(text);
+    if (!line) return;
+    line->event.line = number_;
+    if (!line->may_be_cut) return accept(*line);
+    doubtful_ = std::move(line);
+  }
+
+  bool has_server() const { return has_server_; }
+  std::uint64_t lines() const { return number_; }
+  bool was_trimmed() const { return was_trimmed_; }
+  const std::optional<RaftLine>& first_malformed() const { return malformed_; }
+
+ private:
+  // A mark ends an unfinished line, in which "term 1" may be the beginning of "term 12".
+  void read_mark(std::string_view mark) {
+    const bool was_cut = std::exchange(doubtful_, std::nullopt).has_value();
+    if (mark.starts_with(new_server_mark)) {
+      check_.begin_server(node_, std::string(mark.substr(new_server_mark.size())), is_damaged_);
+      has_server_ = true;
+    }
+    if (!has_server_) return;
+    was_trimmed_ |= mark.starts_with("dropped ");
+    if (was_cut || mark.starts_with("dropped ")) check_.gap();
+    if (mark.starts_with(starting_mark)) check_.restart();
+  }
+
+  void accept(const RaftLine& line) {
+    if (line.error.empty()) return check_.observe(line.event);
+    if (!malformed_) malformed_ = line;
+  }
+
+  RaftLineParser parser_;
+  const std::string node_;
+  const bool is_damaged_;
+  checker::RaftCheck& check_;
+  std::uint64_t number_ = 0;
+  bool has_server_ = false, was_trimmed_ = false;
+  std::optional<RaftLine> doubtful_, malformed_;
+};
+
+class RaftEventLogs {
+ public:
+  RaftEventLogs(const std::filesystem::path& run, const RaftEventsSpec& spec, const LogTiming& timing)
+      : run_(run), spec_(spec), timing_(timing) {
+    std::error_code no_nodes;
+    for (const auto& node : std::filesystem::directory_iterator(run / "nodes", no_nodes))
+      nodes_.insert(node.path().filename());
+  }
+
+  RaftFinding check(const nemesis::Nodes& damaged) && {
+    checker::RaftCheck check;
+    for (const std::string& node : nodes_) {
+      RaftLogReader reader(spec_, node, damaged.contains(node), check);
+      for_each_log_line(run_ / log_of(node), [&](std::string_view line) { reader.read(line); });
+      if (const std::optional<RaftLine>& line = reader.first_malformed()) {
+        return conclude(checker::Verdict::unknown, fmt::format("{}:{}: malformed Raft event: {}", log_of(node),
+                                                               line->event.line, elided(printable(line->error), 200)));
+      }
+      if (reader.was_trimmed())
+        finding_.not_checked.push_back(log_of(node) + " exceeded its size limit, so some events were dropped");
+    }
+    const checker::RaftVerdict verdict = std::move(check).finish();
+    if (!verdict.violations.empty()) return explain(verdict.violations);
+    std::vector<std::string_view> rules(verdict.checked.size());
+    std::ranges::transform(verdict.checked, rules.begin(), checker::rule_name);
+    const std::string events = counted(verdict.events, "event");
+    if (!rules.empty())
+      return conclude(checker::Verdict::valid, fmt::format("{} agree with {}", events, fmt::join(rules, ", ")));
+    return conclude(
+        checker::Verdict::not_exercised,
+        fmt::format("no rule applies to the {} in {}; check `raft-events` in the target file", events, log_of("*")));
+  }
+
+ private:
+  std::string log_of(const std::string& node) const { return fmt::format("nodes/{}/{}.log", node, spec_.log); }
+
+  RaftFinding conclude(checker::Verdict verdict, std::string summary) {
+    finding_.verdict = verdict;
+    finding_.summary = std::move(summary);
+    return {finding_};
+  }
+
+  RaftFinding explain(const std::vector<RaftViolation>& violations) {
+    const auto sentence = [](const RaftViolation& one) {
+      return fmt::format("{}: {}", rule_name(one.rule), printable(one.fact));
+    };
+    const RaftViolation& first = violations.front();
+    BrokenRule broken{.rule = std::string(rule_name(first.rule)),
+                      .statement = std::string(rule_statement(first.rule)),
+                      .index = first.index};
+    std::set<std::string> others = nodes_;
+    std::vector<LogLine> shown;  // the last line that counts for each row of the picture
+    for (const RaftViolation::Citation& event : first.events) {
+      LogLine line = last_line(event.node, [&](const LogLine& one) { return one.number == event.line; });
+      finding_.details.push_back(fmt::format("{}:{}: {}", log_of(event.node), event.line, elided(line.text, 300)));
+      broken.time = std::max(broken.time, line.time);
+      others.erase(event.node);
+      if (event.removes_entries) {
+        shown.push_back(line);
+        --shown.back().number;
+        shown.back().text = fmt::format("before line {}", event.line);
+      }
+      line.text = fmt::format("after line {}", event.line);
+      shown.push_back(line);
+    }
+    for (const std::string& node : others) {
+      const LogLine line = last_line(node, [&](const LogLine& one) { return one.time <= broken.time; });
+      shown.push_back({.time = broken.time, .node = node, .number = line.number});
+    }
+    std::ranges::stable_sort(shown, {}, [](const LogLine& line) { return std::pair(line.node, line.number); });
+    add_logs(shown, broken);
+    for (std::size_t i = 1; i < violations.size(); ++i) finding_.details.push_back("also " + sentence(violations[i]));
+    return {conclude(checker::Verdict::invalid, sentence(first)).finding, broken};
+  }
+
+  LogLine last_line(const std::string& node, const std::function<bool(const LogLine&)>& is_wanted) const {
+    LogLine last;
+    read_timed_log(run_ / log_of(node), timing_, [&](const LogLine& line) {
+      if (is_wanted(line)) last = line;
+    });
+    return last;
+  }
+
+  void add_logs(const std::vector<LogLine>& last_lines, BrokenRule& broken) const {
+    constexpr std::uint64_t before = 9, after = 6;
+    std::vector<checker::TermLog> logs;
+    std::uint64_t end = 0;
+    for (const LogLine& last : last_lines) {
+      checker::RaftCheck check;
+      RaftLogReader reader(spec_, last.node, /*is_damaged=*/false, check);
+      for_each_log_line(run_ / log_of(last.node), [&](std::string_view line) {
+        if (reader.lines() < last.number) reader.read(line);
+      });
+      if (!reader.has_server() || !check.reports_log()) continue;
+      logs.push_back(check.log());
+      end = std::max(end, check.log().last().index);
+      broken.logs.push_back({last.node, last.text, last.time, check.log().last().index, check.committed()});
+    }
+    if (broken.index > 0) end = std::clamp(end, broken.index, broken.index + after);
+    broken.first_index = std::max(end, before + after + 1) - before - after;
+    for (std::size_t row = 0; row < logs.size(); ++row) {
+      for (std::uint64_t index = broken.first_index; index <= end; ++index)
+        broken.logs[row].terms.push_back(logs[row].term_at(index));
+    }
+  }
+
+  const std::filesystem::path& run_;
+  const RaftEventsSpec& spec_;
+  const LogTiming& timing_;
+  std::set<std::string> nodes_;
+  checker::Finding finding_{.check = check_name(checker::CheckKind::raft)};
+};
+
+}  // namespace
+
+RaftFinding check_raft_events(const std::filesystem::path& run, const RaftEventsSpec& spec,
+                              const nemesis::Nodes& damaged, const LogTiming& timing) {
+  return RaftEventLogs(run, spec, timing).check(damaged);
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,25 @@
+// Checks the Raft events in the logs of a run. Needs only the run directory. Any thread.
+
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "checker/verdict.h"
+#include "harness/record/logs/timed_log.h"
+#include "harness/record/results/results.h"
+#include "harness/spec/target/raft_events_spec.h"
+#include "nemesis/plan/fault.h"
+
+namespace ordeal::harness {
+
+struct RaftFinding {
+  checker::Finding finding;
+  std::optional<BrokenRule> broken_rule{};
+};
+
+// `damaged` are the nodes whose files were corrupted.
+RaftFinding check_raft_events(const std::filesystem::path& run, const RaftEventsSpec& spec,
+                              const nemesis::Nodes& damaged, const LogTiming& timing);
+
+}  // namespace ordeal::harness
